@@ -1,6 +1,7 @@
 #include "wsrep/os/file.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/os/thread.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -14,13 +15,12 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/uio.h>
-#include <time.h>
 #include <unistd.h>
 
 #define IOV_BATCH 64
 #define ZERO_CHUNK_BYTES (256 * 1024)
 #define LOCK_TRIES 50
-#define LOCK_RETRY_NS 20000000
+#define LOCK_RETRY_US 20000
 
 enum ls_rc ls_file_open(const char *path, unsigned flags, int *fd, struct ls_error *err)
 {
@@ -294,7 +294,6 @@ void ls_file_read_ahead(const uint8_t *at, size_t size)
 
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
 {
-    const struct timespec pause = {.tv_nsec = LOCK_RETRY_NS};
     int rc;
 
     for (int tries = 0;; tries++) {
@@ -304,7 +303,7 @@ enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
         if (rc == 0 || errno != EWOULDBLOCK || tries == LOCK_TRIES) {
             break;
         }
-        (void)nanosleep(&pause, NULL);
+        ls_thread_sleep(LOCK_RETRY_US);
     }
     if (rc != 0 && errno == EWOULDBLOCK) {
         return ls_error_set(err, LS_E_BUSY,

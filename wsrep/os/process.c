@@ -1,6 +1,7 @@
 #include "wsrep/os/process.h"
 
 #include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -12,7 +13,6 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #define ANCESTORS_MAX 64
@@ -154,7 +154,6 @@ static int64_t now_ms(void)
 static int wait_for(pid_t child, const char *output, bool (*told)(const char *output),
                     int64_t grace_ms)
 {
-    const struct timespec pause = {.tv_nsec = LOOK_MS * 1000000};
     int64_t told_ms = -1;
     int status = -1;
     pid_t ended;
@@ -169,7 +168,7 @@ static int wait_for(pid_t child, const char *output, bool (*told)(const char *ou
             }
             return LS_PROCESS_KILLED;
         }
-        nanosleep(&pause, NULL);
+        ls_thread_sleep(LOOK_MS * 1000);
     }
     return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }

@@ -124,6 +124,14 @@ void ls_thread_detach(ls_thread t)
     LS_ASSERT(rc == 0);
 }
 
+void ls_thread_sleep(int64_t us)
+{
+    struct timespec left = {.tv_sec = us / 1000000, .tv_nsec = us % 1000000 * 1000};
+
+    while (nanosleep(&left, &left) != 0 && errno == EINTR) {
+    }
+}
+
 void ls_thread_yield(void)
 {
     sched_yield();

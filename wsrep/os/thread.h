@@ -41,6 +41,7 @@ bool ls_thread_start(ls_thread *t, const char *name, void *(*fn)(void *), void *
 void ls_thread_join(ls_thread t);
 void ls_thread_detach(ls_thread t); /* instead of joining it */
 
+void ls_thread_sleep(int64_t us);
 /* Who is ready to run does so before this thread goes on. */
 void ls_thread_yield(void);
 
