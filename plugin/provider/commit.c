@@ -202,7 +202,9 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 {
     wsrep_status_t rc = WSREP_OK;
 
+    ls_host_wait_begin();
     ls_order_wait(&p->commit, trx->seqno - 1, -1, must_replay, trx);
+    ls_host_wait_end();
     ls_mutex_lock(&trx->lock);
     switch (trx->state) {
     case LS_TRX_MUST_REPLAY:
@@ -344,6 +346,13 @@ static void let_next_commit(void)
     ls_host_enter_connection(connection);
 }
 
+/* It was aborted, or has failed, because of what another node has written. */
+static bool has_lost(const struct ls_trx *trx)
+{
+    return trx->state != LS_TRX_COMMITTED &&
+           (trx->aborted || trx->state == LS_TRX_FAILED || trx->state == LS_TRX_ROLLED_BACK);
+}
+
 wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
     struct ls_provider *p = ls_provider_of(self);
@@ -356,7 +365,9 @@ wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     handle->opaque = NULL;
     ls_mutex_lock(&trx->lock);
     bool committed = trx->state == LS_TRX_COMMITTED;
+    bool lost = has_lost(trx);
     ls_mutex_unlock(&trx->lock);
+    int64_t wait_us = committed || lost ? ls_backoff_count(&p->backoff, lost, ls_clock_us()) : 0;
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_order_pass(&p->apply, trx->seqno);
@@ -369,6 +380,11 @@ wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         ls_phase_report_applied(p);
     }
     ls_trx_remove(&p->trxs, trx);
+    if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */
+        ls_host_wait_begin();
+        ls_thread_sleep(wait_us);
+        ls_host_wait_end();
+    }
     return WSREP_OK;
 }
 

@@ -35,6 +35,10 @@ extern unsigned thd_get_error_number(const void *connection) __attribute__((weak
 /* THD::reset_killed() */
 extern void server_forget_kill(void *connection) __asm__("_ZN3THD12reset_killedEv")
     __attribute__((weak));
+/* The service thd_wait; NULL stands for the connection whose thread this is. */
+#define THD_WAIT_GROUP_COMMIT 9
+extern void thd_wait_begin(void *connection, int what) __attribute__((weak));
+extern void thd_wait_end(void *connection) __attribute__((weak));
 extern long long thd_test_options(const void *connection, long long options) __attribute__((weak));
 struct server_text {
     const char *str;
@@ -254,5 +258,19 @@ void ls_host_enter_connection(void *connection)
 {
     if (connection != NULL) {
         wsrep_thd_LOCK(connection);
+    }
+}
+
+void ls_host_wait_begin(void)
+{
+    if (thd_wait_begin != NULL) {
+        thd_wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
+    }
+}
+
+void ls_host_wait_end(void)
+{
+    if (thd_wait_end != NULL) {
+        thd_wait_end(NULL);
     }
 }

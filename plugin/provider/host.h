@@ -40,5 +40,10 @@ bool ls_host_gtid_mode(void); /* the server numbers transactions by the group's 
  * Gives the lock back; NULL: it is not known to be held, and stays as it is. */
 void *ls_host_leave_connection(void);
 void ls_host_enter_connection(void *connection);
+/* Around what a client waits for here: with thread_handling=pool-of-threads the server lets another
+ * thread run meanwhile. It has few, and else they would all stand still for each other's commits.
+ */
+void ls_host_wait_begin(void);
+void ls_host_wait_end(void);
 
 #endif

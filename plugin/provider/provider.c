@@ -104,6 +104,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_trx_table_init(&p->tois);
     ls_pending_init(&p->pending);
     ls_tally_init(&p->conflicts);
+    ls_backoff_init(&p->backoff);
     ls_votes_init(&p->votes);
     atomic_store(&p->delivered_seqno, position);
     atomic_store(&p->shown_position, -2);
@@ -659,6 +660,7 @@ void ls_provider_free(wsrep_t *self)
         ls_trx_table_destroy(&p->tois);
         ls_pending_destroy(&p->pending);
         ls_tally_destroy(&p->conflicts);
+        ls_backoff_destroy(&p->backoff);
         ls_votes_destroy(&p->votes);
         ls_cond_destroy(&p->changed);
         ls_mutex_destroy(&p->lock);

@@ -14,6 +14,7 @@
 #include "certification/index/index.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
+#include "plugin/provider/backoff.h"
 #include "plugin/provider/lag_rule.h"
 #include "plugin/provider/order.h"
 #include "plugin/provider/pending.h"
@@ -129,6 +130,7 @@ struct ls_provider {
     struct ls_pending pending;
     struct ls_counters counters;
     struct ls_tally conflicts; /* lost in certification here, by table */
+    struct ls_backoff backoff;
     struct ls_votes votes;
 
     _Atomic(struct ls_engine *) engine;

@@ -1,4 +1,5 @@
 #include "plugin/provider/blanks.h"
+#include "plugin/provider/host.h"
 #include "plugin/provider/provider.h"
 
 #include "wsrep/base/assert.h"
@@ -193,6 +194,7 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
 
     prepare(p, trx, flags, trx_id);
     sample_send_queue(&p->counters);
+    ls_host_wait_begin();
     enum ls_rc rc = hand_over(p, trx, cancellable);
 
     ls_mutex_lock(&trx->lock);
@@ -207,6 +209,7 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
         atomic_fetch_sub(&p->counters.send_now, 1);
     }
     ls_mutex_unlock(&trx->lock);
+    ls_host_wait_end();
     if (ordered) {
         count_replicated(p, trx);
     }

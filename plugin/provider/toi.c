@@ -67,13 +67,15 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
  * one lets go. So who is killed does not wait for his turn. */
 static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
 {
-    while (ls_order_wait(&p->apply, toi->seqno - 1, ls_clock_us() + LOOK_US, NULL, NULL) ==
-           LS_E_TIMEOUT) {
-        if (ls_host_is_killed() && hand_over(p, toi)) {
-            return false;
-        }
+    bool handed = false;
+
+    ls_host_wait_begin();
+    while (!handed && ls_order_wait(&p->apply, toi->seqno - 1, ls_clock_us() + LOOK_US, NULL,
+                                    NULL) == LS_E_TIMEOUT) {
+        handed = ls_host_is_killed() && hand_over(p, toi);
     }
-    return true;
+    ls_host_wait_end();
+    return !handed;
 }
 
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx_meta_t *meta)

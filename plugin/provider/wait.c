@@ -1,5 +1,7 @@
 #include "plugin/provider/provider.h"
 
+#include "plugin/provider/host.h"
+
 #include "wsrep/base/log.h"
 #include "wsrep/os/clock.h"
 
@@ -117,8 +119,10 @@ wsrep_status_t ls_provider_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int time
                                      wsrep_gtid_t *gtid)
 {
     struct ls_provider *p = ls_provider_of(self);
-    wsrep_status_t rc = upto != NULL ? wait_upto(p, upto, timeout_s) : wait_causal(p, timeout_s);
 
+    ls_host_wait_begin();
+    wsrep_status_t rc = upto != NULL ? wait_upto(p, upto, timeout_s) : wait_causal(p, timeout_s);
+    ls_host_wait_end();
     if (rc == WSREP_OK && gtid != NULL) {
         ls_provider_last_committed_id(self, gtid);
     }
