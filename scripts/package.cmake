@@ -9,6 +9,8 @@ install(TARGETS lockstep_status DESTINATION ${LS_PLUGIN_DIR})
 install(TARGETS lockstep-health lockstep-arbitrator DESTINATION bin)
 install(PROGRAMS scripts/service/garb-systemd DESTINATION bin)
 install(CODE "file(CREATE_LINK lockstep-arbitrator \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/bin/garbd SYMBOLIC)")
+install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
+install(FILES scripts/service/10-lockstep.conf DESTINATION lib/systemd/system/mariadb.service.d)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.
 foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf)
@@ -36,5 +38,5 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONFLICTS "galera-arbitrator-3, galera-arbitrator-4")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
     ${CMAKE_SOURCE_DIR}/scripts/service/conffiles ${CMAKE_SOURCE_DIR}/scripts/service/postinst
-    ${CMAKE_SOURCE_DIR}/scripts/service/prerm)
+    ${CMAKE_SOURCE_DIR}/scripts/service/prerm ${CMAKE_SOURCE_DIR}/scripts/service/postrm)
 include(CPack)

@@ -115,7 +115,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
 /* Where this node starts from, and when that is not what its files say, why and what comes of it.
  * A bare start is told of without a warning: the server's suites do it, and count warnings. */
 static void tell_position(const struct ls_saved_state_found *found, const struct ls_gtid *given,
-                          const struct ls_gtid *position)
+                          const struct ls_gtid *position, bool half)
 {
     const struct ls_gtid *file = &found->state.position;
     bool asked = given->seqno >= 0 && !ls_uuid_is_zero(&given->uuid);
@@ -133,11 +133,14 @@ static void tell_position(const struct ls_saved_state_found *found, const struct
         ls_info("grastate.dat has the position %lld, the database stands at %lld: what counts is "
                 "the database",
                 (long long)file->seqno, (long long)given->seqno);
+    } else if (!asked && file->seqno < 0 && half) {
+        ls_info("A state transfer into the data directory was broken off: this node will take "
+                "another full copy of the data from another member (SST)");
     } else if (!asked && file->seqno < 0) {
         ls_info("This node did not end cleanly, and the server was started without "
                 "--wsrep_start_position, so its position is not known: it will take a full copy of "
-                "the data from another member (SST). To spare that, start it by systemd or "
-                "mariadbd-safe, or with the position that mariadbd --wsrep-recover prints");
+                "the data from another member (SST). To spare that, start it with the position "
+                "that mariadbd --wsrep-recover prints");
     }
 }
 
@@ -180,16 +183,18 @@ static enum ls_rc open_state(struct ls_provider *p, const struct ls_provider_set
 {
     struct ls_saved_state_found found;
     enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->saved, &found, err);
+    bool half;
 
     if (rc != LS_OK) {
         return rc;
     }
-    if (is_half_copied(p)) {
+    half = is_half_copied(p);
+    if (half) {
         found.state.unnamed = false; /* the storage engine's word is for half of the data then */
     }
     p->saved_missing = p->brought = found.missing;
     p->ended_clean = found.state.position.seqno >= 0;
-    if (p->server.start_position.seqno < 0 && found.state.position.seqno < 0 &&
+    if (p->server.start_position.seqno < 0 && found.state.position.seqno < 0 && !half &&
         (found.state.unnamed || !ls_uuid_is_zero(ls_uuid_is_zero(&found.state.position.uuid)
                                                      ? &found.state.ddl.uuid
                                                      : &found.state.position.uuid))) {
@@ -206,7 +211,7 @@ static enum ls_rc open_state(struct ls_provider *p, const struct ls_provider_set
                                   .safe_to_bootstrap = found.state.safe_to_bootstrap};
         ls_saved_state_set(p->saved, &now, NULL);
     }
-    tell_position(&found, &p->server.start_position, position);
+    tell_position(&found, &p->server.start_position, position, half);
     return LS_OK;
 }
 

@@ -18,9 +18,10 @@
 #define OUTPUT_MAX ((size_t)16 << 20)
 #define FOUND "WSREP: Recovered position:"
 
-/* To end in, once the position is told: the purge of MariaDB 10.11 can hang in that, and takes all
- * memory then. What it has recovered is on the disk long before, a second later at most. */
-#define GRACE_MS 30000
+/* To end in, once the position is told: the purge of MariaDB can hang in that, and takes 50 MB of
+ * memory a second then. Whoever is only slow, with much to write, is ended as a crash would do it:
+ * this server recovers the same once more, which takes no longer than the writing would have. */
+#define GRACE_MS 5000
 
 /* The server's own; other programs that load us have no database. */
 extern bool plugins_are_initialized __attribute__((weak));

@@ -212,17 +212,21 @@ server_program() {
         "$(server_loader)" --preload "$preload" --argv0 mariadbd "$(command -v mariadbd)")
 }
 
-# As the unit file of the distribution does: ask the storage engine where it stands, and say so. InnoDB's purge may spin for
-# ever when that run ends, which is after the position was told (once in some 35 starts of test/history/schemas).
+# As the unit file of the distribution does: ask the storage engine where it stands, and say so. That run may never end
+# (docs/operations.md), which is after the position was told.
 node_recovered_position() {
-    local dir log program
+    local dir log program pid
     dir=$(node_dir "$1")
     [ -f "$dir/started" ] || return 0
     log=$dir/recover.log
     rm -f "$log"
     server_program
-    (cd "$dir/data" && as_server timeout -s KILL 60 "${program[@]}" --defaults-file="$dir/my.cnf" --log-error="$log" \
-        --wsrep-recover --skip-networking) >/dev/null 2>&1
+    (cd "$dir/data" && as_server "${program[@]}" --defaults-file="$dir/my.cnf" --log-error="$log" \
+        --wsrep-recover --skip-networking) >/dev/null 2>&1 &
+    pid=$!
+    disown "$pid"
+    wait_until 60 eval "! pid_alive $pid || grep -qs 'WSREP: Recovered position:' '$log'"
+    wait_until 5 eval "! pid_alive $pid" || kill -KILL "$pid"
     sed -n 's/.*WSREP: Recovered position:[[:space:]]*\([^ ,]*\).*/\1/p' "$log" | tail -n 1
 }
 

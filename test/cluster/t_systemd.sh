@@ -1,6 +1,6 @@
-# The units of scripts/service, and the server's own of the distribution, under systemd itself, which here is the
-# first process of namespaces of its own: readiness, failures that a restart cannot mend and those that it
-# can, reload, the end; a cluster founded by galera_new_cluster, killed, and back.
+# The units of scripts/service, and the server's own of the distribution with what the package adds to it, under
+# systemd itself, which here is the first process of namespaces of its own: readiness, failures that a restart cannot
+# mend and those that it can, reload, the end; a cluster founded by galera_new_cluster, killed, and back.
 . "$(dirname "$0")/lib.sh"
 test_begin
 trap 'systemd_end; test_end' EXIT
@@ -10,14 +10,15 @@ NODES=2
 must cluster_start 2
 must sql 1 "CREATE USER lockstep_health@localhost IDENTIFIED BY 'a secret'"
 
-# Behind /etc and /usr/bin lie the machine's; what is added is in memory.
+# Behind /etc, /usr/bin and /usr/lib lie the machine's; what is added is in memory.
 dir=$LS_WORK/systemd
 mkdir -p "$dir/units/service.d" "$dir/root"
 must env DESTDIR="$dir/installed" cmake --install "$(dirname "$PROVIDER")" --prefix /usr >"$dir/log"
-mv "$dir/installed/usr/bin" "$dir/installed/etc" "$dir"
-cp "$dir"/installed/usr/lib/systemd/system/*.service /lib/systemd/system/mariadb.service "$dir/units/"
+mv "$dir"/installed/usr/{bin,lib} "$dir/installed/etc" "$dir"
+cp -r "$dir"/lib/systemd/system/* /lib/systemd/system/mariadb.service "$dir/units/"
 mkdir -p "$dir/etc/mysql/mariadb.conf.d"
-cp "$(node_dir 1)/my.cnf" "$dir/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
+configured() { sed "s|^wsrep-provider=.*|wsrep-provider=$1|" "$(node_dir 1)/my.cnf"; }
+configured /usr/lib/lockstep/liblockstep.so >"$dir/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
 for target in network default sysinit basic network-online shutdown; do
     printf '[Unit]\nDescription=%s\nDefaultDependencies=no\n' $target >"$dir/units/$target.target"
 done
@@ -45,10 +46,11 @@ mkdir /mnt/lockstep-$$
 echo \$\$ >/mnt/lockstep-$$/cgroup.procs
 umount /mnt
 mount -t tmpfs tmpfs /mnt
-mkdir /mnt/w1 /mnt/w2
-cp -a $dir/etc $dir/bin /mnt/
+mkdir /mnt/w1 /mnt/w2 /mnt/w3
+cp -a $dir/etc $dir/bin $dir/lib /mnt/
 mount -t overlay etc -o lowerdir=/etc,upperdir=/mnt/etc,workdir=/mnt/w1 /etc
 mount -t overlay bin -o lowerdir=/usr/bin,upperdir=/mnt/bin,workdir=/mnt/w2 /usr/bin
+mount -t overlay lib -o lowerdir=/usr/lib,upperdir=/mnt/lib,workdir=/mnt/w3 /usr/lib
 mount -t tmpfs tmpfs /var/lib
 mount -t tmpfs tmpfs /run
 exec unshare --mount --cgroup --pid --fork --mount-proc --kill-child bash $dir/first
@@ -159,6 +161,8 @@ killed alone
 expect "killed, it is started again" wait_until 60 is_back
 expect "a member again" cluster_wait_size 2 1 2
 expect "with its position: no copy is taken" eval "log_says 1 'IST received' && ! log_says 1 'SST received'"
+was_told() { inside cat "/proc/$(shows mariadb MainPID)/cmdline" | tr '\0' ' ' | grep -q "wsrep.start.position"; }
+expect "which it has asked for by itself, since galera_recovery may never end" eval "! was_told"
 expect "nothing is lost" nothing_lost alone 1 t.k
 must inside systemctl stop mariadb
 log_forget 1
@@ -173,6 +177,19 @@ expect "and are back" wait_until 60 node_is_synced 1
 expect "both" cluster_wait_size 2 1 2
 for i in 1 2; do expect "nothing acknowledged is missing on node$i" nothing_lost all $i t.k; done
 expect "the same rows" tables_equal "1 2" t.k
+must inside systemctl stop mariadb
+data=$(node_dir 1)/data # as an rsync copy leaves it that was broken off
+must truncate --size=3M "$data/ibdata1"
+must install -o mysql /dev/null "$data/sst_in_progress"
+must sed -i 's/^seqno:.*/seqno: -1/' "$data/grastate.dat"
+log_forget 1
+expect "with half a copy it starts, too" inside systemctl start mariadb
+expect "and takes a whole one" eval "log_says 1 'transfer into the data directory was broken off' && log_says 1 'SST received'"
+must inside systemctl stop mariadb
+configured "$LS_WORK/provider.so" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
+expect "another provider is started" inside systemctl start mariadb
+expect "with the position from galera_recovery" was_told
+expect "a member again" cluster_wait_size 2 1 2
 expect "it is stopped" inside systemctl stop mariadb
 expect_same "in good order" "inactive success" "$(shows mariadb ActiveState) $(shows mariadb Result)"
 expect "having left" cluster_wait_size 1 2
