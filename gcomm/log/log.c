@@ -83,6 +83,7 @@
 #define BUFFER_BYTES (1024u * 1024)        /* written out when this much has gathered */
 #define DIRECT_BYTES (128u * 1024)         /* larger payloads are not copied to the buffer */
 #define GROW_BYTES ((uint64_t)1024 * 1024) /* a segment grows in steps of at most this */
+#define AHEAD_BYTES ((uint64_t)128 * 1024) /* see zeros_behind() */
 #define PIECES_MAX 16
 
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err)
@@ -146,18 +147,25 @@ static enum ls_rc ensure_room(struct ls_log *log, struct ls_segment *s, uint64_t
     return rc;
 }
 
-/* A used file is written anew, and the kernel reads a page that is written in part from the disk
- * first, when it has it in memory no more: behind the end of a write that is the first in its page
- * come zeros up to the page's end. */
-static struct ls_piece rest_of_page(const struct ls_segment *s, uint64_t bytes)
+/* From the end of a write to the end of its unit, if it is the first one in there. */
+static uint64_t rest_of(uint64_t unit, uint64_t begin, uint64_t end)
 {
-    static const uint8_t zeros[LS_LOG_PAGE];
-    uint64_t end = s->used + bytes;
-    uint64_t rest = (LS_LOG_PAGE - end % LS_LOG_PAGE) % LS_LOG_PAGE;
-    bool first = end / LS_LOG_PAGE != (s->used - 1) / LS_LOG_PAGE;
+    return end / unit != (begin - 1) / unit ? (unit - end % unit) % unit : 0;
+}
 
+/* Zeros behind a write. Up to the end of its page: a used file is written anew, and the kernel
+ * reads a page that is written in part from the disk first, when it has it in memory no more.
+ * Further behind a small one: the first sync of a block that was only reserved has the file system
+ * write its own records as well, which it then does once for many syncs. */
+static struct ls_piece zeros_behind(const struct ls_segment *s, uint64_t bytes)
+{
+    static const uint8_t zeros[AHEAD_BYTES];
+    uint64_t end = s->used + bytes;
+    uint64_t rest = bytes < AHEAD_BYTES / 4 ? rest_of(AHEAD_BYTES, s->used, end) : 0;
+
+    rest = rest > 0 ? rest : rest_of(LS_LOG_PAGE, s->used, end);
     rest = rest < s->allocated - end ? rest : s->allocated - end;
-    return (struct ls_piece){.data = zeros, .len = first ? rest : 0};
+    return (struct ls_piece){.data = zeros, .len = rest};
 }
 
 /* Writes the buffer and the pieces behind it, and publishes what is now complete. */
@@ -181,7 +189,7 @@ static enum ls_rc write_out(struct ls_log *log, const struct ls_piece *more, siz
     }
     rc = ensure_room(log, s, bytes, &why);
     if (rc == LS_OK) {
-        pieces[more_count + 1] = rest_of_page(s, bytes);
+        pieces[more_count + 1] = zeros_behind(s, bytes);
         rc = ls_file_write_pieces_at(s->fd, pieces, more_count + 2, s->used, s->path, &why);
     }
     if (rc != LS_OK) {
