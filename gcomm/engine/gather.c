@@ -24,6 +24,14 @@ static uint32_t usual_most(const struct ls_gather *g)
     return most;
 }
 
+/* Few clients have little to gain, and one that writes row by row pays the wait for each. */
+static int64_t longest_hold_us(uint32_t all)
+{
+    int64_t us = all > 1 ? (int64_t)(all - 1) * LS_GATHER_EACH_US : 0;
+
+    return us < LS_GATHER_HOLD_US ? us : LS_GATHER_HOLD_US;
+}
+
 void ls_gather_look(struct ls_gather *g, uint64_t waited_ns, uint64_t runs, int64_t now_us)
 {
     if (runs > g->runs) {
@@ -32,11 +40,12 @@ void ls_gather_look(struct ls_gather *g, uint64_t waited_ns, uint64_t runs, int6
     }
     g->waited_ns = waited_ns;
     g->runs = runs;
+    g->all = usual_most(g);
+    int64_t longest_us = longest_hold_us(g->all);
     g->hold_us = g->passed > 0 ? LS_GATHER_ENOUGH * (now_us - g->look_us) / g->passed : 0;
-    g->hold_us = g->hold_us < LS_GATHER_HOLD_US ? g->hold_us : LS_GATHER_HOLD_US;
+    g->hold_us = g->hold_us < longest_us ? g->hold_us : longest_us;
     g->passed = 0;
     g->look_us = now_us;
-    g->all = usual_most(g);
     memset(g->seen, 0, sizeof(g->seen));
 }
 

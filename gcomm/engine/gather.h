@@ -11,9 +11,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LS_GATHER_ENOUGH 8     /* write-sets to a batch are worth waiting for, */
-#define LS_GATHER_HOLD_US 5000 /* but not for longer than this after the one before */
-#define LS_GATHER_MOST 64      /* a crowd of more counts as this */
+#define LS_GATHER_ENOUGH 8      /* write-sets to a batch are worth waiting for, */
+#define LS_GATHER_EACH_US 2000  /* so long for each other client that may come, */
+#define LS_GATHER_HOLD_US 20000 /* but not for longer than this after the batch before */
+#define LS_GATHER_MOST 64       /* a crowd of more counts as this */
 
 struct ls_gather {
     bool crowded; /* threads queue for processors */

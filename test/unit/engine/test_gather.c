@@ -71,19 +71,22 @@ static void test_one_client(void **state)
     }
 }
 
-/* Rare ones wait for some ms at most. */
+static int64_t hold_after(uint32_t clients, uint32_t passed)
+{
+    struct ls_gather g = {.passed = passed};
+
+    (void)ls_gather_hold(&g, clients, 0);
+    ls_gather_look(&g, 0, 0, LOOK_US);
+    return g.hold_us;
+}
+
+/* Rare ones wait for some ms at most, and the less the fewer there are to wait for. */
 static void test_few(void **state)
 {
-    struct ls_gather g = {0};
-    int64_t now_us = 1000000;
-
-    (void)ls_gather_hold(&g, 2, now_us);
-    (void)look(&g, now_us, 100);
-    g.passed = 1;
-    ls_gather_look(&g, g.waited_ns, g.runs, now_us + 2 * LOOK_US);
-    assert_int_equal(g.hold_us, LS_GATHER_HOLD_US);
-    ls_gather_look(&g, g.waited_ns, g.runs, now_us + 3 * LOOK_US);
-    assert_int_equal(g.hold_us, 0);
+    assert_int_equal(hold_after(2, 1), 2000);
+    assert_int_equal(hold_after(5, 1), 8000);
+    assert_int_equal(hold_after(40, 1), 20000);
+    assert_int_equal(hold_after(40, 0), 0);
 }
 
 int main(void)
