@@ -163,11 +163,11 @@ const char *ls_engine_cluster_name(const struct ls_engine *e);
  *   caller's again and no callback was or will be made.
  * - After LS_OK exactly one of these ends it, and the engine never looks at it again:
  *     own       the stream hands it back with its entry; the pieces were last read before that;
- *     rejected  the callback is called. LS_E_NOT_PRIMARY, LS_E_INTERRUPTED: it was and will never
- * be ordered. LS_E_UNKNOWN: the component was lost, or left, after it had been sent; if it is
- * ordered after all, its entry comes as a foreign one (own == NULL); forget
- * ls_engine_submit_forget() returned true. own or rejected may come on another thread before
- * ls_engine_submit() has returned.
+ *     rejected  the callback is called. LS_E_NOT_PRIMARY, LS_E_INTERRUPTED: it was not and will
+ *               never be ordered. LS_E_UNKNOWN: the component was lost, or left, after it had been
+ *               sent; if it is ordered after all, its entry comes as a foreign one (own == NULL);
+ *     forget    ls_engine_submit_forget() or ls_engine_submit_withdraw() returned true.
+ *   own or rejected may come on another thread before ls_engine_submit() has returned.
  * - rejected(LS_E_UNKNOWN) is called before NONPRIMARY or LEFT enters the stream, and only for
  *   submissions whose entry is not in the stream before that event: when the consumer takes the
  *   event, everything handed over before it is settled. A submission made after the component came
@@ -218,6 +218,9 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
  */
 enum ls_rc ls_engine_submit_state(struct ls_engine *e, enum ls_node_state state, bool desynced,
                                   int64_t seqno);
+/* Takes back one whose before_send has not been called. True: it will never be ordered, no callback
+ * comes, its memory is the caller's again. False: too late, and nothing has changed. */
+bool ls_engine_submit_withdraw(struct ls_engine *e, struct ls_submission *s);
 /* The transaction will not wait for its submission any more. True: the stream never names it as
  * `own` (its entry, if ordered, comes as a foreign one), no callback comes, its memory is the
  * caller's again. False: the engine does not have it (any more), see the rules above. */

@@ -414,6 +414,25 @@ enum ls_rc ls_engine_submit_state(struct ls_engine *e, enum ls_node_state state,
     return ls_engine_submit_control(e, LS_ENTRY_STATE, buf, (size_t)(w.pos - buf));
 }
 
+/* Under mutex: out of the queue without having been sent. */
+static void settle_queued(struct ls_engine *e, struct ls_submission *s)
+{
+    dequeue(e, s);
+    pending_done(e, s->size);
+    s->state = SUB_SETTLED;
+}
+
+bool ls_engine_submit_withdraw(struct ls_engine *e, struct ls_submission *s)
+{
+    ls_mutex_lock(&e->mutex);
+    bool untouched = s->state == SUB_QUEUED && s->copy == NULL;
+    if (untouched) {
+        settle_queued(e, s);
+    }
+    ls_mutex_unlock(&e->mutex);
+    return untouched;
+}
+
 bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
 {
     bool forgotten = true;
@@ -430,10 +449,8 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
         e->idle_waiters--;
     }
     if (s->state == SUB_QUEUED) {
-        dequeue(e, s);
-        pending_done(e, s->size);
+        settle_queued(e, s);
         copy = s->copy;
-        s->state = SUB_SETTLED;
     } else if (s->state == SUB_ORDERING) {
         detach(e, s);
     } else {
@@ -517,9 +534,7 @@ static void reject_queue(struct ls_engine *e)
         ls_mutex_lock(&e->mutex);
         s = e->queue;
         if (s != NULL) {
-            dequeue(e, s);
-            pending_done(e, s->size);
-            s->state = SUB_SETTLED;
+            settle_queued(e, s);
         }
         ls_mutex_unlock(&e->mutex);
         if (s == NULL) {

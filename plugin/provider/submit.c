@@ -181,6 +181,26 @@ static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool canc
     return rc;
 }
 
+/* Waits until it has left the engine's queue, or is aborted in there: sent, it would keep the rows
+ * that an applier waits for until its verdict comes. True: it was taken back. */
+static bool is_withdrawn(struct ls_provider *p, struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    while (trx->state == LS_TRX_SUBMITTING && !trx->aborted) {
+        ls_cond_wait(&trx->cond, &trx->lock);
+    }
+    bool unsent = trx->state == LS_TRX_SUBMITTING;
+    ls_mutex_unlock(&trx->lock);
+
+    struct ls_engine *e = unsent ? ls_provider_use_engine(p) : NULL;
+    if (e == NULL) {
+        return false;
+    }
+    bool withdrawn = ls_engine_submit_withdraw(e, &trx->sub);
+    ls_provider_drop_engine(p);
+    return withdrawn;
+}
+
 enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_t flags,
                               uint64_t trx_id, bool cancellable)
 {
@@ -196,6 +216,9 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
     sample_send_queue(&p->counters);
     ls_host_wait_begin();
     enum ls_rc rc = hand_over(p, trx, cancellable);
+    if (rc == LS_OK && cancellable && is_withdrawn(p, trx)) {
+        rc = LS_E_INTERRUPTED;
+    }
 
     ls_mutex_lock(&trx->lock);
     if (rc != LS_OK) {

@@ -56,6 +56,7 @@ enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno)
             return LS_ABORT_REFUSED;
         }
         trx->aborted = true;
+        ls_cond_signal(&trx->cond); /* its client may still withdraw it */
         return LS_ABORT_KICK_SUBMIT;
     case LS_TRX_SENT:
         /* Its place is not known yet; if it turns out to be certified, replay puts it behind the

@@ -72,7 +72,7 @@ static void fill(struct waiter *w, struct node *n, uint64_t *head, uint8_t *body
     w->sub.user = w;
 }
 
-enum ls_rc node_submit(struct node *n, size_t size, uint64_t *index)
+static enum ls_rc submit(struct node *n, size_t size, bool withdraw, uint64_t *index)
 {
     uint8_t *body = malloc(size + 1);
     uint64_t head[2];
@@ -81,6 +81,9 @@ enum ls_rc node_submit(struct node *n, size_t size, uint64_t *index)
 
     fill(&w, n, head, body, size);
     rc = ls_engine_submit(n->engine, &w.sub, NULL, false);
+    if (rc == LS_OK && withdraw && ls_engine_submit_withdraw(n->engine, &w.sub)) {
+        rc = LS_E_INTERRUPTED;
+    }
     if (rc == LS_OK) {
         ls_mutex_lock(&n->mutex);
         while (!w.done) {
@@ -92,6 +95,16 @@ enum ls_rc node_submit(struct node *n, size_t size, uint64_t *index)
     }
     free(body);
     return rc;
+}
+
+enum ls_rc node_submit(struct node *n, size_t size, uint64_t *index)
+{
+    return submit(n, size, false, index);
+}
+
+enum ls_rc node_submit_withdraw(struct node *n, size_t size, uint64_t *index)
+{
+    return submit(n, size, true, index);
 }
 
 void node_submit_forget(struct node *n, size_t size)

@@ -61,6 +61,8 @@ void node_stop(struct node *n, bool leave);
 
 /* One write-set of size bytes, all bytes from a counter; the answer. */
 enum ls_rc node_submit(struct node *n, size_t size, uint64_t *index);
+/* The same, and tries to take it back at once: LS_E_INTERRUPTED when it could. */
+enum ls_rc node_submit_withdraw(struct node *n, size_t size, uint64_t *index);
 /* The same and gives it up at once. */
 void node_submit_forget(struct node *n, size_t size);
 

@@ -77,6 +77,31 @@ static void test_forget(void **state)
     free(c);
 }
 
+/* In a race with the loop: what was taken back takes no seqno and no room, all else is ordered. */
+static void test_withdraw(void **state)
+{
+    struct ls_engine_stats stats;
+    int withdrawn = 0, ordered = 0;
+    uint64_t index = 0;
+    struct node n;
+
+    node_init(&n, "withdraw");
+    node_start(&n, NULL, 0, true, false);
+    node_wait_synced(&n);
+    while (withdrawn < 10 || ordered < 10) {
+        enum ls_rc rc = node_submit_withdraw(&n, 100, &index);
+        assert_true(rc == LS_OK || rc == LS_E_INTERRUPTED);
+        ordered += rc == LS_OK;
+        withdrawn += rc == LS_E_INTERRUPTED;
+    }
+    assert_int_equal(node_submit_withdraw(&n, 1000000, &index), LS_OK); /* copied at once */
+    assert_int_equal(n.records[index % NODE_RECORDS].seqno, 1 + ordered + 1);
+    ls_engine_get_stats(n.engine, &stats);
+    assert_int_equal(stats.send_queue, 0);
+    node_stop(&n, true);
+    node_fini(&n);
+}
+
 static void test_big(void **state)
 {
     struct cluster *c = calloc(1, sizeof(*c));
@@ -446,15 +471,16 @@ static void test_latency(void **state)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_alone),           cmocka_unit_test(test_three),
-        cmocka_unit_test(test_forget),          cmocka_unit_test(test_big),
-        cmocka_unit_test(test_kill_leader),     cmocka_unit_test(test_kill_follower),
-        cmocka_unit_test(test_kill_leader_big), cmocka_unit_test(test_quorum),
-        cmocka_unit_test(test_all_die),         cmocka_unit_test(test_flow),
-        cmocka_unit_test(test_isolate),         cmocka_unit_test(test_isolate_alone),
-        cmocka_unit_test(test_ack_all),         cmocka_unit_test(test_reads),
-        cmocka_unit_test(test_refusals),        cmocka_unit_test(test_durable),
-        cmocka_unit_test(test_peer_addresses),  cmocka_unit_test(test_latency),
+        cmocka_unit_test(test_alone),         cmocka_unit_test(test_three),
+        cmocka_unit_test(test_forget),        cmocka_unit_test(test_withdraw),
+        cmocka_unit_test(test_big),           cmocka_unit_test(test_kill_leader),
+        cmocka_unit_test(test_kill_follower), cmocka_unit_test(test_kill_leader_big),
+        cmocka_unit_test(test_quorum),        cmocka_unit_test(test_all_die),
+        cmocka_unit_test(test_flow),          cmocka_unit_test(test_isolate),
+        cmocka_unit_test(test_isolate_alone), cmocka_unit_test(test_ack_all),
+        cmocka_unit_test(test_reads),         cmocka_unit_test(test_refusals),
+        cmocka_unit_test(test_durable),       cmocka_unit_test(test_peer_addresses),
+        cmocka_unit_test(test_latency),
     };
 
     if (argc > 1) {
