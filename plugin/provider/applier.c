@@ -149,6 +149,14 @@ enum ls_rc ls_applier_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno,
     return rc;
 }
 
+/* Of one that failed certification the server only notes the position, for which InnoDB writes its
+ * redo log inside of the commit order: longer than several commits take. A later write-set brings a
+ * position of its own, so the database has the right one whenever all is applied. */
+static bool is_superseded(struct ls_provider *p, const struct ls_item *item)
+{
+    return !item->pass && atomic_load(&p->delivered_writeset) > item->seqno;
+}
+
 static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                   wsrep_bool_t *exit_loop)
 {
@@ -156,6 +164,10 @@ static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     bool waited = ls_order_position(&p->apply) < item->depends_on;
 
     ls_applier_wait(p, recv_ctx, item->depends_on, -1);
+    if (is_superseded(p, item)) {
+        finish(p, &r);
+        return;
+    }
     count_start(p, item, waited);
     item->pass = item->pass && !ls_votes_skip(p, item->seqno);
     if (!atomic_load(&p->inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&

@@ -161,6 +161,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
         }
     }
     atomic_store(&p->delivered_seqno, e->seqno);
+    atomic_store(&p->delivered_writeset, e->seqno);
     if (ev->own != NULL) {
         decide_own(p, ev, &view, &res);
     } else if (e->seqno > p->unneeded_upto) {

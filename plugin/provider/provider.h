@@ -136,7 +136,8 @@ struct ls_provider {
     _Atomic(struct ls_engine *) engine;
     _Atomic int engine_users;
     _Atomic int64_t delivered_seqno;
-    _Atomic int64_t fragment_told_us; /* not again before: that streaming is refused */
+    _Atomic int64_t delivered_writeset; /* the same without views */
+    _Atomic int64_t fragment_told_us;   /* not again before: that streaming is refused */
     _Atomic uint64_t max_ws_size;
     _Atomic bool optimistic_pa;
     _Atomic bool inconsistent;

@@ -33,6 +33,20 @@ same_gtids() {
 }
 
 same_gtids "joined by a copy"
+# Which of the write-sets that failed certification a server gets to see differs from node to node: none takes a number.
+must sql 1 "CREATE TABLE t.c (id INT PRIMARY KEY, n INT NOT NULL); INSERT INTO t.c VALUES (1, 0)"
+must tables_equal "1 2 3" t.c
+rivals=()
+for n in 1 2 3; do
+    yes "UPDATE t.c SET n = n + 1;" | head -n 100 |
+        mariadb --no-defaults --user=root --socket="$(node_dir $n)/sock" --force >/dev/null 2>&1 &
+    rivals+=($!)
+done
+wait "${rivals[@]}"
+failures=0
+for n in 1 2 3; do failures=$((failures + $(status $n wsrep_local_cert_failures))); done
+expect "write-sets have failed certification" test "$failures" -gt 0
+same_gtids "after conflicts"
 node_kill 3
 must sql 1 "INSERT INTO t.k VALUES ('while node 3 was dead')"
 must node_start 3

@@ -237,12 +237,23 @@ static void begin_undo(const struct change *c)
     atomic_store(&image->undo.valid, 1);
 }
 
-static void advance(const wsrep_gtid_t *gtid, char kind, uint64_t value)
+static void add_link(int64_t seqno, char kind, uint64_t value)
 {
     struct {
         uint64_t chain, seqno, kind, value;
-    } link = {image->state.chain, (uint64_t)gtid->seqno, (uint64_t)kind, value};
+    } link = {image->state.chain, (uint64_t)seqno, (uint64_t)kind, value};
 
+    image->state.chain = ls_hash64(&link, sizeof(link));
+    image->state.gtid.seqno = seqno;
+}
+
+static void advance(const wsrep_gtid_t *gtid, char kind, uint64_t value)
+{
+    /* Where there are conflicts, what a provider leaves out counts as failed. Its origin has its
+     * true kind in the chain. */
+    while (cfg.hot_percent > 0 && image->state.gtid.seqno + 1 < gtid->seqno) {
+        add_link(image->state.gtid.seqno + 1, 'F', 0);
+    }
     if (memcmp(&gtid->uuid, &image->state.gtid.uuid, sizeof(gtid->uuid)) != 0) {
         violation("seqno %lld of another history", (long long)gtid->seqno);
     }
@@ -250,8 +261,7 @@ static void advance(const wsrep_gtid_t *gtid, char kind, uint64_t value)
         violation("seqno %lld (%c) commits after %lld", (long long)gtid->seqno, kind,
                   (long long)image->state.gtid.seqno);
     }
-    image->state.chain = ls_hash64(&link, sizeof(link));
-    image->state.gtid.seqno = gtid->seqno;
+    add_link(gtid->seqno, kind, value);
 }
 
 void db_commit(const wsrep_gtid_t *gtid, const struct change *c)
