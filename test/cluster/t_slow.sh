@@ -4,6 +4,8 @@
 test_begin
 NODE_OPTIONS="fc.time_limit=PT3S;"
 must cluster_start 3
+# Its queue is full soon after its appliers stand, however few commits a second this machine makes.
+must sql 3 "SET GLOBAL wsrep_provider_options='gcs.fc_limit=2'"
 must keys_table 1 t.k
 load_start a 1 t.k
 must load_grows a
