@@ -126,7 +126,7 @@ nvpairs() {
 galera_resource() {
     printf '<clone id="galera-clone"><meta_attributes id="galera-meta">%s</meta_attributes><primitive id="galera" class="ocf" provider="heartbeat" type="galera"><instance_attributes id="galera-parameters">%s</instance_attributes><operations>%s</operations></primitive></clone>' \
         "$(nvpairs meta promotable=true promoted-max="$1" clone-max="$1" ordered=false interleave=true)" \
-        "$(nvpairs p binary=/usr/bin/mariadbd-safe config=/mnt/my.cnf datadir=/mnt/data pid=/mnt/pid socket=/mnt/sock log=/mnt/error.log \
+        "$(nvpairs p binary="$(safe_program)" config=/mnt/my.cnf datadir=/mnt/data pid=/mnt/pid socket=/mnt/sock log=/mnt/error.log \
             wsrep_cluster_address="gcomm://$2" cluster_host_map="db1:10.0.0.1;db2:10.0.0.2;db3:10.0.0.3" check_user=app)" \
         "<op id=\"o1\" name=\"start\" interval=\"0\" timeout=\"120s\"/><op id=\"o2\" name=\"promote\" interval=\"0\" timeout=\"300s\"/><op id=\"o3\" name=\"stop\" interval=\"0\" timeout=\"120s\"/><op id=\"o4\" name=\"monitor\" role=\"Promoted\" interval=\"3s\" timeout=\"30s\"/><op id=\"o5\" name=\"monitor\" role=\"Unpromoted\" interval=\"5s\" timeout=\"30s\"/>"
 }

@@ -212,6 +212,18 @@ server_program() {
         "$(server_loader)" --preload "$preload" --argv0 mariadbd "$(command -v mariadbd)")
 }
 
+# Prints what stands for mariadbd-safe: itself, or where something has to be preloaded, a script that has it start such a server.
+safe_program() {
+    local dir=$LS_WORK/safe program
+    server_program
+    [ "${program[0]}" != mariadbd ] || { command -v mariadbd-safe && return; }
+    mkdir -p "$dir"
+    printf '#!/bin/sh\nexec %s "$@"\n' "${program[*]@Q}" >"$dir/mariadbd"
+    printf '#!/bin/sh\nexec mariadbd-safe "$@" --ledir=%s\n' "$dir" >"$dir/mariadbd-safe"
+    chmod -R 755 "$dir"
+    echo "$dir/mariadbd-safe"
+}
+
 # As the unit file of the distribution does: ask the storage engine where it stands, and say so. That run may never end
 # (docs/operations.md), which is after the position was told.
 node_recovered_position() {

@@ -10,7 +10,7 @@ trap 'pacemaker_end; test_end' EXIT
 must spaces_make 3
 must cluster_prepare 3
 must pacemaker_start 3
-kill_server() { on_node "$1" pkill -KILL -x mariadbd; }
+kill_server() { on_node "$1" pkill -KILL -F /mnt/pid; }
 
 must pacemaker_resource "$(galera_resource 3 10.0.0.1,10.0.0.2,10.0.0.3)"
 expect "all three are promoted" pacemaker_gets 100 promoted db1 db2 db3

@@ -37,7 +37,7 @@ expect "its death holds up nobody" load_grows a
 expect "it is missed" cluster_wait_size 2 1 2
 expect "the agent starts it again" cluster_wait_size 3 1 2
 expect "it votes again" wait_until 30 votes
-must on_node 2 pkill -KILL -x mariadbd
+must on_node 2 pkill -KILL -F /mnt/pid
 expect "with it one server goes on" load_grows a
 expect "and the other is brought back" wait_until 120 cluster_has_size 1 3
 load_stop a

@@ -85,13 +85,9 @@ trap 'rc=$?; kill -KILL "$(cat "$(node_dir 3)/pid" 2>/dev/null)" 2>/dev/null; (e
 # mariadbd-safe asks for the position at each start. A cluster's server that died it leaves dead.
 start_safe() {
     log_forget 3
-    if [ -n "$(sanitizer_preload)" ]; then
-        node_start 3 # mariadbd-safe knows nothing of what a sanitizer needs
-        return
-    fi
     (
         cd "$data" || exit 1
-        as_server setsid mariadbd-safe --defaults-file="$cnf" 9>&- >>"$(node_dir 3)/output" 2>&1
+        as_server setsid "$(safe_program)" --defaults-file="$cnf" 9>&- >>"$(node_dir 3)/output" 2>&1
     ) &
     LS_PID[3]=$!
     disown $!
