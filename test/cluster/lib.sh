@@ -253,3 +253,11 @@ keys_table() {
         sql "$node" "CREATE TABLE $table (k VARCHAR(40) PRIMARY KEY) ENGINE=InnoDB"
     done
 }
+
+# make_slow NODE TABLE: its appliers get a moment now and then, until the process `holder` is ended: slow, and not stuck. Its
+# queue is full soon after they stand, however few commits a second this machine makes.
+make_slow() {
+    sql "$1" "SET GLOBAL wsrep_provider_options='gcs.fc_limit=2'" || return 1
+    while echo "LOCK TABLES $2 READ; SELECT SLEEP(0.3); UNLOCK TABLES;"; do sleep 0.3; done 2>/dev/null > >(client "$1" --batch >/dev/null) &
+    holder=$!
+}

@@ -4,16 +4,11 @@
 test_begin
 NODE_OPTIONS="fc.time_limit=PT3S;"
 must cluster_start 3
-# Its queue is full soon after its appliers stand, however few commits a second this machine makes.
-must sql 3 "SET GLOBAL wsrep_provider_options='gcs.fc_limit=2'"
 must keys_table 1 t.k
 load_start a 1 t.k
 must load_grows a
 stands_aside() { [ "$(status 3 wsrep_local_state_comment)" = Joined ]; }
-# Its appliers get a moment now and then: slow, and not stuck.
-hold() { while echo "LOCK TABLES t.k READ; SELECT SLEEP(0.3); UNLOCK TABLES;"; do sleep 0.3; done; }
-hold 2>/dev/null > >(client 3 --batch >/dev/null) &
-holder=$!
+must make_slow 3 t.k
 expect "it leaves flow control" wait_until 30 stands_aside
 expect "and says why" log_says 3 "cannot keep up: it applies too slowly"
 expect "the others go on" load_grows a

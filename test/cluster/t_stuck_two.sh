@@ -27,14 +27,12 @@ expect "the other one still does" load_grows a
 load_stop a
 expect "nothing is missing on the one that was stuck" nothing_lost a 2 t.k
 
-# Slow, and not stuck: the limit counts here, too. Its appliers get a moment now and then.
+# Slow, and not stuck: the limit counts here, too.
 must sql 2 "SET GLOBAL wsrep_provider_options='fc.time_limit=PT3S'"
 log_forget 2
 load_start b 1 t.k
 must load_grows b
-hold() { while echo "LOCK TABLES t.k READ; SELECT SLEEP(0.3); UNLOCK TABLES;"; do sleep 0.3; done; }
-hold 2>/dev/null > >(client 2 --batch >/dev/null) &
-holder=$!
+must make_slow 2 t.k
 expect "a slow one leaves flow control" wait_until 30 log_says 2 "cannot keep up: it applies too slowly"
 expect "and the other one goes on" load_grows b
 kill "$holder"
