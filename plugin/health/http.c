@@ -1,8 +1,9 @@
 /* HTTP by libmicrohttpd: one thread, every wait is a suspended connection.
  *
  * A stranger can take connections and say nothing, or a byte now and then. So each has a limit of
- * time from its first moment, whatever it sends, and when nearly all are taken the oldest goes: who
- * asks a question and reads the answer is never the oldest for long. */
+ * time from its first moment, whatever it sends, and when nearly all are taken the oldest goes. A
+ * check that has been asked is spared: it waits for us, no longer than the sampler's time-out, and
+ * its answer fits the socket's buffer whether anybody reads it or not. */
 #include "plugin/health/internal.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
@@ -21,6 +22,7 @@ struct connection {
     struct connection *older, *newer;
     int fd;
     int64_t since_us;
+    bool listed; /* among those that may be ended */
 };
 
 struct request {
@@ -43,28 +45,37 @@ static void connection_opened(struct ls_health *h, struct MHD_Connection *mhd, v
     }
     c->fd = info->connect_fd;
     c->since_us = ls_clock_us();
+    c->listed = true;
     ls_mutex_lock(&h->lock);
     c->older = h->newest;
     *(h->newest != NULL ? &h->newest->newer : &h->oldest) = c;
     h->newest = c;
-    h->open++;
-    if (h->open > h->opt.connections - h->opt.connections / 8) {
+    h->listed++;
+    if (h->listed > h->opt.connections - h->opt.connections / 8) {
         ls_listen_break(h->oldest->fd);
     }
     ls_mutex_unlock(&h->lock);
 }
 
-static void connection_closed(struct ls_health *h, struct connection *c)
+static void connection_unlist(struct ls_health *h, struct connection *c)
 {
-    if (c == NULL) {
+    if (c == NULL || !c->listed) {
         return;
     }
+    c->listed = false;
     ls_mutex_lock(&h->lock);
     *(c->older != NULL ? &c->older->newer : &h->oldest) = c->newer;
     *(c->newer != NULL ? &c->newer->older : &h->newest) = c->older;
-    h->open--;
+    h->listed--;
     ls_mutex_unlock(&h->lock);
-    free(c);
+}
+
+static void connection_spare(struct ls_health *h, struct MHD_Connection *mhd)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+
+    connection_unlist(h, info != NULL ? info->socket_context : NULL);
 }
 
 static void on_connection(void *cls, struct MHD_Connection *mhd, void **at,
@@ -73,7 +84,8 @@ static void on_connection(void *cls, struct MHD_Connection *mhd, void **at,
     if (code == MHD_CONNECTION_NOTIFY_STARTED) {
         connection_opened(cls, mhd, at);
     } else {
-        connection_closed(cls, *at); /* before its descriptor is closed */
+        connection_unlist(cls, *at); /* before its descriptor is closed */
+        free(*at);
     }
 }
 
@@ -194,6 +206,9 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
     }
     sample = atomic_load(&r->sample);
     if (sample == NULL) {
+        if (r->page != LS_HEALTH_METRICS) { /* which may be too long for the buffer */
+            connection_spare(h, connection);
+        }
         MHD_suspend_connection(connection);
         ls_health_sampler_ask(h->sampler,
                               r->page == LS_HEALTH_WRITER ? LS_HEALTH_WRITER_FRESH_US
@@ -229,8 +244,10 @@ enum ls_rc ls_health_http_start(struct ls_health *h, struct ls_error *err)
     if (rc != LS_OK) {
         return rc;
     }
+    /* Not epoll: when just 128 connections are ready, or a multiple, libmicrohttpd 0.9.75 waits for
+     * more before it serves any, until they are ended as idle. */
     h->http = MHD_start_daemon(
-        MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0, NULL, NULL,
+        MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0, NULL, NULL,
         on_request, h, MHD_OPTION_EXTERNAL_LOGGER, drop_log, NULL, MHD_OPTION_LISTEN_SOCKET,
         h->http_fd, MHD_OPTION_CONNECTION_LIMIT, h->opt.connections,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEADER_MAX, MHD_OPTION_CONNECTION_TIMEOUT,

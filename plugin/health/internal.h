@@ -20,7 +20,7 @@ struct ls_health {
     bool keeping;
     ls_mutex lock; /* guards the list of connections */
     struct connection *oldest, *newest;
-    unsigned open;
+    unsigned listed;
 };
 
 bool ls_health_is_disabled(const struct ls_health *h);

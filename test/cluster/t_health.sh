@@ -101,7 +101,7 @@ rm "$LS_WORK/disabled3"
 expect "it is back" within both_are 3 / 200
 
 # The leader is desynced: another one is the writer.
-writes_first() { first=$(health_writer) && [ -n "$first" ]; } # there is none while leadership moves
+writes_first() { first=$(health_writer) && [[ $first = [123] ]]; } # while leadership moves: none, or one after the other
 must wait_until 30 writes_first
 must sql "$first" "SET GLOBAL wsrep_desync=ON"
 moved() { now=$(health_writer) && [ -n "$now" ] && [ "$now" != "$first" ]; }
@@ -110,16 +110,14 @@ must sql "$first" "SET GLOBAL wsrep_desync=OFF"
 expect "the desynced one is back" within both_are "$first" / 200
 
 # So it does from one that was taken out by hand.
-expect "one writer" within one_writer
-first=$(health_writer)
+must within writes_first
 touch "$LS_WORK/disabled$first"
 expect "the writer moves from a server taken out by hand" within moved
 rm "$LS_WORK/disabled$first"
 expect "which is back" within both_are "$first" / 200
 
 # So it does from a read-only one, which stays good for reads.
-expect "one writer" within one_writer
-first=$(health_writer)
+must within writes_first
 must sql "$first" "SET GLOBAL read_only=ON"
 expect "the writer moves from a read-only server" within moved
 expect_same "which is good for reads" 200 "$(health_code "$first" /replica)"
@@ -129,7 +127,8 @@ expect "it is back" within both_are "$first" / 200
 # Kills and stops: never two writers, and soon one again.
 two=
 for round in 1 2 3; do
-    victim=$(health_writer)
+    must within writes_first
+    victim=$first
     kill -"$([ $round = 2 ] && echo STOP || echo KILL)" "$(node_pid "$victim")"
     # Answers of one moment may lie around a move when the machine is busy: then not twice in a row.
     for n in $(seq 15); do [ "$(writers)" -le 1 ] || [ "$(writers)" -le 1 ] || two=$round; done
@@ -168,7 +167,7 @@ for n in range(40):
     time.sleep(0.2)
 PY
 for port in "$(node_health_port 1)" "$(port_of 1 6)"; do
-    coproc STRANGER { /usr/bin/python3 "$LS_WORK/stranger.py" "$port"; }
+    coproc STRANGER { exec /usr/bin/python3 "$LS_WORK/stranger.py" "$port"; }
     read -r -t 20 ready <&"${STRANGER[0]}"
     answered=0
     for n in $(seq 20); do
@@ -180,16 +179,38 @@ for port in "$(node_health_port 1)" "$(port_of 1 6)"; do
 done
 head -c 1000000 /dev/zero | tr '\0' 'a' | timeout 20 socat -u - "TCP:127.0.0.1:$(node_health_port 1)" 2>/dev/null
 expect_same "after headers without end a check is answered" 200 "$(health_code 1 /)"
-expect "2,000 checks at once are answered" /usr/bin/python3 - "$(node_health_port 1)" <<'PY'
-import resource, socket, sys
+
+# Crowds of honest checks. crowd COUNT STATUS [PID]: with a PID they connect first, and ask while that process stands still.
+crowd() {
+    /usr/bin/python3 - "$(node_health_port 1)" "$@" <<'PY'
+import collections, os, resource, signal, socket, sys, time
 resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
+port, count, wanted, pids = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3], sys.argv[4:]
+patience = 4 if pids else 20  # a daemon that has overlooked them wakes up after 5 s, to end idle connections
+connections = (socket.create_connection(("127.0.0.1", port), patience) for i in range(count))
+for pid in pids:
+    connections = list(connections)
+    time.sleep(0.3)
+    os.kill(int(pid), signal.SIGSTOP)
+    time.sleep(0.1)
 held = []
-for i in range(2000):
-    s = socket.create_connection(("127.0.0.1", int(sys.argv[1])), 20)
+for s in connections:
     s.sendall(b"OPTIONS / HTTP/1.0\r\n\r\n")
     held.append(s)
-assert all(b"200 OK" in h.recv(1000) for h in held)
+for pid in pids:
+    os.kill(int(pid), signal.SIGCONT)
+answers = collections.Counter(s.recv(1000)[9:12].decode() or "none" for s in held)
+if answers[wanted] != count:
+    sys.exit(f"    answers: {dict(answers)}")
 PY
+}
+expect "2,000 checks at once are answered" crowd 2000 200
+expect "so are 128, a full round of libmicrohttpd's with epoll" crowd 128 200 "${LS_PID[health1]}"
+kill -STOP "$(node_pid 1)"
+sleep 0.3 # its last answer is too old then
+expect "and 2,000 that have to wait for the server" crowd 2000 503
+kill -CONT "$(node_pid 1)"
+must node_wait 1
 ticks() { awk '{ print $14 + $15 }' "/proc/${LS_PID[health1]}/stat"; }
 
 # Wrong command lines and files.
