@@ -13,7 +13,7 @@ void ls_core_params_default(struct ls_core_params *p)
         .election_min_us = 500000,
         .election_max_us = 900000,
         .quiet_us = 1500000,
-        .suspect_us = 5000000,
+        .suspect_us = LS_CORE_SUSPECT_US,
         .inactive_us = 15000000,
         .big_bytes = 64 * 1024,
         .window_bytes = 8 * 1024 * 1024,
@@ -357,6 +357,8 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->commit = core->commit;
     out->primary = core->primary;
     out->majority = !core_is_quorum_lost(core, core->params.quiet_us);
+    out->unbacked_us =
+        core->now_us - (core_votes(core, &core->me.id) ? core->backed_us : core->quorum_seen_us);
     out->cut = core->cut;
     out->pending = 0;
     for (int i = 0; i < 2; i++) {

@@ -38,6 +38,7 @@ struct ls_core;
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
 #define LS_CORE_MAX_EVICTED 32
+#define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
 /* Read access to the host's log. entry_get fills out (payload valid until the next action on the
  * log is performed); false when the index is not held. Also for what is held and cannot be read:
@@ -300,6 +301,7 @@ struct ls_core_status {
     uint64_t commit;
     bool primary;                   /* the server was told so */
     bool majority;                  /* heard of within quiet_us, if only by way of the leader */
+    int64_t unbacked_us;            /* since a majority was known to follow who leads here */
     int64_t cut;                    /* in the log up to last */
     uint32_t pending;               /* own submissions not yet committed */
     size_t staged;                  /* big payloads that are known of and not yet ordered */
@@ -320,6 +322,11 @@ void ls_core_get_seen(struct ls_core *core, struct ls_config *out);
 
 /* Whether it is connected and has not been silent for so long. */
 bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id);
+
+/* This node and the connected peers that the host reaches are no majority, and no option lets them
+ * go on without one. */
+bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),
+                         void *ctx);
 
 /* Leader: what the member has reported as applied; -1: not known. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);

@@ -399,6 +399,7 @@ void core_follower_arriving(struct ls_core *c)
 
     c->leader_heard_us = c->now_us;
     c->quorum_seen_us = c->now_us;
+    c->backed_us = c->now_us; /* the questions that would tell are behind the entry, too */
     core_reset_election(c);
     if (c->now_us - c->ack_sent_us < c->params.heartbeat_us) {
         return;

@@ -138,6 +138,7 @@ struct peer {
     uint64_t read_index;
 
     uint64_t lease_round; /* leader: the last one answered */
+    bool reached;         /* within ls_core_is_minority() */
 
     uint8_t refusal_told; /* what it refused us, as the log has it; 0: nothing yet */
     int64_t refusal_told_us;
@@ -365,6 +366,9 @@ struct ls_core {
     int64_t lease_us;      /* when the last round began that a majority answered; 0: none */
     int64_t sure_until_us; /* nobody else leads before; 0: there is doubt */
     int64_t handed_us;     /* when somebody was told to stand for election; 0: never */
+    /* any voter (lease.c) */
+    int64_t lease_asked_us; /* by our leader, the last time */
+    int64_t backed_us;      /* when a majority was last known to follow who leads here */
 
     int64_t cut_us;
     int64_t lag_us;    /* last sample of what is applied here */

@@ -28,6 +28,7 @@ static void note_majority(struct ls_core *c)
     if (c->lease_open && core_majority(c, answered)) {
         c->lease_open = false;
         c->lease_us = c->lease_sent_us;
+        c->backed_us = c->now_us;
     }
 }
 
@@ -75,6 +76,12 @@ bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const 
         return false;
     }
     core_note_leader_heard(c);
+    /* A leader that asks again before it would give up on a round has had its majority. Its
+     * heartbeats do not tell that: they go on for a while where both of us are cut off. */
+    if (c->now_us - c->lease_asked_us < LEASE_RETRY_US - MARGIN_US) {
+        c->backed_us = c->now_us;
+    }
+    c->lease_asked_us = c->now_us;
     return true;
 }
 

@@ -43,6 +43,23 @@ bool core_majority(struct ls_core *c, bool (*has)(struct ls_core *c, const struc
            (c->pending_index == 0 || core_majority_of(c, &c->latest, has));
 }
 
+static bool is_reached(struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct peer *p = core_peer(c, id);
+
+    return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->reached);
+}
+
+bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),
+                         void *ctx)
+{
+    for (uint32_t i = 0; i < core->peer_count; i++) {
+        struct peer *p = &core->peers[i];
+        p->reached = p->up && reaches(ctx, &p->id);
+    }
+    return !core_majority(core, is_reached) && !core_may_ignore_quorum(core);
+}
+
 /* Whether two nodes alone are a majority: then a commit needs nobody's notice (P6). */
 bool core_pair_is_majority(struct ls_core *c, const struct ls_uuid *a, const struct ls_uuid *b)
 {

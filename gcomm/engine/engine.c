@@ -324,8 +324,9 @@ static void tick(void *ctx)
         engine_spread_retry(e);
         look_for_crowd(e);
         update_guard(e);
+        engine_judge_minority(e);
         if (e->opt.tick != NULL) {
-            e->opt.tick(e->opt.chore_ctx, e->gather.crowded);
+            e->opt.tick(e->opt.chore_ctx, e->gather.crowded, e->minority);
         }
         if (e->opt.watch != NULL && e->now_us >= e->watch_us) {
             e->watch_us = e->now_us + WATCH_US;

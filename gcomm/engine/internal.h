@@ -238,6 +238,7 @@ struct ls_engine {
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
+    bool minority;          /* minority.c */
     bool want_applied;      /* applied_option or watch_applied, as the peers know it */
     bool watch_applied;     /* the provider compares itself with the others */
     const char *aside;      /* room.c: isolated by itself, as the disk of this is full; else NULL */
@@ -470,6 +471,9 @@ void engine_found(struct ls_engine *e);
 void engine_join(struct ls_engine *e); /* engine.c */
 void engine_ask_tick(struct ls_engine *e);
 void engine_ask_told(struct ls_engine *e, const struct ls_uuid *peer, const struct ls_msg *msg);
+
+/* minority.c */
+void engine_judge_minority(struct ls_engine *e); /* at each tick */
 
 /* applied.c */
 void engine_applied_peer_up(struct ls_engine *e, struct engine_peer *p);

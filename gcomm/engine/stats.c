@@ -64,7 +64,7 @@ void engine_publish_stats(struct ls_engine *e)
     out->sure_until_us = st.sure_until_us;
     out->behind_us = st.behind_us;
     out->primary = e->open;
-    out->majority = st.majority;
+    out->majority = st.majority && !e->minority;
     out->twin = st.twin;
     if (e->open) {
         out->waiting_for[0] = '\0';

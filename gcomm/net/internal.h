@@ -92,6 +92,9 @@ struct conn {
     size_t in_pos;         /* of them handled */
     int64_t arriving_us;   /* when the engine was last told that more of a message has come */
     uint32_t lost_packets; /* the most that was told */
+    uint64_t acked_bytes;  /* by the other machine, see ls_net_reaches(); */
+    int64_t acked_us;      /* when that last grew, or nothing was owed */
+    int64_t pinged_us;
     struct ls_outq out;
 };
 

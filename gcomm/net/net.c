@@ -15,6 +15,7 @@
 #define PEERS_MAX 256
 #define QUEUE_LIMIT_BYTES ((size_t)64 << 20)
 #define TIMEOUT_US 3000000
+#define PING_US 100000
 #define DROP_PAUSE_US 1000000 /* what made us drop a peer may come at once again */
 
 /* ---- peers ---- */
@@ -412,6 +413,27 @@ bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to)
     }
     c->lost_packets = lost;
     return true;
+}
+
+bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us)
+{
+    struct conn *c = main_of(net, to);
+    int64_t now_us = ls_clock_us();
+    uint64_t acked_bytes;
+
+    if (c == NULL) {
+        return false;
+    }
+    bool awaits = ls_tcp_awaits_ack(c->tcp, &acked_bytes);
+    if (!awaits || acked_bytes != c->acked_bytes) {
+        c->acked_bytes = acked_bytes;
+        c->acked_us = now_us;
+    }
+    if (!awaits && now_us - c->pinged_us >= PING_US) {
+        c->pinged_us = now_us;
+        ls_conn_signal(c, LS_FRAME_PING, 0);
+    }
+    return now_us - c->acked_us < limit_us;
 }
 
 /* ---- cutting ---- */

@@ -148,6 +148,10 @@ void ls_net_flush(struct ls_net *net);
 
 /* Since the last call for this peer its connection has lost something, either way. */
 bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to);
+/* False: there is no connection, or the peer's machine has acknowledged nothing for limit_us of
+ * what it was sent. A peer whose process stands still is reached. To be called at each tick while
+ * the answer matters: the time counts from the first call, and a quiet connection gets a PING. */
+bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us);
 /* Closes this peer's connections (it was removed, or misbehaved); peer_down follows, and for 1 s
  * there is no new one, whoever dials: what was the reason may be back with it. */
 void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why);

@@ -28,6 +28,10 @@ extern int sd_notify(int unset_environment, const char *state) __attribute__((we
 /* Set when the server shuts down, by the thread that takes its signals once that runs. */
 extern const volatile char server_ends __asm__("abort_loop") __attribute__((weak));
 
+/* wsrep_ready_get() and wsrep_ready_set(bool); their lock is the innermost of the server's */
+extern bool server_is_ready(void) __asm__("_Z15wsrep_ready_getv") __attribute__((weak));
+extern void server_set_ready(bool ready) __asm__("_Z15wsrep_ready_setb") __attribute__((weak));
+
 /* The server's own plugins use these for a connection (services kill_statement, wsrep). */
 extern void *_current_thd(void) __attribute__((weak));
 extern int thd_kill_level(const void *connection) __attribute__((weak));
@@ -90,6 +94,15 @@ void ls_host_extend_start(void)
     if (sd_notify != NULL) {
         sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
     }
+}
+
+bool ls_host_set_ready(bool ready)
+{
+    if (server_is_ready == NULL || server_set_ready == NULL || server_is_ready() == ready) {
+        return false;
+    }
+    server_set_ready(ready);
+    return true;
 }
 
 void *ls_host_connection(void)

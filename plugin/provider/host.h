@@ -6,6 +6,9 @@
 
 #include <stdbool.h>
 
+/* Sets wsrep_ready: while it is off statements get error 1047. False: it was so, or there is none.
+ */
+bool ls_host_set_ready(bool ready);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_host_connection(void);
 /* What systemd shows of the service (`systemctl status`); nothing without systemd. */

@@ -105,6 +105,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_pending_init(&p->pending);
     ls_tally_init(&p->conflicts);
     ls_backoff_init(&p->backoff);
+    ls_ready_init(&p->ready);
     ls_votes_init(&p->votes);
     atomic_store(&p->delivered_seqno, position);
     atomic_store(&p->shown_position, -2);
@@ -361,11 +362,12 @@ static void often(void *ctx)
     ls_votes_ask_again(ctx);
 }
 
-static void tick(void *ctx, bool crowded)
+static void tick(void *ctx, bool crowded, bool minority)
 {
     struct ls_provider *p = ctx;
 
     ls_queue_look_again(&p->queue, crowded);
+    ls_ready_follow(&p->ready, minority);
 }
 
 /* Before the server's engines are up it cannot read its table, and allows everybody. */
@@ -666,6 +668,7 @@ void ls_provider_free(wsrep_t *self)
         ls_pending_destroy(&p->pending);
         ls_tally_destroy(&p->conflicts);
         ls_backoff_destroy(&p->backoff);
+        ls_ready_destroy(&p->ready);
         ls_votes_destroy(&p->votes);
         ls_cond_destroy(&p->changed);
         ls_mutex_destroy(&p->lock);

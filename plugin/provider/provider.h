@@ -19,6 +19,7 @@
 #include "plugin/provider/order.h"
 #include "plugin/provider/pending.h"
 #include "plugin/provider/queue.h"
+#include "plugin/provider/ready.h"
 #include "plugin/provider/tally.h"
 #include "plugin/provider/trx.h"
 #include "plugin/provider/vote.h"
@@ -131,6 +132,7 @@ struct ls_provider {
     struct ls_counters counters;
     struct ls_tally conflicts; /* lost in certification here, by table */
     struct ls_backoff backoff;
+    struct ls_ready ready;
     struct ls_votes votes;
 
     _Atomic(struct ls_engine *) engine;

@@ -66,6 +66,9 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
 {
     wsrep_view_info_t *v = make_view(p, c, status, seqno, mine);
 
+    if (status != WSREP_VIEW_PRIMARY) {
+        ls_ready_give_back(&p->ready);
+    }
     if (p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) != WSREP_CB_SUCCESS) {
         ls_phase_diverge(p, "the server could not take a view of the cluster");
     }
@@ -388,6 +391,7 @@ void ls_view_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
         ls_phase_diverge(p, "the server could not go to the synced state");
     }
+    ls_ready_take(&p->ready);
 }
 
 static void save_final(struct ls_provider *p)

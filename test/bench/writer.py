@@ -85,6 +85,22 @@ class Writer(threading.Thread):
         self.ending.set()
 
 
+def first_refusal(socket, until):
+    """When a write that is begun anew gets 1047; None: not before `until`. It changes no row, so it waits for nobody."""
+    connection = Connection(socket)
+    try:
+        while time.monotonic() < until:
+            connection.execute(f"UPDATE {TABLE} SET v = 0 WHERE k = ''")
+            time.sleep(0.01)
+    except SqlError as error:
+        if error.number == NOT_PREPARED:
+            return time.monotonic()
+        raise
+    finally:
+        connection.close()
+    return None
+
+
 def prepare(sockets):
     """The table, made on the first server and seen on all."""
     connection = Connection(sockets[0])

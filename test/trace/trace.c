@@ -44,11 +44,17 @@ static void submit_state(struct stage *s, int i, const char *state)
     submit(s, i, LS_ENTRY_STATE, buf, (size_t)(w.pos - buf));
 }
 
+/* TCP needs both ways. */
+static bool is_cut(const struct stage *s, int a, int b)
+{
+    return s->nodes[a].cut[b] || s->nodes[b].cut[a];
+}
+
 /* TCP sends again what is lost, and notices. */
 static void tell_resent(struct stage *s, int i)
 {
     for (int to = 0; to < NODES; to++) {
-        if (s->nodes[i].up[to] && (s->nodes[i].cut[to] || s->nodes[to].cut[i])) {
+        if (s->nodes[i].up[to] && is_cut(s, i, to)) {
             struct ls_event ev = {.type = LS_EV_RESENT, .u.id = stage_id_of(to)};
             stage_turn(s, i, &ev);
         }
@@ -107,6 +113,39 @@ static void show(struct stage *s)
                   i, st.primary ? "primary" : "not primary", st.config->epoch, st.config->count,
                   st.term, leader, st.last.index, st.commit,
                   st.sure_until_us > s->now_us ? ", sure" : "", st.pending, st.staged);
+    }
+}
+
+struct asker {
+    const struct stage *stage;
+    int node;
+};
+
+static bool reaches(void *ctx, const struct ls_uuid *id)
+{
+    const struct asker *a = ctx;
+
+    for (int to = 0; to < NODES; to++) {
+        struct ls_uuid other = stage_id_of(to);
+        if (ls_uuid_equal(&other, id)) {
+            return !is_cut(a->stage, a->node, to);
+        }
+    }
+    return false;
+}
+
+static void show_reach(struct stage *s)
+{
+    for (int i = 0; i < NODES; i++) {
+        struct asker asker = {.stage = s, .node = i};
+        struct ls_core_status st;
+
+        if (s->nodes[i].running) {
+            ls_core_get_status(s->nodes[i].core, &st);
+            stage_say(s, "n%d: backed %" PRId64 " ms ago, reaches a %s", i, st.unbacked_us / 1000,
+                      ls_core_is_minority(s->nodes[i].core, reaches, &asker) ? "minority"
+                                                                             : "majority");
+        }
     }
 }
 
@@ -223,6 +262,8 @@ static bool command(struct stage *s, const char *line)
         live(s, n);
     } else if (strcmp(word, "show") == 0) {
         show(s);
+    } else if (strcmp(word, "reach") == 0) {
+        show_reach(s);
     } else if (sscanf(line, "connect n%d n%d", &a, &b) == 2) {
         stage_connect(s, a, b, true, false);
     } else if (sscanf(line, "disconnect n%d n%d %63s", &a, &b, rest) >= 2) {

@@ -97,6 +97,11 @@ uint32_t ls_tcp_lost_packets(const struct ls_tcp *t)
     return ls_tcp_info_lost(t->fd);
 }
 
+bool ls_tcp_awaits_ack(const struct ls_tcp *t, uint64_t *acked_bytes)
+{
+    return ls_tcp_info_awaits_ack(t->fd, acked_bytes);
+}
+
 /* ---- connections ---- */
 
 /* A socket that looks for a free port of its own may find the very one that it dials (TCP's

@@ -63,6 +63,9 @@ bool ls_tcp_is_secure(const struct ls_tcp *t);
 /* Packets that the network has lost, ours or the other side's, as far as it shows; may fall a
  * little, when one was only late. */
 uint32_t ls_tcp_lost_packets(const struct ls_tcp *t);
+/* Whether the other machine owes an acknowledgement, which its kernel gives also for a process that
+ * stands still; and how much it has acknowledged so far. False when that is not known. */
+bool ls_tcp_awaits_ack(const struct ls_tcp *t, uint64_t *acked_bytes);
 /* Looks without taking: LS_OK and the first byte, or as ls_tcp_read(). Before ls_tcp_secure(). */
 enum ls_rc ls_tcp_peek(struct ls_tcp *t, uint8_t *first, struct ls_error *err);
 

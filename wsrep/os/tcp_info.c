@@ -22,3 +22,15 @@ uint32_t ls_tcp_info_lost(int fd)
     }
     return lost + info.tcpi_rcv_ooopack;
 }
+
+bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
+{
+    struct tcp_info info = {0};
+    socklen_t len = sizeof(info);
+
+    (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);
+    *acked_bytes = info.tcpi_bytes_acked;
+    /* A closed window is an answer: its process does not read. Probes ask whether it is closed
+     * still, or stand for what cannot leave for want of a route; each answer clears them. */
+    return (info.tcpi_unacked > 0 && info.tcpi_snd_wnd > 0) || info.tcpi_probes > 0;
+}

@@ -1,10 +1,13 @@
 #ifndef LS_OS_TCP_INFO_H
 #define LS_OS_TCP_INFO_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Packets that this side had to send again, and those that came out of order, as they do when the
  * other side has to. May fall a little. 0: not known. */
 uint32_t ls_tcp_info_lost(int fd);
+/* See ls_tcp_awaits_ack(). */
+bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes);
 
 #endif

@@ -1,0 +1,44 @@
+#include "plugin/provider/ready.h"
+
+#include "plugin/provider/host.h"
+
+#include "wsrep/base/log.h"
+
+void ls_ready_init(struct ls_ready *r)
+{
+    *r = (struct ls_ready){0};
+    ls_mutex_init(&r->lock);
+}
+
+void ls_ready_destroy(struct ls_ready *r)
+{
+    ls_mutex_destroy(&r->lock);
+}
+
+void ls_ready_take(struct ls_ready *r)
+{
+    ls_mutex_lock(&r->lock);
+    r->ours = true;
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_ready_give_back(struct ls_ready *r)
+{
+    ls_mutex_lock(&r->lock);
+    r->ours = r->refusing = false;
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_ready_follow(struct ls_ready *r, bool minority)
+{
+    ls_mutex_lock(&r->lock);
+    bool changed = r->ours && (minority || r->refusing) && ls_host_set_ready(!minority);
+    r->refusing = minority && (r->refusing || changed);
+    ls_mutex_unlock(&r->lock);
+    if (changed && minority) {
+        ls_info("This node reaches no majority of the members: new statements get error 1047. "
+                "Commits that are under way wait for the others until evs.suspect_timeout is over");
+    } else if (changed) {
+        ls_info("This node reaches a majority of the members again, and takes statements");
+    }
+}
