@@ -297,6 +297,30 @@ static void test_submit_in_pieces(void **state)
 
 /* One peer sleeps in every message: its queue fills up to the limit, the other hears all at once.
  */
+struct reach_call {
+    const struct node *to;
+    bool reached;
+};
+
+static void do_reach(struct node *n, void *arg)
+{
+    struct reach_call *call = arg;
+
+    call->reached = ls_net_reaches(n->net, &call->to->id, 500000);
+}
+
+/* Asked as the engine does, for twice the limit. */
+static bool stays_in_reach(struct node *n, const struct node *to)
+{
+    struct reach_call call = {.to = to, .reached = true};
+
+    for (int i = 0; i < 100 && call.reached; i++) {
+        node_call(n, do_reach, &call);
+        ls_thread_sleep(10000);
+    }
+    return call.reached;
+}
+
 static void test_slow_reader(void **state)
 {
     struct node_options opt = {.id = 1, .incarnation = 1, .queue_limit_bytes = 1 << 20};
@@ -310,7 +334,7 @@ static void test_slow_reader(void **state)
     enum ls_rc rc = LS_OK;
 
     (void)state;
-    slow->stall_us = 100000;
+    slow->stall_us = 1500000;
     node_know(slow, a);
     node_know(fast, a);
     assert_connected(a, slow);
@@ -319,6 +343,7 @@ static void test_slow_reader(void **state)
         rc = node_send(a, slow, &msg, &payload);
     }
     assert_int_equal(rc, LS_E_BUSY);
+    assert_true(stays_in_reach(a, slow)); /* its window is closed */
     node_send_numbers(a, fast, 0, 999);
     wanted = 1000;
     assert_true(node_wait(fast, a, has_messages));
