@@ -19,8 +19,9 @@
  * wait timeout", in the place of any other than this one and 1213. */
 #define ER_ERROR_DURING_COMMIT 1180
 
-/* The server's variable of this name. Other processes that load us have none. */
+/* The server's variables of these names. Other processes that load us have none. */
 extern char wsrep_gtid_mode __attribute__((weak));
+extern const volatile char wsrep_restart_slave __attribute__((weak));
 
 /* The server's own way to its service manager (libsystemd), where it was built with one. */
 extern int sd_notify(int unset_environment, const char *state) __attribute__((weak));
@@ -77,6 +78,11 @@ extern void wsrep_thd_UNLOCK(const void *connection) __attribute__((weak));
 bool ls_host_gtid_mode(void)
 {
     return &wsrep_gtid_mode != NULL && wsrep_gtid_mode != 0;
+}
+
+bool ls_host_restarts_replica(void)
+{
+    return &wsrep_restart_slave != NULL && wsrep_restart_slave != 0;
 }
 
 void ls_host_tell_manager(const char *status)

@@ -9,6 +9,8 @@
 /* Sets wsrep_ready: while it is off statements get error 1047. False: it was so, or there is none.
  */
 bool ls_host_set_ready(bool ready);
+/* wsrep_restart_slave: an asynchronous replica that 1047 has stopped goes on with the next view. */
+bool ls_host_restarts_replica(void);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_host_connection(void);
 /* What systemd shows of the service (`systemctl status`); nothing without systemd. */

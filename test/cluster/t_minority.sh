@@ -59,12 +59,15 @@ must cluster_wait_size 4 1 2 3 4
 for i in 1 2 3 4; do must node_wait "$i"; done
 
 # Once it is non-primary it is the server's word that counts: a majority within reach is not yet a component.
-log_mark 1
-must spaces_split 1
-refuses 1
-expect "node1 turns non-primary" wait_until 30 not_primary 1
+# node2 could be an asynchronous replica, which nothing but a view would start again after a 1047.
+must sql 2 "SET GLOBAL wsrep_restart_slave=ON"
+log_mark 1 2
+must spaces_split 1 2
+expect "node1 refuses" wait_until 20 log_adds 1 "$REFUSES"
+for i in 1 2; do expect "node$i turns non-primary" wait_until 30 not_primary "$i"; done
+expect "node2 has refused nothing before" never_refused 2
 must spaces_join
-must node_wait 1
+for i in 1 2 3 4; do must node_wait "$i"; done
 takes_again 1 "after the view"
 expect "since it was synced, and not before" eval '! log_adds 1 "reaches a majority"'
 expect "the same rows everywhere" tables_equal "1 2 3 4" t.k
