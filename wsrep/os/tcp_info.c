@@ -30,7 +30,8 @@ bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
 
     (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);
     *acked_bytes = info.tcpi_bytes_acked;
-    /* A closed window is an answer: its process does not read. Probes ask whether it is closed
-     * still, or stand for what cannot leave for want of a route; each answer clears them. */
-    return (info.tcpi_unacked > 0 && info.tcpi_snd_wnd > 0) || info.tcpi_probes > 0;
+    /* A closed window is an answer: its process does not read. That a probe of it gets none says
+     * nothing, Linux answers two a second at most (tcp_invalid_ratelimit). With an open one, probes
+     * stand for what cannot leave for want of a route. */
+    return info.tcpi_snd_wnd > 0 && (info.tcpi_unacked > 0 || info.tcpi_probes > 0);
 }

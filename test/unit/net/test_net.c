@@ -309,12 +309,12 @@ static void do_reach(struct node *n, void *arg)
     call->reached = ls_net_reaches(n->net, &call->to->id, 500000);
 }
 
-/* Asked as the engine does, for twice the limit. */
+/* Asked as the engine does, for the time of TCP's first three probes of a closed window. */
 static bool stays_in_reach(struct node *n, const struct node *to)
 {
     struct reach_call call = {.to = to, .reached = true};
 
-    for (int i = 0; i < 100 && call.reached; i++) {
+    for (int i = 0; i < 200 && call.reached; i++) {
         node_call(n, do_reach, &call);
         ls_thread_sleep(10000);
     }
@@ -334,7 +334,7 @@ static void test_slow_reader(void **state)
     enum ls_rc rc = LS_OK;
 
     (void)state;
-    slow->stall_us = 1500000;
+    slow->stall_us = 2500000;
     node_know(slow, a);
     node_know(fast, a);
     assert_connected(a, slow);
