@@ -123,6 +123,8 @@ any_log_says() {
     return 1
 }
 
+not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
+
 # ends_within SECONDS NODE: the server ends by itself.
 ends_within() { wait_until "$1" node_is_dead "$2"; }
 

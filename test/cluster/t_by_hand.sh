@@ -7,7 +7,6 @@ must cluster_start 3
 must keys_table 1 t.k
 must sql 1 "INSERT INTO t.k VALUES ('before')"
 must tables_equal "1 2 3" t.k
-not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
 weighs() { [ "$(status "$1" wsrep_cluster_weight)" = "$2" ]; }
 
 node_kill 1

@@ -7,7 +7,6 @@ must spaces_make 3
 must cluster_start 3
 must keys_table 1 t.k
 pid=$(node_pid 3)
-not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
 
 log_mark 3
 must space_cut 3

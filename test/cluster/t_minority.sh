@@ -10,7 +10,6 @@ must keys_table 1 t.k
 must tables_equal "1 2 3 4" t.k
 REFUSES="reaches no majority"
 ready_is() { [ "$(status "$1" wsrep_ready)" = "$2" ]; }
-not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
 never_refused() { ! log_adds "$1" "$REFUSES"; }
 
 refuses() {

@@ -7,8 +7,7 @@ must sql 1 "INSERT INTO t.k VALUES ('before')"
 must tables_equal "1 2 3" t.k
 node_kill 2
 node_kill 3
-not_primary() { [ "$(status 1 wsrep_cluster_status)" = non-Primary ]; }
-expect "the one left is not primary" wait_until 30 not_primary
+expect "the one left is not primary" wait_until 30 not_primary 1
 expect "and refuses writes with 1047" refused 1047 1 "INSERT INTO t.k VALUES ('minority')"
 expect "and reads" refused 1047 1 "SELECT * FROM t.k"
 expect_same "its state is Initialized" Initialized "$(status 1 wsrep_local_state_comment)"

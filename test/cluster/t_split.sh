@@ -7,7 +7,6 @@ must spaces_make 4
 must cluster_start 4
 must keys_table 1 t.k
 pids="$(node_pid 1) $(node_pid 2) $(node_pid 3) $(node_pid 4)"
-not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
 
 load_start a 1 t.k
 load_start c 3 t.k

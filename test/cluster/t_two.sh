@@ -6,7 +6,6 @@ NODE_OPTIONS="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S;"
 NODES=2
 must cluster_start 2
 must keys_table 1 t.k
-not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
 for how in recovered bare; do
     must sql 1 "INSERT INTO t.k VALUES ('$how')"
     must tables_equal "1 2" t.k
