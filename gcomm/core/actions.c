@@ -48,7 +48,7 @@ struct ls_msg *core_send(struct ls_core *c, const struct ls_uuid *to, enum ls_ms
     return m;
 }
 
-void core_log(struct ls_core *c, enum ls_log_level level, const char *fmt, ...)
+void core_log(struct ls_core *c, enum ls_logger_level level, const char *fmt, ...)
 {
     struct ls_action *a = core_act(c, LS_ACT_LOG);
     va_list ap;

@@ -71,7 +71,7 @@ static void take_eviction(struct ls_core *c, const struct ls_uuid *id)
 void core_evict(struct ls_core *c, const struct ls_uuid *id)
 {
     if (ls_uuid_equal(id, &c->me.id)) {
-        core_log(c, LS_LOG_WARN, "evs.evict names this node itself: ask another member");
+        core_log(c, LS_LOGGER_WARN, "evs.evict names this node itself: ask another member");
         return;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -110,7 +110,7 @@ void core_on_change(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     }
     if (m->u.change.kind == LS_CHANGE_EVICT && c->role == LS_ROLE_LEADER &&
         ls_uuid_equal(&m->u.change.id, &c->me.id)) {
-        core_log(c, LS_LOG_WARN,
+        core_log(c, LS_LOGGER_WARN,
                  "evs.evict of %s names this node, which leads: another one is to "
                  "lead, and to remove it",
                  LS_UUID_STR(&p->id));

@@ -194,7 +194,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_on_spare(c, p, m);
         break;
     default:
-        core_log(c, LS_LOG_WARN, "message of unknown type %u from %s ignored", m->type,
+        core_log(c, LS_LOGGER_WARN, "message of unknown type %u from %s ignored", m->type,
                  LS_UUID_STR(from));
         break;
     }
@@ -323,7 +323,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_REFORM:
         if (c->primary) {
-            core_log(c, LS_LOG_INFO, "this node is in a primary component already");
+            core_log(c, LS_LOGGER_INFO, "this node is in a primary component already");
         } else {
             core_reform(c);
         }

@@ -261,7 +261,7 @@ struct ls_action {
             struct ls_uuid leader; /* zero: none known */
         } role;
         struct {
-            uint8_t level; /* enum ls_log_level */
+            uint8_t level; /* enum ls_logger_level */
             char text[400];
         } log; /* LOG, LEFT */
     } u;

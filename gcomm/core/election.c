@@ -424,7 +424,7 @@ void core_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct l
     } else if (!core_pos_at(c, pos->index, &mine)) {
         return;
     } else if (!ls_hash128_equal(mine.chain, pos->chain)) {
-        core_log(c, LS_LOG_ERROR, "candidate %s has another history at entry %llu",
+        core_log(c, LS_LOGGER_ERROR, "candidate %s has another history at entry %llu",
                  LS_UUID_STR(from), (unsigned long long)pos->index);
         return;
     }
@@ -470,7 +470,7 @@ void core_on_entries(struct ls_core *c, const struct ls_uuid *from, const struct
     core_reset_election(c);
     if (!core_prev_fits(c, &m->u.append.prev) || !core_take_entries(c, m, false, &need_payload)) {
         if (c->role != LS_ROLE_LEFT) {
-            core_log(c, LS_LOG_WARN, "cannot adopt the log of %s", LS_UUID_STR(from));
+            core_log(c, LS_LOGGER_WARN, "cannot adopt the log of %s", LS_UUID_STR(from));
             core_become_follower(c, &ls_uuid_zero);
         }
         return;
@@ -516,7 +516,7 @@ void core_become_leader(struct ls_core *c)
     core_lease_doubt(c);
     c->handed_us = 0;
     core_act_role(c);
-    core_log(c, LS_LOG_INFO, "leader of term %llu from log entry %llu on",
+    core_log(c, LS_LOGGER_INFO, "leader of term %llu from log entry %llu on",
              (unsigned long long)c->term, (unsigned long long)c->last.index + 1);
     if (c->reforming) {
         core_reform_lead(c);

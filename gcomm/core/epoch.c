@@ -161,14 +161,14 @@ static void warn_of_twin(struct ls_core *c, const struct peer *p)
     struct epoch mine = epoch_of(&c->latest);
 
     if (!core_epoch_is_elsewhere(c, p)) {
-        core_log(c, LS_LOG_ERROR,
+        core_log(c, LS_LOGGER_ERROR,
                  "%s belongs to another primary component of this cluster (epoch %llu, ours %llu): "
                  "stop the servers of one of the two and start them again; what was written there "
                  "since they parted is given up",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
                  (unsigned long long)mine.number);
     } else {
-        core_log(c, LS_LOG_ERROR,
+        core_log(c, LS_LOGGER_ERROR,
                  "another cluster has this name (%s, ours %s): stop one of the two, remove "
                  "grastate.dat there and start it without --wsrep-new-cluster, what was written "
                  "there is given up, or change its wsrep_cluster_name",
@@ -214,7 +214,7 @@ void core_on_epoch(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     }
     if (core_epoch_outlived(c) &&
         (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP)) {
-        core_log(c, LS_LOG_INFO,
+        core_log(c, LS_LOGGER_INFO,
                  "%s belongs to epoch %llu of this cluster, this node only to %llu: it forms no "
                  "component without the other, but joins it",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
@@ -364,11 +364,11 @@ void core_reform(struct ls_core *c)
     if (!may_reform(c, &why)) {
         c->highest = highest;
         c->epoch_given_up = given_up;
-        core_log(c, LS_LOG_WARN, "this node cannot form a primary component: %s", why);
+        core_log(c, LS_LOGGER_WARN, "this node cannot form a primary component: %s", why);
         return;
     }
     if (c->reform_until_us == 0) {
-        core_log(c, LS_LOG_INFO,
+        core_log(c, LS_LOGGER_INFO,
                  "forming a primary component of the members that can be reached, without a "
                  "majority of the last one");
     }
@@ -383,7 +383,7 @@ void core_reform_tick(struct ls_core *c)
         return;
     }
     if (c->now_us >= c->reform_until_us || core_epoch_outlived(c)) {
-        core_log(c, LS_LOG_WARN, "no primary component could be formed");
+        core_log(c, LS_LOGGER_WARN, "no primary component could be formed");
         c->reform_until_us = 0;
         if (c->primary) {
             core_nonprimary(c);
@@ -471,7 +471,7 @@ bool core_reform_would_lose(struct ls_core *c)
     if (better == NULL) {
         return false;
     }
-    core_log(c, LS_LOG_WARN,
+    core_log(c, LS_LOGGER_WARN,
              "%s can be reached and has more than this node: no primary component is formed here. "
              "Form it there, or stop that one first if its data are to go",
              LS_UUID_STR(&better->id));
@@ -534,7 +534,7 @@ void core_reform_lead(struct ls_core *c)
     next.epoch = (next.epoch > c->epoch_given_up ? next.epoch : c->epoch_given_up) + 1;
     next.epoch_id = ls_uuid_generate(&c->prng);
     core_adopt_config(c, &next, c->config_index); /* nothing that was pending counts any more */
-    core_log(c, LS_LOG_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,
+    core_log(c, LS_LOGGER_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,
              next.count);
     core_propose_config(c, &next, true, true);
 }

@@ -97,7 +97,7 @@ static void note_verdict(struct ls_core *c, const struct ls_entry *e)
         e->verdict != LS_VERDICT_UNKNOWN) {
         return;
     }
-    core_log(c, LS_LOG_INFO,
+    core_log(c, LS_LOGGER_INFO,
              "entry %llu came without its verdict, which cannot be found here: asking to be let in "
              "again",
              (unsigned long long)e->index);
@@ -225,7 +225,7 @@ static bool history_differs(struct ls_core *c, const struct ls_msg *m)
 static void give_up_history(struct ls_core *c, const struct ls_uuid *from)
 {
     if (!c->need_state) {
-        core_log(c, LS_LOG_ERROR,
+        core_log(c, LS_LOGGER_ERROR,
                  "%s leads a component that parted from this node's history: what was written here "
                  "since then is given up, this node needs a state transfer",
                  LS_UUID_STR(from));
@@ -291,8 +291,8 @@ void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct 
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
-        core_log(c, LS_LOG_ERROR, "%s claims to lead my own term %llu: ignored", LS_UUID_STR(from),
-                 (unsigned long long)c->term);
+        core_log(c, LS_LOGGER_ERROR, "%s claims to lead my own term %llu: ignored",
+                 LS_UUID_STR(from), (unsigned long long)c->term);
         return;
     }
     if (c->role != LS_ROLE_FOLLOWER || !ls_uuid_equal(&c->leader, from)) {
@@ -313,7 +313,7 @@ void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct 
     }
     if (!ok) {
         if (!need_payload) {
-            core_log(c, LS_LOG_WARN, "leader %s sent entries that do not follow each other",
+            core_log(c, LS_LOGGER_WARN, "leader %s sent entries that do not follow each other",
                      LS_UUID_STR(from));
         }
         end = c->last.index < end ? c->last.index : m->u.append.prev.index;

@@ -5,7 +5,7 @@
 
 #include "gcomm/core/core.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/base/prng.h"
 
 #define PEERS_MAX (2 * LS_MAX_MEMBERS)
@@ -414,7 +414,7 @@ struct ls_core {
 /* actions.c */
 struct ls_action *core_act(struct ls_core *c, enum ls_action_type type);
 struct ls_msg *core_send(struct ls_core *c, const struct ls_uuid *to, enum ls_msg_type type);
-void core_log(struct ls_core *c, enum ls_log_level level, const char *fmt, ...)
+void core_log(struct ls_core *c, enum ls_logger_level level, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void *core_scratch(struct ls_core *c, size_t size);
 void core_act_role(struct ls_core *c);

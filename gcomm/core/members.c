@@ -69,7 +69,7 @@ void core_start_join(struct ls_core *c, bool need_state)
     }
 }
 
-static void end(struct ls_core *c, enum ls_log_level level, const char *text)
+static void end(struct ls_core *c, enum ls_logger_level level, const char *text)
 {
     struct ls_action *a;
 
@@ -89,12 +89,12 @@ static void end(struct ls_core *c, enum ls_log_level level, const char *text)
 
 void core_left(struct ls_core *c, const char *text)
 {
-    end(c, LS_LOG_INFO, text);
+    end(c, LS_LOGGER_INFO, text);
 }
 
 void core_failed(struct ls_core *c, const char *text)
 {
-    end(c, LS_LOG_ERROR, text);
+    end(c, LS_LOGGER_ERROR, text);
 }
 
 void core_start_leave(struct ls_core *c)
@@ -205,7 +205,7 @@ void core_rebase_voters(struct ls_core *c)
         }
         welcome_to(c, p, false, &base, &joined, &c->committed)->flags = LS_WELCOME_VOTER;
         p->rebased_us = c->now_us;
-        core_log(c, LS_LOG_INFO,
+        core_log(c, LS_LOGGER_INFO,
                  "nothing is committed without %s, whose log ends before ours begins: it begins "
                  "anew there",
                  LS_UUID_STR(&p->id));
@@ -274,7 +274,7 @@ void core_config_committed(struct ls_core *c, const struct ls_config *before, ui
         c->removed = true;
     } else if (me == NULL && !c->want_join) {
         /* the others took us for dead: ask to be let in again */
-        core_log(c, LS_LOG_INFO, "the group has removed this node: asking to be let in again");
+        core_log(c, LS_LOGGER_INFO, "the group has removed this node: asking to be let in again");
         if (c->primary) {
             core_nonprimary(c);
         }
@@ -331,7 +331,7 @@ static void tell_kept(struct ls_core *c, const struct peer *p)
     }
     c->kept_from = p->epoch.group;
     core_log(
-        c, LS_LOG_ERROR,
+        c, LS_LOGGER_ERROR,
         "%s is in a cluster of another history (%s), which an empty node has founded; the data "
         "here are of %s and are not given up for that by themselves: stop its servers if the "
         "data here are the right ones; if not, remove grastate.dat here and start again",
@@ -420,7 +420,7 @@ static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struc
     if (m->term > c->term) {
         core_set_term(c, m->term);
     }
-    core_log(c, LS_LOG_INFO,
+    core_log(c, LS_LOGGER_INFO,
              "the log here ends at entry %llu, the leader's begins at %llu: it begins anew there, "
              "so that the group can go on; a state transfer follows",
              (unsigned long long)c->last.index, (unsigned long long)base->index);
@@ -439,7 +439,7 @@ void core_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct
         return;
     }
     if (!is_sound_welcome(m) || (other && m->u.welcome.from_log)) {
-        core_log(c, LS_LOG_WARN, "%s lets us in with positions that cannot be: ignored",
+        core_log(c, LS_LOGGER_WARN, "%s lets us in with positions that cannot be: ignored",
                  LS_UUID_STR(from));
         return;
     }
@@ -456,7 +456,7 @@ void core_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct
         /* Our log is of another history, whose data are given up for this one's: terms and votes
          * count within a history. Here we begin as a learner, promised nothing to anybody. */
         if (!c->need_state) {
-            core_log(c, LS_LOG_INFO,
+            core_log(c, LS_LOGGER_INFO,
                      "the cluster is another one than this node's last (history %s, not %s): what "
                      "this node kept of that is given up",
                      LS_UUID_STR(&config->group), LS_UUID_STR(&c->latest.group));
@@ -519,7 +519,7 @@ static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *
     }
     p->refusal_told = m->u.refuse.reason;
     p->refusal_told_us = c->now_us;
-    core_log(c, LS_LOG_INFO, "%s says: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
+    core_log(c, LS_LOGGER_INFO, "%s says: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
 }
 
 void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
@@ -553,7 +553,8 @@ void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
         break;
     default:
         if (c->want_join) {
-            core_log(c, LS_LOG_ERROR, "%s refuses us: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
+            core_log(c, LS_LOGGER_ERROR, "%s refuses us: %s", LS_UUID_STR(&p->id),
+                     m->u.refuse.text);
             core_left(c, m->u.refuse.text);
         }
         break;

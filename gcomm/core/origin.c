@@ -87,7 +87,7 @@ void core_origin_tick(struct ls_core *c)
         !core_majority(c, is_there) || !nobody_else(c, &c->old) || !nobody_else(c, &c->latest)) {
         return;
     }
-    core_log(c, LS_LOG_WARN,
+    core_log(c, LS_LOGGER_WARN,
              "all members died in the middle of a statement that runs on all nodes (DDL), and none "
              "has it whole: this node runs it again, and the others copy its data");
     c->need_state = false;

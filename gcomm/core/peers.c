@@ -55,7 +55,7 @@ void core_on_peer_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incar
     bool fresh;
 
     if (p == NULL) {
-        core_log(c, LS_LOG_WARN, "too many peers: %s is not taken in", LS_UUID_STR(id));
+        core_log(c, LS_LOGGER_WARN, "too many peers: %s is not taken in", LS_UUID_STR(id));
         return;
     }
     p->up = true;
@@ -161,7 +161,7 @@ static void recheck_ack(struct ls_core *c, struct peer *p)
         return;
     }
     if (!ls_hash128_equal(mine.chain, p->ack.chain)) {
-        core_log(c, LS_LOG_ERROR,
+        core_log(c, LS_LOGGER_ERROR,
                  "member %s acknowledges entry %llu with another history: not counted",
                  LS_UUID_STR(&p->id), (unsigned long long)p->ack.index);
         p->ack_term = 0;

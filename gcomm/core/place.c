@@ -223,7 +223,7 @@ static void hand_to_synced(struct ls_core *c)
     p = find_synced(c);
     if (p != NULL) {
         c->place_unfit_us = c->now_us + SAMPLE_US - UNFIT_US; /* until it is asked once more */
-        core_log(c, LS_LOG_INFO,
+        core_log(c, LS_LOGGER_INFO,
                  "this node leads and is desynced, read-only or out of rotation: %s may lead from "
                  "now on",
                  LS_UUID_STR(&p->id));
@@ -318,7 +318,7 @@ static void hand_over_for_link(struct ls_core *c)
         return;
     }
     if (!core_place_is_spared(c)) {
-        core_log(c, LS_LOG_WARN,
+        core_log(c, LS_LOGGER_WARN,
                  "this node leads, and the answers of too many others come late again and again "
                  "(is its network sound?): %s may lead from now on",
                  LS_UUID_STR(&p->id));
@@ -351,7 +351,7 @@ void core_place_tick(struct ls_core *c)
         return;
     }
     c->place_streak = 0;
-    core_log(c, LS_LOG_INFO,
+    core_log(c, LS_LOGGER_INFO,
              "%s makes nearly all write-sets and is %.1f ms away: it may lead from now on",
              LS_UUID_STR(&writer->id), (double)writer->way_us / 1000);
     core_hand_over(c, &writer->id);

@@ -198,10 +198,10 @@ static void log_removals(struct ls_core *c, const struct ls_config *next)
             continue;
         }
         if (is_dead(c, m)) {
-            core_log(c, LS_LOG_INFO, "suspecting node: %s (%s) %s: removing it from the group",
+            core_log(c, LS_LOGGER_INFO, "suspecting node: %s (%s) %s: removing it from the group",
                      LS_UUID_STR(&m->id), m->name, why_dead(c, &m->id));
         } else if (m->addr[0] != '\0' && in_place != NULL) {
-            core_log(c, LS_LOG_INFO, "%s (%s) comes in the place of %s: removing that one",
+            core_log(c, LS_LOGGER_INFO, "%s (%s) comes in the place of %s: removing that one",
                      LS_UUID_STR(&in_place->id), in_place->name, LS_UUID_STR(&m->id));
         }
     }

@@ -82,7 +82,7 @@ static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct c
         LS_ASSERT(!"not a control entry");
     }
     if (rc != LS_OK) {
-        core_log(c, LS_LOG_ERROR, "log entry %llu: %s", (unsigned long long)e->index, err.text);
+        core_log(c, LS_LOGGER_ERROR, "log entry %llu: %s", (unsigned long long)e->index, err.text);
         return false;
     }
     return true;

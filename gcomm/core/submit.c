@@ -528,7 +528,8 @@ void core_on_submit(struct ls_core *c, struct peer *p, const struct ls_msg *m)
         struct ls_member_state s;
         if (ls_member_state_decode(m->u.submit.payload, m->u.submit.size, &s, NULL) != LS_OK ||
             !ls_uuid_equal(&s.id, &p->id)) {
-            core_log(c, LS_LOG_WARN, "member %s sent a state report that is not its own: ignored",
+            core_log(c, LS_LOGGER_WARN,
+                     "member %s sent a state report that is not its own: ignored",
                      LS_UUID_STR(&p->id));
             return;
         }

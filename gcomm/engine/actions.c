@@ -451,7 +451,7 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
 
 /* The core knows members by their uuids, people by their names: that of the first goes behind it.
  */
-static void log_with_name(const struct ls_engine *e, enum ls_log_level level, const char *text)
+static void log_with_name(const struct ls_engine *e, enum ls_logger_level level, const char *text)
 {
     for (size_t i = 0; i < e->peer_count; i++) {
         const struct engine_peer *p = &e->peers[i];
@@ -462,11 +462,11 @@ static void log_with_name(const struct ls_engine *e, enum ls_log_level level, co
         }
         end += LS_UUID_STR_SIZE - 1;
         if (strncmp(end, " (", 2) != 0) { /* the core has put it there itself */
-            ls_log(level, "%.*s (%s)%s", (int)(end - text), text, p->name, end);
+            ls_logger_write(level, "%.*s (%s)%s", (int)(end - text), text, p->name, end);
             return;
         }
     }
-    ls_log(level, "%s", text);
+    ls_logger_write(level, "%s", text);
 }
 
 static void perform(struct ls_engine *e, const struct ls_action *a)
@@ -503,7 +503,7 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         engine_stage_drop(e, &a->u.sub);
         break;
     case LS_ACT_LEFT:
-        e->failed |= a->u.log.level == LS_LOG_ERROR;
+        e->failed |= a->u.log.level == LS_LOGGER_ERROR;
         engine_finish(e, a->u.log.text);
         break;
     case LS_ACT_ROLE:
@@ -511,7 +511,7 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         e->config_dirty = true;
         break;
     case LS_ACT_LOG:
-        log_with_name(e, (enum ls_log_level)a->u.log.level, a->u.log.text);
+        log_with_name(e, (enum ls_logger_level)a->u.log.level, a->u.log.text);
         break;
     default:
         LS_ASSERT(!"an action we do not know");

@@ -13,7 +13,7 @@
  * or is of an epoch after it: what that has acknowledged would be given up. */
 #include "gcomm/engine/internal.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <stdio.h>
 

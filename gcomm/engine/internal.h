@@ -15,7 +15,7 @@
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/loop.h"
 #include "wsrep/os/thread.h"

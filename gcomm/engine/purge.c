@@ -10,7 +10,7 @@
  * the present one could not end otherwise, is the next one, and the oldest one the next spare. */
 #include "gcomm/engine/internal.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #define KEEP_SECONDS 60

@@ -7,7 +7,7 @@
  * majority without us, and one after the other, since disks may be shared. */
 #include "gcomm/engine/internal.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #define MEBIBYTE (UINT64_C(1) << 20)

@@ -8,7 +8,7 @@
 #include "gcomm/log/log_internal.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>

@@ -6,7 +6,7 @@
  * for, or not of a list that could be read: whoever is no member is asked for then. */
 #include "gcomm/net/internal.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>

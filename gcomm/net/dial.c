@@ -5,7 +5,7 @@
  * the node that is known or expected there is not connected. */
 #include "gcomm/net/internal.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>

@@ -11,7 +11,7 @@
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"

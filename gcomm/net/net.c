@@ -1,7 +1,7 @@
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 #include "gcomm/options/engine_options.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
 

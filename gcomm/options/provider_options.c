@@ -2,7 +2,7 @@
 
 #include "gcomm/options/option_table.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/base/uuid.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/thread.h"
@@ -203,7 +203,7 @@ static enum ls_rc derive_defaults(struct ls_options *o, struct ls_error *err)
         rc = ls_options_set_default(o, "ist.recv_addr", ls_options_get_text(o, "base_host"), err);
     }
     if (rc == LS_OK) {
-        ls_log_set_level(ls_options_get_bool(o, "debug") ? LS_LOG_DEBUG : LS_LOG_INFO);
+        ls_logger_set_level(ls_options_get_bool(o, "debug") ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
     }
     return rc;
 }
@@ -299,8 +299,9 @@ static enum ls_rc load_pair(struct ls_options *o, const struct ls_option_pair *p
         rc = ls_options_set(o, pair->name, pair->value, LS_OPT_START, NULL, err);
     }
     if (rc == LS_E_NOTFOUND) {
-        ls_log(unknown_ok ? LS_LOG_WARN : LS_LOG_ERROR, "there is no option '%.100s'%s", pair->name,
-               unknown_ok ? ": ignored" : ", please correct wsrep_provider_options");
+        ls_logger_write(unknown_ok ? LS_LOGGER_WARN : LS_LOGGER_ERROR,
+                        "there is no option '%.100s'%s", pair->name,
+                        unknown_ok ? ": ignored" : ", please correct wsrep_provider_options");
         if (!unknown_ok && unknown->code == LS_OK) {
             ls_error_set(unknown, LS_E_NOTFOUND, "there is no option '%.100s'", pair->name);
         }
@@ -387,7 +388,7 @@ static enum ls_rc set_pair(struct ls_provider_options *po, const struct ls_optio
         if (strcmp(pair->name, "debug") == 0) {
             bool on = false;
             ls_option_parse_bool(pair->value, &on);
-            ls_log_set_level(on ? LS_LOG_DEBUG : LS_LOG_INFO);
+            ls_logger_set_level(on ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
         }
         if (po->hook != NULL) {
             rc = po->hook(po->hook_ctx, pair->name, pair->value, err);

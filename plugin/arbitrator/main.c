@@ -10,7 +10,7 @@
 #include "plugin/arbitrator/command.h"
 #include "plugin/arbitrator/member.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/service/service.h"
 
 #include <stdatomic.h>

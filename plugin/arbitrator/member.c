@@ -3,7 +3,7 @@
 #include "sst/donor/donor.h"
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>

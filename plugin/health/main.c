@@ -3,7 +3,7 @@
  * Exit status: 0 after TERM or INT, 1 when it could not start. */
 #include "plugin/health/command.h"
 #include "plugin/health/sql_source.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"

@@ -1,6 +1,6 @@
 #include "plugin/health/sql_source.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
 

@@ -3,7 +3,7 @@
 #include "gcomm/options/engine_options.h"
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 

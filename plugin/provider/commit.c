@@ -4,7 +4,7 @@
 #include "plugin/provider/storage.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #define FRAGMENT_TELL_US 60000000

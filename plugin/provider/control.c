@@ -5,7 +5,7 @@
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <math.h>
 #include <stdio.h>

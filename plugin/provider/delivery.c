@@ -3,7 +3,7 @@
 #include "plugin/provider/provider.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #define RETRY_US 10000

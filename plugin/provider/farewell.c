@@ -7,7 +7,7 @@
  * has written everything. The shared object stays loaded for this (nodelete). */
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -28,7 +28,7 @@ static void at_exit(void)
 
     ls_mutex_lock(&farewell.lock);
     if (farewell.due) {
-        ls_log_set_sink(NULL); /* the server's log is closed */
+        ls_logger_set_sink(NULL); /* the server's log is closed */
         if (ls_saved_state_open(farewell.dir, &file, &found, NULL) == LS_OK) {
             ls_saved_state_set(file, &farewell.state, NULL);
             ls_saved_state_close(file);

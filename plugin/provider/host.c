@@ -3,7 +3,7 @@
 #include "plugin/provider/statement.h"
 
 #include "gcomm/engine/engine.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/process.h"
 
 #include <stdatomic.h>

@@ -2,7 +2,7 @@
  * with how far it is, one when it is done. */
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>

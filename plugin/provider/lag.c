@@ -4,7 +4,7 @@
  * again. It stays a member and keeps its vote. Members decide by their own watch. */
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <stdio.h>
 

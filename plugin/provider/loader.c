@@ -2,7 +2,7 @@
 #include "plugin/provider/provider.h"
 #include "plugin/provider/services.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <errno.h>
 #include <stdlib.h>

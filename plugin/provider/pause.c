@@ -1,6 +1,6 @@
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 /* Who was aborted between sending and its verdict still holds the server's locks that the aborter

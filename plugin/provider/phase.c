@@ -4,7 +4,7 @@
 #include "plugin/provider/storage.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
 
@@ -231,10 +231,11 @@ void ls_phase_abort(struct ls_provider *p, const char *why)
         ls_saved_state_mark_corrupt(p->saved, NULL);
     }
     /* People and the server's suites look for these words. */
-    ls_log(LS_LOG_FATAL,
-           "Will never receive state. Need to abort. %s. The server ends now: look above for the "
-           "cause, then start it again.",
-           why);
+    ls_logger_write(
+        LS_LOGGER_FATAL,
+        "Will never receive state. Need to abort. %s. The server ends now: look above for the "
+        "cause, then start it again.",
+        why);
     leave(p);
     int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;
     ls_mutex_lock(&p->lock);
@@ -263,10 +264,11 @@ void ls_phase_end_failed(struct ls_provider *p, const char *why)
     while (ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
     ls_mutex_unlock(&p->lock);
-    ls_log(LS_LOG_FATAL,
-           "This process cannot be a member any more (%s, see above). The server ends now: systemd "
-           "starts it again, under mariadbd-safe start it by hand; it gets what it missed from the "
-           "others",
-           why);
+    ls_logger_write(
+        LS_LOGGER_FATAL,
+        "This process cannot be a member any more (%s, see above). The server ends now: systemd "
+        "starts it again, under mariadbd-safe start it by hand; it gets what it missed from the "
+        "others",
+        why);
     ls_process_abort();
 }

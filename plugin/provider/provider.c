@@ -10,7 +10,7 @@
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
@@ -27,7 +27,7 @@
 
 static _Atomic(wsrep_log_cb_t) server_logger;
 
-static void log_to_server(enum ls_log_level level, const char *text)
+static void log_to_server(enum ls_logger_level level, const char *text)
 {
     wsrep_log_cb_t logger = atomic_load(&server_logger);
     if (logger != NULL) {
@@ -90,7 +90,7 @@ void ls_provider_take_settings(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     atomic_store(&p->max_ws_size, (uint64_t)s.max_ws_size);
     atomic_store(&p->optimistic_pa, s.cert_optimistic_pa);
-    ls_log_set_level(s.debug ? LS_LOG_DEBUG : LS_LOG_INFO);
+    ls_logger_set_level(s.debug ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
 }
 
 static void init_parts(struct ls_provider *p, int64_t position)
@@ -226,7 +226,7 @@ wsrep_status_t ls_provider_init(wsrep_t *self, const struct wsrep_init_args *arg
     copy_server(&p->server, args);
     ls_storage_find(p);
     atomic_store(&server_logger, args->logger_cb);
-    ls_log_set_sink(log_to_server);
+    ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
     enum ls_rc rc =
         ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err);

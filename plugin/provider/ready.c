@@ -2,7 +2,7 @@
 
 #include "plugin/provider/host.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 void ls_ready_init(struct ls_ready *r)
 {

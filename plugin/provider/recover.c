@@ -5,7 +5,7 @@
  * one, lose what only the write-set log has. */
 #include "plugin/provider/provider.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
 

@@ -8,7 +8,7 @@
 #include "plugin/provider/provider.h"
 #include "plugin/provider/purge.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <dlfcn.h>
 #include <stdint.h>

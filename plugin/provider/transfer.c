@@ -8,7 +8,7 @@
 
 #include "sst/donor/donor.h"
 #include "sst/donor/request.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 

@@ -5,7 +5,7 @@
 #include "plugin/provider/provider.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>

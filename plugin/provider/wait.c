@@ -2,7 +2,7 @@
 
 #include "plugin/provider/host.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <limits.h>

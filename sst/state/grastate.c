@@ -1,7 +1,7 @@
 #include "sst/state/grastate.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 

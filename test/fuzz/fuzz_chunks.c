@@ -171,9 +171,9 @@ static void one_event(struct ls_engine *e)
     }
 }
 
-static void drop_line(enum ls_log_level level, const char *text)
+static void drop_line(enum ls_logger_level level, const char *text)
 {
-    if (level == LS_LOG_FATAL) {
+    if (level == LS_LOGGER_FATAL) {
         fprintf(stderr, "%s\n", text);
     }
 }
@@ -183,7 +183,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct ls_engine *e = calloc(1, sizeof(*e));
 
     LS_ASSERT(e != NULL);
-    ls_log_set_sink(drop_line);
+    ls_logger_set_sink(drop_line);
     in = ls_reader_init(data, size);
     next_id = 100;
     memset(&held, 0, sizeof(held));

@@ -7,7 +7,7 @@
 #include "gcomm/log/format.h"
 #include "gcomm/log/log.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #include <stdio.h>
@@ -19,7 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static char dir[64];
 
-static void quiet(enum ls_log_level level, const char *text)
+static void quiet(enum ls_logger_level level, const char *text)
 {
     (void)level;
     (void)text;
@@ -41,7 +41,7 @@ static void prepare(void)
              access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp");
     LS_ASSERT(mkdtemp(dir) != NULL);
     atexit(remove_dir);
-    ls_log_set_sink(quiet);
+    ls_logger_set_sink(quiet);
 }
 
 static void mend_header(uint8_t *data, size_t size)

@@ -4,14 +4,14 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/arbitrator/command.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void drop(enum ls_log_level level, const char *text)
+static void drop(enum ls_logger_level level, const char *text)
 {
 }
 
@@ -74,7 +74,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size == 0) {
         return 0;
     }
-    ls_log_set_sink(drop);
+    ls_logger_set_sink(drop);
     text = malloc(size);
     LS_ASSERT(text != NULL);
     memcpy(text, data + 1, size - 1);

@@ -2,7 +2,7 @@
 
 #include "gcomm/net/internal.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <arpa/inet.h>
@@ -80,9 +80,9 @@ void __wrap_freeaddrinfo(struct addrinfo *list)
 /* ---- what it is told ---- */
 
 /* An assertion that fails is told by this line. */
-static void take_line(enum ls_log_level level, const char *text)
+static void take_line(enum ls_logger_level level, const char *text)
 {
-    if (level == LS_LOG_FATAL) {
+    if (level == LS_LOGGER_FATAL) {
         fprintf(stderr, "%s\n", text);
     }
 }
@@ -156,7 +156,7 @@ static void start_loop(void)
 {
     struct ls_hook *hook;
 
-    ls_log_set_sink(take_line);
+    ls_logger_set_sink(take_line);
     LS_ASSERT(ls_loop_create(&loop, NULL) == LS_OK);
     LS_ASSERT(ls_async_create(loop, woken, NULL, &wake) == LS_OK);
     LS_ASSERT(ls_hook_create(loop, end_turn, loop, &hook) == LS_OK);

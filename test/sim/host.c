@@ -4,7 +4,7 @@
 #include "test/sim/text.h"
 #include "test/sim/workload.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* ls-sim: runs seeds, says how fast, and how to replay what failed. */
 #include "test/sim/world.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <argp.h>
 #include <inttypes.h>

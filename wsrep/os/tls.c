@@ -1,6 +1,6 @@
 #include "wsrep/os/tls.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
@@ -159,10 +159,11 @@ static void tell_end(const struct ls_tls_files *files, const struct ls_tls_end *
     const char *file = end->authority && files->ca != NULL ? files->ca : files->cert;
 
     if (left_s < 0) {
-        ls_log(LS_LOG_ERROR,
-               "the %s %s ('%s') has expired: other nodes refuse this one. Replace the file and "
-               "FLUSH SSL (restart an arbitrator, or a server that is starting)",
-               what, end->whose, file);
+        ls_logger_write(
+            LS_LOGGER_ERROR,
+            "the %s %s ('%s') has expired: other nodes refuse this one. Replace the file and "
+            "FLUSH SSL (restart an arbitrator, or a server that is starting)",
+            what, end->whose, file);
     } else if (left_s < EXPIRY_WARN_DAYS * DAY_S) {
         ls_warn("the %s %s ('%s') expires in %d days, and no connection is made then: replace the "
                 "file and FLUSH SSL (restart an arbitrator)",

@@ -1,4 +1,4 @@
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
 
@@ -14,7 +14,7 @@ static ls_mutex lock = LS_MUTEX_STATIC;
 static FILE *file; /* NULL: stderr */
 static char *file_path;
 
-static void write_line(enum ls_log_level level, const char *text)
+static void write_line(enum ls_logger_level level, const char *text)
 {
     static const char *const names[] = {"FATAL", "ERROR", "WARN", "INFO", "DEBUG"};
     struct timeval now;
@@ -26,16 +26,16 @@ static void write_line(enum ls_log_level level, const char *text)
     strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%S", &tm);
     ls_mutex_lock(&lock);
     fprintf(file != NULL ? file : stderr, "%s.%03d %5s: %s\n", date, (int)(now.tv_usec / 1000),
-            names[level <= LS_LOG_DEBUG ? level : LS_LOG_DEBUG], text);
+            names[level <= LS_LOGGER_DEBUG ? level : LS_LOGGER_DEBUG], text);
     fflush(file != NULL ? file : stderr);
     ls_mutex_unlock(&lock);
 }
 
-static void write_syslog(enum ls_log_level level, const char *text)
+static void write_syslog(enum ls_logger_level level, const char *text)
 {
     static const int priorities[] = {LOG_CRIT, LOG_ERR, LOG_WARNING, LOG_INFO, LOG_DEBUG};
 
-    syslog(priorities[level <= LS_LOG_DEBUG ? level : LS_LOG_DEBUG], "%s", text);
+    syslog(priorities[level <= LS_LOGGER_DEBUG ? level : LS_LOGGER_DEBUG], "%s", text);
 }
 
 enum ls_rc ls_service_log_file(const char *path, struct ls_error *err)
@@ -56,14 +56,14 @@ enum ls_rc ls_service_log_file(const char *path, struct ls_error *err)
     free(file_path);
     file_path = copy;
     ls_mutex_unlock(&lock);
-    ls_log_set_sink(write_line);
+    ls_logger_set_sink(write_line);
     return LS_OK;
 }
 
 void ls_service_log_syslog(const char *ident)
 {
     openlog(ident, LOG_PID, LOG_DAEMON);
-    ls_log_set_sink(write_syslog);
+    ls_logger_set_sink(write_syslog);
 }
 
 void ls_service_log_reopen(void)

@@ -11,8 +11,8 @@
 
 /* ---- log ---- */
 
-/* Lines of ls_log() go to this file from now on, appended, with date and level; NULL: to stderr.
- * On failure the log stays where it was. */
+/* Lines of ls_logger_write() go to this file from now on, appended, with date and level; NULL: to
+ * stderr. On failure the log stays where it was. */
 enum ls_rc ls_service_log_file(const char *path, struct ls_error *err);
 /* To syslog, facility daemon. ident must live as long as the process. */
 void ls_service_log_syslog(const char *ident);

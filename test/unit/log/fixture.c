@@ -1,6 +1,6 @@
 #include "test/unit/log/fixture.h"
 
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #include <stdio.h>
@@ -22,7 +22,7 @@ static size_t context_of(void *ctx, void *buf, size_t size)
     return (size_t)snprintf(buf, size, "context at %llu", (unsigned long long)f->tail.index);
 }
 
-static void quiet(enum ls_log_level level, const char *text)
+static void quiet(enum ls_logger_level level, const char *text)
 {
     (void)level;
     (void)text;
@@ -34,7 +34,7 @@ int fixture_setup(void **state)
 
     assert_non_null(f);
     if (getenv("LS_TEST_VERBOSE") == NULL) {
-        ls_log_set_sink(quiet);
+        ls_logger_set_sink(quiet);
     }
     strcpy(f->dir, "/tmp/lockstep-test-XXXXXX");
     assert_non_null(mkdtemp(f->dir));

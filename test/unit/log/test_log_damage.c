@@ -3,7 +3,7 @@
 #include "test/unit/log/fixture.h"
 
 #include "gcomm/log/format.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #include <fcntl.h>

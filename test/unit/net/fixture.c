@@ -3,7 +3,7 @@
 #include "certs.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <arpa/inet.h>
@@ -28,7 +28,7 @@ static char lines[LINES][300];
 static size_t line_count;
 static ls_mutex line_lock = PTHREAD_MUTEX_INITIALIZER;
 
-static void keep_line(enum ls_log_level level, const char *text)
+static void keep_line(enum ls_logger_level level, const char *text)
 {
     ls_mutex_lock(&line_lock);
     if (line_count < LINES) {
@@ -54,7 +54,7 @@ int log_count(const char *text)
 
 void log_reset(void)
 {
-    ls_log_set_sink(keep_line);
+    ls_logger_set_sink(keep_line);
     ls_mutex_lock(&line_lock);
     line_count = 0;
     ls_mutex_unlock(&line_lock);

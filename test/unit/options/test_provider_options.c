@@ -1,5 +1,5 @@
 #include "gcomm/options/provider_options.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -281,7 +281,7 @@ static void test_running_node_answers_like_galera(void **state)
         assert_string_not_equal(err.text, "");
     }
     ls_provider_options_destroy(po);
-    ls_log_set_level(LS_LOG_INFO);
+    ls_logger_set_level(LS_LOGGER_INFO);
 }
 
 static void test_settings(void **state)

@@ -1,6 +1,6 @@
 #include "sst/state/grastate.h"
 #include "sst/state/gvwstate.h"
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
 #include <setjmp.h>
@@ -19,7 +19,7 @@
 
 static char dir[64], last_line[2048];
 
-static void sink(enum ls_log_level level, const char *text)
+static void sink(enum ls_logger_level level, const char *text)
 {
     snprintf(last_line, sizeof(last_line), "%s", text);
 }
@@ -27,7 +27,7 @@ static void sink(enum ls_log_level level, const char *text)
 static int make_dir(void **state)
 {
     strcpy(dir, "/tmp/ls_grastate_XXXXXX");
-    ls_log_set_sink(sink);
+    ls_logger_set_sink(sink);
     return mkdtemp(dir) == NULL;
 }
 

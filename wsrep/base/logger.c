@@ -1,4 +1,4 @@
-#include "wsrep/base/log.h"
+#include "wsrep/base/logger.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
@@ -8,31 +8,31 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static _Atomic(ls_log_sink) log_sink;
-static _Atomic int log_level = LS_LOG_INFO;
+static _Atomic(ls_logger_sink) log_sink;
+static _Atomic int log_level = LS_LOGGER_INFO;
 
-void ls_log_set_sink(ls_log_sink sink)
+void ls_logger_set_sink(ls_logger_sink sink)
 {
     atomic_store(&log_sink, sink);
 }
 
-void ls_log_set_level(enum ls_log_level level)
+void ls_logger_set_level(enum ls_logger_level level)
 {
     atomic_store(&log_level, (int)level);
 }
 
-bool ls_log_enabled(enum ls_log_level level)
+bool ls_logger_enabled(enum ls_logger_level level)
 {
     return (int)level <= atomic_load_explicit(&log_level, memory_order_relaxed);
 }
 
-void ls_log(enum ls_log_level level, const char *fmt, ...)
+void ls_logger_write(enum ls_logger_level level, const char *fmt, ...)
 {
     char text[2048];
-    ls_log_sink sink;
+    ls_logger_sink sink;
     va_list ap;
 
-    if (!ls_log_enabled(level)) {
+    if (!ls_logger_enabled(level)) {
         return;
     }
     va_start(ap, fmt);
@@ -53,6 +53,7 @@ void ls_log(enum ls_log_level level, const char *fmt, ...)
 
 _Noreturn void ls_assert_failed(const char *expr, const char *file, int line, const char *func)
 {
-    ls_log(LS_LOG_FATAL, "Assertion failed: %s, in %s at %s:%d", expr, func, file, line);
+    ls_logger_write(LS_LOGGER_FATAL, "Assertion failed: %s, in %s at %s:%d", expr, func, file,
+                    line);
     abort();
 }
