@@ -151,7 +151,7 @@ struct ls_event {
         } bootstrap;
         struct {
             uint8_t need_state; /* ask for a snapshot whatever the log says */
-            uint8_t half;       /* but when nobody else can, be the origin: origin.c */
+            uint8_t half;       /* but when nobody else can, be the origin: ddl_recovery.c */
         } join;
         struct {
             struct ls_uuid from;

@@ -143,7 +143,7 @@ struct peer {
     uint8_t refusal_told; /* what it refused us, as the log has it; 0: nothing yet */
     int64_t refusal_told_us;
 
-    /* leader only: how its answers come (place.c) */
+    /* leader only: how its answers come (placement.c) */
     int64_t asked_us; /* since when it owes one, 0: it owes none */
     uint64_t asked_round;
     int64_t turn_us;   /* the shortest way there and back, 0: not known */
@@ -542,7 +542,7 @@ bool core_reform_would_lose(struct ls_core *c);
  * vote. */
 bool core_epoch_is_no_concern(const struct ls_core *c, const struct peer *p);
 
-/* change.c: wishes of members that the leader fulfils */
+/* member_requests.c: wishes of members that the leader fulfils */
 void core_set_weight(struct ls_core *c, uint8_t weight);
 void core_evict(struct ls_core *c, const struct ls_uuid *id);
 void core_on_change(struct ls_core *c, struct peer *p, const struct ls_msg *m);
@@ -551,14 +551,14 @@ bool core_is_evicted(const struct ls_core *c, const struct ls_uuid *id);
 void core_evictions_committed(struct ls_core *c);
 bool core_change_weights(struct ls_core *c, struct ls_config *next);
 
-/* origin.c */
+/* ddl_recovery.c */
 void core_origin_start(struct ls_core *c, bool half);
 void core_origin_told(struct peer *p, const struct ls_msg *m);
 void core_origin_yield(struct ls_core *c);
 bool core_origin_could_be(const struct ls_core *c);
 void core_origin_tick(struct ls_core *c);
 
-/* place.c: leader only, unless it says otherwise */
+/* placement.c: leader only, unless it says otherwise */
 void core_place_reset(struct ls_core *c);
 void core_place_asked(struct ls_core *c, struct peer *p, uint64_t round); /* see lease.c */
 void core_place_answered(struct ls_core *c, struct peer *p, uint64_t round);
@@ -646,7 +646,7 @@ void core_submissions_new_term(struct ls_core *c);
 /* Another node speaks of a big payload of ours. */
 void core_own_held(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 
-/* staged.c */
+/* bulk.c */
 void core_on_held_event(struct ls_core *c, const struct ls_event *ev);
 void core_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_send_about(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
@@ -673,7 +673,7 @@ void core_staged_truncated(struct ls_core *c, uint64_t index);
 void core_staged_committed(struct ls_core *c, uint64_t index);
 void core_staged_unknown(struct ls_core *c);
 
-/* read.c */
+/* read_index.c */
 void core_on_read(struct ls_core *c, uint64_t token);
 void core_on_read_req(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m);
 void core_on_read_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m);

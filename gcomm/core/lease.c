@@ -4,7 +4,7 @@
  * led when the round began (Raft thesis, section 6.4.1). Who answered follows it, takes the
  * question for a heartbeat, and elects nobody else before election_min_us after it.
  *
- * The questions are those of reads (read.c), whose rounds have smaller numbers. */
+ * The questions are those of reads (read_index.c), whose rounds have smaller numbers. */
 #include "gcomm/core/internal.h"
 
 #define LEASE_ROUND (UINT64_C(1) << 63)

@@ -36,7 +36,7 @@ enum ls_vote_flag {
 };
 
 enum ls_join_flag {
-    LS_JOIN_HALF = 1, /* died in the middle of a statement in total order, see origin.c */
+    LS_JOIN_HALF = 1, /* died in the middle of a statement in total order, see ddl_recovery.c */
 };
 
 enum ls_welcome_flag {

@@ -5,7 +5,7 @@
  * not in the leader's either, apart from what it sent in this very term. A leader takes only
  * submissions of its own term, and each id once (a window above the origin's lowest unsettled id):
  * so nothing is ordered twice, and nothing is lost by a change of leader.
- * A big one is ordered by the same rule, its payload goes apart (staged.c). */
+ * A big one is ordered by the same rule, its payload goes apart (bulk.c). */
 #include "gcomm/core/internal.h"
 
 #include <stdlib.h>

@@ -2,16 +2,16 @@
  * of gcomm/engine.
  *
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
- * only touches `sync` and, under its lock, the identity. The watch thread (watch.c) only looks at
- * `watch` and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
- * `sync.mutex`, `watch.mutex`, `identity_mutex`. None is taken while another is held, no callback
- * of the provider is made with one held, and no system call that can block is made under `mutex`,
- * `stream.mutex` or `sync.mutex`. */
+ * only touches `sync` and, under its lock, the identity. The watch thread (watchdog.c) only looks
+ * at `watch` and `sync`. All other threads come in through engine.h. Locks: `mutex`,
+ * `stream.mutex`, `sync.mutex`, `watch.mutex`, `identity_mutex`. None is taken while another is
+ * held, no callback of the provider is made with one held, and no system call that can block is
+ * made under `mutex`, `stream.mutex` or `sync.mutex`. */
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/engine.h"
-#include "gcomm/engine/gather.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
 #include "wsrep/base/assert.h"
@@ -145,7 +145,7 @@ struct engine_peer {
     bool spread_huge;      /* and one that is larger than all of them may be */
     enum ls_flow pause;    /* it asks for a pause, and why */
     int64_t pause_us;      /* said so last */
-    /* applied.c */
+    /* peer_applied.c */
     bool wants_applied;       /* it is to be told */
     int64_t applied_told;     /* what it was told last */
     int64_t applied;          /* what it has told, -1: nothing yet */
@@ -168,7 +168,7 @@ struct spread {
     int64_t retry_us;
 };
 
-/* wishes.c */
+/* admin.c */
 enum wish_kind {
     WISH_EVENT,  /* event, and what it comes with */
     WISH_KNOW,   /* addr */
@@ -183,7 +183,7 @@ struct wish {
     char addr[LS_ADDR_SIZE];
 };
 
-struct staged_payload; /* staging.c */
+struct staged_payload; /* bulk_recv.c */
 
 struct latency {
     uint64_t count;
@@ -238,11 +238,11 @@ struct ls_engine {
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
-    bool minority;          /* minority.c */
-    bool want_applied;      /* applied_option or watch_applied, as the peers know it */
-    bool watch_applied;     /* the provider compares itself with the others */
-    const char *aside;      /* room.c: isolated by itself, as the disk of this is full; else NULL */
-    int64_t cut_us;         /* isolated: when the connections are cut */
+    bool minority;      /* minority.c */
+    bool want_applied;  /* applied_option or watch_applied, as the peers know it */
+    bool watch_applied; /* the provider compares itself with the others */
+    const char *aside; /* disk_full.c: isolated by itself, as the disk of this is full; else NULL */
+    int64_t cut_us;    /* isolated: when the connections are cut */
     uint64_t aside_bytes;   /* an entry of this size had no room on the log's disk */
     int64_t aside_look_us;  /* aside: when to look for room again */
     int64_t short_since_us; /* the database's disk is full; 0: it is not */
@@ -302,12 +302,12 @@ struct ls_engine {
     struct slot *free_slots;
     uint64_t *give_ups;
     size_t give_up_count, give_up_cap;
-    struct read_batch *reads_new; /* who comes now; read.c */
+    struct read_batch *reads_new; /* who comes now; read_index.c */
     ls_cond applied_moved;
-    int64_t applied_by_all;  /* applied.c; INT64_MAX: nobody is waited for */
+    int64_t applied_by_all;  /* peer_applied.c; INT64_MAX: nobody is waited for */
     int64_t applied_awaited; /* highest seqno that anybody waited for */
     uint32_t pending;
-    uint32_t pending_all; /* so many end the wait for company, see gather.h; 0: there is none */
+    uint32_t pending_all; /* so many end the wait for company, see batching.h; 0: there is none */
     uint64_t pending_big_bytes; /* of the big ones that are not huge */
     uint32_t pending_huge;
     uint32_t room_waiters;
@@ -340,7 +340,7 @@ struct ls_engine {
     atomic_bool isolate;
     atomic_bool stop;
     atomic_bool consumer_failed; /* it cannot read what comes next for it */
-    atomic_bool log_damaged;     /* damage.c: nor somebody else what he needs */
+    atomic_bool log_damaged;     /* corruption.c: nor somebody else what he needs */
     atomic_uint kick;
     _Atomic int64_t applied;
     _Atomic uint64_t delivered;
@@ -358,7 +358,7 @@ struct ls_engine {
     struct watch watch;
 };
 
-/* start.c: identity and log (rule 16) */
+/* recovery.c: identity and log (rule 16) */
 enum ls_rc engine_open_state(struct ls_engine *e, const struct ls_engine_state *state,
                              struct ls_error *err);
 void engine_close_state(struct ls_engine *e, bool clean);
@@ -375,7 +375,7 @@ void engine_finish(struct ls_engine *e, const char *text);
 void engine_fail(struct ls_engine *e, const char *what, const struct ls_error *err);
 void engine_config_changed(struct ls_engine *e);
 
-/* damage.c */
+/* corruption.c */
 #define LOG_DAMAGED "the write-set log is damaged"
 /* Loop thread, or before there is one. False also when an entry, a position or its payload, which
  * must be in the log, cannot be read: that is noted, and this node leaves. */
@@ -392,7 +392,7 @@ bool engine_flush_log(struct ls_engine *e);
 void engine_follow_seen(struct ls_engine *e);
 
 /* submit.c */
-/* True: what came in this turn waits for company, see gather.h. */
+/* True: what came in this turn waits for company, see batching.h. */
 bool engine_take_queue(struct ls_engine *e);
 struct slot *engine_find_slot(struct ls_engine *e, uint64_t id); /* under mutex */
 /* The bytes of an own submission: pieces (at most 4) stay valid until engine_release_pieces(). */
@@ -430,7 +430,7 @@ void engine_purge_log(struct ls_engine *e);
 void engine_purge_on(struct ls_engine *e); /* in each tick */
 void engine_watch_room(struct ls_engine *e);
 
-/* room.c: at each turn's end, and at each tick */
+/* disk_full.c: at each turn's end, and at each tick */
 void engine_watch_log_disk(struct ls_engine *e);
 void engine_watch_disk(struct ls_engine *e);
 /* Voters that are here are a majority without us, and one of them holds data; `smaller`: of the
@@ -440,7 +440,7 @@ bool engine_log_disk_takes(const struct ls_engine *e, uint64_t bytes);
 bool engine_room_for_entries(struct ls_engine *e, const struct ls_msg *append);
 bool engine_others_suffice(struct ls_engine *e, bool smaller);
 
-/* staging.c: big payloads of others */
+/* bulk_recv.c: big payloads of others */
 void engine_stage_chunk(struct ls_engine *e, const struct ls_uuid *peer,
                         const struct ls_sub_id *sub, uint64_t total, uint64_t payload_hash,
                         uint64_t offset, const void *data, size_t len);
@@ -454,7 +454,7 @@ void engine_stage_drop(struct ls_engine *e, const struct ls_sub_id *sub);
 void engine_stage_expire(struct ls_engine *e);
 void engine_stage_destroy(struct ls_engine *e);
 
-/* spread.c: big payloads of ours */
+/* bulk_send.c: big payloads of ours */
 void engine_spread_start(struct ls_engine *e, const struct ls_uuid *to, uint64_t id);
 void engine_spread_retry(struct ls_engine *e);
 void engine_spread_destroy(struct ls_engine *e);
@@ -466,7 +466,7 @@ void engine_tell_resent(struct ls_engine *e);
 void engine_log_progress(struct ls_engine *e);
 void engine_note_advice(struct ls_engine *e);
 
-/* ask.c: BOOTSTRAP, at once or after the others were asked. */
+/* bootstrap.c: BOOTSTRAP, at once or after the others were asked. */
 void engine_found(struct ls_engine *e);
 void engine_join(struct ls_engine *e); /* engine.c */
 void engine_ask_tick(struct ls_engine *e);
@@ -475,7 +475,7 @@ void engine_ask_told(struct ls_engine *e, const struct ls_uuid *peer, const stru
 /* minority.c */
 void engine_judge_minority(struct ls_engine *e); /* at each tick */
 
-/* applied.c */
+/* peer_applied.c */
 void engine_applied_peer_up(struct ls_engine *e, struct engine_peer *p);
 void engine_applied_peer_down(struct ls_engine *e, struct engine_peer *p);
 void engine_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool on);
@@ -496,7 +496,7 @@ void engine_sync_dropped(struct ls_engine *e, uint64_t index);
 void engine_sync_collect(struct ls_engine *e);
 int64_t engine_sync_since(struct ls_engine *e); /* of the sync under way; 0: none */
 
-/* watch.c */
+/* watchdog.c */
 bool engine_watch_start(struct ls_engine *e);
 void engine_watch_stop(struct ls_engine *e);
 void engine_watch_turn(struct ls_engine *e); /* the loop has come round */
@@ -505,10 +505,10 @@ void engine_disk_begin(struct ls_engine *e);
 void engine_disk_end(struct ls_engine *e);
 void engine_watch_judge(struct ls_engine *e, struct ls_engine_stats *out); /* under mutex */
 
-/* wishes.c */
+/* admin.c */
 void engine_take_wishes(struct ls_engine *e);
 
-/* read.c */
+/* read_index.c */
 void engine_reads_issue(struct ls_engine *e);
 void engine_reads_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint64_t index);
 void engine_reads_fail(struct ls_engine *e);

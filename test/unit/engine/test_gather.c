@@ -1,5 +1,5 @@
 /* When own write-sets wait for company. */
-#include "gcomm/engine/gather.h"
+#include "gcomm/engine/batching.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-#include "gcomm/engine/gather.h"
+#include "gcomm/engine/batching.h"
 
 #include <string.h>
 

@@ -5,8 +5,8 @@
  * it comes. Where threads queue for processors, each batch has the servers' statements wait, and
  * fewer and larger ones let more transactions through. Pure, for one node; the loop's thread alone.
  */
-#ifndef LS_ENGINE_GATHER_H
-#define LS_ENGINE_GATHER_H
+#ifndef LS_ENGINE_BATCHING_H
+#define LS_ENGINE_BATCHING_H
 
 #include <stdbool.h>
 #include <stdint.h>
