@@ -1,3 +1,4 @@
+/* Helpers for text from users and other nodes: safe copies, lines, blanks and misspelt names. */
 #include "wsrep/base/text.h"
 
 #include "wsrep/base/assert.h"
@@ -5,6 +6,9 @@
 #include <ctype.h>
 #include <stdint.h>
 #include <string.h>
+
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+#define NO_BREAK_SPACE "\xc2\xa0"
 
 void ls_text_copy(char *out, size_t size, const char *text)
 {
@@ -31,4 +35,126 @@ bool ls_text_is_word(char c, const char *others)
     uint8_t u = (uint8_t)c;
 
     return u != '\0' && ((u < 0x80 && isalnum(u)) || strchr(others, c) != NULL);
+}
+
+char *ls_text_next_line(char **cursor)
+{
+    char *line = *cursor, *end;
+
+    /* On any line, because files get concatenated. */
+    if (strncmp(line, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0) {
+        line += strlen(BYTE_ORDER_MARK);
+    }
+    if (*line == '\0') {
+        *cursor = line;
+        return NULL;
+    }
+    end = line + strcspn(line, "\r\n");
+    *cursor = end + (end[0] == '\r' && end[1] == '\n') + (end[0] != '\0');
+    *end = '\0';
+    return line;
+}
+
+/* The length of the white space character at one end of the len bytes at text; 0 if it has none. */
+static size_t blank_length(const char *text, size_t len, bool at_end)
+{
+    static const char *const blanks[] = {" ",  "\t", "\r",           "\n",
+                                         "\v", "\f", NO_BREAK_SPACE, BYTE_ORDER_MARK};
+
+    for (size_t i = 0; i < sizeof(blanks) / sizeof(blanks[0]); i++) {
+        size_t n = strlen(blanks[i]);
+        if (n <= len && memcmp(at_end ? text + len - n : text, blanks[i], n) == 0) {
+            return n;
+        }
+    }
+    return 0;
+}
+
+char *ls_text_trim(char *text)
+{
+    size_t len = strlen(text), n;
+
+    while ((n = blank_length(text, len, false)) > 0) {
+        text += n;
+        len -= n;
+    }
+    while ((n = blank_length(text, len, true)) > 0) {
+        len -= n;
+    }
+    text[len] = '\0';
+    return text;
+}
+
+char *ls_text_unquote(char *text)
+{
+    size_t len = strlen(text);
+
+    if (len < 2 || (text[0] != '"' && text[0] != '\'') ||
+        strchr(text + 1, text[0]) != text + len - 1) {
+        return text;
+    }
+    text[len - 1] = '\0';
+    return text + 1;
+}
+
+bool ls_text_is_utf16(const void *bytes, size_t len)
+{
+    const uint8_t *b = bytes;
+
+    if (len >= 2 && ((b[0] == 0xff && b[1] == 0xfe) || (b[0] == 0xfe && b[1] == 0xff))) {
+        return true;
+    }
+    /* Without a byte-order mark: every other byte of ASCII text is zero. */
+    return len >= 4 && (b[0] == 0) != (b[1] == 0) && (b[0] == 0) == (b[2] == 0) &&
+           (b[1] == 0) == (b[3] == 0);
+}
+
+static bool same_letter(char a, char b)
+{
+    return tolower((unsigned char)a) == tolower((unsigned char)b);
+}
+
+static size_t smaller(size_t a, size_t b)
+{
+    return a < b ? a : b;
+}
+
+/* Optimal string alignment distance, keeping the last three rows of its matrix. */
+size_t ls_text_distance(const char *a, const char *b)
+{
+    size_t rows[3][LS_TEXT_DISTANCE_MAX_BYTES + 1] = {{0}};
+    size_t a_len = strlen(a), b_len = strlen(b);
+
+    if (a_len > LS_TEXT_DISTANCE_MAX_BYTES || b_len > LS_TEXT_DISTANCE_MAX_BYTES) {
+        return SIZE_MAX;
+    }
+    for (size_t j = 0; j <= b_len; j++) {
+        rows[0][j] = j;
+    }
+    for (size_t i = 1; i <= a_len; i++) {
+        size_t *row = rows[i % 3];
+        const size_t *above = rows[(i + 2) % 3], *two_above = rows[(i + 1) % 3];
+
+        row[0] = i;
+        for (size_t j = 1; j <= b_len; j++) {
+            row[j] = smaller(smaller(above[j], row[j - 1]) + 1,
+                             above[j - 1] + !same_letter(a[i - 1], b[j - 1]));
+            if (i > 1 && j > 1 && same_letter(a[i - 1], b[j - 2]) &&
+                same_letter(a[i - 2], b[j - 1])) {
+                row[j] = smaller(row[j], two_above[j - 2] + 1);
+            }
+        }
+    }
+    return rows[a_len % 3][b_len];
+}
+
+const char *ls_text_nearer(const char *word, const char *best, const char *candidate)
+{
+    size_t distance = ls_text_distance(word, candidate);
+
+    /* One slip in three characters at most: beyond that the offer would mislead. */
+    if (distance > (strlen(word) + 1) / 3) {
+        return best;
+    }
+    return best == NULL || distance < ls_text_distance(word, best) ? candidate : best;
 }
