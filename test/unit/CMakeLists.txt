@@ -1,5 +1,11 @@
 # One line per test program; each stands alone.
 ls_test(test_api_layout SOURCES test_api_layout.c)
+if(LS_SANITIZE OR CMAKE_C_FLAGS MATCHES "-fsanitize=" OR CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(no_fortify --no-fortify)
+endif()
+add_test(NAME hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-hardening ${no_fortify}
+         $<TARGET_FILE:lockstep> $<TARGET_FILE:lockstep_status> $<TARGET_FILE:lockstep-health>
+         $<TARGET_FILE:lockstep-arbitrator>)
 ls_test(test_writeset SOURCES writeset/test_writeset.c LINK ls_writeset PkgConfig::CMOCKA)
 ls_test(test_options SOURCES base/test_options.c LINK ls_base PkgConfig::CMOCKA)
 ls_test(test_text SOURCES base/test_text.c LINK ls_base PkgConfig::CMOCKA)
