@@ -1,6 +1,18 @@
 /* Performs what the core asks for, in its order: what changes the log or the vote before any send
  * behind it. */
+#include "gcomm/engine/actions.h"
+
+#include "gcomm/engine/bulk_recv.h"
+#include "gcomm/engine/bulk_send.h"
+#include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/read_index.h"
+#include "gcomm/engine/recovery.h"
+#include "gcomm/engine/stream.h"
+#include "gcomm/engine/submit.h"
+#include "gcomm/engine/sync.h"
+#include "gcomm/engine/watchdog.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -56,7 +68,7 @@ static void own_drop_from(struct ls_engine *e, uint64_t index)
 static void own_commit(struct ls_engine *e, uint64_t index)
 {
     while (e->own_count > 0 && own_at(e, 0)->index <= index) {
-        engine_submission_committed(e, own_at(e, 0)->id);
+        engine_submit_committed(e, own_at(e, 0)->id);
         e->own_head = (e->own_head + 1) % e->own_cap;
         e->own_count--;
     }
@@ -64,7 +76,7 @@ static void own_commit(struct ls_engine *e, uint64_t index)
 
 /* ---- the log ---- */
 
-bool engine_flush_log(struct ls_engine *e)
+bool engine_actions_flush_log(struct ls_engine *e)
 {
     struct ls_error err = {0};
     enum ls_rc rc;
@@ -76,9 +88,9 @@ bool engine_flush_log(struct ls_engine *e)
         return true;
     }
     e->log_dirty = false;
-    engine_disk_begin(e);
+    engine_watchdog_disk_begin(e);
     rc = ls_log_flush(e->log, &err);
-    engine_disk_end(e);
+    engine_watchdog_disk_end(e);
     if (rc != LS_OK) {
         engine_fail(e, "the write-set log cannot be written", &err);
         return false;
@@ -118,10 +130,10 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
 
     if (entry->payload == NULL && entry->size > 0) {
         if (own) {
-            count = engine_acquire_pieces(e, entry->sub.id, entry->payload_hash, pieces);
+            count = engine_submit_acquire_pieces(e, entry->sub.id, entry->payload_hash, pieces);
             acquired = count > 0;
         } else {
-            count = engine_stage_find(e, &entry->sub, entry->size, entry->payload_hash, pieces);
+            count = engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash, pieces);
         }
         if (count == 0) {
             ls_error_set(&err, LS_E_PROTO, "entry %" PRIu64 " was ordered without its payload",
@@ -136,7 +148,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     }
     rc = ls_log_append(e->log, entry, pieces, count, &err);
     if (acquired) {
-        engine_release_pieces(e, entry->sub.id);
+        engine_submit_release_pieces(e, entry->sub.id);
     }
     if (rc != LS_OK) {
         engine_fail(e, "the write-set log cannot be written", &err);
@@ -146,7 +158,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     e->last_appended = entry->index;
     e->gather.passed += e->leads && !own;
     if ((entry->flags & LS_EF_BIG) != 0 && !own) {
-        engine_stage_ordered(e, &entry->sub, asked->payload == NULL);
+        engine_bulk_recv_ordered(e, &entry->sub, asked->payload == NULL);
     }
     if (own) {
         own_push(e, entry->index, entry->sub.id);
@@ -167,7 +179,7 @@ static bool lower_durable_mark(struct ls_engine *e, uint64_t to)
         e->identity.durable_index = to;
     }
     ls_mutex_unlock(&e->identity_mutex);
-    return !lower || engine_write_identity(e);
+    return !lower || engine_recovery_write_identity(e);
 }
 
 /* Lowered before, so that a crash in between finds a mark that the log can keep; and after, since
@@ -180,7 +192,7 @@ static void truncate_log(struct ls_engine *e, uint64_t index)
         return;
     }
     own_drop_from(e, index);
-    engine_stage_truncated(e);
+    engine_bulk_recv_truncated(e);
     e->last_appended = index - 1;
     e->config_dirty = true;
     if (ls_log_truncate(e->log, index, &err) != LS_OK) {
@@ -205,7 +217,7 @@ static void mark_base(struct ls_engine *e, uint64_t index)
     }
     ls_mutex_unlock(&e->identity_mutex);
     if (kept) {
-        engine_write_identity(e);
+        engine_recovery_write_identity(e);
     }
 }
 
@@ -234,9 +246,9 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
     struct ls_error err = {0};
 
     engine_stream_skip(e, base->index);
-    engine_submissions_lost(e, true);
+    engine_submit_fail_all(e, true);
     mark_between(e, base->index, &group);
-    if (!engine_write_identity(e)) {
+    if (!engine_recovery_write_identity(e)) {
         return;
     }
     e->own_count = 0;
@@ -257,7 +269,7 @@ static void persist_vote(struct ls_engine *e, uint64_t term, const struct ls_uui
     e->identity.term = term;
     e->identity.vote = *vote;
     ls_mutex_unlock(&e->identity_mutex);
-    engine_write_identity(e);
+    engine_recovery_write_identity(e);
 }
 
 /* ---- sends ---- */
@@ -276,8 +288,8 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
     e->send_entries = grow(e->send_entries, &e->send_cap, count, sizeof(*e->send_entries));
     for (size_t i = 0; i < count; i++) {
         struct ls_entry *entry = &e->send_entries[i];
-        if (!engine_entry_get(e, first + i, entry)) {
-            if (!engine_log_is_damaged(e)) {
+        if (!engine_corruption_entry_get(e, first + i, entry)) {
+            if (!engine_corruption_found(e)) {
                 ls_warn("entry %" PRIu64 " is not in the log any more and cannot be sent",
                         first + i);
             }
@@ -285,7 +297,7 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
         }
         if ((msg->flags & LS_APPEND_META_ONLY) != 0) {
             entry->payload = NULL;
-        } else if (first + i <= e->aged && !engine_payload_is_whole(e, entry)) {
+        } else if (first + i <= e->aged && !engine_corruption_payload_ok(e, entry)) {
             return false; /* who gets it would end the connection over it, each time */
         }
     }
@@ -304,7 +316,7 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
     uint64_t acquired = 0;
     enum ls_rc rc;
 
-    if (!engine_flush_log(e)) {
+    if (!engine_actions_flush_log(e)) {
         return;
     }
     if (msg->type == LS_MSG_APPEND || msg->type == LS_MSG_ENTRIES) {
@@ -313,8 +325,8 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
         }
     } else if (msg->type == LS_MSG_SUBMIT && (msg->u.submit.entry_flags & LS_EF_BIG) == 0 &&
                msg->u.submit.size > 0) {
-        payload.piece_count =
-            engine_acquire_pieces(e, msg->u.submit.sub.id, msg->u.submit.payload_hash, pieces);
+        payload.piece_count = engine_submit_acquire_pieces(e, msg->u.submit.sub.id,
+                                                           msg->u.submit.payload_hash, pieces);
         if (payload.piece_count == 0) {
             return; /* settled meanwhile */
         }
@@ -323,7 +335,7 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
     }
     rc = ls_net_send(e->net, to, msg, &payload);
     if (acquired != 0) {
-        engine_release_pieces(e, acquired);
+        engine_submit_release_pieces(e, acquired);
     }
     if (rc == LS_E_BUSY) {
         /* a hole in the order of messages is not allowed: better a new connection */
@@ -341,7 +353,7 @@ static void set_open(struct ls_engine *e, bool open, bool been_in)
     ls_mutex_lock(&e->mutex);
     e->open = open;
     e->been_in = e->been_in || been_in;
-    engine_room_wake_all(e);
+    engine_submit_wake_all(e);
     ls_cond_broadcast(&e->state);
     ls_mutex_unlock(&e->mutex);
 }
@@ -350,7 +362,7 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
 {
     struct ls_stream_event ev = {
         .type = LS_STREAM_CONNECTED,
-        .bootstrap = e->bootstrapped,
+        .bootstrap = e->bootstrap.announce,
         .from_log = a->u.welcome.from_log,
         .base = a->u.welcome.base,
         .base_cut = a->u.welcome.base_cut,
@@ -364,7 +376,7 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
         ev.base_cut = ls_core_context_cut(context, size);
     }
     e->welcomed = true;
-    e->bootstrapped = false;
+    e->bootstrap.announce = false;
     e->config_dirty = true;
     engine_stream_put(e, &ev, a->u.welcome.config);
     set_open(e, true, true);
@@ -384,7 +396,7 @@ static void tell_nonprimary(struct ls_engine *e, const struct ls_config *seen)
 static void nonprimary(struct ls_engine *e, const struct ls_config *seen)
 {
     set_open(e, false, false);
-    engine_submissions_lost(e, false);
+    engine_submit_fail_all(e, false);
     tell_nonprimary(e, seen);
 }
 
@@ -398,7 +410,7 @@ static bool are_same_members(const struct ls_config *a, const struct ls_config *
     return same;
 }
 
-void engine_follow_seen(struct ls_engine *e)
+void engine_actions_follow_seen(struct ls_engine *e)
 {
     struct ls_config seen;
 
@@ -414,7 +426,7 @@ void engine_follow_seen(struct ls_engine *e)
 
 static void commit(struct ls_engine *e, uint64_t index)
 {
-    if (engine_flush_log(e)) {
+    if (engine_actions_flush_log(e)) {
         own_commit(e, index);
         engine_stream_commit(e, index);
     }
@@ -428,7 +440,7 @@ static bool changes_store(const struct ls_action *a)
 
 static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
 {
-    engine_disk_begin(e);
+    engine_watchdog_disk_begin(e);
     switch (a->type) {
     case LS_ACT_APPEND:
         append_entry(e, &a->u.append.entry);
@@ -446,7 +458,7 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
         persist_vote(e, a->u.persist.term, &a->u.persist.vote);
         break;
     }
-    engine_disk_end(e);
+    engine_watchdog_disk_end(e);
 }
 
 /* The core knows members by their uuids, people by their names: that of the first goes behind it.
@@ -476,7 +488,7 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         send_message(e, &a->u.send.to, &a->u.send.msg);
         break;
     case LS_ACT_SPREAD:
-        engine_spread_start(e, &a->u.spread.to, a->u.spread.id);
+        engine_bulk_send_start(e, &a->u.spread.to, a->u.spread.id);
         break;
     case LS_ACT_COMMIT:
         commit(e, a->u.index);
@@ -491,16 +503,16 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         set_open(e, true, true);
         break;
     case LS_ACT_READ_READY:
-        engine_reads_done(e, a->u.read.token, LS_OK, a->u.read.index);
+        engine_read_index_done(e, a->u.read.token, LS_OK, a->u.read.index);
         break;
     case LS_ACT_READ_FAILED:
-        engine_reads_done(e, a->u.read.token, LS_E_NOT_PRIMARY, 0);
+        engine_read_index_done(e, a->u.read.token, LS_E_NOT_PRIMARY, 0);
         break;
     case LS_ACT_REJECTED:
-        engine_submission_rejected(e, a->u.id);
+        engine_submit_rejected(e, a->u.id);
         break;
     case LS_ACT_DROP_PAYLOAD:
-        engine_stage_drop(e, &a->u.sub);
+        engine_bulk_recv_drop(e, &a->u.sub);
         break;
     case LS_ACT_LEFT:
         e->failed |= a->u.log.level == LS_LOGGER_ERROR;
@@ -531,7 +543,7 @@ static bool is_outdated(const struct ls_action *actions, size_t count, size_t at
 
 /* First all that changes log and vote, then the rest: nothing is sent before, and the log may begin
  * a segment (which stores the core's context) only when it holds all that the core has appended. */
-void engine_perform(struct ls_engine *e)
+void engine_actions_perform(struct ls_engine *e)
 {
     size_t count;
     const struct ls_action *actions = ls_core_actions(e->core, &count);

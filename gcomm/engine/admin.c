@@ -1,17 +1,20 @@
-/* What a user asks of the group while it runs: other threads put it here, the loop takes it at the
- * end of its turn. */
+/* Admin requests: force a primary component, change the weight, evict a member, add or remove a
+ * peer address. Any thread queues one; the loop thread performs it at the end of its turn. */
+#include "gcomm/engine/admin.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
 
 #include <string.h>
 
-static enum ls_rc put(struct ls_engine *e, const struct wish *w, struct ls_error *err)
+static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct ls_error *err)
 {
     bool full;
 
     ls_mutex_lock(&e->mutex);
-    full = e->wish_count == WISHES_MAX;
+    full = e->admin.count == ADMIN_REQUESTS_MAX;
     if (!full) {
-        e->wishes[e->wish_count++] = *w;
+        e->admin.requests[e->admin.count++] = *w;
     }
     ls_mutex_unlock(&e->mutex);
     if (full) {
@@ -23,23 +26,23 @@ static enum ls_rc put(struct ls_engine *e, const struct wish *w, struct ls_error
 
 enum ls_rc ls_engine_reform(struct ls_engine *e, struct ls_error *err)
 {
-    return put(e, &(struct wish){.event = LS_EV_REFORM}, err);
+    return put(e, &(struct admin_request){.event = LS_EV_REFORM}, err);
 }
 
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err)
 {
-    return put(e, &(struct wish){.event = LS_EV_WEIGHT, .weight = weight}, err);
+    return put(e, &(struct admin_request){.event = LS_EV_WEIGHT, .weight = weight}, err);
 }
 
 enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err)
 {
-    return put(e, &(struct wish){.event = LS_EV_EVICT, .id = *id}, err);
+    return put(e, &(struct admin_request){.event = LS_EV_EVICT, .id = *id}, err);
 }
 
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err)
 {
-    struct wish w = {.kind = add ? WISH_KNOW : WISH_FORGET};
+    struct admin_request w = {.kind = add ? ADMIN_ADD_PEER : ADMIN_REMOVE_PEER};
 
     if (strlen(addr) >= sizeof(w.addr)) {
         return ls_error_set(err, LS_E_INVAL, "the address '%s' is too long", addr);
@@ -48,15 +51,15 @@ enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add
     return put(e, &w, err);
 }
 
-static void perform(struct ls_engine *e, const struct wish *w)
+static void perform(struct ls_engine *e, const struct admin_request *w)
 {
     struct ls_event ev = {.type = w->event};
 
-    if (w->kind == WISH_KNOW) {
+    if (w->kind == ADMIN_ADD_PEER) {
         ls_net_know(e->net, w->addr);
         return;
     }
-    if (w->kind == WISH_FORGET) {
+    if (w->kind == ADMIN_REMOVE_PEER) {
         ls_net_forget(e->net, w->addr);
         return;
     }
@@ -68,17 +71,17 @@ static void perform(struct ls_engine *e, const struct wish *w)
     engine_step(e, &ev);
 }
 
-void engine_take_wishes(struct ls_engine *e)
+void engine_admin_take(struct ls_engine *e)
 {
-    struct wish taken[WISHES_MAX];
+    struct admin_request taken[ADMIN_REQUESTS_MAX];
     size_t count;
 
     ls_mutex_lock(&e->mutex);
-    count = e->wish_count;
+    count = e->admin.count;
     for (size_t i = 0; i < count; i++) {
-        taken[i] = e->wishes[i];
+        taken[i] = e->admin.requests[i];
     }
-    e->wish_count = 0;
+    e->admin.count = 0;
     ls_mutex_unlock(&e->mutex);
     for (size_t i = 0; i < count; i++) {
         perform(e, &taken[i]);

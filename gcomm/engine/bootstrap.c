@@ -1,18 +1,20 @@
-/* Who is told to bootstrap looks first whether others live.
+/* Probes the known peers before a bootstrap, so that it creates no second cluster and loses no
+ * data.
  *
- * A node that has nothing looks for a cluster of this name: a second history under it would be a
- * trap for whoever looks at either. It asks the nodes that are listed, and listens for a moment,
- * listed or not: living members dial the addresses that they were given or remember again and
- * again. A person who insists writes safe_to_bootstrap.
+ * An empty node looks for a cluster of the same name. It asks the nodes in
+ * wsrep_cluster_address, and also listens for a moment, because running members keep dialling
+ * the addresses that they know. safe_to_bootstrap in a new grastate.dat overrides this.
  *
- * A node that has a state asks those that are listed and those of its last component whether they
- * have formed a primary component of that history meanwhile, which a new one beside it would part.
- * After an outage they do so by themselves, and who is told to bootstrap a node (a runbook, an
- * operator of Kubernetes) may come a second later. Nobody can want that: to go back to the state of
- * this node means to stop the others. The same goes for one that waits and has more than this node,
- * or is of an epoch after it: what that has acknowledged would be given up. */
-#include "gcomm/engine/internal.h"
+ * A node with data asks the listed nodes and the members of its last primary component. It
+ * refuses if one of them is in a primary component of this cluster: after an outage the nodes
+ * form one automatically, and a bootstrap by a runbook or a Kubernetes operator may come a
+ * second later. It also refuses if a waiting node has newer data or a later epoch, because what
+ * that node acknowledged would be lost. */
+#include "gcomm/engine/bootstrap.h"
 
+#include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/peers.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
@@ -26,7 +28,7 @@
  */
 #define LISTEN_US 1500000
 
-static void found(struct ls_engine *e)
+static void bootstrap(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
@@ -34,41 +36,42 @@ static void found(struct ls_engine *e)
         ls_info("no cluster of this name was found: founding it");
     }
     /* Who is not there yet comes by itself, with a list of its own. */
-    e->ask_until_us = 0;
+    e->bootstrap.probe_until_us = 0;
     ls_net_forget_all(e->net);
     ev.u.bootstrap.group = e->position.uuid;
     ev.u.bootstrap.seqno = e->position.seqno;
-    ev.u.bootstrap.bare = e->bare;
+    ev.u.bootstrap.bare = e->bootstrap.bare;
     engine_step(e, &ev);
 }
 
-void engine_found(struct ls_engine *e)
+void engine_bootstrap_start(struct ls_engine *e)
 {
-    e->ask_until_us = e->now_us + ASK_US;
-    e->ask_quiet_us = e->now_us;
+    e->bootstrap.probe_until_us = e->now_us + ASK_US;
+    e->bootstrap.probe_quiet_us = e->now_us;
     if (!e->fresh) {
         ls_info(
             "before it bootstraps the cluster this node asks the others whether they have formed "
             "a primary component");
         return;
     }
-    e->ask_quiet_us += LISTEN_US - QUIET_US;
+    e->bootstrap.probe_quiet_us += LISTEN_US - QUIET_US;
     ls_info("this node is empty: before it founds a cluster it asks the nodes in "
             "wsrep_cluster_address whether there is one, and listens %.1f s for members that look "
             "for it",
             LISTEN_US / 1e6);
 }
 
-void engine_ask_tick(struct ls_engine *e)
+void engine_bootstrap_tick(struct ls_engine *e)
 {
-    if (e->ask_until_us == 0 || e->left) {
+    if (e->bootstrap.probe_until_us == 0 || e->left) {
         return;
     }
-    if (e->now_us > e->ask_quiet_us && !ls_net_has_tried(e->net)) {
-        e->ask_quiet_us = e->now_us;
+    if (e->now_us > e->bootstrap.probe_quiet_us && !ls_net_has_tried(e->net)) {
+        e->bootstrap.probe_quiet_us = e->now_us;
     }
-    if (e->now_us >= e->ask_until_us || e->now_us >= e->ask_quiet_us + QUIET_US) {
-        found(e);
+    if (e->now_us >= e->bootstrap.probe_until_us ||
+        e->now_us >= e->bootstrap.probe_quiet_us + QUIET_US) {
+        bootstrap(e);
     }
 }
 
@@ -80,7 +83,7 @@ static void ask_position(struct ls_engine *e, const struct ls_uuid *peer)
 
     m.u.vote.pre = 1;
     if (ls_net_send(e->net, peer, &m, NULL) == LS_OK) {
-        e->ask_quiet_us = e->now_us;
+        e->bootstrap.probe_quiet_us = e->now_us;
     }
 }
 
@@ -96,16 +99,16 @@ static bool is_arbitrator(struct ls_engine *e, const struct ls_uuid *peer)
 
 static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer)
 {
-    const struct engine_peer *p = engine_peer_find(e, peer);
+    const struct engine_peer *p = engine_peers_find(e, peer);
     char text[300];
 
-    e->ask_until_us = 0;
+    e->bootstrap.probe_until_us = 0;
     if (is_arbitrator(e, peer)) {
         ls_info(
             "%s has write-sets of this cluster that are not here: this node starts as usual and "
             "gets them",
             p != NULL ? p->name : "the arbitrator");
-        e->bootstrapped = false;
+        e->bootstrap.announce = false;
         engine_join(e);
         return;
     }
@@ -144,22 +147,23 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
     }
 }
 
-void engine_ask_told(struct ls_engine *e, const struct ls_uuid *peer, const struct ls_msg *msg)
+void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
+                                 const struct ls_msg *msg)
 {
-    const struct engine_peer *p = engine_peer_find(e, peer);
+    const struct engine_peer *p = engine_peers_find(e, peer);
     char text[300];
 
-    if (e->ask_until_us != 0 && !e->left && !e->fresh && !e->bare) {
+    if (e->bootstrap.probe_until_us != 0 && !e->left && !e->fresh && !e->bootstrap.bare) {
         compare(e, peer, msg);
     }
     /* For an empty node whoever has a history counts, also outside of a primary component: after an
      * outage its members wait for each other. */
-    if (e->ask_until_us == 0 || e->left || msg->type != LS_MSG_EPOCH ||
+    if (e->bootstrap.probe_until_us == 0 || e->left || msg->type != LS_MSG_EPOCH ||
         (!e->fresh &&
          (!msg->u.epoch.primary || !ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)))) {
         return;
     }
-    e->ask_until_us = 0;
+    e->bootstrap.probe_until_us = 0;
     snprintf(text, sizeof(text),
              !e->fresh ? "%.26s at %.40s is in a primary component of this cluster: start without "
                          "--wsrep-new-cluster to join it. To give up what it has and go back to "

@@ -1,14 +1,20 @@
-/* Big payloads of other members while they come in and until they are settled (rule 1).
+/* Buffers other members' large write-sets from their first chunk until they are settled (rule
+ * 1).
  *
- * Chunks are taken from members only, and only of their own submissions. A payload is paid for as a
- * whole when it begins, so that what has begun can always be completed. */
+ * Chunks are accepted only from members, and only for their own submissions. The whole size
+ * counts against the limits when the first chunk arrives, so a transfer that has begun can
+ * always complete. */
+#include "gcomm/engine/bulk_recv.h"
+
+#include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-struct staged_payload {
-    struct staged_payload *next;
+struct bulk_payload {
+    struct bulk_payload *next;
     struct ls_sub_id sub;
     uint64_t total;
     uint64_t hash;
@@ -19,9 +25,9 @@ struct staged_payload {
     int64_t touched_us;
 };
 
-static struct staged_payload **stage_place(struct ls_engine *e, const struct ls_sub_id *sub)
+static struct bulk_payload **payload_place(struct ls_engine *e, const struct ls_sub_id *sub)
 {
-    struct staged_payload **at = &e->staged;
+    struct bulk_payload **at = &e->bulk.buffered;
 
     while (*at != NULL && !ls_sub_id_equal(&(*at)->sub, sub)) {
         at = &(*at)->next;
@@ -29,9 +35,9 @@ static struct staged_payload **stage_place(struct ls_engine *e, const struct ls_
     return at;
 }
 
-static void stage_remove(struct staged_payload **at)
+static void payload_remove(struct bulk_payload **at)
 {
-    struct staged_payload *p = *at;
+    struct bulk_payload *p = *at;
 
     *at = p->next;
     free(p->bytes);
@@ -51,17 +57,17 @@ static bool fits(struct ls_engine *e, const struct ls_uuid *origin, uint64_t tot
     uint64_t sum = total;
     uint64_t all = total;
 
-    for (const struct staged_payload *p = e->staged; p != NULL; p = p->next) {
+    for (const struct bulk_payload *p = e->bulk.buffered; p != NULL; p = p->next) {
         sum += ls_uuid_equal(&p->sub.origin, origin) ? p->total : 0;
         all += p->total;
     }
-    if (sum > STAGE_ORIGIN_MAX) {
+    if (sum > BULK_RECV_ORIGIN_MAX) {
         ls_warn("a member has more than %llu MiB of large write-sets under way: a further one is "
                 "not held here until it is ordered",
-                (unsigned long long)(STAGE_ORIGIN_MAX >> 20));
+                (unsigned long long)(BULK_RECV_ORIGIN_MAX >> 20));
         return false;
     }
-    if (!engine_log_disk_takes(e, all)) {
+    if (!engine_disk_full_log_fits(e, all)) {
         ls_warn("a write-set of %llu MiB is not taken: the disk of the write-set log has no room "
                 "for it. Make room there, or its client waits until enough others have taken it",
                 (unsigned long long)(total >> 20));
@@ -73,13 +79,13 @@ static bool fits(struct ls_engine *e, const struct ls_uuid *origin, uint64_t tot
 /* What an earlier process of this origin has begun nobody will complete. */
 static void drop_unfinished(struct ls_engine *e, const struct ls_sub_id *sub)
 {
-    struct staged_payload **at = &e->staged;
+    struct bulk_payload **at = &e->bulk.buffered;
 
     while (*at != NULL) {
-        struct staged_payload *p = *at;
+        struct bulk_payload *p = *at;
         if (!p->complete && ls_uuid_equal(&p->sub.origin, &sub->origin) &&
             p->sub.incarnation < sub->incarnation) {
-            stage_remove(at);
+            payload_remove(at);
         } else {
             at = &p->next;
         }
@@ -89,36 +95,36 @@ static void drop_unfinished(struct ls_engine *e, const struct ls_sub_id *sub)
 /* A transfer that comes late, or again, for what is in the log: nobody would ever drop it. */
 static bool was_ordered(struct ls_engine *e, const struct ls_sub_id *sub)
 {
-    for (size_t i = 0; i < STAGE_ORDERED; i++) {
-        if (ls_sub_id_equal(&e->ordered[i], sub)) {
+    for (size_t i = 0; i < BULK_RECV_ORDERED; i++) {
+        if (ls_sub_id_equal(&e->bulk.ordered[i], sub)) {
             return true;
         }
     }
     return false;
 }
 
-void engine_stage_truncated(struct ls_engine *e)
+void engine_bulk_recv_truncated(struct ls_engine *e)
 {
-    memset(e->ordered, 0, sizeof(e->ordered));
+    memset(e->bulk.ordered, 0, sizeof(e->bulk.ordered));
 }
 
-void engine_stage_ordered(struct ls_engine *e, const struct ls_sub_id *sub, bool from_stage)
+void engine_bulk_recv_ordered(struct ls_engine *e, const struct ls_sub_id *sub, bool from_buffer)
 {
-    struct staged_payload **at = stage_place(e, sub);
+    struct bulk_payload **at = payload_place(e, sub);
 
     if (!was_ordered(e, sub)) {
-        e->ordered[e->ordered_next] = *sub;
-        e->ordered_next = (e->ordered_next + 1) % STAGE_ORDERED;
+        e->bulk.ordered[e->bulk.ordered_next] = *sub;
+        e->bulk.ordered_next = (e->bulk.ordered_next + 1) % BULK_RECV_ORDERED;
     }
-    if (!from_stage && *at != NULL && !(*at)->complete) {
-        stage_remove(at);
+    if (!from_buffer && *at != NULL && !(*at)->complete) {
+        payload_remove(at);
     }
 }
 
-static struct staged_payload *stage_begin(struct ls_engine *e, const struct ls_sub_id *sub,
+static struct bulk_payload *payload_begin(struct ls_engine *e, const struct ls_sub_id *sub,
                                           uint64_t total, uint64_t hash)
 {
-    struct staged_payload *p;
+    struct bulk_payload *p;
 
     if (total > UINT32_MAX || !is_member(e, &sub->origin) || was_ordered(e, sub)) {
         return NULL;
@@ -134,12 +140,12 @@ static struct staged_payload *stage_begin(struct ls_engine *e, const struct ls_s
     p->sub = *sub;
     p->total = total;
     p->hash = hash;
-    p->next = e->staged;
-    e->staged = p;
+    p->next = e->bulk.buffered;
+    e->bulk.buffered = p;
     return p;
 }
 
-static bool stage_room(struct staged_payload *p, size_t need)
+static bool payload_grow(struct bulk_payload *p, size_t need)
 {
     size_t cap = p->cap == 0 ? (size_t)1 << 20 : p->cap;
     uint8_t *grown;
@@ -162,14 +168,14 @@ static bool stage_room(struct staged_payload *p, size_t need)
     return true;
 }
 
-static void stage_complete(struct ls_engine *e, struct staged_payload *p)
+static void payload_complete(struct ls_engine *e, struct bulk_payload *p)
 {
     struct ls_event ev = {.type = LS_EV_PAYLOAD_HELD};
 
     if (ls_hash64(p->bytes, (size_t)p->total) != p->hash) {
         ls_warn("a large write-set of %s came in damaged and is dropped",
                 LS_UUID_STR(&p->sub.origin));
-        engine_stage_drop(e, &p->sub);
+        engine_bulk_recv_drop(e, &p->sub);
         return;
     }
     p->complete = true;
@@ -179,21 +185,21 @@ static void stage_complete(struct ls_engine *e, struct staged_payload *p)
     engine_step(e, &ev);
 }
 
-void engine_stage_chunk(struct ls_engine *e, const struct ls_uuid *peer,
-                        const struct ls_sub_id *sub, uint64_t total, uint64_t payload_hash,
-                        uint64_t offset, const void *data, size_t len)
+void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
+                            const struct ls_sub_id *sub, uint64_t total, uint64_t payload_hash,
+                            uint64_t offset, const void *data, size_t len)
 {
-    struct staged_payload *p;
+    struct bulk_payload *p;
 
     if (e->left || !ls_uuid_equal(peer, &sub->origin) || len > total || offset > total - len) {
         return;
     }
-    p = *stage_place(e, sub);
+    p = *payload_place(e, sub);
     if (p != NULL && (p->total != total || p->hash != payload_hash)) {
         return; /* an id is never used twice: not an honest one */
     }
     if (p == NULL) {
-        p = offset == 0 ? stage_begin(e, sub, total, payload_hash) : NULL;
+        p = offset == 0 ? payload_begin(e, sub, total, payload_hash) : NULL;
     }
     if (p == NULL || p->complete) {
         return;
@@ -202,22 +208,22 @@ void engine_stage_chunk(struct ls_engine *e, const struct ls_uuid *peer,
     if (offset > p->held || offset + len <= p->held) {
         return; /* a second attempt: what we have stays; or a hole: the next attempt fills it */
     }
-    if (!stage_room(p, (size_t)(offset + len))) {
+    if (!payload_grow(p, (size_t)(offset + len))) {
         ls_warn("no memory for a large write-set of %s", LS_UUID_STR(&p->sub.origin));
-        engine_stage_drop(e, sub);
+        engine_bulk_recv_drop(e, sub);
         return;
     }
     memcpy(p->bytes + offset, data, len);
     p->held = offset + len;
     if (p->held == p->total) {
-        stage_complete(e, p);
+        payload_complete(e, p);
     }
 }
 
-bool engine_stage_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
-                       uint64_t hash, struct ls_piece *out)
+bool engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
+                           uint64_t hash, struct ls_piece *out)
 {
-    const struct staged_payload *p = *stage_place(e, sub);
+    const struct bulk_payload *p = *payload_place(e, sub);
 
     if (p == NULL || !p->complete || p->total != size || p->hash != hash) {
         return false;
@@ -226,34 +232,34 @@ bool engine_stage_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_
     return true;
 }
 
-void engine_stage_drop(struct ls_engine *e, const struct ls_sub_id *sub)
+void engine_bulk_recv_drop(struct ls_engine *e, const struct ls_sub_id *sub)
 {
-    struct staged_payload **at = stage_place(e, sub);
+    struct bulk_payload **at = payload_place(e, sub);
 
     if (*at != NULL) {
-        stage_remove(at);
+        payload_remove(at);
     }
 }
 
 /* Incomplete ones that stand still, of origins that are gone: nobody will complete them. What is
  * complete is dropped when the core says so. */
-void engine_stage_expire(struct ls_engine *e)
+void engine_bulk_recv_expire(struct ls_engine *e)
 {
-    struct staged_payload **at = &e->staged;
+    struct bulk_payload **at = &e->bulk.buffered;
 
     while (*at != NULL) {
-        struct staged_payload *p = *at;
-        if (!p->complete && e->now_us - p->touched_us > STAGE_IDLE_US) {
-            stage_remove(at);
+        struct bulk_payload *p = *at;
+        if (!p->complete && e->now_us - p->touched_us > BULK_RECV_IDLE_US) {
+            payload_remove(at);
         } else {
             at = &p->next;
         }
     }
 }
 
-void engine_stage_destroy(struct ls_engine *e)
+void engine_bulk_recv_destroy(struct ls_engine *e)
 {
-    while (e->staged != NULL) {
-        stage_remove(&e->staged);
+    while (e->bulk.buffered != NULL) {
+        payload_remove(&e->bulk.buffered);
     }
 }

@@ -1,106 +1,109 @@
-/* Sends our own big payloads to the members, each on its bulk connection (rule 1).
+/* Sends this node's large write-sets to the members, each on its bulk connection (rule 1).
  *
- * The core asks once per peer and connection. When only the bulk connection breaks the core does
- * not notice: then we try again until the submission is settled or the peer is down. */
+ * The core asks once per peer and connection, and does not notice when only the bulk connection
+ * breaks. This file then retries until the submission is settled or the peer is down. */
+#include "gcomm/engine/bulk_send.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/peers.h"
+#include "gcomm/engine/submit.h"
 
 #include <stdlib.h>
 
-static void spread_free(struct spread *s)
+static void transfer_free(struct bulk_transfer *s)
 {
-    engine_blob_unref(s->blob);
+    engine_submit_blob_unref(s->blob);
     free(s);
 }
 
-static bool wanted(struct ls_engine *e, const struct spread *s)
+static bool wanted(struct ls_engine *e, const struct bulk_transfer *s)
 {
-    const struct engine_peer *peer = engine_peer_find(e, &s->to);
+    const struct engine_peer *peer = engine_peers_find(e, &s->to);
     struct slot *slot;
     bool under_way;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, s->id);
+    slot = engine_submit_find_slot(e, s->id);
     under_way = slot != NULL && !slot->committed;
     ls_mutex_unlock(&e->mutex);
     return under_way && !e->left && peer != NULL && peer->up;
 }
 
-static void spread_later(struct spread *s)
+static void retry_later(struct bulk_transfer *s)
 {
-    s->retry_us = s->engine->now_us + SPREAD_RETRY_US;
-    s->next = s->engine->retries;
-    s->engine->retries = s;
+    s->retry_us = s->engine->now_us + BULK_SEND_RETRY_US;
+    s->next = s->engine->bulk.retries;
+    s->engine->bulk.retries = s;
 }
 
 /* The others do not wait for one that takes a minute; they take turns with it (gcomm/net/bulk.c).
  */
-static bool is_huge(const struct spread *s)
+static bool is_huge(const struct bulk_transfer *s)
 {
-    return s->blob->size > SPREAD_PEER_MAX;
+    return s->blob->size > BULK_SEND_PEER_MAX;
 }
 
 /* One that takes nothing must not make us keep what is settled long ago: what it has no room for
  * waits, and is forgotten once it is settled. The leader sends it with the entry then. */
-static bool has_room(const struct engine_peer *peer, const struct spread *s)
+static bool has_room(const struct engine_peer *peer, const struct bulk_transfer *s)
 {
-    return is_huge(s) ? !peer->spread_huge : peer->spread_bytes + s->blob->size <= SPREAD_PEER_MAX;
+    return is_huge(s) ? !peer->bulk_huge : peer->bulk_bytes + s->blob->size <= BULK_SEND_PEER_MAX;
 }
 
-static void count_bytes(struct engine_peer *peer, const struct spread *s, bool on)
+static void count_bytes(struct engine_peer *peer, const struct bulk_transfer *s, bool on)
 {
     if (is_huge(s)) {
-        peer->spread_huge = on;
+        peer->bulk_huge = on;
     } else if (on) {
-        peer->spread_bytes += s->blob->size;
+        peer->bulk_bytes += s->blob->size;
     } else { /* less, when it was another connection's */
-        peer->spread_bytes -=
-            s->blob->size < peer->spread_bytes ? s->blob->size : peer->spread_bytes;
+        peer->bulk_bytes -= s->blob->size < peer->bulk_bytes ? s->blob->size : peer->bulk_bytes;
     }
 }
 
-static void spread_done(void *arg, enum ls_rc rc)
+static void transfer_done(void *arg, enum ls_rc rc)
 {
-    struct spread *s = arg;
-    struct engine_peer *peer = engine_peer_find(s->engine, &s->to);
+    struct bulk_transfer *s = arg;
+    struct engine_peer *peer = engine_peers_find(s->engine, &s->to);
 
     if (peer != NULL) {
         count_bytes(peer, s, false);
     }
-    for (struct spread *w = s->engine->retries; w != NULL; w = w->next) {
+    for (struct bulk_transfer *w = s->engine->bulk.retries; w != NULL; w = w->next) {
         if (ls_uuid_equal(&w->to, &s->to)) {
             w->retry_us = 0; /* there is room for it */
         }
     }
     if (rc != LS_OK && wanted(s->engine, s)) {
-        spread_later(s);
+        retry_later(s);
     } else {
-        spread_free(s);
+        transfer_free(s);
     }
 }
 
-static void spread_send(struct spread *s, uint64_t hash)
+static void transfer_send(struct bulk_transfer *s, uint64_t hash)
 {
     struct ls_engine *e = s->engine;
     struct ls_piece piece = {.data = s->blob->bytes, .len = s->blob->size};
     struct ls_sub_id sub = {.origin = e->identity.id, .incarnation = e->identity.incarnation};
-    struct engine_peer *peer = engine_peer_find(e, &s->to);
+    struct engine_peer *peer = engine_peers_find(e, &s->to);
 
     sub.id = s->id;
     if (peer != NULL && has_room(peer, s) &&
-        ls_net_send_bulk(e->net, &s->to, &sub, &piece, 1, hash, spread_done, s) == LS_OK) {
+        ls_net_send_bulk(e->net, &s->to, &sub, &piece, 1, hash, transfer_done, s) == LS_OK) {
         count_bytes(peer, s, true);
     } else if (wanted(e, s)) {
-        spread_later(s);
+        retry_later(s);
     } else {
-        spread_free(s);
+        transfer_free(s);
     }
 }
 
-void engine_spread_start(struct ls_engine *e, const struct ls_uuid *to, uint64_t id)
+void engine_bulk_send_start(struct ls_engine *e, const struct ls_uuid *to, uint64_t id)
 {
     uint64_t hash = 0;
-    struct blob *blob = engine_own_blob(e, id, &hash);
-    struct spread *s;
+    struct blob *blob = engine_submit_own_blob(e, id, &hash);
+    struct bulk_transfer *s;
 
     if (blob == NULL) {
         return; /* settled meanwhile, or no memory: the leader asks for the bytes if it must */
@@ -111,42 +114,42 @@ void engine_spread_start(struct ls_engine *e, const struct ls_uuid *to, uint64_t
     s->to = *to;
     s->id = id;
     s->blob = blob;
-    spread_send(s, hash);
+    transfer_send(s, hash);
 }
 
-void engine_spread_retry(struct ls_engine *e)
+void engine_bulk_send_retry(struct ls_engine *e)
 {
-    struct spread *list = e->retries;
-    struct spread *next;
+    struct bulk_transfer *list = e->bulk.retries;
+    struct bulk_transfer *next;
 
-    e->retries = NULL;
-    for (struct spread *s = list; s != NULL; s = next) {
+    e->bulk.retries = NULL;
+    for (struct bulk_transfer *s = list; s != NULL; s = next) {
         uint64_t hash = 0;
         struct blob *b;
 
         next = s->next;
         if (e->now_us < s->retry_us) {
-            s->next = e->retries;
-            e->retries = s;
+            s->next = e->bulk.retries;
+            e->bulk.retries = s;
             continue;
         }
-        b = engine_own_blob(e, s->id, &hash);
+        b = engine_submit_own_blob(e, s->id, &hash);
         if (b != NULL && wanted(e, s)) {
-            spread_send(s, hash);
+            transfer_send(s, hash);
         } else {
-            spread_free(s);
+            transfer_free(s);
         }
-        engine_blob_unref(b);
+        engine_submit_blob_unref(b);
     }
 }
 
-void engine_spread_destroy(struct ls_engine *e)
+void engine_bulk_send_destroy(struct ls_engine *e)
 {
-    struct spread *next;
+    struct bulk_transfer *next;
 
-    for (struct spread *s = e->retries; s != NULL; s = next) {
+    for (struct bulk_transfer *s = e->bulk.retries; s != NULL; s = next) {
         next = s->next;
-        spread_free(s);
+        transfer_free(s);
     }
-    e->retries = NULL;
+    e->bulk.retries = NULL;
 }

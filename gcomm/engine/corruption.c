@@ -1,12 +1,18 @@
-/* What was ordered and cannot be read from the log any more, since the disk gives back something
- * else than was written. Somebody may need it, and while this node leads from nobody else: so it
- * leaves, and those that lead and follow after it have what it had. At its next start the log is
- * found to be damaged and dropped.
+/* Handles an ordered entry that can no longer be read from the write-set log, because the disk
+ * returns other bytes than were written. A follower may need the entry, and gets entries only
+ * from the leader. This node therefore leaves the cluster; the other nodes have intact copies.
+ * At the next start the log is found to be corrupt and is discarded.
  *
- * It leaves at once where the others are a majority without it. Where they are one only when the
- * group is smaller by this node, that is ordered first; where nobody could go on, it stays until
- * somebody can, with all that still can be read. */
+ * The node leaves at once if the other nodes have quorum without it. If they have it only once
+ * this node is removed, the removal is ordered first. Otherwise it stays, and serves what it can
+ * still read, until they can continue. */
+#include "gcomm/engine/corruption.h"
+
+#include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/stream.h"
+#include "gcomm/engine/submit.h"
 
 /* ---- reading ---- */
 
@@ -16,7 +22,7 @@ static bool note_damage(struct ls_engine *e)
     return false;
 }
 
-bool engine_entry_get(struct ls_engine *e, uint64_t index, struct ls_entry *out)
+bool engine_corruption_entry_get(struct ls_engine *e, uint64_t index, struct ls_entry *out)
 {
     if (ls_log_get(e->log, index, out, NULL)) {
         return true;
@@ -24,7 +30,7 @@ bool engine_entry_get(struct ls_engine *e, uint64_t index, struct ls_entry *out)
     return index > ls_log_base(e->log).index && index <= e->last_appended && note_damage(e);
 }
 
-bool engine_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_log_pos *out)
+bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_log_pos *out)
 {
     if (ls_log_find_seqno(e->log, seqno, out)) {
         return true;
@@ -32,14 +38,14 @@ bool engine_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_log_pos *ou
     return ls_log_base(e->log).seqno <= seqno && note_damage(e);
 }
 
-bool engine_payload_is_whole(struct ls_engine *e, const struct ls_entry *entry)
+bool engine_corruption_payload_ok(struct ls_engine *e, const struct ls_entry *entry)
 {
     return ls_log_payload_is_whole(e->log, entry) || note_damage(e);
 }
 
 /* ---- leaving ---- */
 
-bool engine_log_is_damaged(const struct ls_engine *e)
+bool engine_corruption_found(const struct ls_engine *e)
 {
     return atomic_load(&e->log_damaged) || atomic_load(&e->consumer_failed);
 }
@@ -48,9 +54,9 @@ static void leave(struct ls_engine *e)
 {
     struct ls_error err = {.text = "an entry that was ordered cannot be read from it"};
     bool stuck = atomic_load(&e->consumer_failed); /* it serves nobody, whoever else goes on */
-    bool in_order = engine_others_suffice(e, true);
+    bool in_order = engine_disk_full_others_have_quorum(e, true);
 
-    if (engine_others_suffice(e, false) || (stuck && !in_order)) {
+    if (engine_disk_full_others_have_quorum(e, false) || (stuck && !in_order)) {
         engine_fail(e, LOG_DAMAGED, &err);
         return;
     }
@@ -65,9 +71,9 @@ static void leave(struct ls_engine *e)
     }
 }
 
-void engine_judge_log(struct ls_engine *e)
+void engine_corruption_tick(struct ls_engine *e)
 {
-    if (!engine_log_is_damaged(e)) {
+    if (!engine_corruption_found(e)) {
         return;
     }
     if (!e->left) {
@@ -75,6 +81,6 @@ void engine_judge_log(struct ls_engine *e)
     }
     if (e->left) { /* the way to the end of the stream may lead over what cannot be read */
         engine_stream_skip(e, 0);
-        engine_submissions_lost(e, true);
+        engine_submit_fail_all(e, true);
     }
 }

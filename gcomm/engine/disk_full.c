@@ -1,12 +1,13 @@
-/* A disk without room. A write that fails is final for the log, and a storage engine without room
- * takes what it cannot write for a difference from the others: so this node stands aside before
- * either happens. It cuts its connections, the others go on without it, and once there is room it
- * comes back by itself with everything it had, and gets the rest from the others' logs.
+/* Disconnects the node before a disk is full. A failed write is final for the write-set log, and
+ * a storage engine that cannot write makes the node look inconsistent. The other nodes continue
+ * without this one. Once there is space it rejoins with its data, normally by IST.
  *
- * For the log's sake always: it could not go on. For the database's only when the others are a
- * majority without us, and one after the other, since disks may be shared. */
-#include "gcomm/engine/internal.h"
+ * A full log disk always disconnects the node. A full database disk does so only if the other
+ * nodes have quorum without it, and one node at a time, because they may share the disk. */
+#include "gcomm/engine/disk_full.h"
 
+#include "gcomm/engine/internal.h"
+#include "gcomm/engine/peers.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -34,7 +35,7 @@ bool ls_engine_disk_is_short(const char *database_dir)
 }
 
 /* A log whose disk is full ends the node, and whoever has got this write-set would end so. */
-bool engine_log_disk_takes(const struct ls_engine *e, uint64_t bytes)
+bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
 {
     uint64_t free_bytes;
 
@@ -50,7 +51,7 @@ static bool suffice_in(struct ls_engine *e, const struct ls_config *config, bool
 
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
-        const struct engine_peer *p = engine_peer_find(e, &m->id);
+        const struct engine_peer *p = engine_peers_find(e, &m->id);
         if (m->role != LS_MEMBER_VOTER) {
             continue;
         }
@@ -64,7 +65,7 @@ static bool suffice_in(struct ls_engine *e, const struct ls_config *config, bool
     return data && 2 * here > total;
 }
 
-bool engine_others_suffice(struct ls_engine *e, bool smaller)
+bool engine_disk_full_others_have_quorum(struct ls_engine *e, bool smaller)
 {
     struct ls_core_status st;
 
@@ -77,86 +78,86 @@ static bool its_turn(struct ls_engine *e)
     struct ls_core_status st;
     int index;
 
-    if (e->short_since_us == 0) {
-        e->short_since_us = e->now_us;
+    if (e->disk.low_since_us == 0) {
+        e->disk.low_since_us = e->now_us;
     }
     ls_core_get_status(e->core, &st);
     index = st.config != NULL ? ls_config_index_of(st.config, &e->identity.id) : -1;
-    return index >= 0 && e->now_us >= e->short_since_us + index * TURN_US &&
-           engine_others_suffice(e, false);
+    return index >= 0 && e->now_us >= e->disk.low_since_us + index * TURN_US &&
+           engine_disk_full_others_have_quorum(e, false);
 }
 
-static void stand_aside(struct ls_engine *e, const char *whose, uint64_t free_bytes)
+static void disconnect(struct ls_engine *e, const char *whose, uint64_t free_bytes)
 {
-    e->aside = whose;
-    e->aside_look_us = e->now_us + LOOK_AGAIN_US;
+    e->disk.full = whose;
+    e->disk.recheck_us = e->now_us + LOOK_AGAIN_US;
     ls_warn("the disk of the %s is full (%llu KiB are left): this node stands aside, the others go "
             "on without it. Make room (%llu MiB): it comes back by itself",
             whose, (unsigned long long)(free_bytes >> 10),
             (unsigned long long)(BACK_BYTES / MEBIBYTE));
 }
 
-bool engine_room_for_entries(struct ls_engine *e, const struct ls_msg *append)
+bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *append)
 {
     uint64_t free_bytes = 0;
 
     for (uint32_t i = 0; i < append->u.append.count; i++) {
         uint64_t size = append->u.append.entries[i].size;
-        if (engine_log_disk_takes(e, size)) {
+        if (engine_disk_full_log_fits(e, size)) {
             continue;
         }
-        if (e->aside == NULL) {
+        if (e->disk.full == NULL) {
             (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
-            e->aside_bytes = size;
+            e->disk.needed_bytes = size;
             ls_warn("a write-set of %llu MiB has no room on the disk of the write-set log",
                     (unsigned long long)(size >> 20));
-            stand_aside(e, "write-set log", free_bytes);
+            disconnect(e, "write-set log", free_bytes);
         }
         return false;
     }
     return true;
 }
 
-static void look_for_room(struct ls_engine *e)
+static void check_reconnect(struct ls_engine *e)
 {
     uint64_t free_bytes;
 
-    if (e->now_us < e->aside_look_us) {
+    if (e->now_us < e->disk.recheck_us) {
         return;
     }
-    e->aside_look_us = e->now_us + LOOK_AGAIN_US;
+    e->disk.recheck_us = e->now_us + LOOK_AGAIN_US;
     if (has_room(e->opt.database_dir, BACK_BYTES, &free_bytes) &&
-        engine_log_disk_takes(e, e->aside_bytes) &&
+        engine_disk_full_log_fits(e, e->disk.needed_bytes) &&
         ls_log_reserve_next(e->log, true, NULL) != LS_E_NOSPC) {
-        e->aside = NULL;
-        e->aside_bytes = 0;
-        e->short_since_us = 0;
+        e->disk.full = NULL;
+        e->disk.needed_bytes = 0;
+        e->disk.low_since_us = 0;
         ls_info("there is room on the disk again: this node comes back");
     }
 }
 
 /* At each turn's end, not at a tick: a fast disk takes megabytes in between. */
-void engine_watch_log_disk(struct ls_engine *e)
+void engine_disk_full_check_log(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
 
-    if (e->open && e->aside == NULL && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC) {
+    if (e->open && e->disk.full == NULL && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC) {
         (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
-        stand_aside(e, "write-set log", free_bytes);
+        disconnect(e, "write-set log", free_bytes);
     }
 }
 
-void engine_watch_disk(struct ls_engine *e)
+void engine_disk_full_tick(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
 
-    if (e->aside != NULL) {
-        look_for_room(e);
+    if (e->disk.full != NULL) {
+        check_reconnect(e);
     } else if (!e->open) {
         return;
     } else if (has_room(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
-        e->short_since_us = 0;
+        e->disk.low_since_us = 0;
     } else if (its_turn(e)) {
-        stand_aside(e, "database", free_bytes);
+        disconnect(e, "database", free_bytes);
     }
 }

@@ -4,8 +4,28 @@
  * asks for. At the turn's end the queue of local submissions is taken, what the provider reported
  * is passed on, FLUSH follows, then one write of the log, then the sockets: so everything that came
  * in one turn shares one write, one acknowledgement and one system call per peer. */
-#include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
 
+#include "gcomm/engine/actions.h"
+#include "gcomm/engine/admin.h"
+#include "gcomm/engine/bootstrap.h"
+#include "gcomm/engine/bulk_recv.h"
+#include "gcomm/engine/bulk_send.h"
+#include "gcomm/engine/corruption.h"
+#include "gcomm/engine/disk_full.h"
+#include "gcomm/engine/flow.h"
+#include "gcomm/engine/internal.h"
+#include "gcomm/engine/minority.h"
+#include "gcomm/engine/peer_applied.h"
+#include "gcomm/engine/peers.h"
+#include "gcomm/engine/purge.h"
+#include "gcomm/engine/read_index.h"
+#include "gcomm/engine/recovery.h"
+#include "gcomm/engine/stats.h"
+#include "gcomm/engine/stream.h"
+#include "gcomm/engine/submit.h"
+#include "gcomm/engine/sync.h"
+#include "gcomm/engine/watchdog.h"
 #include "wsrep/base/text.h"
 
 #include <stdio.h>
@@ -29,7 +49,7 @@ void engine_step(struct ls_engine *e, struct ls_event *ev)
     if (ev->type != LS_EV_FLUSH && ev->type != LS_EV_TICK) {
         e->turn_dirty = true;
     }
-    engine_perform(e);
+    engine_actions_perform(e);
     ls_core_actions_done(e->core);
 }
 
@@ -40,7 +60,7 @@ void engine_finish(struct ls_engine *e, const char *text)
     if (e->left) {
         return;
     }
-    if (engine_log_is_damaged(e)) {
+    if (engine_corruption_found(e)) {
         ev.failed = true;
         text = LOG_DAMAGED;
     }
@@ -50,11 +70,11 @@ void engine_finish(struct ls_engine *e, const char *text)
     e->open = false;
     e->closed = true;
     snprintf(e->closed_text, sizeof(e->closed_text), "%s", text);
-    engine_room_wake_all(e);
+    engine_submit_wake_all(e);
     ls_cond_broadcast(&e->state);
     ls_mutex_unlock(&e->mutex);
-    engine_submissions_lost(e, false);
-    engine_reads_fail(e);
+    engine_submit_fail_all(e, false);
+    engine_read_index_fail(e);
     snprintf(ev.text, sizeof(ev.text), "%s", text);
     engine_stream_put(e, &ev, NULL);
 }
@@ -113,7 +133,7 @@ void engine_config_changed(struct ls_engine *e)
         e->identity.epoch = c->epoch;
         e->identity.epoch_id = c->epoch_id;
         ls_mutex_unlock(&e->identity_mutex);
-        engine_write_identity(e);
+        engine_recovery_write_identity(e);
     }
     engine_flow_update(e);
 }
@@ -130,7 +150,7 @@ static void apply_params(struct ls_engine *e, struct ls_event *ev)
         e->identity.durable_index = 0;
         ls_mutex_unlock(&e->identity_mutex);
         e->sync_asked = 0; /* what is in the log already, too */
-        engine_write_identity(e);
+        engine_recovery_write_identity(e);
     }
     engine_step(e, ev);
     e->sync_on = sync_on;
@@ -145,19 +165,19 @@ static void take_requests(struct ls_engine *e)
 
     ls_mutex_lock(&e->mutex);
     leave = e->leave && e->leave_due_us == 0;
-    if (e->give_up_count > 0) {
-        ids = e->give_ups;
-        count = e->give_up_count;
-        e->give_ups = NULL;
-        e->give_up_count = e->give_up_cap = 0;
+    if (e->submit.cancelled_count > 0) {
+        ids = e->submit.cancelled;
+        count = e->submit.cancelled_count;
+        e->submit.cancelled = NULL;
+        e->submit.cancelled_count = e->submit.cancelled_cap = 0;
     }
     if (e->new_params) {
         e->new_params = false;
         ev.type = LS_EV_PARAMS;
         ev.u.params = e->params;
         ev.u.params.isolated = e->isolated;
-        ev.u.params.short_of_room = e->short_of_room;
-        if (e->aside != NULL) {
+        ev.u.params.short_of_room = e->purge.low_on_disk;
+        if (e->disk.full != NULL) {
             /* whoever isolates a node by hand may want this; the others go on without one whose
              * disk is full */
             ev.u.params.ignore_quorum = ev.u.params.ignore_sb = 0;
@@ -183,7 +203,7 @@ static void take_requests(struct ls_engine *e)
  * that follows on what it reads of the others' progress must find it non-primary. */
 static void follow_isolation(struct ls_engine *e)
 {
-    bool isolate = atomic_load(&e->isolate) || e->aside != NULL;
+    bool isolate = atomic_load(&e->isolate) || e->disk.full != NULL;
 
     if (isolate != e->isolated) {
         e->isolated = isolate;
@@ -202,19 +222,19 @@ static void turn_end(void *ctx)
     struct ls_engine *e = ctx;
     bool gathers;
 
-    engine_watch_turn(e);
+    engine_watchdog_turn(e);
     if (atomic_load_explicit(&e->stop, memory_order_acquire)) {
         ls_loop_stop(e->loop);
     }
     take_requests(e);
-    engine_take_wishes(e);
+    engine_admin_take(e);
     engine_sync_collect(e);
-    engine_reads_issue(e);
-    if (atomic_load_explicit(&e->fc_requested, memory_order_relaxed)) {
+    engine_read_index_issue(e);
+    if (atomic_load_explicit(&e->flow.requested, memory_order_relaxed)) {
         engine_flow_update(e); /* a pause begins at a tick and ends at once */
     }
-    engine_applied_turn(e);
-    gathers = engine_take_queue(e) && e->leads;
+    engine_peer_applied_turn(e);
+    gathers = engine_submit_take_queue(e) && e->leads;
     if (!e->left) {
         feed_reports(e);
     }
@@ -223,13 +243,13 @@ static void turn_end(void *ctx)
         e->turn_dirty = false;
         engine_step(e, &ev);
     }
-    if (!gathers && engine_flush_log(e)) {
+    if (!gathers && engine_actions_flush_log(e)) {
         engine_sync_request(e);
-        engine_disk_begin(e);
-        engine_watch_log_disk(e);
-        engine_disk_end(e);
+        engine_watchdog_disk_begin(e);
+        engine_disk_full_check_log(e);
+        engine_watchdog_disk_end(e);
     }
-    if (e->aside != NULL && !e->isolated) {
+    if (e->disk.full != NULL && !e->isolated) {
         follow_isolation(e);
         take_requests(e); /* now: what comes in the next turn may be more than there is room for */
     }
@@ -237,7 +257,7 @@ static void turn_end(void *ctx)
         engine_config_changed(e);
     }
     ls_net_flush(e->net);
-    engine_publish_stats(e);
+    engine_stats_publish(e);
 }
 
 static void housekeeping(struct ls_engine *e)
@@ -245,10 +265,10 @@ static void housekeeping(struct ls_engine *e)
     e->housekeeping_us = e->now_us + HOUSEKEEPING_US;
     e->aged = e->aging;
     e->aging = e->last_appended;
-    engine_disk_begin(e);
+    engine_watchdog_disk_begin(e);
     engine_purge_log(e);
-    engine_disk_end(e);
-    engine_stage_expire(e);
+    engine_watchdog_disk_end(e);
+    engine_bulk_recv_expire(e);
     if (e->tls != NULL && e->now_us >= e->tls_tell_us) {
         if (e->tls_tell_us != 0) { /* at the start it has been told */
             ls_tls_tell_end(e->tls);
@@ -262,11 +282,11 @@ static void housekeeping(struct ls_engine *e)
         e->wait_told_us = 0;
         return;
     }
-    engine_note_advice(e);
-    engine_follow_seen(e);
+    engine_peers_update_advice(e);
+    engine_actions_follow_seen(e);
     if (e->now_us >= e->progress_us) {
         e->progress_us = e->now_us + PROGRESS_US;
-        engine_log_progress(e);
+        engine_peers_log_waiting(e);
     }
 }
 
@@ -300,11 +320,11 @@ static void tick(void *ctx)
     if (!e->cut_off) {
         follow_isolation(e);
     }
-    engine_judge_log(e);
-    engine_tell_resent(e);
+    engine_corruption_tick(e);
+    engine_peers_report_resent(e);
     engine_step(e, &ev);
     e->turn_dirty = true;
-    engine_ask_tick(e);
+    engine_bootstrap_tick(e);
     if (!e->left && e->leave_due_us != 0 && e->now_us >= e->leave_due_us) {
         engine_finish(e, "left without an answer from the others");
     }
@@ -313,18 +333,18 @@ static void tick(void *ctx)
         ls_net_isolate(e->net, true);
     }
     if (!e->left) {
-        engine_disk_begin(e);
-        engine_watch_room(e);
-        engine_purge_on(e);
-        engine_watch_disk(e);
-        engine_disk_end(e);
+        engine_watchdog_disk_begin(e);
+        engine_purge_check_space(e);
+        engine_purge_continue(e);
+        engine_disk_full_tick(e);
+        engine_watchdog_disk_end(e);
         engine_flow_update(e);
-        engine_applied_count(e);
-        engine_publish_applied(e);
-        engine_spread_retry(e);
+        engine_peer_applied_update(e);
+        engine_stats_publish_applied(e);
+        engine_bulk_send_retry(e);
         look_for_crowd(e);
         update_guard(e);
-        engine_judge_minority(e);
+        engine_minority_tick(e);
         if (e->opt.tick != NULL) {
             e->opt.tick(e->opt.chore_ctx, e->gather.crowded, e->minority);
         }
@@ -357,10 +377,10 @@ static void *loop_thread(void *arg)
     struct ls_engine *e = arg;
 
     e->now_us = ls_clock_us();
-    engine_watch_turn(e);
+    engine_watchdog_turn(e);
     e->progress_us = e->now_us + PROGRESS_US;
-    if (e->bootstrap) {
-        engine_found(e);
+    if (e->bootstrap.requested) {
+        engine_bootstrap_start(e);
     } else {
         engine_join(e);
     }
@@ -423,22 +443,22 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     copy_options(e, opt);
     ls_mutex_init(&e->mutex);
     ls_mutex_init(&e->identity_mutex);
-    ls_cond_init(&e->room);
-    ls_cond_init(&e->big_room);
-    ls_cond_init(&e->idle);
+    ls_cond_init(&e->submit.capacity);
+    ls_cond_init(&e->submit.big_capacity);
+    ls_cond_init(&e->submit.idle);
     ls_cond_init(&e->state);
     ls_cond_init(&e->applied_moved);
     e->applied_by_all = INT64_MAX;
     atomic_store(&e->applied_option, opt->want_applied);
     atomic_store(&e->applied_here, LS_SEQNO_UNDEFINED);
-    e->queue_tail = &e->queue;
+    e->submit.queue_tail = &e->submit.queue;
     e->applied_fed = -1;
     atomic_store(&e->applied, -1);
     engine_stream_init(e);
     engine_flow_init(e);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
     if (rc == LS_OK) {
-        rc = engine_open_state(e, state, err);
+        rc = engine_recovery_open(e, state, err);
     }
     if (rc != LS_OK) {
         ls_engine_destroy(e);
@@ -486,7 +506,7 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .tls = e->tls,
         .tls_dynamic = e->opt.tls_dynamic,
     };
-    struct ls_net_callbacks cb = engine_net_callbacks;
+    struct ls_net_callbacks cb = engine_peers_callbacks;
     enum ls_rc rc;
 
     cb.ctx = e;
@@ -527,23 +547,23 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     if (e->started) {
         return ls_error_set(err, LS_E_EXISTS, "connected already");
     }
-    e->bootstrap = e->bootstrapped = bootstrap;
+    e->bootstrap.requested = e->bootstrap.announce = bootstrap;
     e->need_state = need_state;
     rc = create_loop(e, err);
     if (rc == LS_OK) {
-        rc = engine_create_core(e, err);
+        rc = engine_recovery_create_core(e, err);
     }
     if (rc != LS_OK) {
         return rc;
     }
     if (bootstrap) {
-        engine_prepare_bootstrap(e);
+        engine_recovery_prepare_bootstrap(e);
     }
     for (size_t i = 0; i < count; i++) {
         ls_net_know(e->net, peers[i]);
     }
     engine_config_changed(e); /* the members that the log knows are dialled, too */
-    if (!engine_sync_start(e) || !engine_watch_start(e) ||
+    if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
         !ls_thread_start(&e->thread, "ls-engine", loop_thread, e)) {
         return ls_error_set(err, LS_E_NOMEM, "the system has no thread to give");
     }
@@ -624,10 +644,10 @@ static void stop_threads(struct ls_engine *e)
         atomic_store_explicit(&e->stop, true, memory_order_release);
         engine_wake_loop(e);
         ls_thread_join(e->thread);
-        atomic_store(&e->watch.turn_us, 0);
+        atomic_store(&e->watchdog.turn_us, 0);
         e->started = false;
     }
-    engine_watch_stop(e);
+    engine_watchdog_stop(e);
     engine_sync_stop(e);
 }
 
@@ -646,22 +666,22 @@ void ls_engine_destroy(struct ls_engine *e)
     }
     if (e->core != NULL) {
         engine_finish(e, "the engine was stopped");
-        engine_submissions_lost(e, true);
+        engine_submit_fail_all(e, true);
     }
-    engine_spread_destroy(e);
-    engine_stage_destroy(e);
+    engine_bulk_send_destroy(e);
+    engine_bulk_recv_destroy(e);
     if (e->loop != NULL) {
         ls_loop_destroy(e->loop);
     }
-    engine_close_state(e, clean && !e->failed);
+    engine_recovery_close(e, clean && !e->failed);
     if (e->core != NULL) {
         ls_core_destroy(e->core);
     }
-    engine_submissions_free(e);
+    engine_submit_destroy(e);
     engine_stream_destroy(e);
-    ls_cond_destroy(&e->room);
-    ls_cond_destroy(&e->big_room);
-    ls_cond_destroy(&e->idle);
+    ls_cond_destroy(&e->submit.capacity);
+    ls_cond_destroy(&e->submit.big_capacity);
+    ls_cond_destroy(&e->submit.idle);
     ls_cond_destroy(&e->state);
     ls_cond_destroy(&e->applied_moved);
     ls_mutex_destroy(&e->mutex);
@@ -669,7 +689,7 @@ void ls_engine_destroy(struct ls_engine *e)
     ls_tls_destroy(e->tls);
     free(e->own);
     free(e->send_entries);
-    free(e->give_ups);
+    free(e->submit.cancelled);
     for (size_t i = 0; i < sizeof(e->strings) / sizeof(e->strings[0]); i++) {
         free(e->strings[i]);
     }

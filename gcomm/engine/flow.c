@@ -3,7 +3,11 @@
  * wait in ls_engine_submit(). A pause ends with a word of the member, when it goes down or is not
  * synced any more, or when it does not repeat its request in time: one that stands still holds up
  * nobody for long. */
+#include "gcomm/engine/flow.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/submit.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -13,8 +17,8 @@ static void set_limits(struct ls_engine *e, uint32_t limit, double factor)
     if (!(factor >= 0.0 && factor <= 1.0)) {
         factor = 1.0;
     }
-    atomic_store(&e->fc_limit, limit);
-    atomic_store(&e->fc_low, (uint32_t)((double)limit * factor));
+    atomic_store(&e->flow.limit, limit);
+    atomic_store(&e->flow.low, (uint32_t)((double)limit * factor));
 }
 
 void engine_flow_init(struct ls_engine *e)
@@ -32,11 +36,11 @@ void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor
 /* True when the pause that we ask for, if any, has to change. */
 static bool request_is_due(struct ls_engine *e)
 {
-    uint32_t length = atomic_load_explicit(&e->recv_queue, memory_order_relaxed);
-    uint32_t limit = atomic_load_explicit(&e->fc_limit, memory_order_relaxed);
+    uint32_t length = atomic_load_explicit(&e->flow.recv_queue, memory_order_relaxed);
+    uint32_t limit = atomic_load_explicit(&e->flow.limit, memory_order_relaxed);
 
-    bool requested = atomic_load_explicit(&e->fc_requested, memory_order_relaxed);
-    bool full = atomic_load_explicit(&e->log_full, memory_order_relaxed);
+    bool requested = atomic_load_explicit(&e->flow.requested, memory_order_relaxed);
+    bool full = atomic_load_explicit(&e->purge.log_full, memory_order_relaxed);
 
     if (limit == UINT32_MAX && !e->opt.no_data) { /* an arbitrator asks for the sake of its disk */
         return requested;
@@ -44,26 +48,26 @@ static bool request_is_due(struct ls_engine *e)
     if (full) {
         return !requested;
     }
-    return requested ? length <= atomic_load_explicit(&e->fc_low, memory_order_relaxed)
+    return requested ? length <= atomic_load_explicit(&e->flow.low, memory_order_relaxed)
                      : length > limit;
 }
 
 void ls_engine_recv_queue(struct ls_engine *e, uint32_t length)
 {
-    atomic_store(&e->recv_queue, length);
-    if (atomic_load(&e->fc_requested) && request_is_due(e)) {
+    atomic_store(&e->flow.recv_queue, length);
+    if (atomic_load(&e->flow.requested) && request_is_due(e)) {
         engine_wake_loop(e); /* the end of a pause; one begins at a tick */
     }
 }
 
 bool ls_engine_asks_pause(struct ls_engine *e)
 {
-    return atomic_load(&e->fc_requested);
+    return atomic_load(&e->flow.requested);
 }
 
 static void tell_all(struct ls_engine *e, enum ls_flow why)
 {
-    e->flow_told_us = e->now_us;
+    e->flow.request_sent_us = e->now_us;
     for (size_t i = 0; i < e->peer_count; i++) {
         if (e->peers[i].up) {
             ls_net_send_signal(e->net, &e->peers[i].id, LS_SIGNAL_FLOW, why);
@@ -73,28 +77,28 @@ static void tell_all(struct ls_engine *e, enum ls_flow why)
 
 static enum ls_flow own_reason(struct ls_engine *e)
 {
-    return atomic_load(&e->log_full) ? LS_FLOW_DISK : LS_FLOW_SLOW;
+    return atomic_load(&e->purge.log_full) ? LS_FLOW_DISK : LS_FLOW_SLOW;
 }
 
 static void update_request(struct ls_engine *e)
 {
-    bool pause = atomic_load(&e->fc_requested);
+    bool pause = atomic_load(&e->flow.requested);
 
     if (!request_is_due(e)) {
-        if (pause && e->now_us - e->flow_told_us >= FLOW_REPEAT_US) {
+        if (pause && e->now_us - e->flow.request_sent_us >= FLOW_REPEAT_US) {
             tell_all(e, own_reason(e));
         }
         return;
     }
     pause = !pause;
-    atomic_store(&e->fc_requested, pause);
+    atomic_store(&e->flow.requested, pause);
     tell_all(e, pause ? own_reason(e) : LS_FLOW_GO);
     ls_mutex_lock(&e->mutex);
     if (pause) {
         e->stats.fc_sent++;
-        e->flow_asked_us = e->now_us;
+        e->flow.requested_us = e->now_us;
     } else {
-        e->stats.fc_asked_ns += (uint64_t)(e->now_us - e->flow_asked_us) * 1000;
+        e->stats.fc_asked_ns += (uint64_t)(e->now_us - e->flow.requested_us) * 1000;
     }
     ls_mutex_unlock(&e->mutex);
 }
@@ -111,7 +115,7 @@ static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char 
     struct ls_core_status st;
 
     /* Whether or not we may ask others to wait, our own write-sets wait for our own disk. */
-    if (atomic_load(&e->fc_requested) || atomic_load(&e->log_full)) {
+    if (atomic_load(&e->flow.requested) || atomic_load(&e->purge.log_full)) {
         snprintf(out, LS_FLOW_TEXT_SIZE, "%s (this node): %s", e->opt.node_name,
                  reason_text(own_reason(e)));
         snprintf(name, LS_NAME_SIZE, "%s", e->opt.node_name);
@@ -158,11 +162,11 @@ static void blame(struct ls_engine_stats *s, const char *name, int64_t took_us)
 static void begin_pause(struct ls_engine *e, const char *by)
 {
     ls_mutex_lock(&e->mutex);
-    e->fc_active = true;
-    e->fc_since_us = ls_clock_us();
+    e->flow.active = true;
+    e->flow.since_us = ls_clock_us();
     snprintf(e->stats.fc_by, sizeof(e->stats.fc_by), "%s", by);
     ls_mutex_unlock(&e->mutex);
-    e->fc_told = false;
+    e->flow.logged = false;
 }
 
 static void end_pause(struct ls_engine *e)
@@ -170,17 +174,17 @@ static void end_pause(struct ls_engine *e)
     char by[LS_FLOW_TEXT_SIZE];
 
     ls_mutex_lock(&e->mutex);
-    int64_t took_us = ls_clock_us() - e->fc_since_us;
-    e->fc_active = false;
+    int64_t took_us = ls_clock_us() - e->flow.since_us;
+    e->flow.active = false;
     e->stats.fc_paused_ns += (uint64_t)took_us * 1000;
-    blame(&e->stats, e->fc_culprit, took_us);
+    blame(&e->stats, e->flow.culprit, took_us);
     memcpy(by, e->stats.fc_by, sizeof(by));
     snprintf(e->stats.fc_last, sizeof(e->stats.fc_last), "%.120s; %.3f s", by,
              (double)took_us / 1e6);
     e->stats.fc_by[0] = '\0';
-    engine_room_changed(e);
+    engine_submit_capacity_changed(e);
     ls_mutex_unlock(&e->mutex);
-    if (e->fc_told) {
+    if (e->flow.logged) {
         ls_info("flow control: new write-sets go on, after %.1f s (%s)", (double)took_us / 1e6, by);
     }
 }
@@ -195,26 +199,26 @@ void engine_flow_update(struct ls_engine *e)
     update_request(e);
     bool active = find_culprit(e, by, name);
     if (active) {
-        memcpy(e->fc_culprit, name, sizeof(name));
+        memcpy(e->flow.culprit, name, sizeof(name));
     }
-    if (active != e->fc_active) {
+    if (active != e->flow.active) {
         active ? begin_pause(e, by) : end_pause(e);
     } else if (active) {
         ls_mutex_lock(&e->mutex);
         snprintf(e->stats.fc_by, sizeof(e->stats.fc_by), "%s", by);
-        bool tell = !e->fc_told && ls_clock_us() - e->fc_since_us >= FLOW_TELL_US;
+        bool tell = !e->flow.logged && ls_clock_us() - e->flow.since_us >= FLOW_LOG_US;
         ls_mutex_unlock(&e->mutex);
         if (tell) {
-            e->fc_told = true;
+            e->flow.logged = true;
             ls_info("flow control: new write-sets have been waiting for %.1f s on %s",
-                    FLOW_TELL_US / 1e6, by);
+                    FLOW_LOG_US / 1e6, by);
         }
     }
 }
 
 void engine_flow_peer_up(struct ls_engine *e, const struct ls_uuid *peer)
 {
-    if (atomic_load(&e->fc_requested)) {
+    if (atomic_load(&e->flow.requested)) {
         ls_net_send_signal(e->net, peer, LS_SIGNAL_FLOW, own_reason(e));
     }
 }

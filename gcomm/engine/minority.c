@@ -6,6 +6,8 @@
  * processors, and then it is best to wait: nobody goes on without us. So where the group has been
  * silent for a moment the network is asked, and only those count as gone whose machines acknowledge
  * nothing, or to whom there is no connection. */
+#include "gcomm/engine/minority.h"
+
 #include "gcomm/engine/internal.h"
 
 #define DOUBT_US 200000   /* two heartbeats */
@@ -33,7 +35,7 @@ static int64_t verdict_us(struct ls_engine *e)
     return times > 1 ? (int64_t)(times * VERDICT_US) : VERDICT_US;
 }
 
-void engine_judge_minority(struct ls_engine *e)
+void engine_minority_tick(struct ls_engine *e)
 {
     struct ls_core_status st;
 

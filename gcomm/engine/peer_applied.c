@@ -1,10 +1,13 @@
-/* What the peers have applied: a node that wants to know asks them to tell, and they say so as long
- * as it is wanted.
+/* Tracks what the peers have applied. A node that needs to know subscribes, and its peers report
+ * their position until it unsubscribes.
  *
- * ack.level=applied wants it all the time: a commit returns when every healthy member has applied
- * it. One that stands still while it is waited for is not waited for any more, until it has caught
- * up. */
+ * With ack.level=applied a node is always subscribed: a commit returns when every healthy member
+ * has applied it. A member that stalls is not waited for until it has caught up. */
+#include "gcomm/engine/peer_applied.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/peers.h"
 
 #define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
 #define LOOK_AGAIN_US 50000 /* a waiter looks whether the component is still there */
@@ -27,7 +30,7 @@ void ls_engine_watch_applied(struct ls_engine *e, bool on)
 
 int64_t ls_engine_peer_applied(struct ls_engine *e, const struct ls_uuid *peer)
 {
-    const struct engine_peer *p = engine_peer_find(e, peer);
+    const struct engine_peer *p = engine_peers_find(e, peer);
 
     return p != NULL && p->up ? p->applied : LS_SEQNO_UNDEFINED;
 }
@@ -42,21 +45,21 @@ void ls_engine_applied_to(struct ls_engine *e, int64_t seqno)
 
 /* It may still serve reads, though we do not hear it: as if it had applied nothing, for as long as
  * one that stands still. Who has died is removed before that. */
-void engine_applied_peer_down(struct ls_engine *e, struct engine_peer *p)
+void engine_peer_applied_down(struct ls_engine *e, struct engine_peer *p)
 {
     p->applied = LS_SEQNO_UNDEFINED;
     p->applied_moved_us = e->now_us;
 }
 
-void engine_applied_peer_up(struct ls_engine *e, struct engine_peer *p)
+void engine_peer_applied_up(struct ls_engine *e, struct engine_peer *p)
 {
-    engine_applied_peer_down(e, p); /* until it has answered */
+    engine_peer_applied_down(e, p); /* until it has answered */
     if (e->want_applied) {
         ask_peer(e, p);
     }
 }
 
-void engine_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool on)
+void engine_peer_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool on)
 {
     bool any = false;
 
@@ -68,11 +71,11 @@ void engine_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool on)
     atomic_store(&e->applied_wanted_there, any);
 }
 
-void engine_applied_told(struct ls_engine *e, struct engine_peer *p, int64_t seqno)
+void engine_peer_applied_reported(struct ls_engine *e, struct engine_peer *p, int64_t seqno)
 {
     p->applied = seqno;
     p->applied_moved_us = e->now_us;
-    engine_applied_count(e);
+    engine_peer_applied_update(e);
 }
 
 /* Whether a member is waited for. */
@@ -98,7 +101,7 @@ static bool counts(struct ls_engine *e, const struct ls_member *m, struct engine
 }
 
 /* What all of them have applied. */
-void engine_applied_count(struct ls_engine *e)
+void engine_peer_applied_update(struct ls_engine *e)
 {
     struct ls_core_status st;
     int64_t all = INT64_MAX;
@@ -112,7 +115,7 @@ void engine_applied_count(struct ls_engine *e)
     ls_mutex_unlock(&e->mutex);
     for (uint32_t i = 0; st.config != NULL && i < st.config->count; i++) {
         const struct ls_member *m = &st.config->members[i];
-        struct engine_peer *p = engine_peer_find(e, &m->id);
+        struct engine_peer *p = engine_peers_find(e, &m->id);
         if (!ls_uuid_equal(&m->id, &e->identity.id) && counts(e, m, p, wanted) &&
             p->applied < all) {
             all = p->applied;
@@ -127,7 +130,7 @@ void engine_applied_count(struct ls_engine *e)
 }
 
 /* Each turn of the loop: the option may have changed, and others want to be told. */
-void engine_applied_turn(struct ls_engine *e)
+void engine_peer_applied_turn(struct ls_engine *e)
 {
     bool want = atomic_load_explicit(&e->applied_option, memory_order_relaxed) || e->watch_applied;
 

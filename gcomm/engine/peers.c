@@ -1,12 +1,21 @@
 /* What the connections bring: peers, messages, chunks; and the line that says whom we wait for. */
+#include "gcomm/engine/peers.h"
+
+#include "gcomm/engine/bootstrap.h"
+#include "gcomm/engine/bulk_recv.h"
+#include "gcomm/engine/disk_full.h"
+#include "gcomm/engine/flow.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/peer_applied.h"
+#include "gcomm/engine/submit.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #define TELL_AGAIN_US 60000000
 
-struct engine_peer *engine_peer_find(struct ls_engine *e, const struct ls_uuid *id)
+struct engine_peer *engine_peers_find(struct ls_engine *e, const struct ls_uuid *id)
 {
     for (size_t i = 0; i < e->peer_count; i++) {
         if (ls_uuid_equal(&e->peers[i].id, id)) {
@@ -19,7 +28,7 @@ struct engine_peer *engine_peer_find(struct ls_engine *e, const struct ls_uuid *
 /* A place for a peer: a new one, or that of one that is down; NULL when there are too many. */
 static struct engine_peer *peer_place(struct ls_engine *e, const struct ls_uuid *id)
 {
-    struct engine_peer *p = engine_peer_find(e, id);
+    struct engine_peer *p = engine_peers_find(e, id);
 
     for (size_t i = 0; p == NULL && e->peer_count == PEERS_MAX && i < PEERS_MAX; i++) {
         if (!e->peers[i].up) {
@@ -53,7 +62,7 @@ static void on_peer_up(void *ctx, const struct ls_uuid *peer, uint64_t incarnati
     ev.u.peer.incarnation = incarnation;
     engine_step(e, &ev);
     engine_flow_peer_up(e, peer);
-    engine_applied_peer_up(e, p);
+    engine_peer_applied_up(e, p);
 }
 
 bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer)
@@ -64,13 +73,13 @@ bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer)
 static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable)
 {
     struct ls_engine *e = ctx;
-    struct engine_peer *p = engine_peer_find(e, peer);
+    struct engine_peer *p = engine_peers_find(e, peer);
     struct ls_event ev = {.type = LS_EV_PEER_DOWN};
 
     if (p != NULL) {
         p->up = false;
         p->pause = LS_FLOW_GO;
-        engine_applied_peer_down(e, p);
+        engine_peer_applied_down(e, p);
         engine_flow_update(e);
     }
     ev.u.peer.peer = *peer;
@@ -100,16 +109,16 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
     struct ls_event ev = {.type = LS_EV_MESSAGE};
 
     if ((msg->type == LS_MSG_JOIN && !may_ask_in(e, peer)) ||
-        (msg->type == LS_MSG_APPEND && !engine_room_for_entries(e, msg))) {
+        (msg->type == LS_MSG_APPEND && !engine_disk_full_entries_fit(e, msg))) {
         return;
     }
     ev.u.message.from = *peer;
     ev.u.message.msg = msg;
     if (msg->type == LS_MSG_APPEND && (msg->flags & LS_APPEND_META_ONLY) != 0 &&
         msg->u.append.count > 0) {
-        ev.u.message.payload_here = engine_has_payload(e, &msg->u.append.entries[0]);
+        ev.u.message.payload_here = engine_submit_has_payload(e, &msg->u.append.entries[0]);
     }
-    engine_ask_told(e, peer, msg);
+    engine_bootstrap_on_message(e, peer, msg);
     e->message_verdicts = msg->type == LS_MSG_APPEND && (msg->flags & LS_APPEND_VERDICTS) != 0;
     engine_step(e, &ev);
     e->message_verdicts = false;
@@ -124,7 +133,7 @@ static void on_arriving(void *ctx, const struct ls_uuid *peer, uint8_t type)
     engine_step(ctx, &ev);
 }
 
-void engine_tell_resent(struct ls_engine *e)
+void engine_peers_report_resent(struct ls_engine *e)
 {
     for (size_t i = 0; i < e->peer_count; i++) {
         struct ls_event ev = {.type = LS_EV_RESENT, .u.id = e->peers[i].id};
@@ -138,7 +147,7 @@ static void on_chunk(void *ctx, const struct ls_uuid *peer, const struct ls_sub_
                      uint64_t total, uint64_t payload_hash, uint64_t offset, const void *data,
                      size_t len)
 {
-    engine_stage_chunk(ctx, peer, sub, total, payload_hash, offset, data, len);
+    engine_bulk_recv_chunk(ctx, peer, sub, total, payload_hash, offset, data, len);
 }
 
 static void on_flow(struct ls_engine *e, struct engine_peer *p, enum ls_flow why)
@@ -162,7 +171,7 @@ static void on_flow(struct ls_engine *e, struct engine_peer *p, enum ls_flow why
 static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal signal, uint64_t value)
 {
     struct ls_engine *e = ctx;
-    struct engine_peer *p = engine_peer_find(e, peer);
+    struct engine_peer *p = engine_peers_find(e, peer);
 
     if (p == NULL) {
         return;
@@ -173,15 +182,15 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
                 value == LS_FLOW_GO || value == LS_FLOW_DISK ? (enum ls_flow)value : LS_FLOW_SLOW);
         break;
     case LS_SIGNAL_WANT_APPLIED:
-        engine_applied_wanted(e, p, value != 0);
+        engine_peer_applied_wanted(e, p, value != 0);
         break;
     case LS_SIGNAL_APPLIED:
-        engine_applied_told(e, p, value <= (uint64_t)LS_COUNT_MAX ? (int64_t)value : 0);
+        engine_peer_applied_reported(e, p, value <= (uint64_t)LS_COUNT_MAX ? (int64_t)value : 0);
         break;
     }
 }
 
-const struct ls_net_callbacks engine_net_callbacks = {
+const struct ls_net_callbacks engine_peers_callbacks = {
     .peer_up = on_peer_up,
     .peer_down = on_peer_down,
     .message = on_message,
@@ -319,10 +328,10 @@ static void describe_wait(const struct ls_engine *e, const struct line *here, ui
 /* The others may be there and well: it is this node that has no connection. */
 static void describe_isolation(const struct ls_engine *e, char text[LS_WAITING_TEXT_SIZE])
 {
-    if (e->aside != NULL) {
+    if (e->disk.full != NULL) {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
                        "this node stands aside until there is room on the disk of the %s",
-                       e->aside);
+                       e->disk.full);
     } else {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
                        "this node is isolated by its provider option gmcast.isolate");
@@ -339,7 +348,7 @@ static bool lacks_vote(const struct ls_core_status *st, const struct ls_uuid *id
            (m->role != LS_MEMBER_VOTER || before == NULL || before->role != LS_MEMBER_VOTER);
 }
 
-void engine_log_progress(struct ls_engine *e)
+void engine_peers_log_waiting(struct ls_engine *e)
 {
     struct line missing = {.len = 0};
     struct line renewed = {.len = 0};
@@ -389,7 +398,7 @@ void engine_log_progress(struct ls_engine *e)
 }
 
 /* Once a second, for whoever ends the wait. */
-void engine_note_advice(struct ls_engine *e)
+void engine_peers_update_advice(struct ls_engine *e)
 {
     char advice[LS_ADVICE_SIZE] =
         "check that the other members run and can be reached, or bootstrap one";

@@ -8,8 +8,12 @@
  * disk refuses a write: somebody else fills the disk then, and the log itself needs hardly more of
  * it, since the spare segment, which is part of the log for that reason and given up only where
  * the present one could not end otherwise, is the next one, and the oldest one the next spare. */
-#include "gcomm/engine/internal.h"
+#include "gcomm/engine/purge.h"
 
+#include "gcomm/engine/actions.h"
+#include "gcomm/engine/corruption.h"
+#include "gcomm/engine/internal.h"
+#include "gcomm/engine/stream.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -38,17 +42,17 @@ static uint64_t bytes_above_floor(const struct ls_engine *e)
 
 void ls_engine_keep(struct ls_engine *e, unsigned seconds)
 {
-    atomic_store(&e->keep_s, seconds < KEEP_MAX_SECONDS ? seconds : KEEP_MAX_SECONDS);
+    atomic_store(&e->purge.keep_s, seconds < KEEP_MAX_SECONDS ? seconds : KEEP_MAX_SECONDS);
 }
 
 void ls_engine_set_short(struct ls_engine *e, bool on)
 {
-    atomic_store(&e->short_of_memory, on);
+    atomic_store(&e->purge.low_on_memory, on);
 }
 
 static size_t seconds_to_keep(const struct ls_engine *e, bool is_short)
 {
-    unsigned least = atomic_load(&e->keep_s);
+    unsigned least = atomic_load(&e->purge.keep_s);
     unsigned usual = is_short ? KEEP_LEAST_SECONDS : KEEP_SECONDS;
 
     return least > usual ? least : usual;
@@ -60,11 +64,11 @@ static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
 {
     uint64_t extra = bytes_above_floor(e);
 
-    if (extra <= free_bytes && !atomic_load(&e->log_full)) {
+    if (extra <= free_bytes && !atomic_load(&e->purge.log_full)) {
         return false;
     }
-    if (e->now_us >= e->short_log_told_us + TELL_US || e->short_log_told_us == 0) {
-        e->short_log_told_us = e->now_us;
+    if (e->now_us >= e->purge.warned_us + TELL_US || e->purge.warned_us == 0) {
+        e->purge.warned_us = e->now_us;
         ls_warn(
             "the write-set log has grown to %llu MiB, %llu MiB are left on its disk: it keeps the "
             "last %zu s and no more (gcache.size is %llu MiB)",
@@ -87,8 +91,8 @@ static void purge_witness(struct ls_engine *e)
     uint64_t keep = ls_core_needed_index(e->core, 0);
     uint64_t cursor = engine_stream_taken(e).cursor;
 
-    if (engine_flush_log(e)) {
-        e->purge_more = ls_log_purge(e->log, cursor < keep ? cursor : keep);
+    if (engine_actions_flush_log(e)) {
+        e->purge.more = ls_log_purge(e->log, cursor < keep ? cursor : keep);
     }
 }
 
@@ -107,32 +111,33 @@ static int64_t own_cut(const struct taken *oldest)
 static void purge(struct ls_engine *e, size_t seconds, bool give_up)
 {
     const struct taken *oldest =
-        &e->taken[(e->taken_next + KEEP_MAX_SECONDS - seconds) % (KEEP_MAX_SECONDS + 1)];
+        &e->purge
+             .samples[(e->purge.next_sample + KEEP_MAX_SECONDS - seconds) % (KEEP_MAX_SECONDS + 1)];
     uint64_t keep = ls_core_needed_index(e->core, give_up ? oldest->cursor : 0);
     struct ls_log_pos cut;
 
-    if (e->taken_count <= seconds) {
+    if (e->purge.sample_count <= seconds) {
         return; /* nothing is old enough yet */
     }
     if (oldest->cursor < keep) {
         keep = oldest->cursor;
     }
-    if (!engine_find_seqno(e, own_cut(oldest), &cut)) {
+    if (!engine_corruption_find_seqno(e, own_cut(oldest), &cut)) {
         return; /* the log starts behind the cut: all of it is needed */
     }
     if (cut.index + 1 < keep) {
         keep = cut.index + 1;
     }
-    if (engine_flush_log(e)) {
-        e->purge_more = ls_log_purge(e->log, keep);
+    if (engine_actions_flush_log(e)) {
+        e->purge.more = ls_log_purge(e->log, keep);
     }
 }
 
 /* Early: what the commit cut lets go now is old enough to go some seconds later. */
 static void tell_shortage(struct ls_engine *e, bool is_short)
 {
-    if (is_short != e->short_of_room) {
-        e->short_of_room = is_short;
+    if (is_short != e->purge.low_on_disk) {
+        e->purge.low_on_disk = is_short;
         ls_mutex_lock(&e->mutex);
         e->new_params = true;
         ls_mutex_unlock(&e->mutex);
@@ -148,28 +153,29 @@ void engine_purge_log(struct ls_engine *e)
         purge_witness(e);
         return;
     }
-    e->taken[e->taken_next] = engine_stream_taken(e);
-    e->taken[e->taken_next].applied = atomic_load_explicit(&e->applied, memory_order_relaxed);
-    e->taken_next = (e->taken_next + 1) % (KEEP_MAX_SECONDS + 1);
-    e->taken_count++;
+    e->purge.samples[e->purge.next_sample] = engine_stream_taken(e);
+    e->purge.samples[e->purge.next_sample].applied =
+        atomic_load_explicit(&e->applied, memory_order_relaxed);
+    e->purge.next_sample = (e->purge.next_sample + 1) % (KEEP_MAX_SECONDS + 1);
+    e->purge.sample_count++;
     free_space(e, &free_bytes);
     is_short = is_short_of_room(e, free_bytes);
-    tell_shortage(e, is_short || atomic_load(&e->short_of_memory));
+    tell_shortage(e, is_short || atomic_load(&e->purge.low_on_memory));
     purge(e, seconds_to_keep(e, is_short), false);
 }
 
 /* Thousands of files may go when somebody who needed them has come up: a few in each tick, since
  * everybody waits for the loop. */
-void engine_purge_on(struct ls_engine *e)
+void engine_purge_continue(struct ls_engine *e)
 {
-    if (!e->purge_more) {
+    if (!e->purge.more) {
         return;
     }
-    e->purge_more = false;
+    e->purge.more = false;
     if (e->opt.no_data) {
         purge_witness(e);
     } else {
-        purge(e, seconds_to_keep(e, e->short_of_room), false);
+        purge(e, seconds_to_keep(e, e->purge.low_on_disk), false);
     }
 }
 
@@ -185,9 +191,9 @@ static void purge_most(struct ls_engine *e)
 
 /* Room for what is under way here and at others, who hear of it later; as long as waiting can make
  * some. */
-void engine_watch_room(struct ls_engine *e)
+void engine_purge_check_space(struct ls_engine *e)
 {
-    bool full = atomic_load(&e->log_full);
+    bool full = atomic_load(&e->purge.log_full);
     uint64_t room = e->opt.max_pending_bytes * (full ? ROOM_BACK : ROOM_LEAST);
     uint64_t free_bytes;
     bool wait;
@@ -203,7 +209,7 @@ void engine_watch_room(struct ls_engine *e)
     if (full == wait) {
         return;
     }
-    atomic_store(&e->log_full, !full);
+    atomic_store(&e->purge.log_full, !full);
     if (full) {
         ls_info("the disk of the write-set log has room again");
     } else {

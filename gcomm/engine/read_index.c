@@ -1,7 +1,11 @@
-/* Reads after writes (rule 25): threads that come while a question to the majority is under way
- * share the next one. They sleep on their own batch, not on the engine's lock: one that ends wakes
- * nobody who still waits, and the loop does not stand in line behind those whom it wakes. */
+/* Read index for causal reads (wsrep_sync_wait, rule 25). Threads that arrive while a request to
+ * the quorum is in flight share the next one. They sleep on their own batch, not on the engine's
+ * lock, so a finished batch wakes only its own threads and the loop does not queue behind them. */
+#include "gcomm/engine/read_index.h"
+
+#include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
 
 #include <stdlib.h>
 
@@ -109,12 +113,12 @@ static struct read_batch *take_new(struct ls_engine *e)
     return b;
 }
 
-void engine_reads_issue(struct ls_engine *e)
+void engine_read_index_issue(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_READ};
 
     if (e->left) {
-        engine_reads_fail(e);
+        engine_read_index_fail(e);
         return;
     }
     if (e->reads_asked != NULL) {
@@ -127,7 +131,7 @@ void engine_reads_issue(struct ls_engine *e)
     }
 }
 
-void engine_reads_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint64_t index)
+void engine_read_index_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint64_t index)
 {
     struct read_batch *b = e->reads_asked;
     struct ls_entry entry = {.seqno = LS_SEQNO_UNDEFINED};
@@ -136,7 +140,7 @@ void engine_reads_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint6
         return;
     }
     e->reads_asked = NULL;
-    if (rc == LS_OK && !engine_entry_get(e, index, &entry)) {
+    if (rc == LS_OK && !engine_corruption_entry_get(e, index, &entry)) {
         entry.seqno = LS_SEQNO_UNDEFINED;
     }
     batch_finish(b, rc, index, entry.seqno);
@@ -147,7 +151,7 @@ void engine_reads_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint6
     ls_mutex_unlock(&e->mutex);
 }
 
-void engine_reads_fail(struct ls_engine *e)
+void engine_read_index_fail(struct ls_engine *e)
 {
     struct read_batch *b = e->reads_asked;
 

@@ -1,9 +1,15 @@
-/* What a node brings to life: identity and log, and when they may not be used any more (rule 16).
+/* Opens the identity file and the write-set log at a start, and decides whether they can still
+ * be used (rule 16).
  *
- * A voter that has lost entries it acknowledged must not vote with what is left. So whenever the
- * log is given up, the identity is given up with it: the node comes as a new one, a learner. */
-#include "gcomm/engine/internal.h"
+ * A voter that has lost entries which it acknowledged must not vote with the rest. Whenever the
+ * log is discarded, the identity is therefore discarded too: the node joins as a new member, a
+ * learner. */
+#include "gcomm/engine/recovery.h"
 
+#include "gcomm/engine/corruption.h"
+#include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/watchdog.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
 
@@ -40,16 +46,16 @@ static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, st
     return ls_log_open(&opt, &e->log, damaged, err);
 }
 
-bool engine_write_identity(struct ls_engine *e)
+bool engine_recovery_write_identity(struct ls_engine *e)
 {
     struct ls_error err = {0};
     enum ls_rc rc;
 
-    engine_disk_begin(e);
+    engine_watchdog_disk_begin(e);
     ls_mutex_lock(&e->identity_mutex);
     rc = ls_identity_write(e->identity_file, &e->identity, &err);
     ls_mutex_unlock(&e->identity_mutex);
-    engine_disk_end(e);
+    engine_watchdog_disk_end(e);
     if (rc != LS_OK) {
         engine_fail(e, "the identity file cannot be written", &err);
     }
@@ -290,8 +296,8 @@ static bool is_fresh(const struct ls_engine *e, enum ls_rc identity_state)
     return never || identity_state == LS_E_NOTFOUND || (dir != NULL && !ls_identity_is_in(dir));
 }
 
-enum ls_rc engine_open_state(struct ls_engine *e, const struct ls_engine_state *state,
-                             struct ls_error *err)
+enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_state *state,
+                                struct ls_error *err)
 {
     char boot_id[LS_BOOT_ID_SIZE];
     enum ls_rc identity_state = LS_OK;
@@ -332,7 +338,7 @@ enum ls_rc engine_open_state(struct ls_engine *e, const struct ls_engine_state *
 }
 
 /* clean: the loop is over and the log is as the core saw it last. */
-void engine_close_state(struct ls_engine *e, bool clean)
+void engine_recovery_close(struct ls_engine *e, bool clean)
 {
     struct ls_error err = {0};
 
@@ -357,7 +363,7 @@ void engine_close_state(struct ls_engine *e, bool clean)
 }
 
 /* The history that a bootstrap goes on with. The identity names it with the first configuration. */
-void engine_prepare_bootstrap(struct ls_engine *e)
+void engine_recovery_prepare_bootstrap(struct ls_engine *e)
 {
     struct ls_prng prng;
 
@@ -365,7 +371,7 @@ void engine_prepare_bootstrap(struct ls_engine *e)
         ls_prng_seed(&prng, ls_os_random());
         e->position.uuid = ls_uuid_generate(&prng);
         e->position.seqno = 0;
-        e->bare = e->empty;
+        e->bootstrap.bare = e->empty;
     } else if (e->log_usable) {
         if (e->opt.no_data) {
             e->position.uuid = e->identity.group;
@@ -413,14 +419,14 @@ static bool core_entry_get(void *ctx, uint64_t index, struct ls_entry *out)
     if (e->core == NULL && e->opt.reading != NULL && index % 65536 == 0) {
         e->opt.reading(e->opt.chore_ctx); /* all of the log is looked at for a new core */
     }
-    return engine_entry_get(e, index, out);
+    return engine_corruption_entry_get(e, index, out);
 }
 
 /* Looks at what is flushed: the answer may be lower than it could be, which all its uses allow. A
  * flush is not: the core is in the middle of a step. */
 static bool core_find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
 {
-    return engine_find_seqno(ctx, seqno, out);
+    return engine_corruption_find_seqno(ctx, seqno, out);
 }
 
 /* The address others are told: ours, or empty when only they can see it. */
@@ -442,7 +448,7 @@ static void fill_address(struct ls_engine *e, char out[LS_ADDR_SIZE])
     }
 }
 
-enum ls_rc engine_create_core(struct ls_engine *e, struct ls_error *err)
+enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err)
 {
     struct ls_core_start start = {
         .term = e->identity.term,

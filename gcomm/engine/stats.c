@@ -1,5 +1,8 @@
 /* Numbers for the status variables. The loop publishes its own once a turn. */
+#include "gcomm/engine/stats.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/watchdog.h"
 
 #include <math.h>
 #include <string.h>
@@ -28,7 +31,7 @@ static void forget(struct latency *l)
 }
 
 /* Welford's running mean and variance; begun anew each minute, as wsrep_evs_repl_latency is. */
-void engine_latency_add(struct latency *l, double seconds, int64_t now_us)
+void engine_stats_add_latency(struct latency *l, double seconds, int64_t now_us)
 {
     if (now_us - l->since_us >= LATENCY_PERIOD_US) {
         l->since_us = now_us;
@@ -48,7 +51,7 @@ void engine_latency_add(struct latency *l, double seconds, int64_t now_us)
     count_bucket(l, seconds);
 }
 
-void engine_publish_stats(struct ls_engine *e)
+void engine_stats_publish(struct ls_engine *e)
 {
     struct ls_engine_stats *out = &e->stats;
     struct ls_net_stats net;
@@ -78,7 +81,7 @@ void engine_publish_stats(struct ls_engine *e)
     ls_mutex_unlock(&e->mutex);
 }
 
-void engine_publish_applied(struct ls_engine *e)
+void engine_stats_publish_applied(struct ls_engine *e)
 {
     struct ls_engine_stats *out = &e->stats;
     struct ls_core_status st;
@@ -130,7 +133,7 @@ void ls_engine_log_gone(const struct ls_config *before, const struct ls_config *
 static uint64_t paused_ns(const struct ls_engine *e)
 {
     return e->stats.fc_paused_ns +
-           (e->fc_active ? (uint64_t)(ls_clock_us() - e->fc_since_us) * 1000 : 0);
+           (e->flow.active ? (uint64_t)(ls_clock_us() - e->flow.since_us) * 1000 : 0);
 }
 
 void ls_engine_get_stats(struct ls_engine *e, struct ls_engine_stats *out)
@@ -139,10 +142,10 @@ void ls_engine_get_stats(struct ls_engine *e, struct ls_engine_stats *out)
 
     ls_mutex_lock(&e->mutex);
     *out = e->stats;
-    out->send_queue = e->pending;
-    out->fc_active = e->fc_active;
+    out->send_queue = e->submit.pending;
+    out->fc_active = e->flow.active;
     out->fc_paused_ns = paused_ns(e);
-    out->fc_paused_since_ns = out->fc_paused_ns - e->fc_paused_then_ns;
+    out->fc_paused_since_ns = out->fc_paused_ns - e->flow.paused_at_reset_ns;
     out->latency_count = l->count;
     out->latency_sum_s = l->sum;
     memcpy(out->latency_buckets, l->buckets, sizeof(out->latency_buckets));
@@ -150,11 +153,11 @@ void ls_engine_get_stats(struct ls_engine *e, struct ls_engine_stats *out)
     out->latency_avg_s = l->mean;
     out->latency_max_s = l->max;
     out->latency_stddev_s = l->count > 1 ? sqrt(l->m2 / (double)(l->count - 1)) : 0.0;
-    out->fc_requested = atomic_load(&e->fc_requested);
-    out->log_full = atomic_load(&e->log_full);
-    engine_watch_judge(e, out);
+    out->fc_requested = atomic_load(&e->flow.requested);
+    out->log_full = atomic_load(&e->purge.log_full);
+    engine_watchdog_check(e, out);
     if (out->fc_requested) {
-        out->fc_asked_ns += (uint64_t)(ls_clock_us() - e->flow_asked_us) * 1000;
+        out->fc_asked_ns += (uint64_t)(ls_clock_us() - e->flow.requested_us) * 1000;
     }
     ls_mutex_unlock(&e->mutex);
 }
@@ -165,6 +168,6 @@ void ls_engine_reset_stats(struct ls_engine *e)
     forget(&e->latency);
     e->stats.fc_sent = 0;
     e->stats.fc_recv = 0;
-    e->fc_paused_then_ns = paused_ns(e); /* the sum itself goes on, too */
+    e->flow.paused_at_reset_ns = paused_ns(e); /* the sum itself goes on, too */
     ls_mutex_unlock(&e->mutex);
 }

@@ -1,7 +1,10 @@
 /* The ordered stream to the one consumer: committed entries, read from the log by the consumer
  * itself, with the other events (marks) between them. A mark comes after the entries that were
  * committed when it was put. */
+#include "gcomm/engine/stream.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/submit.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -187,7 +190,7 @@ static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *ou
     }
     if (sub->id != 0 && sub->incarnation == e->identity.incarnation &&
         ls_uuid_equal(&sub->origin, &e->identity.id)) {
-        out->own = engine_take_own(e, sub->id);
+        out->own = engine_submit_take_own(e, sub->id);
     }
     if (out->own == NULL && !ls_log_payload_is_whole(e->log, &out->entry)) {
         return LS_E_CORRUPT;

@@ -11,7 +11,13 @@
  *
  * The core takes ids within a window, so the queue is held back while the lowest id under way is
  * LS_CORE_MAX_PENDING behind. A big one has a window of its own, and may take minutes. */
+#include "gcomm/engine/submit.h"
+
+#include "gcomm/engine/bulk_recv.h"
+#include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/stats.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -53,7 +59,7 @@ static struct blob *blob_create(const struct ls_piece *pieces, size_t count, siz
     return b;
 }
 
-void engine_blob_unref(struct blob *b)
+void engine_submit_blob_unref(struct blob *b)
 {
     if (b != NULL && --b->refs == 0) {
         free(b);
@@ -64,7 +70,7 @@ void engine_blob_unref(struct blob *b)
 
 static struct slot **slot_place(struct ls_engine *e, uint64_t id)
 {
-    struct slot **at = &e->slots[id % SLOT_BUCKETS];
+    struct slot **at = &e->submit.slots[id % SLOT_BUCKETS];
 
     while (*at != NULL && (*at)->id != id) {
         at = &(*at)->next;
@@ -72,18 +78,18 @@ static struct slot **slot_place(struct ls_engine *e, uint64_t id)
     return at;
 }
 
-struct slot *engine_find_slot(struct ls_engine *e, uint64_t id)
+struct slot *engine_submit_find_slot(struct ls_engine *e, uint64_t id)
 {
     return *slot_place(e, id);
 }
 
 static struct slot *slot_add(struct ls_engine *e, uint64_t id)
 {
-    struct slot *s = e->free_slots;
+    struct slot *s = e->submit.free_slots;
     struct slot **at;
 
     if (s != NULL) {
-        e->free_slots = s->next;
+        e->submit.free_slots = s->next;
     } else {
         s = malloc(sizeof(*s));
         LS_ASSERT(s != NULL);
@@ -104,8 +110,8 @@ static struct blob *slot_remove(struct ls_engine *e, struct slot *s)
 
     LS_ASSERT(*at == s && !s->busy);
     *at = s->next;
-    s->next = e->free_slots;
-    e->free_slots = s;
+    s->next = e->submit.free_slots;
+    e->submit.free_slots = s;
     return b;
 }
 
@@ -129,64 +135,64 @@ static bool is_huge(const struct ls_engine *e, uint64_t size)
  * ones by their bytes, and of the huge ones there is one at a time. */
 static bool has_room(const struct ls_engine *e, uint64_t size)
 {
-    if (e->fc_active || e->pending >= e->opt.max_pending) {
+    if (e->flow.active || e->submit.pending >= e->opt.max_pending) {
         return false;
     }
     if (is_huge(e, size)) {
-        return e->pending_huge == 0;
+        return e->submit.pending_huge == 0;
     }
-    return !is_big(e, size) || e->pending_big_bytes == 0 ||
-           e->pending_big_bytes + size <= big_limit(e);
+    return !is_big(e, size) || e->submit.pending_big_bytes == 0 ||
+           e->submit.pending_big_bytes + size <= big_limit(e);
 }
 
 /* Thousands may wait, and each commit makes room for one. So one is woken at a time, and wakes the
  * next when it leaves room: the small ones all need the same. The big ones are few. */
 static void wake_small(struct ls_engine *e)
 {
-    if (e->room_waiters > 0 && !e->room_waking && has_room(e, 0)) {
-        e->room_waking = true;
-        ls_cond_signal(&e->room);
+    if (e->submit.small_waiters > 0 && !e->submit.waking && has_room(e, 0)) {
+        e->submit.waking = true;
+        ls_cond_signal(&e->submit.capacity);
     }
 }
 
 static void wake_big(struct ls_engine *e)
 {
-    if (e->big_waiters > 0 && has_room(e, 0)) {
-        ls_cond_broadcast(&e->big_room);
+    if (e->submit.big_waiters > 0 && has_room(e, 0)) {
+        ls_cond_broadcast(&e->submit.big_capacity);
     }
 }
 
-void engine_room_changed(struct ls_engine *e)
+void engine_submit_capacity_changed(struct ls_engine *e)
 {
     wake_small(e);
     wake_big(e);
 }
 
-void engine_room_wake_all(struct ls_engine *e)
+void engine_submit_wake_all(struct ls_engine *e)
 {
-    ls_cond_broadcast(&e->room);
-    ls_cond_broadcast(&e->big_room);
+    ls_cond_broadcast(&e->submit.capacity);
+    ls_cond_broadcast(&e->submit.big_capacity);
 }
 
 static void reserve(struct ls_engine *e, uint64_t size)
 {
-    e->pending++;
-    e->pending_huge += is_huge(e, size);
-    e->pending_big_bytes += is_big(e, size) && !is_huge(e, size) ? size : 0;
+    e->submit.pending++;
+    e->submit.pending_huge += is_huge(e, size);
+    e->submit.pending_big_bytes += is_big(e, size) && !is_huge(e, size) ? size : 0;
 }
 
 static void pending_done(struct ls_engine *e, uint64_t size)
 {
-    bool was_full = e->pending >= e->opt.max_pending;
+    bool was_full = e->submit.pending >= e->opt.max_pending;
 
-    LS_ASSERT(e->pending > 0);
-    e->pending--;
+    LS_ASSERT(e->submit.pending > 0);
+    e->submit.pending--;
     if (is_huge(e, size)) {
-        LS_ASSERT(e->pending_huge > 0);
-        e->pending_huge--;
+        LS_ASSERT(e->submit.pending_huge > 0);
+        e->submit.pending_huge--;
     } else if (is_big(e, size)) {
-        LS_ASSERT(e->pending_big_bytes >= size);
-        e->pending_big_bytes -= size;
+        LS_ASSERT(e->submit.pending_big_bytes >= size);
+        e->submit.pending_big_bytes -= size;
     }
     wake_small(e);
     if (was_full || is_big(e, size)) {
@@ -198,28 +204,28 @@ static void enqueue(struct ls_engine *e, struct ls_submission *s)
 {
     s->next = NULL;
     s->state = SUB_QUEUED;
-    *e->queue_tail = s;
-    e->queue_tail = &s->next;
+    *e->submit.queue_tail = s;
+    e->submit.queue_tail = &s->next;
 }
 
 static void not_busy(struct ls_engine *e)
 {
-    if (e->idle_waiters > 0) {
-        ls_cond_broadcast(&e->idle);
+    if (e->submit.idle_waiters > 0) {
+        ls_cond_broadcast(&e->submit.idle);
     }
 }
 
 static void dequeue(struct ls_engine *e, struct ls_submission *s)
 {
-    struct ls_submission **at = &e->queue;
+    struct ls_submission **at = &e->submit.queue;
 
     while (*at != s) {
         LS_ASSERT(*at != NULL);
         at = &(*at)->next;
     }
     *at = s->next;
-    if (e->queue_tail == &s->next) {
-        e->queue_tail = at;
+    if (e->submit.queue_tail == &s->next) {
+        e->submit.queue_tail = at;
     }
 }
 
@@ -246,7 +252,7 @@ static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
     bool big = is_big(e, s->size);
 
     s->copy = NULL;
-    if (!engine_log_disk_takes(e, s->size)) {
+    if (!engine_disk_full_log_fits(e, s->size)) {
         ls_warn("a write-set of %llu MiB is refused: the disk of the write-set log has no room for "
                 "it",
                 (unsigned long long)(s->size >> 20));
@@ -264,14 +270,14 @@ static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
 static void wait_for_room(struct ls_engine *e, uint64_t size)
 {
     if (is_big(e, size)) {
-        e->big_waiters++;
-        ls_cond_wait(&e->big_room, &e->mutex);
-        e->big_waiters--;
+        e->submit.big_waiters++;
+        ls_cond_wait(&e->submit.big_capacity, &e->mutex);
+        e->submit.big_waiters--;
     } else {
-        e->room_waiters++;
-        ls_cond_wait_turn(&e->room, &e->mutex);
-        e->room_waiters--;
-        e->room_waking = false;
+        e->submit.small_waiters++;
+        ls_cond_wait_turn(&e->submit.capacity, &e->mutex);
+        e->submit.small_waiters--;
+        e->submit.waking = false;
     }
 }
 
@@ -286,7 +292,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
         return LS_E_TOOBIG;
     }
     while (rc == LS_E_BUSY) {
-        unsigned kick = atomic_load(&e->kick);
+        unsigned kick = atomic_load(&e->submit.kick);
         bool gone = cancelled != NULL && cancelled(s);
         ls_mutex_lock(&e->mutex);
         if (gone) {
@@ -302,10 +308,10 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
                 ls_mutex_lock(&e->mutex);
                 not_busy(e);
             }
-            wake = e->queue == NULL || e->pending == e->pending_all;
+            wake = e->submit.queue == NULL || e->submit.pending == e->pending_all;
             enqueue(e, s);
             rc = LS_OK;
-        } else if (kick == atomic_load(&e->kick)) {
+        } else if (kick == atomic_load(&e->submit.kick)) {
             wait_for_room(e, s->size);
         }
         if (rc != LS_E_BUSY) {
@@ -314,7 +320,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
         ls_mutex_unlock(&e->mutex);
     }
     if (rc != LS_OK) {
-        engine_blob_unref(s->copy);
+        engine_submit_blob_unref(s->copy);
         s->copy = NULL;
     }
     if (wake) {
@@ -326,8 +332,8 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
 void ls_engine_submit_kick(struct ls_engine *e)
 {
     ls_mutex_lock(&e->mutex);
-    atomic_fetch_add(&e->kick, 1);
-    engine_room_wake_all(e);
+    atomic_fetch_add(&e->submit.kick, 1);
+    engine_submit_wake_all(e);
     ls_mutex_unlock(&e->mutex);
 }
 
@@ -352,14 +358,14 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     c->sub.user = c; /* marks it as a control entry, with rejected NULL */
     ls_mutex_lock(&e->mutex);
     open = e->open;
-    wake = e->queue == NULL;
+    wake = e->submit.queue == NULL;
     if (open) {
         reserve(e, size);
         enqueue(e, &c->sub);
     }
     ls_mutex_unlock(&e->mutex);
     if (!open) {
-        engine_blob_unref(c->blob);
+        engine_submit_blob_unref(c->blob);
         free(c);
         return LS_E_NOT_PRIMARY;
     }
@@ -371,18 +377,19 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
 
 static void push_give_up(struct ls_engine *e, uint64_t id)
 {
-    if (e->give_up_count == e->give_up_cap) {
-        e->give_up_cap = e->give_up_cap == 0 ? 16 : 2 * e->give_up_cap;
-        e->give_ups = realloc(e->give_ups, e->give_up_cap * sizeof(e->give_ups[0]));
-        LS_ASSERT(e->give_ups != NULL);
+    if (e->submit.cancelled_count == e->submit.cancelled_cap) {
+        e->submit.cancelled_cap = e->submit.cancelled_cap == 0 ? 16 : 2 * e->submit.cancelled_cap;
+        e->submit.cancelled =
+            realloc(e->submit.cancelled, e->submit.cancelled_cap * sizeof(e->submit.cancelled[0]));
+        LS_ASSERT(e->submit.cancelled != NULL);
     }
-    e->give_ups[e->give_up_count++] = id;
+    e->submit.cancelled[e->submit.cancelled_count++] = id;
 }
 
 /* Under mutex, nobody reads the pieces: the slot goes on without the submission. */
 static void detach(struct ls_engine *e, struct ls_submission *s)
 {
-    struct slot *slot = engine_find_slot(e, s->id);
+    struct slot *slot = engine_submit_find_slot(e, s->id);
 
     LS_ASSERT(slot != NULL && slot->sub == s);
     if (!slot->committed) {
@@ -440,13 +447,13 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
 
     ls_mutex_lock(&e->mutex);
     for (;;) {
-        struct slot *slot = s->state == SUB_ORDERING ? engine_find_slot(e, s->id) : NULL;
+        struct slot *slot = s->state == SUB_ORDERING ? engine_submit_find_slot(e, s->id) : NULL;
         if (s->state != SUB_BUSY && (slot == NULL || !slot->busy)) {
             break;
         }
-        e->idle_waiters++;
-        ls_cond_wait(&e->idle, &e->mutex);
-        e->idle_waiters--;
+        e->submit.idle_waiters++;
+        ls_cond_wait(&e->submit.idle, &e->mutex);
+        e->submit.idle_waiters--;
     }
     if (s->state == SUB_QUEUED) {
         settle_queued(e, s);
@@ -457,7 +464,7 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
         forgotten = false;
     }
     ls_mutex_unlock(&e->mutex);
-    engine_blob_unref(copy);
+    engine_submit_blob_unref(copy);
     if (forgotten) {
         engine_wake_loop(e);
     }
@@ -473,7 +480,7 @@ static struct ls_submission *take_one(struct ls_engine *e, uint64_t *id)
     struct ls_submission *s;
 
     ls_mutex_lock(&e->mutex);
-    s = e->queue;
+    s = e->submit.queue;
     while (s != NULL && (*id = ls_core_next_id(e->core, s->entry_type, s->size)) == 0) {
         s = s->next;
     }
@@ -532,7 +539,7 @@ static void reject_queue(struct ls_engine *e)
         struct ls_submission *s;
 
         ls_mutex_lock(&e->mutex);
-        s = e->queue;
+        s = e->submit.queue;
         if (s != NULL) {
             settle_queued(e, s);
         }
@@ -542,10 +549,10 @@ static void reject_queue(struct ls_engine *e)
         }
         if (s->rejected == NULL) {
             struct control_submission *control = s->user;
-            engine_blob_unref(control->blob);
+            engine_submit_blob_unref(control->blob);
             free(control);
         } else {
-            engine_blob_unref(s->copy);
+            engine_submit_blob_unref(s->copy);
             s->rejected(s, LS_E_NOT_PRIMARY);
         }
     }
@@ -561,8 +568,8 @@ static bool gathers(struct ls_engine *e)
     bool any;
 
     ls_mutex_lock(&e->mutex);
-    any = e->queue != NULL || (e->leads && e->log_dirty);
-    hold_us = any ? ls_gather_hold(&e->gather, e->pending + others, ls_clock_us()) : 0;
+    any = e->submit.queue != NULL || (e->leads && e->log_dirty);
+    hold_us = any ? ls_gather_hold(&e->gather, e->submit.pending + others, ls_clock_us()) : 0;
     e->pending_all = hold_us > 0 ? e->gather.all : 0;
     ls_mutex_unlock(&e->mutex);
     if (hold_us > 0) {
@@ -571,7 +578,7 @@ static bool gathers(struct ls_engine *e)
     return hold_us > 0;
 }
 
-bool engine_take_queue(struct ls_engine *e)
+bool engine_submit_take_queue(struct ls_engine *e)
 {
     struct ls_submission *s;
     uint64_t id;
@@ -590,14 +597,14 @@ bool engine_take_queue(struct ls_engine *e)
     return false;
 }
 
-size_t engine_acquire_pieces(struct ls_engine *e, uint64_t id, uint64_t hash,
-                             struct ls_piece pieces[4])
+size_t engine_submit_acquire_pieces(struct ls_engine *e, uint64_t id, uint64_t hash,
+                                    struct ls_piece pieces[4])
 {
     struct slot *slot;
     size_t count = 0;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     if (slot != NULL && slot->hash == hash && !slot->committed) {
         LS_ASSERT(!slot->busy);
         if (slot->blob != NULL) {
@@ -613,37 +620,38 @@ size_t engine_acquire_pieces(struct ls_engine *e, uint64_t id, uint64_t hash,
     return count;
 }
 
-void engine_release_pieces(struct ls_engine *e, uint64_t id)
+void engine_submit_release_pieces(struct ls_engine *e, uint64_t id)
 {
     struct slot *slot;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     LS_ASSERT(slot != NULL && slot->busy);
     slot->busy = false;
     not_busy(e);
     ls_mutex_unlock(&e->mutex);
 }
 
-bool engine_has_payload(struct ls_engine *e, const struct ls_entry *entry)
+bool engine_submit_has_payload(struct ls_engine *e, const struct ls_entry *entry)
 {
     struct ls_piece staged;
     struct slot *slot;
     bool has;
 
     if (!ls_uuid_equal(&entry->sub.origin, &e->identity.id)) {
-        return engine_stage_find(e, &entry->sub, entry->size, entry->payload_hash, &staged);
+        return engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash, &staged);
     }
     ls_mutex_lock(&e->mutex);
-    slot = entry->sub.incarnation == e->identity.incarnation ? engine_find_slot(e, entry->sub.id)
-                                                             : NULL;
+    slot = entry->sub.incarnation == e->identity.incarnation
+               ? engine_submit_find_slot(e, entry->sub.id)
+               : NULL;
     has = slot != NULL && !slot->committed && slot->hash == entry->payload_hash &&
           slot->size == entry->size;
     ls_mutex_unlock(&e->mutex);
     return has;
 }
 
-struct blob *engine_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash)
+struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash)
 {
     struct ls_piece pieces[4];
     struct blob *made = NULL, *blob = NULL;
@@ -652,7 +660,7 @@ struct blob *engine_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash)
     bool copy;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     copy = slot != NULL && !slot->committed && slot->blob == NULL;
     if (copy) {
         count = slot->sub->piece_count;
@@ -662,10 +670,10 @@ struct blob *engine_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash)
     ls_mutex_unlock(&e->mutex);
     if (copy) {
         made = blob_create(pieces, count, (size_t)slot->size); /* only we remove slots under way */
-        engine_release_pieces(e, id);
+        engine_submit_release_pieces(e, id);
     }
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     if (slot != NULL && !slot->committed) {
         if (slot->blob == NULL) {
             slot->blob = made;
@@ -682,15 +690,15 @@ struct blob *engine_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash)
     return blob;
 }
 
-void engine_submission_committed(struct ls_engine *e, uint64_t id)
+void engine_submit_committed(struct ls_engine *e, uint64_t id)
 {
     struct blob *b = NULL;
     struct slot *slot;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     if (slot != NULL && !slot->committed) {
-        engine_latency_add(&e->latency, (double)(e->now_us - slot->sent_us) / 1e6, e->now_us);
+        engine_stats_add_latency(&e->latency, (double)(e->now_us - slot->sent_us) / 1e6, e->now_us);
         pending_done(e, slot->size);
         b = slot->blob;
         slot->blob = NULL;
@@ -700,7 +708,7 @@ void engine_submission_committed(struct ls_engine *e, uint64_t id)
         }
     }
     ls_mutex_unlock(&e->mutex);
-    engine_blob_unref(b);
+    engine_submit_blob_unref(b);
 }
 
 /* Ends a slot: the waiter, if any, is told. */
@@ -711,7 +719,7 @@ static void settle(struct ls_engine *e, uint64_t id, enum ls_rc rc)
     struct slot *slot;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     if (slot != NULL) {
         if (!slot->committed) {
             pending_done(e, slot->size);
@@ -723,13 +731,13 @@ static void settle(struct ls_engine *e, uint64_t id, enum ls_rc rc)
         }
     }
     ls_mutex_unlock(&e->mutex);
-    engine_blob_unref(b);
+    engine_submit_blob_unref(b);
     if (s != NULL) {
         s->rejected(s, rc);
     }
 }
 
-void engine_submission_rejected(struct ls_engine *e, uint64_t id)
+void engine_submit_rejected(struct ls_engine *e, uint64_t id)
 {
     settle(e, id, LS_E_NOT_PRIMARY);
 }
@@ -740,7 +748,7 @@ static uint64_t pick_lost(struct ls_engine *e, size_t bucket, bool committed_too
     uint64_t id = 0;
 
     ls_mutex_lock(&e->mutex);
-    for (struct slot *s = e->slots[bucket]; s != NULL && id == 0; s = s->next) {
+    for (struct slot *s = e->submit.slots[bucket]; s != NULL && id == 0; s = s->next) {
         if (committed_too || !s->committed) {
             id = s->id;
         }
@@ -749,7 +757,7 @@ static uint64_t pick_lost(struct ls_engine *e, size_t bucket, bool committed_too
     return id;
 }
 
-void engine_submissions_lost(struct ls_engine *e, bool committed_too)
+void engine_submit_fail_all(struct ls_engine *e, bool committed_too)
 {
     uint64_t id;
 
@@ -761,24 +769,24 @@ void engine_submissions_lost(struct ls_engine *e, bool committed_too)
     }
 }
 
-void engine_submissions_free(struct ls_engine *e)
+void engine_submit_destroy(struct ls_engine *e)
 {
     struct slot *next;
 
-    for (struct slot *s = e->free_slots; s != NULL; s = next) {
+    for (struct slot *s = e->submit.free_slots; s != NULL; s = next) {
         next = s->next;
         free(s);
     }
 }
 
 /* Consumer thread: the entry of this submission is handed out. */
-struct ls_submission *engine_take_own(struct ls_engine *e, uint64_t id)
+struct ls_submission *engine_submit_take_own(struct ls_engine *e, uint64_t id)
 {
     struct ls_submission *s = NULL;
     struct slot *slot;
 
     ls_mutex_lock(&e->mutex);
-    slot = engine_find_slot(e, id);
+    slot = engine_submit_find_slot(e, id);
     if (slot != NULL && slot->committed) {
         s = slot->sub;
         slot_remove(e, slot);

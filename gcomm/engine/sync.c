@@ -1,6 +1,9 @@
 /* log.sync=majority: the thread that makes the log durable, one sync for everything that waits
  * (rule 19). What is durable reaches the core as LOG_HELD. */
+#include "gcomm/engine/sync.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/loop.h"
 
 /* The durable mark in the identity file follows within a second, off the loop's thread. What was
  * acknowledged with log.sync=none may not be durable: a sync that was under way when the option

@@ -1,9 +1,11 @@
-/* A thread that watches the two that go to the disk. The loop thread writes the log, the sync
- * thread makes it durable; a disk that does not answer makes no error, and whoever stands in it can
- * tell nobody. Without the loop nothing moves here, and every number that it has published stays as
- * it was: so what the status says of the group counts only while the loop does
- * (engine_watch_judge()). */
+/* A thread that watches the two threads which use the disk: the loop thread writes the log, the
+ * sync thread makes it durable. A disk that does not respond returns no error, and the blocked
+ * thread cannot report it. While the loop is stalled its published numbers are stale, so
+ * engine_watchdog_check() overrides what the status says about the cluster. */
+#include "gcomm/engine/watchdog.h"
+
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/sync.h"
 
 #include <stdio.h>
 
@@ -11,34 +13,34 @@
 #define STILL_US 1000000 /* worth telling, and no majority is heard any more */
 #define REPEAT_US 10000000
 
-void engine_watch_turn(struct ls_engine *e)
+void engine_watchdog_turn(struct ls_engine *e)
 {
-    atomic_store_explicit(&e->watch.turn_us, ls_clock_us(), memory_order_relaxed);
+    atomic_store_explicit(&e->watchdog.turn_us, ls_clock_us(), memory_order_relaxed);
 }
 
-void engine_disk_begin(struct ls_engine *e)
+void engine_watchdog_disk_begin(struct ls_engine *e)
 {
-    atomic_fetch_add_explicit(&e->watch.at_disk, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&e->watchdog.at_disk, 1, memory_order_relaxed);
 }
 
-void engine_disk_end(struct ls_engine *e)
+void engine_watchdog_disk_end(struct ls_engine *e)
 {
-    atomic_fetch_sub_explicit(&e->watch.at_disk, 1, memory_order_relaxed);
+    atomic_fetch_sub_explicit(&e->watchdog.at_disk, 1, memory_order_relaxed);
 }
 
 static bool stands_in_disk(const struct ls_engine *e)
 {
-    return atomic_load_explicit(&e->watch.at_disk, memory_order_relaxed) > 0;
+    return atomic_load_explicit(&e->watchdog.at_disk, memory_order_relaxed) > 0;
 }
 
 /* Since when the loop has not come round; 0: there is none. */
 static int64_t last_turn_us(const struct ls_engine *e)
 {
-    return atomic_load_explicit(&e->watch.turn_us, memory_order_relaxed);
+    return atomic_load_explicit(&e->watchdog.turn_us, memory_order_relaxed);
 }
 
 /* `mutex` is held. */
-void engine_watch_judge(struct ls_engine *e, struct ls_engine_stats *out)
+void engine_watchdog_check(struct ls_engine *e, struct ls_engine_stats *out)
 {
     int64_t turn_us = last_turn_us(e);
     int64_t still_us = turn_us != 0 ? ls_clock_us() - turn_us : 0;
@@ -70,7 +72,7 @@ static bool is_due(int64_t *told_us, int64_t now_us)
 
 static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
 {
-    struct watch *w = &e->watch;
+    struct watchdog *w = &e->watchdog;
 
     if (since_us == 0 || now_us - since_us < STILL_US) {
         if (w->loop_told_us != 0) {
@@ -101,7 +103,7 @@ static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
  * those of one more. */
 static void look_at_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
 {
-    struct watch *w = &e->watch;
+    struct watchdog *w = &e->watchdog;
 
     if (since_us == 0 || now_us - since_us < STILL_US) {
         if (w->sync_told_us != 0) {
@@ -123,10 +125,10 @@ static int64_t no_earlier(int64_t since_us, int64_t than_us)
     return since_us != 0 && since_us < than_us ? than_us : since_us;
 }
 
-static void *watch_thread(void *arg)
+static void *watchdog_thread(void *arg)
 {
     struct ls_engine *e = arg;
-    struct watch *w = &e->watch;
+    struct watchdog *w = &e->watchdog;
     int64_t awake_us = ls_clock_us();
     int64_t looked_us = awake_us;
 
@@ -153,13 +155,13 @@ static void *watch_thread(void *arg)
     return NULL;
 }
 
-bool engine_watch_start(struct ls_engine *e)
+bool engine_watchdog_start(struct ls_engine *e)
 {
-    struct watch *w = &e->watch;
+    struct watchdog *w = &e->watchdog;
 
     ls_mutex_init(&w->mutex);
     ls_cond_init(&w->cond);
-    w->started = ls_thread_start(&w->thread, "ls-watch", watch_thread, e);
+    w->started = ls_thread_start(&w->thread, "ls-watch", watchdog_thread, e);
     if (!w->started) {
         ls_cond_destroy(&w->cond);
         ls_mutex_destroy(&w->mutex);
@@ -167,9 +169,9 @@ bool engine_watch_start(struct ls_engine *e)
     return w->started;
 }
 
-void engine_watch_stop(struct ls_engine *e)
+void engine_watchdog_stop(struct ls_engine *e)
 {
-    struct watch *w = &e->watch;
+    struct watchdog *w = &e->watchdog;
 
     if (!w->started) {
         return;

@@ -1,6 +1,7 @@
 /* Chunks of big payloads, as members and others send them: of whatever submission, from wherever in
  * it, with the bytes that were announced or others. What is called complete has the bytes of its
  * hash, stays as it is while it is needed, and is nobody's but a member's. */
+#include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/internal.h"
 #include "wsrep/base/assert.h"
 
@@ -29,7 +30,7 @@ static void check_held(struct ls_engine *e, const struct ls_sub_id *sub, uint64_
 {
     struct ls_piece piece;
 
-    LS_ASSERT(engine_stage_find(e, sub, size, hash, &piece));
+    LS_ASSERT(engine_bulk_recv_find(e, sub, size, hash, &piece));
     LS_ASSERT(piece.len == size && ls_hash64(piece.data, piece.len) == hash);
 }
 
@@ -82,7 +83,7 @@ static void send(struct ls_engine *e, const struct payload *p, uint64_t offset, 
     for (size_t i = 0; i < len; i++) {
         data[i] = p->bytes[(offset + i) % SMALL_MAX] ^ flip;
     }
-    engine_stage_chunk(e, &p->sub.origin, &p->sub, p->total, p->hash, offset, data, len);
+    engine_bulk_recv_chunk(e, &p->sub.origin, &p->sub, p->total, p->hash, offset, data, len);
     free(data);
 }
 
@@ -146,20 +147,20 @@ static void one_event(struct ls_engine *e)
     switch (what % 8) {
     case 0:
         draw_payload(&p);
-        engine_stage_ordered(e, &p.sub, what & 128);
+        engine_bulk_recv_ordered(e, &p.sub, what & 128);
         break;
     case 1:
         draw_payload(&p);
-        engine_stage_drop(e, &p.sub);
-        LS_ASSERT(!engine_stage_find(e, &p.sub, p.total, p.hash, &piece));
+        engine_bulk_recv_drop(e, &p.sub);
+        LS_ASSERT(!engine_bulk_recv_find(e, &p.sub, p.total, p.hash, &piece));
         break;
     case 2:
         e->now_us += (int64_t)1000000 << what / 32;
-        engine_stage_expire(e);
+        engine_bulk_recv_expire(e);
         break;
     case 3:
         draw_payload(&p);
-        if (engine_stage_find(e, &p.sub, p.total, p.hash, &piece)) {
+        if (engine_bulk_recv_find(e, &p.sub, p.total, p.hash, &piece)) {
             check_held(e, &p.sub, p.total, p.hash);
         }
         break;
@@ -191,7 +192,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (int i = 0; i < MAX_EVENTS && ls_reader_left(&in) > 0; i++) {
         one_event(e);
     }
-    engine_stage_destroy(e);
+    engine_bulk_recv_destroy(e);
     free(e);
     return 0;
 }

@@ -2,6 +2,7 @@
 #include "test/unit/log/fixture.h"
 
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/stream.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,0 +1,12 @@
+/* Performs the actions of the core. */
+#ifndef LS_ENGINE_ACTIONS_H
+#define LS_ENGINE_ACTIONS_H
+
+#include "gcomm/engine/internal.h"
+
+void engine_actions_perform(struct ls_engine *e);
+bool engine_actions_flush_log(struct ls_engine *e);
+/* Once a second without a primary component: others may come in sight, or go out of it. */
+void engine_actions_follow_seen(struct ls_engine *e);
+
+#endif

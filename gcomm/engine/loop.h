@@ -1,0 +1,28 @@
+/* The event loop of engine.c, as the other files of this folder see it. The interface to the
+ * provider is engine.h. */
+#ifndef LS_ENGINE_LOOP_H
+#define LS_ENGINE_LOOP_H
+
+#include "gcomm/engine/internal.h"
+
+#define TICK_US 10000
+#define HOUSEKEEPING_US 1000000
+#define DAY_US INT64_C(86400000000)
+#define WATCH_US 200000
+#define CROWD_LOOK_US 100000   /* whether threads queue for processors */
+#define ISOLATE_AHEAD_US 30000 /* some ticks: non-primary first, then cut off */
+#define PROGRESS_US 5000000
+#define LEAVE_LIMIT_US 5000000
+#define LINGER_US 100000 /* after LEFT: time for the last messages to get out */
+
+void engine_step(struct ls_engine *e, struct ls_event *ev);
+void engine_wake_loop(struct ls_engine *e);
+/* The end of this membership: LEFT enters the stream, everything handed over is settled. */
+void engine_finish(struct ls_engine *e, const char *text);
+/* The same after an error that forbids to go on acknowledging. */
+void engine_fail(struct ls_engine *e, const char *what, const struct ls_error *err);
+void engine_config_changed(struct ls_engine *e);
+/* Starts to look for the primary component (LS_EV_JOIN). */
+void engine_join(struct ls_engine *e);
+
+#endif

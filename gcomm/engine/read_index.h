@@ -1,0 +1,11 @@
+/* Read index for causal reads (rule 25). */
+#ifndef LS_ENGINE_READ_INDEX_H
+#define LS_ENGINE_READ_INDEX_H
+
+#include "gcomm/engine/internal.h"
+
+void engine_read_index_issue(struct ls_engine *e);
+void engine_read_index_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint64_t index);
+void engine_read_index_fail(struct ls_engine *e);
+
+#endif
