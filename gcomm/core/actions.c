@@ -1,4 +1,6 @@
 /* The list of actions of one step. */
+#include "gcomm/core/actions.h"
+
 #include "gcomm/core/internal.h"
 
 #include <stdarg.h>
@@ -81,7 +83,7 @@ void core_act_role(struct ls_core *c)
 
     a->u.role.role = (uint8_t)c->role;
     a->u.role.term = c->term;
-    a->u.role.leader = c->leader;
+    a->u.role.leader = c->leader_id;
 }
 
 const struct ls_action *ls_core_actions(const struct ls_core *core, size_t *count)

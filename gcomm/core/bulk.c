@@ -1,19 +1,27 @@
-/* Big payloads: from their origin to everybody, apart from the log, and until they are settled
- * (rule 1).
+/* Tracks large write-sets, which travel from their origin to every member apart from the log,
+ * until they are settled (rule 1).
  *
- * Each node that has all of one tells the leader (HELD); the origin asks for it to be ordered
- * (SUBMIT without payload) by the same rule as for any submission (submit.c). The leader appends it
- * once it was asked in this term, holds the payload itself, and a majority does. */
+ * A node that holds a complete payload reports it to the leader (HELD). The origin submits it
+ * without the payload (SUBMIT), by the same rule as any submission (submit.c). The leader
+ * appends it once it was submitted in this term, the leader holds the payload, and so does a
+ * quorum. */
+#include "gcomm/core/bulk.h"
+
+#include "gcomm/core/actions.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/submit.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 static struct staged *staged_find(struct ls_core *c, const struct ls_sub_id *sub)
 {
-    for (size_t i = 0; i < c->staged_count; i++) {
-        if (ls_sub_id_equal(&c->staged[i].sub, sub)) {
-            return &c->staged[i];
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        if (ls_sub_id_equal(&c->bulk.payloads[i].sub, sub)) {
+            return &c->bulk.payloads[i];
         }
     }
     return NULL;
@@ -27,15 +35,15 @@ static struct staged *staged_get(struct ls_core *c, const struct ls_sub_id *sub,
     if (s != NULL) {
         return s->size == size && s->hash == hash ? s : NULL;
     }
-    if (c->staged_count == c->staged_cap) {
-        size_t cap = c->staged_cap == 0 ? 8 : 2 * c->staged_cap;
-        struct staged *grown = realloc(c->staged, cap * sizeof(*grown));
+    if (c->bulk.count == c->bulk.cap) {
+        size_t cap = c->bulk.cap == 0 ? 8 : 2 * c->bulk.cap;
+        struct staged *grown = realloc(c->bulk.payloads, cap * sizeof(*grown));
         LS_ASSERT(grown != NULL);
-        c->staged = grown;
-        c->staged_cap = cap;
+        c->bulk.payloads = grown;
+        c->bulk.cap = cap;
     }
-    LS_ASSERT(c->staged != NULL);
-    s = &c->staged[c->staged_count++];
+    LS_ASSERT(c->bulk.payloads != NULL);
+    s = &c->bulk.payloads[c->bulk.count++];
     *s = (struct staged){.sub = *sub, .size = size, .hash = hash, .since_us = c->now_us};
     return s;
 }
@@ -50,8 +58,8 @@ static void drop_payload(struct ls_core *c, struct staged *s)
 
 static void staged_drop(struct ls_core *c, size_t i)
 {
-    drop_payload(c, &c->staged[i]);
-    c->staged[i] = c->staged[--c->staged_count];
+    drop_payload(c, &c->bulk.payloads[i]);
+    c->bulk.payloads[i] = c->bulk.payloads[--c->bulk.count];
 }
 
 static bool is_held_by(const struct staged *s, const struct ls_uuid *id)
@@ -64,14 +72,14 @@ static bool is_held_by(const struct staged *s, const struct ls_uuid *id)
     return false;
 }
 
-bool core_staged_is_held(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
+bool core_bulk_is_held(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
 {
     const struct staged *s = staged_find(c, sub);
 
     return s != NULL && is_held_by(s, by);
 }
 
-void core_staged_lost(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
+void core_bulk_lost(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
 {
     struct staged *s = staged_find(c, sub);
 
@@ -85,10 +93,10 @@ void core_staged_lost(struct ls_core *c, const struct ls_sub_id *sub, const stru
 
 /* It is ordered as soon as a majority holds it. The others get it from its origin all the same,
  * most of them in the next moment: it would go twice to who is sent it with the entry now. */
-bool core_staged_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to)
+bool core_bulk_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to)
 {
     const struct staged *s = staged_find(c, sub);
-    const struct peer *origin = core_peer(c, &sub->origin);
+    const struct peer *origin = core_peers_find(c, &sub->origin);
 
     return s != NULL && s->index != 0 && !s->late && !is_held_by(s, to) &&
            (ls_uuid_equal(&sub->origin, &c->me.id) || (origin != NULL && origin->up));
@@ -98,7 +106,7 @@ bool core_staged_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const
 static bool is_done(const struct ls_core *c, const struct ls_sub_id *sub)
 {
     for (uint32_t i = 0; i < BIG_DONE; i++) {
-        if (c->big_done[i].index != 0 && ls_sub_id_equal(&c->big_done[i].sub, sub)) {
+        if (c->bulk.done[i].index != 0 && ls_sub_id_equal(&c->bulk.done[i].sub, sub)) {
             return true;
         }
     }
@@ -118,13 +126,13 @@ static bool holders_are_majority(struct ls_core *c, const struct staged *s,
     uint32_t sum = 0;
 
     for (uint32_t i = 0; i < s->holder_count; i++) {
-        sum += core_weight(config, &s->holders[i]);
+        sum += core_quorum_weight(config, &s->holders[i]);
     }
     return 2 * sum > ls_config_votes(config);
 }
 
 /* Nothing of who has left, or has died and come back, is ordered behind that. */
-bool core_is_of_member(const struct ls_core *c, const struct ls_sub_id *sub)
+bool core_bulk_is_of_member(const struct ls_core *c, const struct ls_sub_id *sub)
 {
     const struct ls_member *origin = ls_config_find(&c->latest, &sub->origin);
     return origin != NULL && origin->incarnation == sub->incarnation;
@@ -133,11 +141,12 @@ bool core_is_of_member(const struct ls_core *c, const struct ls_sub_id *sub)
 static void order_if_held(struct ls_core *c, struct staged *s)
 {
     if (c->role != LS_ROLE_LEADER || !s->by_origin || s->index != 0 || !s->here ||
-        !core_is_of_member(c, &s->sub) || !holders_are_majority(c, s, &c->old) ||
+        !core_bulk_is_of_member(c, &s->sub) || !holders_are_majority(c, s, &c->old) ||
         (c->pending_index != 0 && !holders_are_majority(c, s, &c->latest))) {
         return;
     }
-    core_propose(c, LS_ENTRY_WRITESET, &s->sub, LS_EF_SEQNO | LS_EF_BIG, s->size, s->hash, NULL);
+    core_leader_propose(c, LS_ENTRY_WRITESET, &s->sub, LS_EF_SEQNO | LS_EF_BIG, s->size, s->hash,
+                        NULL);
 }
 
 static void send_held(struct ls_core *c, const struct staged *s, const struct ls_uuid *to)
@@ -155,8 +164,8 @@ static void send_held(struct ls_core *c, const struct staged *s, const struct ls
 
 /* HELD without a size is not about holding. From the leader: what of this one? `low` tells whether
  * the leader has it. From the origin: I know nothing of it, forget it. */
-void core_send_about(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
-                     bool here)
+void core_bulk_send_about(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
+                          bool here)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_HELD);
 
@@ -170,15 +179,15 @@ void core_send_about(struct ls_core *c, const struct ls_sub_id *sub, const struc
 /* The leader counts, and the origin need not send it again. */
 static void tell_held(struct ls_core *c, const struct staged *s)
 {
-    if (!ls_uuid_is_zero(&c->leader) && c->role != LS_ROLE_LEADER) {
-        send_held(c, s, &c->leader);
+    if (!ls_uuid_is_zero(&c->leader_id) && c->role != LS_ROLE_LEADER) {
+        send_held(c, s, &c->leader_id);
     }
-    if (!ls_uuid_equal(&s->sub.origin, &c->leader)) {
+    if (!ls_uuid_equal(&s->sub.origin, &c->leader_id)) {
         send_held(c, s, &s->sub.origin);
     }
 }
 
-void core_on_held_event(struct ls_core *c, const struct ls_event *ev)
+void core_bulk_on_held_event(struct ls_core *c, const struct ls_event *ev)
 {
     struct staged *s = staged_find(c, &ev->u.held.sub);
 
@@ -200,17 +209,17 @@ void core_on_held_event(struct ls_core *c, const struct ls_event *ev)
     order_if_held(c, s);
 }
 
-void core_staged_forget(struct ls_core *c, const struct ls_sub_id *sub)
+void core_bulk_forget(struct ls_core *c, const struct ls_sub_id *sub)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        if (ls_sub_id_equal(&c->staged[i].sub, sub) && c->staged[i].index == 0) {
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        if (ls_sub_id_equal(&c->bulk.payloads[i].sub, sub) && c->bulk.payloads[i].index == 0) {
             staged_drop(c, i);
         }
     }
 }
 
 /* The origin, which holds it, asks for its place in the order. */
-void core_staged_asked(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size, uint64_t hash)
+void core_bulk_asked(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size, uint64_t hash)
 {
     struct staged *s = staged_get(c, sub, size, hash);
 
@@ -222,14 +231,14 @@ void core_staged_asked(struct ls_core *c, const struct ls_sub_id *sub, uint32_t 
     }
 }
 
-void core_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     struct staged *s;
 
     if (ls_uuid_equal(&m->u.submit.sub.origin, &c->me.id)) {
-        core_own_held(c, p, m);
+        core_submit_own_held(c, p, m);
     } else if (m->u.submit.size == 0 && ls_uuid_equal(&m->u.submit.sub.origin, &p->id)) {
-        core_staged_forget(c, &m->u.submit.sub);
+        core_bulk_forget(c, &m->u.submit.sub);
     }
     if (m->u.submit.size == 0) {
         return;
@@ -241,7 +250,7 @@ void core_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     s = staged_find(c, &m->u.submit.sub);
     if (s != NULL && s->index != 0) {
         add_holder(s, &p->id);
-        c->append_due = true; /* its entry waits for that */
+        c->leader.append_due = true; /* its entry waits for that */
     }
     if (is_done(c, &m->u.submit.sub)) {
         return;
@@ -255,14 +264,14 @@ void core_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 
 /* Origins that are members no more will not ask for what they sent. One that joins or restarted may
  * have sent already what its new membership is not committed for here. */
-void core_staged_origin_gone(struct ls_core *c, const struct ls_config *config)
+void core_bulk_origin_gone(struct ls_core *c, const struct ls_config *config)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        const struct ls_sub_id *sub = &c->staged[i].sub;
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        const struct ls_sub_id *sub = &c->bulk.payloads[i].sub;
         const struct ls_member *m = ls_config_find(config, &sub->origin);
         bool gone = m == NULL ? ls_config_find(&c->latest, &sub->origin) == NULL
                               : m->incarnation > sub->incarnation;
-        if (c->staged[i].index == 0 && gone) {
+        if (c->bulk.payloads[i].index == 0 && gone) {
             staged_drop(c, i);
         }
     }
@@ -271,37 +280,37 @@ void core_staged_origin_gone(struct ls_core *c, const struct ls_config *config)
 /* An origin that took the component for lost has told its clients that it does not know what became
  * of what it sent. They have looked, and may have written it again: what was not ordered by now
  * must not be. */
-void core_staged_forgotten(struct ls_core *c, const struct ls_uuid *origin)
+void core_bulk_forgotten(struct ls_core *c, const struct ls_uuid *origin)
 {
-    for (size_t i = 0; i < c->staged_count; i++) {
-        if (ls_uuid_equal(&c->staged[i].sub.origin, origin)) {
-            c->staged[i].by_origin = false;
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        if (ls_uuid_equal(&c->bulk.payloads[i].sub.origin, origin)) {
+            c->bulk.payloads[i].by_origin = false;
         }
     }
 }
 
 /* What was on its way over a connection that broke does not come any more. */
-void core_staged_peer_up(struct ls_core *c, const struct ls_uuid *id)
+void core_bulk_peer_up(struct ls_core *c, const struct ls_uuid *id)
 {
-    for (size_t i = 0; i < c->staged_count; i++) {
-        struct staged *s = &c->staged[i];
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        struct staged *s = &c->bulk.payloads[i];
         if (s->index != 0 && !s->late &&
             (ls_uuid_equal(&s->sub.origin, id) || !is_held_by(s, id))) {
             s->late = true;
-            c->append_due |= c->role == LS_ROLE_LEADER;
+            c->leader.append_due |= c->role == LS_ROLE_LEADER;
         }
     }
 }
 
 static void ordered_tick(struct ls_core *c, size_t i)
 {
-    struct staged *s = &c->staged[i];
-    int64_t way_us = STAGED_WAY_US + (int64_t)(s->size / 5);
+    struct staged *s = &c->bulk.payloads[i];
+    int64_t way_us = BULK_TRANSIT_US + (int64_t)(s->size / 5);
 
-    way_us = way_us < STAGED_WAY_MOST_US ? way_us : STAGED_WAY_MOST_US;
+    way_us = way_us < BULK_TRANSIT_MAX_US ? way_us : BULK_TRANSIT_MAX_US;
     if (!s->late && c->now_us - s->ordered_us > way_us) {
         s->late = true;
-        c->append_due = true;
+        c->leader.append_due = true;
     }
     if (s->index <= c->commit && (s->late || c->role != LS_ROLE_LEADER)) {
         staged_drop(c, i);
@@ -310,53 +319,52 @@ static void ordered_tick(struct ls_core *c, size_t i)
 
 /* Some are never asked for: the origin gave up, or lost the component and does not know. Should one
  * be ordered after all, we fetch it with its entry. What the leader was asked for stays. */
-void core_staged_tick(struct ls_core *c)
+void core_bulk_tick(struct ls_core *c)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        struct staged *s = &c->staged[i];
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        struct staged *s = &c->bulk.payloads[i];
         if (s->index != 0) {
             ordered_tick(c, i);
         } else if (ls_uuid_equal(&s->sub.origin, &c->me.id)) {
             continue;
         } else if (c->role != LS_ROLE_LEADER || !s->by_origin) {
-            if (c->now_us - s->since_us > STAGED_LIMIT_US) {
+            if (c->now_us - s->since_us > BULK_LIMIT_US) {
                 staged_drop(c, i);
             }
-        } else if (c->now_us - s->since_us > STAGED_ASK_US &&
-                   c->now_us - s->asked_us > STAGED_ASK_US) {
+        } else if (c->now_us - s->since_us > BULK_ASK_US && c->now_us - s->asked_us > BULK_ASK_US) {
             s->asked_us = c->now_us;
-            core_send_about(c, &s->sub, &s->sub.origin, s->here);
+            core_bulk_send_about(c, &s->sub, &s->sub.origin, s->here);
         }
     }
 }
 
 /* Who holds what others wait for says so to a new leader. */
-void core_staged_tell(struct ls_core *c)
+void core_bulk_report(struct ls_core *c)
 {
-    for (size_t i = 0; i < c->staged_count; i++) {
-        if (c->staged[i].here && c->staged[i].index == 0 &&
-            !ls_uuid_equal(&c->staged[i].sub.origin, &c->me.id)) {
-            tell_held(c, &c->staged[i]);
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        if (c->bulk.payloads[i].here && c->bulk.payloads[i].index == 0 &&
+            !ls_uuid_equal(&c->bulk.payloads[i].sub.origin, &c->me.id)) {
+            tell_held(c, &c->bulk.payloads[i]);
         }
     }
 }
 
-uint64_t core_staged_bytes(const struct ls_core *c)
+uint64_t core_bulk_bytes(const struct ls_core *c)
 {
     uint64_t bytes = 0;
 
-    for (size_t i = 0; i < c->staged_count; i++) {
-        bytes += c->staged[i].index == 0 ? c->staged[i].size : 0;
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        bytes += c->bulk.payloads[i].index == 0 ? c->bulk.payloads[i].size : 0;
     }
     return bytes;
 }
 
 /* ---- what becomes of them with the log ---- */
 
-void core_staged_new_term(struct ls_core *c)
+void core_bulk_new_term(struct ls_core *c)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        struct staged *s = &c->staged[i];
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        struct staged *s = &c->bulk.payloads[i];
         s->by_origin = false;
         s->late = true;
         s->holder_count = 0;
@@ -368,16 +376,17 @@ void core_staged_new_term(struct ls_core *c)
     }
 }
 
-void core_staged_loaded(struct ls_core *c, const struct ls_entry *e)
+void core_bulk_loaded(struct ls_core *c, const struct ls_entry *e)
 {
     if (e->flags & LS_EF_BIG) {
-        c->big_done[c->big_next++ % BIG_DONE] = (struct big_done){.sub = e->sub, .index = e->index};
+        c->bulk.done[c->bulk.done_next++ % BIG_DONE] =
+            (struct big_done){.sub = e->sub, .index = e->index};
     }
 }
 
-void core_staged_appended(struct ls_core *c, const struct ls_entry *e)
+void core_bulk_appended(struct ls_core *c, const struct ls_entry *e)
 {
-    core_staged_loaded(c, e);
+    core_bulk_loaded(c, e);
     if (e->flags & LS_EF_BIG) {
         struct staged *st = staged_find(c, &e->sub);
         if (st != NULL) {
@@ -388,24 +397,24 @@ void core_staged_appended(struct ls_core *c, const struct ls_entry *e)
     }
 }
 
-void core_staged_truncated(struct ls_core *c, uint64_t index)
+void core_bulk_truncated(struct ls_core *c, uint64_t index)
 {
     for (uint32_t i = 0; i < BIG_DONE; i++) {
-        if (c->big_done[i].index >= index) {
-            c->big_done[i].index = 0;
+        if (c->bulk.done[i].index >= index) {
+            c->bulk.done[i].index = 0;
         }
     }
-    for (size_t i = 0; i < c->staged_count; i++) {
-        if (c->staged[i].index >= index) {
-            c->staged[i].index = 0;
+    for (size_t i = 0; i < c->bulk.count; i++) {
+        if (c->bulk.payloads[i].index >= index) {
+            c->bulk.payloads[i].index = 0;
         }
     }
 }
 
-void core_staged_committed(struct ls_core *c, uint64_t index)
+void core_bulk_committed(struct ls_core *c, uint64_t index)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        struct staged *s = &c->staged[i];
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        struct staged *s = &c->bulk.payloads[i];
         if (s->index == 0 || s->index > index) {
             continue;
         }
@@ -417,10 +426,11 @@ void core_staged_committed(struct ls_core *c, uint64_t index)
     }
 }
 
-void core_staged_unknown(struct ls_core *c)
+void core_bulk_unknown(struct ls_core *c)
 {
-    for (size_t i = c->staged_count; i-- > 0;) {
-        if (ls_uuid_equal(&c->staged[i].sub.origin, &c->me.id) && c->staged[i].index == 0) {
+    for (size_t i = c->bulk.count; i-- > 0;) {
+        if (ls_uuid_equal(&c->bulk.payloads[i].sub.origin, &c->me.id) &&
+            c->bulk.payloads[i].index == 0) {
             staged_drop(c, i);
         }
     }

@@ -1,10 +1,30 @@
 /* Life of a core, and the step function. */
 #include "gcomm/core/core.h"
 
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/election.h"
+#include "gcomm/core/epoch.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/member_requests.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/placement.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/read_index.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/store.h"
+#include "gcomm/core/submit.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#define STANDSTILL_US 100000 /* between two steps: more means that this process was stalled */
+#define WOKEN_US 1000000     /* messages that waited meanwhile are read by then */
+#define TERM_LEAP_MAX (UINT64_C(1) << 32) /* more elections than a node can have missed */
 
 void ls_core_params_default(struct ls_core_params *p)
 {
@@ -46,19 +66,20 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     c->term = start->term > start->last.term ? start->term : start->last.term;
     c->joined_term = c->term;
     c->vote = start->term == c->term ? start->vote : ls_uuid_zero;
-    c->nack_index = UINT64_MAX;
+    c->follower.nack_index = UINT64_MAX;
     c->applied = -1;
-    c->applied_sent = -1;
+    c->follower.applied_sent = -1;
     ls_prng_seed(&c->prng, start->seed);
     c->peers = calloc(PEERS_MAX, sizeof(*c->peers));
-    c->own = calloc(OWN_MAX, sizeof(*c->own));
-    c->big_done = calloc(BIG_DONE, sizeof(*c->big_done));
-    if (!core_submissions_create(c) || c->peers == NULL || c->own == NULL || c->big_done == NULL) {
+    c->submit.own = calloc(OWN_MAX, sizeof(*c->submit.own));
+    c->bulk.done = calloc(BIG_DONE, sizeof(*c->bulk.done));
+    if (!core_submit_create(c) || c->peers == NULL || c->submit.own == NULL ||
+        c->bulk.done == NULL) {
         ls_error_set(err, LS_E_NOMEM, "no memory for the ordering core");
         ls_core_destroy(c);
         return NULL;
     }
-    rc = core_load(c, start, err);
+    rc = core_store_load(c, start, err);
     if (rc != LS_OK) {
         ls_core_destroy(c);
         return NULL;
@@ -78,12 +99,12 @@ void ls_core_destroy(struct ls_core *core)
         }
     }
     free(core->controls);
-    core_submissions_destroy(core);
+    core_submit_destroy(core);
     free(core->peers);
-    free(core->own);
-    free(core->staged);
-    free(core->big_done);
-    free(core->reads);
+    free(core->submit.own);
+    free(core->bulk.payloads);
+    free(core->bulk.done);
+    free(core->reads.waiters);
     free(core->actions);
     free(core->scratch);
     free(core);
@@ -92,10 +113,10 @@ void ls_core_destroy(struct ls_core *core)
 /* Somebody who is no member speaks as one: a leader tells it. */
 static bool is_stranger(struct ls_core *c, struct peer *p)
 {
-    if (c->role != LS_ROLE_LEADER || core_is_member(c, &p->id)) {
+    if (c->role != LS_ROLE_LEADER || core_peers_is_member(c, &p->id)) {
         return false;
     }
-    core_refuse(c, p, LS_REFUSE_REMOVED, "you are not a member of the group (any more)");
+    core_members_refuse(c, p, LS_REFUSE_REMOVED, "you are not a member of the group (any more)");
     return true;
 }
 
@@ -103,7 +124,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
 {
     const struct ls_uuid *from = &ev->u.message.from;
     const struct ls_msg *m = ev->u.message.msg;
-    struct peer *p = core_peer_get(c, from);
+    struct peer *p = core_peers_get(c, from);
     bool leads = m->type == LS_MSG_APPEND || m->type == LS_MSG_VOTE_REQ; /* or wants to */
 
     if (p == NULL || c->role == LS_ROLE_LEFT || c->role == LS_ROLE_IDLE || c->params.isolated) {
@@ -121,77 +142,78 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     }
     switch (m->type) {
     case LS_MSG_APPEND:
-        core_on_append(c, from, m, ev->u.message.payload_here);
+        core_follower_on_append(c, from, m, ev->u.message.payload_here);
         break;
     case LS_MSG_ACK:
         if (!is_stranger(c, p)) {
-            core_on_ack(c, p, m);
+            core_leader_on_ack(c, p, m);
         }
         break;
     case LS_MSG_NACK:
         if (!is_stranger(c, p)) {
-            core_on_nack(c, p, m);
+            core_leader_on_nack(c, p, m);
         }
         break;
     case LS_MSG_VOTE_REQ:
         if (!is_stranger(c, p)) {
-            core_on_vote_req(c, from, m);
+            core_election_on_vote_req(c, from, m);
         }
         break;
     case LS_MSG_VOTE_RESP:
-        core_on_vote_resp(c, p, m);
+        core_election_on_vote_resp(c, p, m);
         break;
     case LS_MSG_FETCH:
-        core_on_fetch(c, from, m);
+        core_election_on_fetch(c, from, m);
         break;
     case LS_MSG_ENTRIES:
-        core_on_entries(c, from, m);
+        core_election_on_entries(c, from, m);
         break;
     case LS_MSG_SUBMIT:
         if (!is_stranger(c, p)) {
-            core_on_submit(c, p, m);
+            core_submit_on_message(c, p, m);
         }
         break;
     case LS_MSG_HELD:
         if (!is_stranger(c, p)) {
-            core_on_held(c, p, m);
+            core_bulk_on_held(c, p, m);
         }
         break;
     case LS_MSG_READ_REQ:
-        core_on_read_req(c, from, m);
+        core_read_index_on_request(c, from, m);
         break;
     case LS_MSG_READ_RESP:
-        core_on_read_resp(c, p, m);
+        core_read_index_on_response(c, p, m);
         break;
     case LS_MSG_JOIN:
-        core_on_join(c, p, m);
+        core_members_on_join(c, p, m);
         break;
     case LS_MSG_WELCOME:
-        core_on_welcome(c, from, m);
+        core_members_on_welcome(c, from, m);
         break;
     case LS_MSG_REFUSE:
-        core_on_refuse(c, p, m);
+        core_members_on_refuse(c, p, m);
         break;
     case LS_MSG_LEAVE:
-        core_on_leave(c, p, m);
+        core_members_on_leave(c, p, m);
         break;
     case LS_MSG_CAMPAIGN:
         /* What has waited while we stood still may be long out of date: the leader that said it,
          * and still leads, would lose its term for nothing. */
-        if (m->term == c->term && c->role == LS_ROLE_FOLLOWER && ls_uuid_equal(from, &c->leader) &&
-            core_is_voter(&c->old, &c->me.id) && core_may_stand(c) &&
+        if (m->term == c->term && c->role == LS_ROLE_FOLLOWER &&
+            ls_uuid_equal(from, &c->leader_id) && core_quorum_is_voter(&c->old, &c->me.id) &&
+            core_election_may_campaign(c) &&
             (c->woken_us == 0 || c->now_us - c->woken_us > WOKEN_US)) {
-            core_campaign(c, true);
+            core_election_campaign(c, true);
         }
         break;
     case LS_MSG_EPOCH:
-        core_on_epoch(c, p, m);
+        core_epoch_on_message(c, p, m);
         break;
     case LS_MSG_CHANGE:
-        core_on_change(c, p, m);
+        core_member_requests_on_message(c, p, m);
         break;
     case LS_MSG_SPARE:
-        core_on_spare(c, p, m);
+        core_leader_on_spare(c, p, m);
         break;
     default:
         core_log(c, LS_LOGGER_WARN, "message of unknown type %u from %s ignored", m->type,
@@ -214,13 +236,13 @@ static void discount_standstill(struct ls_core *c)
     if (lost > c->params.election_min_us) {
         c->woken_us = c->now_us;
     }
-    c->leader_heard_us += lost;
+    c->follower.leader_heard_us += lost;
     c->quorum_seen_us += lost;
-    c->election_due_us += lost;
+    c->candidate.due_us += lost;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         p->heard_us = p->heard_us + lost < c->now_us ? p->heard_us + lost : c->now_us;
-        p->asked_us += p->asked_us != 0 ? lost : 0;
+        p->placement.asked_us += p->placement.asked_us != 0 ? lost : 0;
     }
 }
 
@@ -229,7 +251,7 @@ static void on_tick(struct ls_core *c)
     if (c->role == LS_ROLE_LEFT || c->role == LS_ROLE_IDLE) {
         return;
     }
-    core_refresh_base(c);
+    core_store_refresh_base(c);
     if (c->role == LS_ROLE_LEADER) {
         core_leader_tick(c);
     } else {
@@ -238,16 +260,16 @@ static void on_tick(struct ls_core *c)
     }
     if (c->role != LS_ROLE_LEFT) {
         core_members_tick(c);
-        core_change_tick(c);
-        core_reform_tick(c);
-        core_twins_tick(c);
-        core_origin_tick(c);
-        core_read_tick(c);
-        core_staged_tick(c);
-        core_spread_tick(c);
-        core_given_up_tick(c);
+        core_member_requests_tick(c);
+        core_epoch_reform_tick(c);
+        core_epoch_split_brain_tick(c);
+        core_ddl_recovery_tick(c);
+        core_read_index_tick(c);
+        core_bulk_tick(c);
+        core_submit_bulk_tick(c);
+        core_submit_cancelled_tick(c);
         if (c->role == LS_ROLE_FOLLOWER) {
-            core_resubmit(c);
+            core_submit_resend(c);
         }
     }
 }
@@ -267,56 +289,56 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         on_tick(c);
         break;
     case LS_EV_BOOTSTRAP:
-        core_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
-                       event->u.bootstrap.bare != 0);
+        core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
+                             event->u.bootstrap.bare != 0);
         break;
     case LS_EV_JOIN:
-        core_start_join(c, event->u.join.need_state != 0);
-        core_origin_start(c, event->u.join.half != 0);
+        core_members_start_join(c, event->u.join.need_state != 0);
+        core_ddl_recovery_start(c, event->u.join.half != 0);
         break;
     case LS_EV_LEAVE:
-        core_start_leave(c);
+        core_members_start_leave(c);
         break;
     case LS_EV_MESSAGE:
         on_message(c, event);
         break;
     case LS_EV_PEER_UP:
-        core_on_peer_up(c, &event->u.peer.peer, event->u.peer.incarnation);
+        core_peers_on_up(c, &event->u.peer.peer, event->u.peer.incarnation);
         break;
     case LS_EV_PEER_DOWN:
-        core_on_peer_down(c, &event->u.peer.peer, event->u.peer.unreachable != 0);
+        core_peers_on_down(c, &event->u.peer.peer, event->u.peer.unreachable != 0);
         break;
     case LS_EV_ARRIVING:
-        core_on_arriving(c, &event->u.arriving.from, event->u.arriving.type);
+        core_peers_on_arriving(c, &event->u.arriving.from, event->u.arriving.type);
         break;
     case LS_EV_RESENT:
-        core_place_resent(c, &event->u.id);
+        core_placement_resent(c, &event->u.id);
         break;
     case LS_EV_SUBMIT:
-        core_on_submit_event(c, event);
+        core_submit_on_event(c, event);
         break;
     case LS_EV_GIVE_UP:
-        core_on_give_up(c, event->u.submit.id);
+        core_submit_on_cancel(c, event->u.submit.id);
         break;
     case LS_EV_PAYLOAD_HELD:
-        core_on_held_event(c, event);
+        core_bulk_on_held_event(c, event);
         break;
     case LS_EV_LOG_HELD:
         if (event->u.index > c->log_held && event->u.index <= c->last.index) {
             c->log_held = event->u.index;
-            c->ack_due = true;
-            c->append_due = true;
+            c->follower.ack_due = true;
+            c->leader.append_due = true;
         }
         break;
     case LS_EV_DELIVERED:
         c->delivered = event->u.index;
-        c->append_due = c->role == LS_ROLE_LEADER;
+        c->leader.append_due = c->role == LS_ROLE_LEADER;
         break;
     case LS_EV_APPLIED:
         c->applied = event->u.seqno;
         break;
     case LS_EV_READ:
-        core_on_read(c, event->u.token);
+        core_read_index_on_event(c, event->u.token);
         break;
     case LS_EV_PARAMS:
         c->params = event->u.params;
@@ -325,14 +347,14 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         if (c->primary) {
             core_log(c, LS_LOGGER_INFO, "this node is in a primary component already");
         } else {
-            core_reform(c);
+            core_epoch_reform(c);
         }
         break;
     case LS_EV_WEIGHT:
-        core_set_weight(c, event->u.weight);
+        core_member_requests_set_weight(c, event->u.weight);
         break;
     case LS_EV_EVICT:
-        core_evict(c, &event->u.id);
+        core_member_requests_evict(c, &event->u.id);
         break;
     case LS_EV_FLUSH:
         if (c->role == LS_ROLE_LEADER) {
@@ -344,34 +366,36 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     default:
         LS_ASSERT(!"unknown event");
     }
-    core_advance_commit(c);
-    core_epoch_tell(c);
+    core_quorum_advance_commit(c);
+    core_epoch_announce(c);
 }
 
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
 {
     out->role = (uint8_t)core->role;
     out->term = core->term;
-    out->leader = core->leader;
+    out->leader = core->leader_id;
     out->last = core->last;
     out->commit = core->commit;
     out->primary = core->primary;
-    out->majority = !core_is_quorum_lost(core, core->params.quiet_us);
+    out->majority = !core_reconfigure_is_quorum_lost(core, core->params.quiet_us);
     out->unbacked_us =
-        core->now_us - (core_votes(core, &core->me.id) ? core->backed_us : core->quorum_seen_us);
+        core->now_us -
+        (core_quorum_votes(core, &core->me.id) ? core->lease.backed_us : core->quorum_seen_us);
     out->cut = core->cut;
     out->pending = 0;
     for (int i = 0; i < 2; i++) {
-        out->pending += (uint32_t)(core->subs[i].next - core->subs[i].low);
+        out->pending += (uint32_t)(core->submit.windows[i].next - core->submit.windows[i].low);
     }
-    out->staged = core->staged_count;
+    out->staged = core->bulk.count;
     out->twin = false;
     for (uint32_t i = 0; i < core->peer_count && core->role == LS_ROLE_LEADER; i++) {
         out->twin |= core->peers[i].twin_told;
     }
-    out->leader_since_us = core->leader_since_us;
-    out->sure_until_us = core->role == LS_ROLE_LEADER ? core->sure_until_us : 0;
-    out->behind_us = core->behind_index != 0 ? core->now_us - core->behind_since_us : 0;
+    out->leader_since_us = core->leader.since_us;
+    out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
+    out->behind_us =
+        core->follower.behind_index != 0 ? core->now_us - core->follower.behind_since_us : 0;
     out->config = &core->latest;
     out->old = &core->old;
     out->evicted = core->evicted;
@@ -380,20 +404,21 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
 
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(core, id);
+    const struct peer *p = core_peers_find(core, id);
 
     if (core->role != LS_ROLE_LEADER) {
         return LS_SEQNO_UNDEFINED;
     }
     return ls_uuid_equal(id, &core->me.id) ? core->applied
-           : p != NULL                     ? p->applied
+           : p != NULL                     ? p->progress.applied
                                            : LS_SEQNO_UNDEFINED;
 }
 
 /* One whose progress we do not know yet in this term may need all. */
 static bool pins(const struct ls_core *c, const struct peer *p, uint64_t given_up)
 {
-    return core_is_member(c, &p->id) && (p->match == 0 || p->match >= given_up);
+    return core_peers_is_member(c, &p->id) &&
+           (p->progress.match == 0 || p->progress.match >= given_up);
 }
 
 /* A majority holds what stands at `index`, by configurations old and new. */
@@ -405,9 +430,9 @@ static bool is_held_by_most(const struct ls_core *c, uint64_t index)
         uint32_t sum = 0;
         for (uint32_t i = 0; i < configs[k]->count; i++) {
             const struct ls_uuid *id = &configs[k]->members[i].id;
-            const struct peer *p = core_peer(c, id);
-            if (ls_uuid_equal(id, &c->me.id) || (p != NULL && p->match >= index)) {
-                sum += core_weight(configs[k], id);
+            const struct peer *p = core_peers_find(c, id);
+            if (ls_uuid_equal(id, &c->me.id) || (p != NULL && p->progress.match >= index)) {
+                sum += core_quorum_weight(configs[k], id);
             }
         }
         if (2 * sum <= ls_config_votes(configs[k])) {
@@ -422,11 +447,11 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up)
     struct ls_log_pos at_cut;
     uint64_t needed = core->commit;
 
-    if (ls_uuid_is_zero(&core->leader) && !core->params.isolated) {
+    if (ls_uuid_is_zero(&core->leader_id) && !core->params.isolated) {
         return core->base.index + 1; /* who leads next may need us for what a voter lacks */
     }
     if (core->me.no_data) {
-        return core->spare + 1 < needed ? core->spare + 1 : needed;
+        return core->follower.spare + 1 < needed ? core->follower.spare + 1 : needed;
     }
     if (core->log.find_seqno(core->log.ctx, core->cut_committed, &at_cut) &&
         at_cut.index + 1 < needed) {
@@ -438,8 +463,9 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up)
         }
         for (uint32_t i = 0; i < core->peer_count; i++) {
             const struct peer *p = &core->peers[i];
-            if (pins(core, p, given_up) && p->match + 1 < needed) {
-                needed = p->match > core->base.index ? p->match + 1 : core->base.index + 1;
+            if (pins(core, p, given_up) && p->progress.match + 1 < needed) {
+                needed = p->progress.match > core->base.index ? p->progress.match + 1
+                                                              : core->base.index + 1;
             }
         }
     }

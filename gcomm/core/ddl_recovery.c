@@ -1,61 +1,67 @@
-/* Who is the origin of the data when all died in the middle of a statement in total order (rule
- * 22).
+/* Chooses the recovery source when all nodes crashed during a TOI statement (rule 22).
  *
- * Such a statement is not undone with its transaction, and what the storage engine says of its
- * place does not tell whether it ran. So a node that died in it takes the data of a member that did
- * not. When there is none, one of them runs it again and the others take its data: the one with the
- * lowest id of those that are there. All must be there, or a majority when the others do not come.
- * Who is whole, or has a lower id, is waited for no longer than the missing: its own log may have
- * lost the entry that made it a voter, and then it stands in no election. */
+ * DDL is not rolled back with a transaction, and the storage engine's position does not show
+ * whether it ran. A node that crashed during DDL therefore receives an SST from a member that
+ * did not. If there is none, the connected node with the lowest id executes the statement again
+ * and is the donor for the rest. It waits for all members, or for a quorum once the wait has
+ * timed out. The wait for a clean node, or one with a lower id, times out too: that node's log
+ * may have lost the entry that made it a voter, and then it never campaigns. */
+#include "gcomm/core/ddl_recovery.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/election.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
 
 #define PATIENCE_US 30000000 /* for somebody better */
 
-void core_origin_start(struct ls_core *c, bool half)
+void core_ddl_recovery_start(struct ls_core *c, bool half)
 {
-    c->half = half;
-    c->half_chosen = false;
-    c->half_since_us = c->now_us;
+    c->ddl.interrupted = half;
+    c->ddl.chosen = false;
+    c->ddl.since_us = c->now_us;
 }
 
 /* What a JOIN says, whoever leads. */
-void core_origin_told(struct peer *p, const struct ls_msg *m)
+void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m)
 {
-    p->told_state = true;
-    p->told_need = m->u.join.need_state != 0;
-    p->told_half = (m->flags & LS_JOIN_HALF) != 0;
+    p->join.heard = true;
+    p->join.heard_need_state = m->u.join.need_state != 0;
+    p->join.heard_ddl_interrupted = (m->flags & LS_JOIN_HALF) != 0;
 }
 
 /* Somebody else leads: one origin is enough. */
-void core_origin_yield(struct ls_core *c)
+void core_ddl_recovery_yield(struct ls_core *c)
 {
-    if (c->half_chosen && c->want_join) {
-        c->half_chosen = false;
+    if (c->ddl.chosen && c->want_join) {
+        c->ddl.chosen = false;
         c->need_state = true;
     }
 }
 
-bool core_origin_could_be(const struct ls_core *c)
+bool core_ddl_recovery_is_eligible(const struct ls_core *c)
 {
-    return c->half && core_votes(c, &c->me.id);
+    return c->ddl.interrupted && core_quorum_votes(c, &c->me.id);
 }
 
 static bool is_there(struct ls_core *c, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
-    return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up && p->told_state);
+    return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up && p->join.heard);
 }
 
 /* How long this member keeps us from being the origin. */
 static int64_t patience_us(struct ls_core *c, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
-    if (!is_there(c, id) || !p->told_need) {
+    if (!is_there(c, id) || !p->join.heard_need_state) {
         return PATIENCE_US; /* it may be whole, or is */
     }
-    return p->told_half && ls_uuid_compare(id, &c->me.id) < 0 ? 2 * PATIENCE_US : 0;
+    return p->join.heard_ddl_interrupted && ls_uuid_compare(id, &c->me.id) < 0 ? 2 * PATIENCE_US
+                                                                               : 0;
 }
 
 /* False: somebody can be the origin, or may come who can. */
@@ -64,7 +70,7 @@ static bool nobody_else(struct ls_core *c, const struct ls_config *config)
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         if (m->role == LS_MEMBER_VOTER && !m->no_data && !ls_uuid_equal(&m->id, &c->me.id) &&
-            c->now_us - c->half_since_us < patience_us(c, &m->id)) {
+            c->now_us - c->ddl.since_us < patience_us(c, &m->id)) {
             return false;
         }
     }
@@ -74,23 +80,25 @@ static bool nobody_else(struct ls_core *c, const struct ls_config *config)
 /* Who needs state stands in no election and goes on naming a leader that is gone. */
 static bool is_led(const struct ls_core *c)
 {
-    return !ls_uuid_is_zero(&c->leader) && c->now_us - c->leader_heard_us <= c->params.suspect_us;
+    return !ls_uuid_is_zero(&c->leader_id) &&
+           c->now_us - c->follower.leader_heard_us <= c->params.suspect_us;
 }
 
-void core_origin_tick(struct ls_core *c)
+void core_ddl_recovery_tick(struct ls_core *c)
 {
-    if (!core_origin_could_be(c)) {
-        core_origin_yield(c); /* chosen, it adopted a log that says that it was removed */
+    if (!core_ddl_recovery_is_eligible(c)) {
+        core_ddl_recovery_yield(c); /* chosen, it adopted a log that says that it was removed */
         return;
     }
     if (!c->need_state || c->primary || is_led(c) || c->role == LS_ROLE_LEFT ||
-        !core_majority(c, is_there) || !nobody_else(c, &c->old) || !nobody_else(c, &c->latest)) {
+        !core_quorum_majority(c, is_there) || !nobody_else(c, &c->old) ||
+        !nobody_else(c, &c->latest)) {
         return;
     }
     core_log(c, LS_LOGGER_WARN,
              "all members died in the middle of a statement that runs on all nodes (DDL), and none "
              "has it whole: this node runs it again, and the others copy its data");
     c->need_state = false;
-    c->half_chosen = true;
-    core_reset_election(c);
+    c->ddl.chosen = true;
+    core_election_reset(c);
 }

@@ -6,7 +6,21 @@
  * majority, so on one of these voters, and the highest of their logs contains it (same induction as
  * Raft's leader completeness). The voter's log cannot change meanwhile: it has promised this term.
  */
+#include "gcomm/core/election.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/epoch.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/lease.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/placement.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/store.h"
+#include "gcomm/core/submit.h"
 
 #include <string.h>
 
@@ -25,60 +39,62 @@ static int64_t patience_us(const struct ls_core *c)
 {
     int64_t limit = c->params.suspect_us > c->params.election_min_us ? c->params.suspect_us
                                                                      : c->params.election_min_us;
-    int64_t patience =
-        c->params.election_min_us + (ls_uuid_is_zero(&c->leader) ? 0 : 2 * c->leader_jitter_us);
+    int64_t patience = c->params.election_min_us +
+                       (ls_uuid_is_zero(&c->leader_id) ? 0 : 2 * c->follower.leader_jitter_us);
 
     return patience < limit ? patience : limit;
 }
 
-void core_reset_election(struct ls_core *c)
+void core_election_reset(struct ls_core *c)
 {
-    c->election_due_us = c->now_us + patience_us(c) +
-                         below(c, c->params.election_max_us - c->params.election_min_us);
+    c->candidate.due_us = c->now_us + patience_us(c) +
+                          below(c, c->params.election_max_us - c->params.election_min_us);
 }
 
-void core_note_leader_heard(struct ls_core *c)
+void core_election_note_leader_heard(struct ls_core *c)
 {
-    int64_t late = c->now_us - c->leader_heard_us - c->params.heartbeat_us;
+    int64_t late = c->now_us - c->follower.leader_heard_us - c->params.heartbeat_us;
 
-    core_place_heard(c, late);
-    if (c->now_us - c->jitter_us >= JITTER_HALF_LIFE_US) {
-        c->leader_jitter_us /= 2;
-        c->jitter_us = c->now_us;
+    core_placement_heard(c, late);
+    if (c->now_us - c->follower.jitter_us >= JITTER_HALF_LIFE_US) {
+        c->follower.leader_jitter_us /= 2;
+        c->follower.jitter_us = c->now_us;
     }
-    if (c->heard_term == c->term && late > c->leader_jitter_us && late < c->params.suspect_us) {
-        c->leader_jitter_us = late;
-        c->jitter_us = c->now_us;
+    if (c->follower.heard_term == c->term && late > c->follower.leader_jitter_us &&
+        late < c->params.suspect_us) {
+        c->follower.leader_jitter_us = late;
+        c->follower.jitter_us = c->now_us;
     }
-    c->heard_term = c->term;
-    c->leader_heard_us = c->now_us;
-    c->leader_suspected = false;
-    c->attempts = 0;
-    core_reset_election(c);
+    c->follower.heard_term = c->term;
+    c->follower.leader_heard_us = c->now_us;
+    c->follower.leader_suspected = false;
+    c->candidate.attempts = 0;
+    core_election_reset(c);
 }
 
 /* Nobody leads, and two may have stood at the same moment: the next attempt comes soon, by chance
  * at another moment, and later each time. */
 static void plan_next_attempt(struct ls_core *c)
 {
-    int64_t base = (CONTEST_US + 2 * c->round_trip_us)
-                   << (c->attempts < CONTEST_DOUBLINGS ? c->attempts : CONTEST_DOUBLINGS);
+    int64_t base =
+        (CONTEST_US + 2 * c->candidate.round_trip_us)
+        << (c->candidate.attempts < CONTEST_DOUBLINGS ? c->candidate.attempts : CONTEST_DOUBLINGS);
 
     base = base < c->params.election_max_us ? base : c->params.election_max_us;
-    c->election_due_us = c->now_us + base + below(c, 2 * base);
-    c->attempts++;
-    c->asked_vote_us = c->now_us;
+    c->candidate.due_us = c->now_us + base + below(c, 2 * base);
+    c->candidate.attempts++;
+    c->candidate.asked_us = c->now_us;
 }
 
 /* An arbitrator votes and hands over what it holds, but never leads (rule 15); the same goes for
  * one that lost its database but not its log. Nobody leads an epoch that another has ended (rule
  * 17). */
-bool core_may_stand(const struct ls_core *c)
+bool core_election_may_campaign(const struct ls_core *c)
 {
     if (c->me.no_data || c->need_state || core_epoch_outlived(c)) {
         return false;
     }
-    return core_votes(c, &c->me.id);
+    return core_quorum_votes(c, &c->me.id);
 }
 
 static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
@@ -88,8 +104,8 @@ static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
     if (ls_uuid_equal(id, &c->me.id)) {
         return true;
     }
-    p = core_peer(c, id);
-    return p != NULL && p->granted;
+    p = core_peers_find(c, id);
+    return p != NULL && p->vote.granted;
 }
 
 /* Disks may have gone back in time, those of all members, each to another moment. Then terms that
@@ -105,17 +121,17 @@ static void ask_voter(struct ls_core *c, struct peer *p)
 {
     struct ls_msg *m;
 
-    if (!p->up || p->asked ||
-        !(c->reforming ? core_reform_concerns(c, p) : core_votes(c, &p->id))) {
+    if (!p->up || p->vote.asked ||
+        !(c->epoch.reforming ? core_epoch_reform_concerns(c, p) : core_quorum_votes(c, &p->id))) {
         return;
     }
-    p->asked = true;
+    p->vote.asked = true;
     m = core_send(c, &p->id, LS_MSG_VOTE_REQ);
-    m->term = c->pre_vote ? next_term(c) : c->term;
-    m->u.vote.pre = c->pre_vote;
+    m->term = c->candidate.pre_vote ? next_term(c) : c->term;
+    m->u.vote.pre = c->candidate.pre_vote;
     m->u.vote.granted = 0;
-    m->u.vote.transfer = c->transfer;
-    m->flags = c->reforming ? LS_VOTE_REFORM : 0;
+    m->u.vote.transfer = c->candidate.transfer;
+    m->flags = c->epoch.reforming ? LS_VOTE_REFORM : 0;
     m->u.vote.pos = c->last;
     m->u.vote.commit = c->commit;
 }
@@ -130,9 +146,9 @@ static void ask_all(struct ls_core *c)
 static void clear_votes(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].asked = false;
-        c->peers[i].answered = false;
-        c->peers[i].granted = false;
+        c->peers[i].vote.asked = false;
+        c->peers[i].vote.answered = false;
+        c->peers[i].vote.granted = false;
     }
 }
 
@@ -142,15 +158,15 @@ static void stand(struct ls_core *c, bool reforming)
 {
     struct ls_action *a;
 
-    c->pre_vote = false;
-    core_set_term(c, next_term(c)); /* role becomes follower for a moment: set below */
-    c->reforming = reforming;
+    c->candidate.pre_vote = false;
+    core_follower_set_term(c, next_term(c)); /* role becomes follower for a moment: set below */
+    c->epoch.reforming = reforming;
     c->vote = c->me.id;
     a = core_act(c, LS_ACT_PERSIST);
     a->u.persist.term = c->term;
     a->u.persist.vote = c->vote;
     c->role = LS_ROLE_CANDIDATE;
-    c->leader = ls_uuid_zero;
+    c->leader_id = ls_uuid_zero;
     core_act_role(c);
     plan_next_attempt(c);
     clear_votes(c);
@@ -158,13 +174,13 @@ static void stand(struct ls_core *c, bool reforming)
     try_win(c);
 }
 
-void core_campaign(struct ls_core *c, bool transfer)
+void core_election_campaign(struct ls_core *c, bool transfer)
 {
     c->role = LS_ROLE_CANDIDATE;
-    c->leader = ls_uuid_zero;
-    c->transfer = transfer;
-    c->pre_vote = true;
-    c->reforming = false;
+    c->leader_id = ls_uuid_zero;
+    c->candidate.transfer = transfer;
+    c->candidate.pre_vote = true;
+    c->epoch.reforming = false;
     plan_next_attempt(c);
     core_act_role(c);
     if (transfer) {
@@ -180,22 +196,22 @@ void core_campaign(struct ls_core *c, bool transfer)
  * promised to elect nobody but us (lease.c), no leader can have come with it: it stood, won nothing
  * and died, and the term was on its disk. Its word ends our term all the same (Raft section 5.1),
  * and the next one takes a round trip instead of a time of silence. */
-void core_overtaken(struct ls_core *c, uint64_t term)
+void core_election_overtaken(struct ls_core *c, uint64_t term)
 {
-    bool sure = c->role == LS_ROLE_LEADER && c->now_us < c->sure_until_us;
+    bool sure = c->role == LS_ROLE_LEADER && c->now_us < c->lease.sure_until_us;
 
-    core_set_term(c, term);
-    if (sure && core_may_stand(c)) {
-        core_campaign(c, true);
+    core_follower_set_term(c, term);
+    if (sure && core_election_may_campaign(c)) {
+        core_election_campaign(c, true);
     }
 }
 
 /* For a new epoch the votes of all that are seen are asked for, and those that come are enough. No
  * pre-vote: who follows a living leader refuses, and keeps its term. */
-void core_stand_reform(struct ls_core *c)
+void core_election_campaign_reform(struct ls_core *c)
 {
-    c->transfer = false;
-    c->reform_due_us = c->now_us + REFORM_WAIT_US;
+    c->candidate.transfer = false;
+    c->epoch.reform_due_us = c->now_us + REFORM_WAIT_US;
     stand(c, true);
 }
 
@@ -204,10 +220,10 @@ static void fetch_more(struct ls_core *c, uint64_t index)
 {
     struct ls_log_pos pos = c->last;
 
-    if (index < c->last.index && !core_pos_at(c, index, &pos)) {
+    if (index < c->last.index && !core_store_pos_at(c, index, &pos)) {
         return; /* what is missing is asked for again by the next who stands */
     }
-    core_send(c, &c->catchup_from, LS_MSG_FETCH)->u.fetch.pos = pos;
+    core_send(c, &c->candidate.catchup_from, LS_MSG_FETCH)->u.fetch.pos = pos;
 }
 
 static void start_catchup(struct ls_core *c, const struct peer *best)
@@ -215,17 +231,17 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
     struct ls_log_pos from;
 
     /* From what is committed here on: that much is the same in both logs. */
-    if (!core_pos_at(c, c->commit, &from)) {
+    if (!core_store_pos_at(c, c->commit, &from)) {
         from = c->base;
     }
     core_send(c, &best->id, LS_MSG_FETCH)->u.fetch.pos = from;
     c->role = LS_ROLE_CATCHUP;
-    c->catchup_from = best->id;
-    c->catchup_pos = best->vote_pos;
+    c->candidate.catchup_from = best->id;
+    c->candidate.catchup_pos = best->vote.pos;
     core_act_role(c);
-    core_reset_election(c);
+    core_election_reset(c);
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].answered = true; /* nobody is waited for twice */
+        c->peers[i].vote.answered = true; /* nobody is waited for twice */
     }
 }
 
@@ -234,12 +250,12 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
  * no majority has any more. */
 static bool awaits_answers(const struct ls_core *c)
 {
-    if (!c->want_join || c->transfer || c->now_us >= c->election_due_us) {
+    if (!c->want_join || c->candidate.transfer || c->now_us >= c->candidate.due_us) {
         return false;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (p->up && !p->answered && core_votes(c, &p->id)) {
+        if (p->up && !p->vote.answered && core_quorum_votes(c, &p->id)) {
             return true;
         }
     }
@@ -250,35 +266,35 @@ static void try_win(struct ls_core *c)
 {
     const struct peer *best = NULL;
 
-    if (c->reforming ? !core_may_reform(c) : !core_may_stand(c)) {
-        core_become_follower(c, &ls_uuid_zero); /* the adopted log says that we were removed */
+    if (c->epoch.reforming ? !core_epoch_may_reform(c) : !core_election_may_campaign(c)) {
+        core_follower_become(c, &ls_uuid_zero); /* the adopted log says that we were removed */
         return;
     }
-    if (c->reforming ? !core_reform_is_due(c) : !core_majority(c, has_granted)) {
+    if (c->epoch.reforming ? !core_epoch_reform_is_due(c) : !core_quorum_majority(c, has_granted)) {
         ask_all(c); /* an adopted log may have brought new voters */
         return;
     }
-    if (c->reforming && core_reform_would_lose(c)) {
+    if (c->epoch.reforming && core_epoch_reform_would_lose(c)) {
         return;
     }
-    if (!c->reforming && awaits_answers(c)) {
+    if (!c->epoch.reforming && awaits_answers(c)) {
         return;
     }
-    if (c->pre_vote) {
+    if (c->candidate.pre_vote) {
         stand(c, false);
         return;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (p->granted && !core_epoch_is_past(c, p) &&
-            ls_log_pos_is_higher(&p->vote_pos, best == NULL ? &c->last : &best->vote_pos)) {
+        if (p->vote.granted && !core_epoch_is_past(c, p) &&
+            ls_log_pos_is_higher(&p->vote.pos, best == NULL ? &c->last : &best->vote.pos)) {
             best = p;
         }
     }
     if (best != NULL) {
         start_catchup(c, best);
     } else {
-        core_become_leader(c);
+        core_election_win(c);
     }
 }
 
@@ -291,18 +307,18 @@ static bool learn_commit(struct ls_core *c, const struct ls_msg *m)
     uint64_t index = m->u.vote.commit < pos->index ? m->u.vote.commit : pos->index;
     struct ls_log_pos mine;
 
-    if (index > c->commit && pos->index <= c->last.index && core_pos_at(c, pos->index, &mine) &&
-        ls_hash128_equal(mine.chain, pos->chain)) {
-        core_set_commit(c, index);
+    if (index > c->commit && pos->index <= c->last.index &&
+        core_store_pos_at(c, pos->index, &mine) && ls_hash128_equal(mine.chain, pos->chain)) {
+        core_store_set_commit(c, index);
     }
     return c->role != LS_ROLE_LEFT;
 }
 
-bool core_has_leader(const struct ls_core *c)
+bool core_election_has_leader(const struct ls_core *c)
 {
     return c->role == LS_ROLE_LEADER ||
-           (!ls_uuid_is_zero(&c->leader) && !c->leader_suspected &&
-            c->now_us - c->leader_heard_us < c->params.election_min_us);
+           (!ls_uuid_is_zero(&c->leader_id) && !c->follower.leader_suspected &&
+            c->now_us - c->follower.leader_heard_us < c->params.election_min_us);
 }
 
 /* Entries of the very term that it stands in have come here from somebody who won that, by our vote
@@ -314,13 +330,14 @@ static bool has_leader_of(const struct ls_core *c, const struct ls_msg *m)
     return c->last.term >= m->term && (m->flags & LS_VOTE_REFORM) == 0;
 }
 
-void core_on_vote_req(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
+void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
+                               const struct ls_msg *m)
 {
     /* a leader that asks for votes in a later term leads ours no more */
-    bool leader_asks = m->term > c->term && ls_uuid_equal(&c->leader, from);
-    bool leader_alive = core_has_leader(c) && !leader_asks;
+    bool leader_asks = m->term > c->term && ls_uuid_equal(&c->leader_id, from);
+    bool leader_alive = core_election_has_leader(c) && !leader_asks;
     bool granted = false;
-    struct peer *p = core_peer(c, from);
+    struct peer *p = core_peers_find(c, from);
     struct ls_msg *r;
 
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT ||
@@ -330,16 +347,16 @@ void core_on_vote_req(struct ls_core *c, const struct ls_uuid *from, const struc
     if (!learn_commit(c, m)) {
         return;
     }
-    if ((m->flags & LS_VOTE_REFORM) != 0 && core_reform_yields(c, from, m->term)) {
+    if ((m->flags & LS_VOTE_REFORM) != 0 && core_epoch_reform_yields(c, from, m->term)) {
         return;
     }
-    if (core_log_is_given_up(c) &&
+    if (core_quorum_log_is_discarded(c) &&
         (m->u.vote.pos.index < c->config_index || m->u.vote.pos.term < c->joined_term)) {
         /* Who still takes us for a voter must not win without what we acknowledged as one: all of
          * that stands before the entry that let us in, and a log that ends behind it, in its term
          * or a later one, has it (Raft section 3.6.3). */
     } else if (ls_log_pos_is_higher(&c->last, &m->u.vote.pos) && m->u.vote.commit < c->base.index &&
-               (core_may_stand(c) || !core_votes(c, from))) {
+               (core_election_may_campaign(c) || !core_quorum_votes(c, from))) {
         /* It would have to adopt our log, which does not reach back to where its own agrees. We can
          * stand ourselves; or it was removed, and our term would rise for nothing whenever it
          * stands, before the voters that have to win stand once. */
@@ -347,28 +364,29 @@ void core_on_vote_req(struct ls_core *c, const struct ls_uuid *from, const struc
         granted = m->term > c->term && (!leader_alive || m->u.vote.transfer);
     } else if (!leader_alive || m->u.vote.transfer) {
         if (m->term > c->term) {
-            core_set_term(c, m->term);
+            core_follower_set_term(c, m->term);
         }
         if (m->term == c->term && (ls_uuid_is_zero(&c->vote) || ls_uuid_equal(&c->vote, from)) &&
             c->role != LS_ROLE_LEADER && !has_leader_of(c, m) &&
-            ((m->flags & LS_VOTE_REFORM) == 0 || core_may_grant_reform(c))) {
+            ((m->flags & LS_VOTE_REFORM) == 0 || core_epoch_may_grant_reform(c))) {
             struct ls_action *a;
             granted = true;
             c->vote = *from;
-            c->reformer = (m->flags & LS_VOTE_REFORM) != 0 ? *from : ls_uuid_zero;
+            c->epoch.reformer = (m->flags & LS_VOTE_REFORM) != 0 ? *from : ls_uuid_zero;
             if (c->role != LS_ROLE_JOINER) {
-                core_become_follower(c, &ls_uuid_zero);
+                core_follower_become(c, &ls_uuid_zero);
             }
-            core_reset_election(c);
+            core_election_reset(c);
             a = core_act(c, LS_ACT_PERSIST);
             a->u.persist.term = c->term;
             a->u.persist.vote = c->vote;
         }
     }
-    if (leader_alive && !granted && p != NULL && !core_is_member(c, from)) {
+    if (leader_alive && !granted && p != NULL && !core_peers_is_member(c, from)) {
         /* It may not know the leader, which came after its removal, so that nobody else tells it.
          */
-        core_refuse(c, p, LS_REFUSE_REMOVED, "you are not a member of the group (any more)");
+        core_members_refuse(c, p, LS_REFUSE_REMOVED,
+                            "you are not a member of the group (any more)");
     }
     r = core_send(c, from, LS_MSG_VOTE_RESP);
     r->term = granted && m->u.vote.pre ? m->term : c->term;
@@ -379,35 +397,35 @@ void core_on_vote_req(struct ls_core *c, const struct ls_uuid *from, const struc
     r->u.vote.commit = c->commit;
 }
 
-void core_on_vote_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_election_on_vote_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     if (c->role != LS_ROLE_JOINER && !learn_commit(c, m)) {
         return;
     }
-    p->answered |= c->pre_vote == (m->u.vote.pre != 0);
-    p->vote_pos = m->u.vote.pos;
+    p->vote.answered |= c->candidate.pre_vote == (m->u.vote.pre != 0);
+    p->vote.pos = m->u.vote.pos;
     if (!m->u.vote.granted) {
         if (m->term > c->term) {
-            core_overtaken(c, m->term);
+            core_election_overtaken(c, m->term);
         } else if (c->role == LS_ROLE_CANDIDATE) {
             try_win(c); /* it may have been the last to be waited for */
         }
         return;
     }
-    if (c->role != LS_ROLE_CANDIDATE || c->pre_vote != (m->u.vote.pre != 0) ||
-        m->term != (c->pre_vote ? next_term(c) : c->term)) {
+    if (c->role != LS_ROLE_CANDIDATE || c->candidate.pre_vote != (m->u.vote.pre != 0) ||
+        m->term != (c->candidate.pre_vote ? next_term(c) : c->term)) {
         return;
     }
-    c->round_trip_us = c->now_us - c->asked_vote_us > c->round_trip_us / 2
-                           ? c->now_us - c->asked_vote_us
-                           : c->round_trip_us / 2;
-    p->granted = true;
+    c->candidate.round_trip_us = c->now_us - c->candidate.asked_us > c->candidate.round_trip_us / 2
+                                     ? c->now_us - c->candidate.asked_us
+                                     : c->candidate.round_trip_us / 2;
+    p->vote.granted = true;
     try_win(c);
 }
 
 /* A candidate that we voted for wants what it lacks. Answered in pieces, by range: the host reads
  * the entries from the log. */
-void core_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
+void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     const struct ls_log_pos *pos = &m->u.fetch.pos;
     struct ls_log_pos mine;
@@ -421,7 +439,7 @@ void core_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct l
     }
     if (pos->index < c->base.index) {
         mine = c->base; /* it may hold that much, though it does not know it for committed */
-    } else if (!core_pos_at(c, pos->index, &mine)) {
+    } else if (!core_store_pos_at(c, pos->index, &mine)) {
         return;
     } else if (!ls_hash128_equal(mine.chain, pos->chain)) {
         core_log(c, LS_LOGGER_ERROR, "candidate %s has another history at entry %llu",
@@ -451,88 +469,92 @@ void core_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct l
  * changes no term: the vote that it came with holds, and each attempt has less to wait for. */
 static bool wants_entries(const struct ls_core *c, const struct ls_uuid *from)
 {
-    return (c->role == LS_ROLE_CATCHUP || (c->role == LS_ROLE_CANDIDATE && c->pre_vote)) &&
-           ls_uuid_equal(from, &c->catchup_from);
+    return (c->role == LS_ROLE_CATCHUP ||
+            (c->role == LS_ROLE_CANDIDATE && c->candidate.pre_vote)) &&
+           ls_uuid_equal(from, &c->candidate.catchup_from);
 }
 
-void core_on_entries(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
+void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     bool need_payload;
 
     if (m->term != c->term || !wants_entries(c, from)) {
         return;
     }
-    if (!c->reforming && m->u.append.count > 0 &&
+    if (!c->epoch.reforming && m->u.append.count > 0 &&
         m->u.append.entries[m->u.append.count - 1].term >= c->term) {
-        core_become_follower(c, &ls_uuid_zero); /* somebody has won the term that we stand in */
+        core_follower_become(c, &ls_uuid_zero); /* somebody has won the term that we stand in */
         return;
     }
-    core_reset_election(c);
-    if (!core_prev_fits(c, &m->u.append.prev) || !core_take_entries(c, m, false, &need_payload)) {
+    core_election_reset(c);
+    if (!core_follower_prev_fits(c, &m->u.append.prev) ||
+        !core_follower_take_entries(c, m, false, &need_payload)) {
         if (c->role != LS_ROLE_LEFT) {
             core_log(c, LS_LOGGER_WARN, "cannot adopt the log of %s", LS_UUID_STR(from));
-            core_become_follower(c, &ls_uuid_zero);
+            core_follower_become(c, &ls_uuid_zero);
         }
         return;
     }
-    if (c->role == LS_ROLE_CANDIDATE || !ls_log_pos_is_higher(&c->catchup_pos, &c->last)) {
+    if (c->role == LS_ROLE_CANDIDATE ||
+        !ls_log_pos_is_higher(&c->candidate.catchup_pos, &c->last)) {
         c->role = LS_ROLE_CANDIDATE;
         try_win(c); /* the adopted log may hold another configuration: count again */
         return;
     }
     if (m->u.append.count == 0) {
-        core_become_follower(c, &ls_uuid_zero);
+        core_follower_become(c, &ls_uuid_zero);
         return;
     }
     fetch_more(c, m->u.append.prev.index + m->u.append.count);
 }
 
-void core_become_leader(struct ls_core *c)
+void core_election_win(struct ls_core *c)
 {
     c->role = LS_ROLE_LEADER;
-    c->leader = c->me.id;
-    c->transfer = false;
-    c->attempts = 0;
+    c->leader_id = c->me.id;
+    c->candidate.transfer = false;
+    c->candidate.attempts = 0;
     c->quorum_seen_us = c->now_us;
-    c->cut_us = c->now_us;
-    c->lag_us = c->now_us;
-    c->lag_then = c->lag_now = c->lag_floor = -1;
-    c->leader_since_us = c->now_us;
-    c->led_term = c->term;
-    c->commit_sample_us = c->now_us;
-    c->commit_then = c->commit_sample = UINT64_MAX;
+    c->leader.cut_us = c->now_us;
+    c->leader.lag_us = c->now_us;
+    c->leader.lag_then = c->leader.lag_now = c->leader.lag_floor = -1;
+    c->leader.since_us = c->now_us;
+    c->leader.led_term = c->term;
+    c->leader.commit_sample_us = c->now_us;
+    c->leader.commit_then = c->leader.commit_sample = UINT64_MAX;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         core_leader_track(c, p, c->last.index);
-        p->match = 0;
-        p->near_us = 0;
-        p->applied = -1;
-        p->nonprimary = false;
-        p->sent_us = 0;
-        p->probed_us = 0;
-        core_forget_ids(p);
+        p->progress.match = 0;
+        p->progress.near_us = 0;
+        p->progress.applied = -1;
+        p->progress.nonprimary = false;
+        p->progress.sent_us = 0;
+        p->progress.probed_us = 0;
+        core_submit_forget_ids(p);
     }
-    core_place_reset(c);
+    core_placement_reset(c);
     core_lease_doubt(c);
-    c->handed_us = 0;
+    c->lease.transferred_us = 0;
     core_act_role(c);
     core_log(c, LS_LOGGER_INFO, "leader of term %llu from log entry %llu on",
              (unsigned long long)c->term, (unsigned long long)c->last.index + 1);
-    if (c->reforming) {
-        core_reform_lead(c);
+    if (c->epoch.reforming) {
+        core_epoch_reform_lead(c);
     } else {
-        core_propose(c, LS_ENTRY_NOOP, NULL, 0, 0, ls_hash64("", 0), NULL);
+        core_leader_propose(c, LS_ENTRY_NOOP, NULL, 0, 0, ls_hash64("", 0), NULL);
     }
-    core_resubmit(c);
-    core_advance_commit(c);
+    core_submit_resend(c);
+    core_quorum_advance_commit(c);
 }
 
-int64_t core_leader_writes_us(struct ls_core *c)
+int64_t core_election_leader_writes_us(struct ls_core *c)
 {
-    if (c->role != LS_ROLE_FOLLOWER || ls_uuid_is_zero(&c->leader) || c->leader_suspected) {
+    if (c->role != LS_ROLE_FOLLOWER || ls_uuid_is_zero(&c->leader_id) ||
+        c->follower.leader_suspected) {
         return 0;
     }
-    return (int64_t)(core_big_bytes_waiting(c) / BYTES_A_US);
+    return (int64_t)(core_submit_big_bytes_waiting(c) / BYTES_A_US);
 }
 
 void core_election_tick(struct ls_core *c)
@@ -540,22 +562,22 @@ void core_election_tick(struct ls_core *c)
     if (c->role != LS_ROLE_FOLLOWER && c->role != LS_ROLE_CANDIDATE && c->role != LS_ROLE_CATCHUP) {
         return;
     }
-    if (c->reforming && c->role == LS_ROLE_CANDIDATE) {
+    if (c->epoch.reforming && c->role == LS_ROLE_CANDIDATE) {
         try_win(c); /* the time for answers may be over */
         return;
     }
-    if (c->now_us < c->election_due_us ||
-        c->now_us < c->election_due_us + core_leader_writes_us(c)) {
+    if (c->now_us < c->candidate.due_us ||
+        c->now_us < c->candidate.due_us + core_election_leader_writes_us(c)) {
         return;
     }
-    if (c->role == LS_ROLE_CANDIDATE && core_majority(c, has_granted)) {
+    if (c->role == LS_ROLE_CANDIDATE && core_quorum_majority(c, has_granted)) {
         try_win(c); /* without those who have not answered */
         return;
     }
-    if (core_may_stand(c)) {
-        core_campaign(c, false);
+    if (core_election_may_campaign(c)) {
+        core_election_campaign(c, false);
     } else if (c->role != LS_ROLE_FOLLOWER) {
         /* what it adopted so far says that it was removed, and the rest does not come */
-        core_become_follower(c, &ls_uuid_zero);
+        core_follower_become(c, &ls_uuid_zero);
     }
 }

@@ -10,7 +10,17 @@
  * to be let in, and remembers it until it is; but not while it is in a primary component, whether
  * that has a leader at the moment or not: what it has acknowledged is not given up because somebody
  * bootstrapped a node that it lacked. Such a node does not count for its majority either. */
+#include "gcomm/core/epoch.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/election.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/store.h"
 
 #define REFORM_PATIENCE_US 10000000
 #define TWIN_AGAIN_US 300000000
@@ -71,14 +81,15 @@ bool core_epoch_has_failed(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
         lives |= p->up && p->primary && core_epoch_is_past(c, p) &&
-                 ls_uuid_equal(&p->epoch.group, &c->latest.group) && core_is_seen(c, &p->id);
+                 ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
+                 core_reconfigure_is_seen(c, &p->id);
     }
     return lives;
 }
 
 static bool later_is_known(const struct ls_core *c)
 {
-    bool known = is_later(c, &c->highest);
+    bool known = is_later(c, &c->epoch.highest);
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         known |= c->peers[i].up && core_epoch_is_ahead(c, &c->peers[i]);
@@ -89,7 +100,7 @@ static bool later_is_known(const struct ls_core *c)
 /* The component has ended for us, or is about to: it has no majority, and we wish for a new one. */
 static bool is_over(const struct ls_core *c)
 {
-    return !c->primary || c->reform_until_us != 0;
+    return !c->primary || c->epoch.reform_until_us != 0;
 }
 
 bool core_epoch_outlived(const struct ls_core *c)
@@ -99,8 +110,8 @@ bool core_epoch_outlived(const struct ls_core *c)
 
 bool core_epoch_is_no_concern(const struct ls_core *c, const struct peer *p)
 {
-    return !is_over(c) && core_epoch_is_ahead(c, p) && !ls_uuid_equal(&c->leader, &p->id) &&
-           !ls_uuid_equal(&c->reformer, &p->id);
+    return !is_over(c) && core_epoch_is_ahead(c, p) && !ls_uuid_equal(&c->leader_id, &p->id) &&
+           !ls_uuid_equal(&c->epoch.reformer, &p->id);
 }
 
 /* ---- telling ---- */
@@ -120,16 +131,16 @@ void core_epoch_greet(struct ls_core *c, const struct ls_uuid *to)
     m->flags = c->latest.bare ? LS_EPOCH_BARE : 0;
 }
 
-void core_epoch_tell(struct ls_core *c)
+void core_epoch_announce(struct ls_core *c)
 {
     struct epoch mine = epoch_of(&c->latest);
 
     if (c->latest.count == 0 || c->role == LS_ROLE_IDLE ||
-        (same_epoch(&mine, &c->told) && c->primary == c->told_primary)) {
+        (same_epoch(&mine, &c->epoch.announced) && c->primary == c->epoch.announced_primary)) {
         return;
     }
-    c->told = mine;
-    c->told_primary = c->primary;
+    c->epoch.announced = mine;
+    c->epoch.announced_primary = c->primary;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].up) {
             core_epoch_greet(c, &c->peers[i].id);
@@ -151,7 +162,8 @@ static bool is_twin(struct ls_core *c, const struct peer *p)
         return false;
     }
     /* a member of an epoch before ours has not heard of it yet */
-    return core_epoch_is_elsewhere(c, p) || core_epoch_is_ahead(c, p) || !core_is_member(c, &p->id);
+    return core_epoch_is_elsewhere(c, p) || core_epoch_is_ahead(c, p) ||
+           !core_peers_is_member(c, &p->id);
 }
 
 /* Two primary components under one name, of one history or of two: only a person can have made
@@ -176,7 +188,7 @@ static void warn_of_twin(struct ls_core *c, const struct peer *p)
     }
 }
 
-void core_twins_tick(struct ls_core *c)
+void core_epoch_split_brain_tick(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
@@ -195,7 +207,7 @@ void core_twins_tick(struct ls_core *c)
     }
 }
 
-void core_on_epoch(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     p->epoch = (struct epoch){
         .group = m->u.epoch.group, .number = m->u.epoch.epoch, .id = m->u.epoch.epoch_id};
@@ -208,9 +220,9 @@ void core_on_epoch(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     if (!ls_uuid_equal(&p->epoch.group, &c->latest.group)) {
         return;
     }
-    if (is_over(c) && (!ls_uuid_equal(&c->highest.group, &p->epoch.group) ||
-                       compare(&p->epoch, &c->highest) > 0)) {
-        c->highest = p->epoch;
+    if (is_over(c) && (!ls_uuid_equal(&c->epoch.highest.group, &p->epoch.group) ||
+                       compare(&p->epoch, &c->epoch.highest) > 0)) {
+        c->epoch.highest = p->epoch;
     }
     if (core_epoch_outlived(c) &&
         (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP)) {
@@ -219,13 +231,13 @@ void core_on_epoch(struct ls_core *c, struct peer *p, const struct ls_msg *m)
                  "component without the other, but joins it",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
                  (unsigned long long)c->latest.epoch);
-        core_become_follower(c, &ls_uuid_zero);
+        core_follower_become(c, &ls_uuid_zero);
     }
 }
 
 /* ---- a new epoch of this node alone ---- */
 
-void core_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare)
+void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare)
 {
     struct ls_config first = {0};
     struct ls_member me = c->me;
@@ -252,7 +264,7 @@ void core_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqn
         base.seqno = seqno;
         base.chain.lo ^= ls_prng_next(&c->prng); /* another history: no old entry fits behind it */
         base.chain.hi ^= ls_prng_next(&c->prng);
-        core_reset_log(c, &base, seqno, &none, base.index);
+        core_store_reset_log(c, &base, seqno, &none, base.index);
     }
     me.joined_index = c->last.index + 1;
     ls_config_add(&first, &me);
@@ -263,16 +275,16 @@ void core_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqn
     a->u.persist.term = c->term;
     a->u.persist.vote = c->vote;
     c->role = LS_ROLE_LEADER;
-    c->leader = c->me.id;
-    c->led_term = c->term;
+    c->leader_id = c->me.id;
+    c->leader.led_term = c->term;
     c->term_first = 0;
     c->want_join = true; /* let in by our own first entry */
     c->quorum_seen_us = c->now_us;
     /* nothing that was pending counts any more */
-    core_adopt_config(c, &first, c->config_index);
+    core_store_adopt_config(c, &first, c->config_index);
     core_act_role(c);
-    core_propose_config(c, &first, true, true);
-    core_advance_commit(c);
+    core_members_propose_config(c, &first, true, true);
+    core_quorum_advance_commit(c);
 }
 
 /* ---- a new epoch of those that are seen ---- */
@@ -283,16 +295,16 @@ static bool is_half_seen(struct ls_core *c, const struct ls_config *config)
     uint32_t sum = 0;
 
     for (uint32_t i = 0; i < config->count; i++) {
-        if (core_is_seen(c, &config->members[i].id)) {
-            sum += core_weight(config, &config->members[i].id);
+        if (core_reconfigure_is_seen(c, &config->members[i].id)) {
+            sum += core_quorum_weight(config, &config->members[i].id);
         }
     }
     return 2 * sum >= ls_config_votes(config);
 }
 
-bool core_may_ignore_quorum(struct ls_core *c)
+bool core_epoch_may_ignore_quorum(struct ls_core *c)
 {
-    if (!core_may_reform(c) || c->leaving) {
+    if (!core_epoch_may_reform(c) || c->leaving) {
         return false;
     }
     return c->params.ignore_quorum != 0 ||
@@ -300,7 +312,7 @@ bool core_may_ignore_quorum(struct ls_core *c)
 }
 
 /* A learner whose data are complete will do: it may be the only one left. */
-bool core_may_reform(const struct ls_core *c)
+bool core_epoch_may_reform(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
@@ -316,7 +328,8 @@ static bool is_formed(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
         if (!c->primary && p->up && p->epoch_told && p->primary &&
-            ls_uuid_equal(&p->epoch.group, &c->latest.group) && core_is_seen(c, &p->id)) {
+            ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
+            core_reconfigure_is_seen(c, &p->id)) {
             return true;
         }
     }
@@ -337,7 +350,7 @@ static bool may_reform(struct ls_core *c, const char **why)
                "stop "
                "this server, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
                "galera_new_cluster";
-    } else if (!core_may_reform(c)) {
+    } else if (!core_epoch_may_reform(c)) {
         *why = "its data are not complete, or it holds none: ask a node that was a full member";
     } else {
         return true;
@@ -348,90 +361,92 @@ static bool may_reform(struct ls_core *c, const char **why)
 /* What was heard of a later epoch, by those who are not here any more, binds no person. */
 static void forget_the_gone(struct ls_core *c)
 {
-    if (!c->primary && is_later(c, &c->highest)) {
-        c->epoch_given_up = c->highest.number;
-        c->highest = (struct epoch){.number = 0};
+    if (!c->primary && is_later(c, &c->epoch.highest)) {
+        c->epoch.overridden = c->epoch.highest.number;
+        c->epoch.highest = (struct epoch){.number = 0};
     }
 }
 
-void core_reform(struct ls_core *c)
+void core_epoch_reform(struct ls_core *c)
 {
-    struct epoch highest = c->highest;
-    uint64_t given_up = c->epoch_given_up;
+    struct epoch highest = c->epoch.highest;
+    uint64_t given_up = c->epoch.overridden;
     const char *why;
 
     forget_the_gone(c);
     if (!may_reform(c, &why)) {
-        c->highest = highest;
-        c->epoch_given_up = given_up;
+        c->epoch.highest = highest;
+        c->epoch.overridden = given_up;
         core_log(c, LS_LOGGER_WARN, "this node cannot form a primary component: %s", why);
         return;
     }
-    if (c->reform_until_us == 0) {
+    if (c->epoch.reform_until_us == 0) {
         core_log(c, LS_LOGGER_INFO,
                  "forming a primary component of the members that can be reached, without a "
                  "majority of the last one");
     }
-    c->reform_until_us = c->now_us + REFORM_PATIENCE_US;
-    core_stand_reform(c);
+    c->epoch.reform_until_us = c->now_us + REFORM_PATIENCE_US;
+    core_election_campaign_reform(c);
 }
 
 /* An attempt may end by a higher term somewhere: again, while it is still wanted. */
-void core_reform_tick(struct ls_core *c)
+void core_epoch_reform_tick(struct ls_core *c)
 {
-    if (c->reform_until_us == 0) {
+    if (c->epoch.reform_until_us == 0) {
         return;
     }
-    if (c->now_us >= c->reform_until_us || core_epoch_outlived(c)) {
+    if (c->now_us >= c->epoch.reform_until_us || core_epoch_outlived(c)) {
         core_log(c, LS_LOGGER_WARN, "no primary component could be formed");
-        c->reform_until_us = 0;
+        c->epoch.reform_until_us = 0;
         if (c->primary) {
-            core_nonprimary(c);
+            core_members_nonprimary(c);
         }
-    } else if (!c->reforming && (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
-               ls_uuid_is_zero(&c->leader) && core_may_reform(c)) {
-        core_stand_reform(c);
+    } else if (!c->epoch.reforming &&
+               (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
+               ls_uuid_is_zero(&c->leader_id) && core_epoch_may_reform(c)) {
+        core_election_campaign_reform(c);
     }
 }
 
 /* Two stand for a new epoch at once, and each has its own vote: the lower id goes on, in a term in
  * which the other can vote for it. */
-bool core_reform_yields(struct ls_core *c, const struct ls_uuid *to, uint64_t term)
+bool core_epoch_reform_yields(struct ls_core *c, const struct ls_uuid *to, uint64_t term)
 {
-    if (!c->reforming || c->role != LS_ROLE_CANDIDATE) {
+    if (!c->epoch.reforming || c->role != LS_ROLE_CANDIDATE) {
         return false;
     }
     if (ls_uuid_compare(&c->me.id, to) < 0) {
         if (term > c->term) {
-            core_set_term(c, term);
+            core_follower_set_term(c, term);
         }
-        core_stand_reform(c);
+        core_election_campaign_reform(c);
     } else {
-        c->reform_until_us = 0;
-        c->reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
-        core_become_follower(c, &ls_uuid_zero);
+        c->epoch.reform_until_us = 0;
+        c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
+        core_follower_become(c, &ls_uuid_zero);
         return false; /* it gets its answer: it needs what we have */
     }
     return true;
 }
 
 /* Who is asked for a vote: members, and who is of our epoch and came while we were away. */
-bool core_reform_concerns(struct ls_core *c, const struct peer *p)
+bool core_epoch_reform_concerns(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    return core_is_voter(&c->latest, &p->id) || (p->epoch_told && same_epoch(&p->epoch, &mine));
+    return core_quorum_is_voter(&c->latest, &p->id) ||
+           (p->epoch_told && same_epoch(&p->epoch, &mine));
 }
 
-bool core_reform_is_due(struct ls_core *c)
+bool core_epoch_reform_is_due(struct ls_core *c)
 {
     bool due = true;
 
-    for (uint32_t i = 0; i < c->peer_count && c->now_us < c->reform_due_us; i++) {
+    for (uint32_t i = 0; i < c->peer_count && c->now_us < c->epoch.reform_due_us; i++) {
         const struct peer *p = &c->peers[i];
-        bool member = core_is_voter(&c->latest, &p->id);
-        if (core_reform_concerns(c, p) && core_is_seen(c, &p->id) && !p->granted &&
-            (member || !p->answered)) {
+        bool member = core_quorum_is_voter(&c->latest, &p->id);
+        if (core_epoch_reform_concerns(c, p) && core_reconfigure_is_seen(c, &p->id) &&
+            !p->vote.granted && (member || !p->vote.answered)) {
             due = false;
         }
     }
@@ -443,28 +458,28 @@ static bool may_be_whole(const struct ls_core *c, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->latest, &p->id);
 
-    return m == NULL ? !p->told_need
+    return m == NULL ? !p->join.heard_need_state
                      : !m->no_data && (m->role == LS_MEMBER_VOTER || ls_node_is_full(m->state)) &&
-                           (!p->told_need || p->incarnation == m->incarnation);
+                           (!p->join.heard_need_state || p->incarnation == m->incarnation);
 }
 
 /* One that is seen and has not given its vote, maybe since it could not hand over what we lack, has
  * more than all who have: its data would be replaced by ours. */
-bool core_reform_would_lose(struct ls_core *c)
+bool core_epoch_reform_would_lose(struct ls_core *c)
 {
     struct ls_log_pos best = c->last;
     const struct peer *better = NULL;
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        if (c->peers[i].granted && ls_log_pos_is_higher(&c->peers[i].vote_pos, &best)) {
-            best = c->peers[i].vote_pos;
+        if (c->peers[i].vote.granted && ls_log_pos_is_higher(&c->peers[i].vote.pos, &best)) {
+            best = c->peers[i].vote.pos;
         }
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (core_reform_concerns(c, p) && p->answered && !p->granted && may_be_whole(c, p) &&
-            !core_epoch_is_past(c, p) && core_is_seen(c, &p->id) &&
-            ls_log_pos_is_higher(&p->vote_pos, &best)) {
+        if (core_epoch_reform_concerns(c, p) && p->vote.answered && !p->vote.granted &&
+            may_be_whole(c, p) && !core_epoch_is_past(c, p) &&
+            core_reconfigure_is_seen(c, &p->id) && ls_log_pos_is_higher(&p->vote.pos, &best)) {
             better = p;
         }
     }
@@ -475,35 +490,36 @@ bool core_reform_would_lose(struct ls_core *c)
              "%s can be reached and has more than this node: no primary component is formed here. "
              "Form it there, or stop that one first if its data are to go",
              LS_UUID_STR(&better->id));
-    c->reform_until_us = 0;
-    c->reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
+    c->epoch.reform_until_us = 0;
+    c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
     if (c->primary) {
-        core_nonprimary(c);
+        core_members_nonprimary(c);
     }
-    core_become_follower(c, &ls_uuid_zero);
+    core_follower_become(c, &ls_uuid_zero);
     return true;
 }
 
 /* A voter whose own leader is silent and whose log is good for its database may be part of it. */
-bool core_may_grant_reform(const struct ls_core *c)
+bool core_epoch_may_grant_reform(const struct ls_core *c)
 {
-    return !c->need_state && c->role != LS_ROLE_JOINER && core_is_voter(&c->latest, &c->me.id);
+    return !c->need_state && c->role != LS_ROLE_JOINER &&
+           core_quorum_is_voter(&c->latest, &c->me.id);
 }
 
 /* Those that have granted their vote and are the same processes as in the configuration; the others
  * ask to be let in as always. */
 static bool takes_part(struct ls_core *c, const struct ls_member *m)
 {
-    const struct peer *p = core_peer(c, &m->id);
+    const struct peer *p = core_peers_find(c, &m->id);
 
-    return p != NULL && p->granted && p->incarnation == m->incarnation &&
+    return p != NULL && p->vote.granted && p->incarnation == m->incarnation &&
            m->role == LS_MEMBER_VOTER;
 }
 
 /* Needs a new view, its server having been shown a non-primary one. */
 static void readmit(struct ls_core *c, struct ls_member *m)
 {
-    const struct peer *p = core_peer(c, &m->id);
+    const struct peer *p = core_peers_find(c, &m->id);
     bool me = ls_uuid_equal(&m->id, &c->me.id);
 
     if (me && c->want_join) {
@@ -516,12 +532,12 @@ static void readmit(struct ls_core *c, struct ls_member *m)
     }
 }
 
-void core_reform_lead(struct ls_core *c)
+void core_epoch_reform_lead(struct ls_core *c)
 {
     struct ls_config next = c->latest;
 
-    c->reforming = false;
-    c->reform_until_us = 0;
+    c->epoch.reforming = false;
+    c->epoch.reform_until_us = 0;
     for (uint32_t i = next.count; i-- > 0;) {
         struct ls_member *m = &next.members[i];
         if (!ls_uuid_equal(&m->id, &c->me.id) && !takes_part(c, m)) {
@@ -531,10 +547,11 @@ void core_reform_lead(struct ls_core *c)
             readmit(c, m);
         }
     }
-    next.epoch = (next.epoch > c->epoch_given_up ? next.epoch : c->epoch_given_up) + 1;
+    next.epoch = (next.epoch > c->epoch.overridden ? next.epoch : c->epoch.overridden) + 1;
     next.epoch_id = ls_uuid_generate(&c->prng);
-    core_adopt_config(c, &next, c->config_index); /* nothing that was pending counts any more */
+    core_store_adopt_config(c, &next,
+                            c->config_index); /* nothing that was pending counts any more */
     core_log(c, LS_LOGGER_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,
              next.count);
-    core_propose_config(c, &next, true, true);
+    core_members_propose_config(c, &next, true, true);
 }

@@ -1,41 +1,53 @@
 /* Following: what the leader sends (Raft section 3.5), and acknowledgements. */
+#include "gcomm/core/follower.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/election.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/placement.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/store.h"
+#include "gcomm/core/submit.h"
 
 #include <string.h>
 
-void core_become_follower(struct ls_core *c, const struct ls_uuid *leader)
+void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
 {
-    bool changed = c->role != LS_ROLE_FOLLOWER || !ls_uuid_equal(&c->leader, leader);
+    bool changed = c->role != LS_ROLE_FOLLOWER || !ls_uuid_equal(&c->leader_id, leader);
 
     if (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP ||
         c->role == LS_ROLE_IDLE || c->role == LS_ROLE_JOINER) {
         c->role = LS_ROLE_FOLLOWER;
     }
-    c->leader = *leader;
-    c->leader_suspected = false;
-    c->reforming = false;
+    c->leader_id = *leader;
+    c->follower.leader_suspected = false;
+    c->epoch.reforming = false;
     if (!ls_uuid_is_zero(leader)) {
-        c->reform_until_us = 0; /* somebody has formed a component: the wish for one is over */
-        core_origin_yield(c);
+        c->epoch.reform_until_us =
+            0; /* somebody has formed a component: the wish for one is over */
+        core_ddl_recovery_yield(c);
     }
-    c->append_due = false;
-    c->behind_index = 0;
-    core_reset_election(c);
+    c->leader.append_due = false;
+    c->follower.behind_index = 0;
+    core_election_reset(c);
     if (changed) {
-        c->ack_index = 0;
-        c->ack_to_count = 0;
-        c->spare = 0;          /* a word of the leader before; the next one counts anew */
-        c->submitted_term = 0; /* what was handed over while we knew no leader goes out now */
+        c->follower.ack_index = 0;
+        c->follower.ack_to_count = 0;
+        c->follower.spare = 0;   /* a word of the leader before; the next one counts anew */
+        c->submit.sent_term = 0; /* what was handed over while we knew no leader goes out now */
         core_act_role(c);
     }
 }
 
-void core_forget_matches(struct ls_core *c)
+void core_follower_forget_matches(struct ls_core *c)
 {
     c->term_first = 0;
-    c->matched = (struct ls_log_pos){0};
-    c->ack_index = 0;
-    c->nack_index = UINT64_MAX;
+    c->follower.matched = (struct ls_log_pos){0};
+    c->follower.ack_index = 0;
+    c->follower.nack_index = UINT64_MAX;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].acked = 0;
         c->peers[i].ack_term = 0;
@@ -43,27 +55,27 @@ void core_forget_matches(struct ls_core *c)
 }
 
 /* A higher term: no vote in it yet, nobody's acknowledgement counts, our log is matched anew. */
-void core_set_term(struct ls_core *c, uint64_t term)
+void core_follower_set_term(struct ls_core *c, uint64_t term)
 {
     struct ls_action *a;
 
     LS_ASSERT(term > c->term);
     c->term = term;
     c->vote = ls_uuid_zero;
-    c->reformer = ls_uuid_zero;
+    c->epoch.reformer = ls_uuid_zero;
     a = core_act(c, LS_ACT_PERSIST);
     a->u.persist.term = c->term;
     a->u.persist.vote = c->vote;
-    core_forget_matches(c);
-    c->ack_to_count = 0;
+    core_follower_forget_matches(c);
+    c->follower.ack_to_count = 0;
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].asked = false;
-        c->peers[i].granted = false;
+        c->peers[i].vote.asked = false;
+        c->peers[i].vote.granted = false;
     }
-    core_submissions_new_term(c);
+    core_submit_new_term(c);
     if (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP ||
-        !ls_uuid_is_zero(&c->leader)) {
-        core_become_follower(c, &ls_uuid_zero);
+        !ls_uuid_is_zero(&c->leader_id)) {
+        core_follower_become(c, &ls_uuid_zero);
     }
 }
 
@@ -73,13 +85,13 @@ static void send_nack(struct ls_core *c, const struct ls_uuid *to, const struct 
     struct ls_msg *m;
 
     /* every message in flight would draw the same answer: once is enough for a while */
-    if (c->nack_index == pos->index && c->nack_payload == need_payload &&
-        c->now_us - c->nack_us < 50000) {
+    if (c->follower.nack_index == pos->index && c->follower.nack_payload == need_payload &&
+        c->now_us - c->follower.nack_us < 50000) {
         return;
     }
-    c->nack_index = pos->index;
-    c->nack_payload = need_payload;
-    c->nack_us = c->now_us;
+    c->follower.nack_index = pos->index;
+    c->follower.nack_payload = need_payload;
+    c->follower.nack_us = c->now_us;
     m = core_send(c, to, LS_MSG_NACK);
     m->flags = (uint8_t)(need_payload ? LS_ACK_NEED_PAYLOAD : 0);
     m->u.ack.pos = *pos;
@@ -102,14 +114,14 @@ static void note_verdict(struct ls_core *c, const struct ls_entry *e)
              "again",
              (unsigned long long)e->index);
     if (c->primary) {
-        core_nonprimary(c);
+        core_members_nonprimary(c);
     }
     c->want_join = true;
     c->need_state = true;
 }
 
-bool core_take_entries(struct ls_core *c, const struct ls_msg *m, bool payload_here,
-                       bool *need_payload)
+bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool payload_here,
+                                bool *need_payload)
 {
     *need_payload = false;
     for (uint32_t i = 0; i < m->u.append.count; i++) {
@@ -119,13 +131,13 @@ bool core_take_entries(struct ls_core *c, const struct ls_msg *m, bool payload_h
         }
         if (e.index <= c->last.index) {
             struct ls_log_pos mine;
-            if (core_pos_at(c, e.index, &mine) && ls_hash128_equal(mine.chain, e.chain)) {
+            if (core_store_pos_at(c, e.index, &mine) && ls_hash128_equal(mine.chain, e.chain)) {
                 continue;
             }
-            if (c->matched.term != 0 && e.index <= c->matched.index) {
+            if (c->follower.matched.term != 0 && e.index <= c->follower.matched.index) {
                 return false; /* it contradicts what we acknowledged to it in this very term */
             }
-            core_truncate(c, e.index);
+            core_store_truncate(c, e.index);
             if (c->role == LS_ROLE_LEFT) {
                 return false;
             }
@@ -142,7 +154,7 @@ bool core_take_entries(struct ls_core *c, const struct ls_msg *m, bool payload_h
             return false;
         }
         note_verdict(c, &e);
-        core_append(c, &e);
+        core_store_append(c, &e);
         if (c->role == LS_ROLE_LEFT) {
             return false;
         }
@@ -158,17 +170,17 @@ static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
         const struct ls_uuid *o = &e->sub.origin;
         uint32_t k = 0;
         if (e->type != LS_ENTRY_WRITESET || ls_uuid_equal(o, &c->me.id) ||
-            ls_uuid_equal(o, &c->leader) || core_pair_is_majority(c, o, &c->leader)) {
+            ls_uuid_equal(o, &c->leader_id) || core_quorum_pair_is_majority(c, o, &c->leader_id)) {
             continue;
         }
-        while (k < c->ack_to_count && !ls_uuid_equal(&c->ack_to[k].origin, o)) {
+        while (k < c->follower.ack_to_count && !ls_uuid_equal(&c->follower.ack_to[k].origin, o)) {
             k++;
         }
-        if (k == c->ack_to_count && k < LS_MAX_MEMBERS) {
-            c->ack_to[c->ack_to_count++] = (struct waiter){.origin = *o};
+        if (k == c->follower.ack_to_count && k < LS_MAX_MEMBERS) {
+            c->follower.ack_to[c->follower.ack_to_count++] = (struct waiter){.origin = *o};
         }
-        if (k < c->ack_to_count) {
-            c->ack_to[k].index = e->index;
+        if (k < c->follower.ack_to_count) {
+            c->follower.ack_to[k].index = e->index;
         }
     }
 }
@@ -179,16 +191,16 @@ static struct ls_log_pos resume_pos(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
-    if (c->matched.term != 0) {
-        return c->matched;
+    if (c->follower.matched.term != 0) {
+        return c->follower.matched;
     }
-    if (!core_pos_at(c, c->commit, &pos)) {
+    if (!core_store_pos_at(c, c->commit, &pos)) {
         pos = c->base;
     }
     return pos;
 }
 
-bool core_prev_fits(struct ls_core *c, const struct ls_log_pos *prev)
+bool core_follower_prev_fits(struct ls_core *c, const struct ls_log_pos *prev)
 {
     struct ls_log_pos mine;
 
@@ -198,7 +210,7 @@ bool core_prev_fits(struct ls_core *c, const struct ls_log_pos *prev)
     if (prev->index <= c->commit) {
         return true;
     }
-    return core_pos_at(c, prev->index, &mine) && ls_hash128_equal(mine.chain, prev->chain);
+    return core_store_pos_at(c, prev->index, &mine) && ls_hash128_equal(mine.chain, prev->chain);
 }
 
 /* Whether the message contradicts what we hold for decided: the leader belongs to an epoch that
@@ -210,14 +222,14 @@ static bool history_differs(struct ls_core *c, const struct ls_msg *m)
     struct ls_log_pos mine;
 
     if (prev->index <= c->commit && prev->index > c->base.index &&
-        core_pos_at(c, prev->index, &mine) && !ls_hash128_equal(mine.chain, prev->chain)) {
+        core_store_pos_at(c, prev->index, &mine) && !ls_hash128_equal(mine.chain, prev->chain)) {
         return true;
     }
     if (m->u.append.count > 0 && m->u.append.entries[0].index <= c->commit) {
         uint64_t decided = c->commit - m->u.append.entries[0].index;
         const struct ls_entry *e =
             &m->u.append.entries[decided < m->u.append.count ? decided : m->u.append.count - 1];
-        return core_pos_at(c, e->index, &mine) && !ls_hash128_equal(mine.chain, e->chain);
+        return core_store_pos_at(c, e->index, &mine) && !ls_hash128_equal(mine.chain, e->chain);
     }
     return false;
 }
@@ -231,7 +243,7 @@ static void give_up_history(struct ls_core *c, const struct ls_uuid *from)
                  LS_UUID_STR(from));
     }
     if (c->primary) {
-        core_nonprimary(c);
+        core_members_nonprimary(c);
     }
     c->want_join = true;
     c->need_state = true;
@@ -249,24 +261,24 @@ static bool needs_answer(struct ls_core *c, const struct ls_msg *m, uint64_t las
                     ? m->u.append.prev.index >= last_before
                     : m->u.append.commit > c->commit || m->u.append.leader_held > acked;
 
-    return !news || c->need_view || core_self_held(c) != c->ack_index ||
-           c->now_us - c->ack_sent_us >= c->params.heartbeat_us / 4;
+    return !news || c->need_view || core_store_self_held(c) != c->follower.ack_index ||
+           c->now_us - c->follower.ack_sent_us >= c->params.heartbeat_us / 4;
 }
 
 /* A link or a disk that is too slow shows here, and in no queue of ours. */
 static void note_behind(struct ls_core *c, uint64_t committed)
 {
-    if (c->behind_index != 0 && c->last.index < c->behind_index) {
+    if (c->follower.behind_index != 0 && c->last.index < c->follower.behind_index) {
         return;
     }
-    c->behind_index = committed > c->last.index ? committed : 0;
-    c->behind_since_us = c->now_us;
+    c->follower.behind_index = committed > c->last.index ? committed : 0;
+    c->follower.behind_since_us = c->now_us;
 }
 
-void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m,
-                    bool payload_here)
+void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m,
+                             bool payload_here)
 {
-    struct peer *p = core_peer(c, from);
+    struct peer *p = core_peers_find(c, from);
     struct ls_log_pos upto;
     uint64_t end = m->u.append.prev.index + m->u.append.count;
     uint64_t last_before;
@@ -284,7 +296,7 @@ void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct 
         return;
     }
     if (m->term > c->term) {
-        core_set_term(c, m->term);
+        core_follower_set_term(c, m->term);
     }
     if (history_differs(c, m)) {
         give_up_history(c, from);
@@ -295,19 +307,19 @@ void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct 
                  LS_UUID_STR(from), (unsigned long long)c->term);
         return;
     }
-    if (c->role != LS_ROLE_FOLLOWER || !ls_uuid_equal(&c->leader, from)) {
-        core_become_follower(c, from);
+    if (c->role != LS_ROLE_FOLLOWER || !ls_uuid_equal(&c->leader_id, from)) {
+        core_follower_become(c, from);
     }
-    core_note_leader_heard(c);
+    core_election_note_leader_heard(c);
     c->quorum_seen_us = c->now_us;
 
-    if (!core_prev_fits(c, &m->u.append.prev)) {
+    if (!core_follower_prev_fits(c, &m->u.append.prev)) {
         struct ls_log_pos pos = resume_pos(c);
         send_nack(c, from, &pos, false);
         return;
     }
     last_before = c->last.index;
-    ok = core_take_entries(c, m, payload_here, &need_payload);
+    ok = core_follower_take_entries(c, m, payload_here, &need_payload);
     if (c->role == LS_ROLE_LEFT) {
         return;
     }
@@ -322,32 +334,33 @@ void core_on_append(struct ls_core *c, const struct ls_uuid *from, const struct 
     if (end > c->last.index) {
         end = c->last.index;
     }
-    if (end >= c->matched.index && core_pos_at(c, end, &upto)) {
-        c->matched = upto;
-        if (c->matched.term == 0) {
-            c->matched.term = 1; /* an empty log matches as well */
+    if (end >= c->follower.matched.index && core_store_pos_at(c, end, &upto)) {
+        c->follower.matched = upto;
+        if (c->follower.matched.term == 0) {
+            c->follower.matched.term = 1; /* an empty log matches as well */
         }
     }
     note_behind(c, m->u.append.commit);
     if (need_payload) {
         send_nack(c, from, &c->last, true);
     } else {
-        c->nack_index = UINT64_MAX;
+        c->follower.nack_index = UINT64_MAX;
     }
-    c->ack_due |= !ok || needs_answer(c, m, last_before, p != NULL ? p->acked : 0);
+    c->follower.ack_due |= !ok || needs_answer(c, m, last_before, p != NULL ? p->acked : 0);
     note_waiting_origins(c, m);
     if (p != NULL) {
         uint64_t held = m->u.append.leader_held;
-        p->acked = held < c->matched.index ? held : c->matched.index;
+        p->acked = held < c->follower.matched.index ? held : c->follower.matched.index;
     }
-    core_recheck_acks(c);
-    commit = m->u.append.commit < c->matched.index ? m->u.append.commit : c->matched.index;
+    core_peers_recheck_acks(c);
+    commit = m->u.append.commit < c->follower.matched.index ? m->u.append.commit
+                                                            : c->follower.matched.index;
     if (commit > c->commit) {
-        core_set_commit(c, commit);
+        core_store_set_commit(c, commit);
     }
-    core_advance_commit(c);
+    core_quorum_advance_commit(c);
     if (c->role == LS_ROLE_FOLLOWER) {
-        core_resubmit(c);
+        core_submit_resend(c);
     }
 }
 
@@ -355,9 +368,10 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_ACK);
 
-    m->flags = (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
-                         (c->params.unwilling || core_place_is_spared(c) ? LS_ACK_UNWILLING : 0) |
-                         (c->params.short_of_room ? LS_ACK_SHORT : 0));
+    m->flags =
+        (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
+                  (c->params.unwilling || core_placement_is_spared(c) ? LS_ACK_UNWILLING : 0) |
+                  (c->params.short_of_room ? LS_ACK_SHORT : 0));
     m->u.ack.pos = *pos;
     m->u.ack.applied = c->applied;
     m->u.ack.commit = c->commit;
@@ -368,26 +382,27 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
 void core_follower_flush(struct ls_core *c)
 {
     struct ls_log_pos pos;
-    uint64_t held = core_self_held(c);
+    uint64_t held = core_store_self_held(c);
     uint32_t waiting = 0;
 
-    if (!c->ack_due || ls_uuid_is_zero(&c->leader) || !core_pos_at(c, held, &pos)) {
+    if (!c->follower.ack_due || ls_uuid_is_zero(&c->leader_id) ||
+        !core_store_pos_at(c, held, &pos)) {
         return;
     }
-    c->ack_due = false;
-    send_ack(c, &c->leader, &pos);
-    for (uint32_t i = 0; i < c->ack_to_count; i++) {
-        if (held > c->ack_index) {
-            send_ack(c, &c->ack_to[i].origin, &pos);
+    c->follower.ack_due = false;
+    send_ack(c, &c->leader_id, &pos);
+    for (uint32_t i = 0; i < c->follower.ack_to_count; i++) {
+        if (held > c->follower.ack_index) {
+            send_ack(c, &c->follower.ack_to[i].origin, &pos);
         }
-        if (c->ack_to[i].index > held) {
-            c->ack_to[waiting++] = c->ack_to[i];
+        if (c->follower.ack_to[i].index > held) {
+            c->follower.ack_to[waiting++] = c->follower.ack_to[i];
         }
     }
-    c->ack_to_count = waiting;
-    c->ack_index = held;
-    c->applied_sent = c->applied;
-    c->ack_sent_us = c->now_us;
+    c->follower.ack_to_count = waiting;
+    c->follower.ack_index = held;
+    c->follower.applied_sent = c->applied;
+    c->follower.ack_sent_us = c->now_us;
 }
 
 /* The leader hears of us at the pace of the heartbeats that we cannot answer meanwhile, or it would
@@ -397,25 +412,26 @@ void core_follower_arriving(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
-    c->leader_heard_us = c->now_us;
+    c->follower.leader_heard_us = c->now_us;
     c->quorum_seen_us = c->now_us;
-    c->backed_us = c->now_us; /* the questions that would tell are behind the entry, too */
-    core_reset_election(c);
-    if (c->now_us - c->ack_sent_us < c->params.heartbeat_us) {
+    c->lease.backed_us = c->now_us; /* the questions that would tell are behind the entry, too */
+    core_election_reset(c);
+    if (c->now_us - c->follower.ack_sent_us < c->params.heartbeat_us) {
         return;
     }
-    if (!core_pos_at(c, core_self_held(c), &pos)) {
+    if (!core_store_pos_at(c, core_store_self_held(c), &pos)) {
         pos = c->base;
     }
-    c->ack_sent_us = c->now_us;
-    send_ack(c, &c->leader, &pos);
+    c->follower.ack_sent_us = c->now_us;
+    send_ack(c, &c->leader_id, &pos);
 }
 
 void core_follower_tick(struct ls_core *c)
 {
     /* what was applied since the last acknowledgement: the commit cut waits for it */
-    if (c->role == LS_ROLE_FOLLOWER && c->matched.term != 0 && c->applied != c->applied_sent &&
-        c->now_us - c->ack_sent_us >= STALE_ACK_US) {
-        c->ack_due = true;
+    if (c->role == LS_ROLE_FOLLOWER && c->follower.matched.term != 0 &&
+        c->applied != c->follower.applied_sent &&
+        c->now_us - c->follower.ack_sent_us >= STALE_ACK_US) {
+        c->follower.ack_due = true;
     }
 }

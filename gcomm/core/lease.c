@@ -5,7 +5,16 @@
  * question for a heartbeat, and elects nobody else before election_min_us after it.
  *
  * The questions are those of reads (read_index.c), whose rounds have smaller numbers. */
+#include "gcomm/core/lease.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/election.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/placement.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/read_index.h"
+#include "gcomm/core/reconfigure.h"
 
 #define LEASE_ROUND (UINT64_C(1) << 63)
 #define LEASE_RETRY_US 1000000 /* an answer that takes longer was lost */
@@ -19,34 +28,34 @@ static bool answered(struct ls_core *c, const struct ls_uuid *id)
     if (ls_uuid_equal(id, &c->me.id)) {
         return true;
     }
-    p = core_peer(c, id);
-    return p != NULL && p->lease_round == c->lease_round;
+    p = core_peers_find(c, id);
+    return p != NULL && p->lease_round == c->lease.round;
 }
 
 static void note_majority(struct ls_core *c)
 {
-    if (c->lease_open && core_majority(c, answered)) {
-        c->lease_open = false;
-        c->lease_us = c->lease_sent_us;
-        c->backed_us = c->now_us;
+    if (c->lease.open && core_quorum_majority(c, answered)) {
+        c->lease.open = false;
+        c->lease.confirmed_us = c->lease.sent_us;
+        c->lease.backed_us = c->now_us;
     }
 }
 
 static bool hands_over(const struct ls_core *c)
 {
-    return c->handed_us != 0 && c->now_us - c->handed_us < HANDED_US;
+    return c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < HANDED_US;
 }
 
 static void ask_all(struct ls_core *c)
 {
-    c->lease_round = (c->lease_round + 1) | LEASE_ROUND;
-    c->lease_open = true;
-    c->lease_sent_us = c->now_us;
+    c->lease.round = (c->lease.round + 1) | LEASE_ROUND;
+    c->lease.open = true;
+    c->lease.sent_us = c->now_us;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        if (p->up && core_votes(c, &p->id)) {
-            core_read_ask(c, p, c->lease_round);
-            core_place_asked(c, p, c->lease_round);
+        if (p->up && core_quorum_votes(c, &p->id)) {
+            core_read_index_ask(c, p, c->lease.round);
+            core_placement_asked(c, p, c->lease.round);
         }
     }
     note_majority(c); /* a sole voter needs nobody */
@@ -54,14 +63,15 @@ static void ask_all(struct ls_core *c)
 
 void core_lease_tick(struct ls_core *c)
 {
-    int64_t wait_us = c->lease_open ? LEASE_RETRY_US : c->params.heartbeat_us;
+    int64_t wait_us = c->lease.open ? LEASE_RETRY_US : c->params.heartbeat_us;
 
-    if (c->lease_sent_us == 0 || c->now_us - c->lease_sent_us >= wait_us) {
+    if (c->lease.sent_us == 0 || c->now_us - c->lease.sent_us >= wait_us) {
         ask_all(c);
     }
-    c->sure_until_us = 0;
-    if (c->lease_us != 0 && core_majority(c, core_is_fresh) && !hands_over(c)) {
-        c->sure_until_us = c->lease_us + c->params.election_min_us - MARGIN_US;
+    c->lease.sure_until_us = 0;
+    if (c->lease.confirmed_us != 0 && core_quorum_majority(c, core_reconfigure_is_fresh) &&
+        !hands_over(c)) {
+        c->lease.sure_until_us = c->lease.confirmed_us + c->params.election_min_us - MARGIN_US;
     }
 }
 
@@ -71,17 +81,17 @@ bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const 
     if ((m->u.read.round & LEASE_ROUND) == 0) {
         return true;
     }
-    if (!ls_uuid_equal(&c->leader, from) ||
-        c->now_us - c->leader_heard_us >= c->params.election_min_us) {
+    if (!ls_uuid_equal(&c->leader_id, from) ||
+        c->now_us - c->follower.leader_heard_us >= c->params.election_min_us) {
         return false;
     }
-    core_note_leader_heard(c);
+    core_election_note_leader_heard(c);
     /* A leader that asks again before it would give up on a round has had its majority. Its
      * heartbeats do not tell that: they go on for a while where both of us are cut off. */
-    if (c->now_us - c->lease_asked_us < LEASE_RETRY_US - MARGIN_US) {
-        c->backed_us = c->now_us;
+    if (c->now_us - c->lease.asked_us < LEASE_RETRY_US - MARGIN_US) {
+        c->lease.backed_us = c->now_us;
     }
-    c->lease_asked_us = c->now_us;
+    c->lease.asked_us = c->now_us;
     return true;
 }
 
@@ -93,8 +103,8 @@ bool core_lease_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m
     if (c->role != LS_ROLE_LEADER || m->term != c->term) {
         return true;
     }
-    core_place_answered(c, p, m->u.read.round);
-    if (m->u.read.round == c->lease_round) {
+    core_placement_answered(c, p, m->u.read.round);
+    if (m->u.read.round == c->lease.round) {
         p->lease_round = m->u.read.round;
         note_majority(c);
     }
@@ -103,15 +113,15 @@ bool core_lease_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m
 
 void core_lease_doubt(struct ls_core *c)
 {
-    c->lease_open = false;
-    c->lease_us = 0;
-    c->sure_until_us = 0;
-    c->lease_sent_us = 0;
+    c->lease.open = false;
+    c->lease.confirmed_us = 0;
+    c->lease.sure_until_us = 0;
+    c->lease.sent_us = 0;
 }
 
-void core_hand_over(struct ls_core *c, const struct ls_uuid *to)
+void core_lease_transfer(struct ls_core *c, const struct ls_uuid *to)
 {
-    c->handed_us = c->now_us;
-    c->sure_until_us = 0;
+    c->lease.transferred_us = c->now_us;
+    c->lease.sure_until_us = 0;
     core_send(c, to, LS_MSG_CAMPAIGN);
 }

@@ -5,12 +5,30 @@
  * after a total outage) while it asks to be let in again as a member of the server's view:
  * `want_join`. Until it is let in it commits but delivers nothing. One that only lost the quorum
  * (`need_view`) stays a member and needs a new view. */
+#include "gcomm/core/members.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/election.h"
+#include "gcomm/core/epoch.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/lease.h"
+#include "gcomm/core/member_requests.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/read_index.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/store.h"
+#include "gcomm/core/submit.h"
 
 #include <stdio.h>
 #include <string.h>
 
-void core_propose_config(struct ls_core *c, struct ls_config *next, bool is_view, bool is_bootstrap)
+void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool is_view,
+                                 bool is_bootstrap)
 {
     uint8_t *buf = core_scratch(c, LS_CONFIG_MAX_BYTES);
     struct ls_writer w = ls_writer_init(buf, LS_CONFIG_MAX_BYTES);
@@ -23,8 +41,8 @@ void core_propose_config(struct ls_core *c, struct ls_config *next, bool is_view
     ok = ls_config_encode(next, &w);
     LS_ASSERT(ok);
     size = (uint32_t)(w.pos - buf);
-    core_propose(c, LS_ENTRY_CONFIG, NULL, is_view ? LS_EF_SEQNO : 0, size, ls_hash64(buf, size),
-                 buf);
+    core_leader_propose(c, LS_ENTRY_CONFIG, NULL, is_view ? LS_EF_SEQNO : 0, size,
+                        ls_hash64(buf, size), buf);
 }
 
 static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_pos *base,
@@ -41,9 +59,9 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     c->need_view = c->need_view && from_log && joined->index <= c->commit_told;
     c->need_state = false;
     c->parted = false;
-    c->half = false;
-    c->half_chosen = false;
-    core_set_primary(c, !c->need_view);
+    c->ddl.interrupted = false;
+    c->ddl.chosen = false;
+    core_members_set_primary(c, !c->need_view);
     c->quorum_seen_us = c->now_us;
     a = core_act(c, LS_ACT_WELCOME);
     a->u.welcome.from_log = from_log;
@@ -53,7 +71,7 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     a->u.welcome.config = copy;
 }
 
-void core_start_join(struct ls_core *c, bool need_state)
+void core_members_start_join(struct ls_core *c, bool need_state)
 {
     if (c->role != LS_ROLE_IDLE) {
         return;
@@ -61,8 +79,8 @@ void core_start_join(struct ls_core *c, bool need_state)
     c->want_join = true;
     c->need_state = need_state;
     c->asked_us = c->now_us - JOIN_INTERVAL_US;
-    if (core_votes(c, &c->me.id)) {
-        core_become_follower(c, &ls_uuid_zero);
+    if (core_quorum_votes(c, &c->me.id)) {
+        core_follower_become(c, &ls_uuid_zero);
     } else {
         c->role = LS_ROLE_JOINER;
         core_act_role(c);
@@ -76,10 +94,10 @@ static void end(struct ls_core *c, enum ls_logger_level level, const char *text)
     if (c->role == LS_ROLE_LEFT) {
         return;
     }
-    core_submissions_unknown(c);
-    core_read_fail(c);
+    core_submit_unknown(c);
+    core_read_index_fail(c);
     c->role = LS_ROLE_LEFT;
-    c->leader = ls_uuid_zero;
+    c->leader_id = ls_uuid_zero;
     c->primary = false;
     core_act_role(c);
     a = core_act(c, LS_ACT_LEFT);
@@ -87,17 +105,17 @@ static void end(struct ls_core *c, enum ls_logger_level level, const char *text)
     snprintf(a->u.log.text, sizeof(a->u.log.text), "%s", text);
 }
 
-void core_left(struct ls_core *c, const char *text)
+void core_members_left(struct ls_core *c, const char *text)
 {
     end(c, LS_LOGGER_INFO, text);
 }
 
-void core_failed(struct ls_core *c, const char *text)
+void core_members_failed(struct ls_core *c, const char *text)
 {
     end(c, LS_LOGGER_ERROR, text);
 }
 
-void core_start_leave(struct ls_core *c)
+void core_members_start_leave(struct ls_core *c)
 {
     if (c->role == LS_ROLE_LEFT || c->leaving) {
         return;
@@ -107,11 +125,11 @@ void core_start_leave(struct ls_core *c)
     c->leave_due_us = c->now_us + LEAVE_LIMIT_US;
     c->asked_us = c->now_us - LEAVE_INTERVAL_US;
     if (c->role == LS_ROLE_IDLE || c->want_join || !c->primary) {
-        core_left(c, "left without being part of a primary component");
+        core_members_left(c, "left without being part of a primary component");
     } else if (c->latest.count == 1) {
-        core_left(c, "left as the last member");
+        core_members_left(c, "left as the last member");
     } else if (c->role == LS_ROLE_LEADER) {
-        core_manage_members(c);
+        core_reconfigure_propose(c);
     } else {
         core_members_tick(c);
     }
@@ -125,12 +143,12 @@ static bool has_parted(struct ls_core *c, const struct peer *p)
 {
     struct ls_log_pos mine;
 
-    if (!p->join_need_state && p->join_pos.index < c->base.index) { /* our log cannot tell */
+    if (!p->join.need_state && p->join.pos.index < c->base.index) { /* our log cannot tell */
         return p->epoch_told && !ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id);
     }
-    return p->join_pos.index > c->last.index ||
-           (p->join_pos.index > c->base.index && core_pos_at(c, p->join_pos.index, &mine) &&
-            !ls_hash128_equal(mine.chain, p->join_pos.chain));
+    return p->join.pos.index > c->last.index ||
+           (p->join.pos.index > c->base.index && core_store_pos_at(c, p->join.pos.index, &mine) &&
+            !ls_hash128_equal(mine.chain, p->join.pos.chain));
 }
 
 static struct ls_msg *welcome_to(struct ls_core *c, struct peer *p, bool from_log,
@@ -149,7 +167,7 @@ static struct ls_msg *welcome_to(struct ls_core *c, struct peer *p, bool from_lo
     m->u.welcome.joined_pos = *joined;
     m->u.welcome.config = copy;
     core_leader_track(c, p, base->index);
-    c->append_due = true;
+    c->leader.append_due = true;
     return m;
 }
 
@@ -158,25 +176,25 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
 {
     struct ls_msg *m;
     struct ls_log_pos base = {0};
-    bool from_log = core_can_continue(c, p);
+    bool from_log = core_reconfigure_can_continue(c, p);
     struct ls_log_pos before;
 
     if (from_log) {
-        base = p->join_pos;
+        base = p->join.pos;
     } else {
-        if (!core_reach_back(c, &base)) {
-            core_ask_again(c, p);
+        if (!core_reconfigure_reach_back(c, &base)) {
+            core_reconfigure_ask_again(c, p);
             return;
         }
-        if (base.index >= joined->index && core_pos_at(c, joined->index - 1, &before)) {
+        if (base.index >= joined->index && core_store_pos_at(c, joined->index - 1, &before)) {
             base = before;
         }
     }
     m = welcome_to(c, p, from_log, &base, joined, config);
     m->flags = !from_log && has_parted(c, p) ? LS_WELCOME_PARTED : 0;
-    p->wants_join = false;
-    p->welcomed_us = c->now_us;
-    p->match = 0;
+    p->join.wanted = false;
+    p->join.welcomed_us = c->now_us;
+    p->progress.match = 0;
     p->ack = (struct ls_log_pos){0};
     p->acked = 0;
 }
@@ -186,25 +204,25 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
  * committed stands before our base, which was: so its log may begin there, as with a snapshot of
  * Raft (section 7), and it stays the voter that it is. Its database is of before: it does not lead,
  * and asks for a copy. */
-void core_rebase_voters(struct ls_core *c)
+void core_members_rebase_voters(struct ls_core *c)
 {
     struct ls_log_pos base;
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         struct ls_log_pos joined;
-        if (!p->up || !p->wants_join || !p->join_need_state || !core_votes(c, &p->id) ||
-            p->match >= c->base.index ||
-            (p->rebased_us != 0 && c->now_us - p->rebased_us < WELCOME_PATIENCE_US) ||
-            !core_reach_back(c, &base) || base.index > c->commit) {
+        if (!p->up || !p->join.wanted || !p->join.need_state || !core_quorum_votes(c, &p->id) ||
+            p->progress.match >= c->base.index ||
+            (p->join.rebased_us != 0 && c->now_us - p->join.rebased_us < WELCOME_PATIENCE_US) ||
+            !core_reconfigure_reach_back(c, &base) || base.index > c->commit) {
             continue;
         }
         joined = base;
-        if (c->config_index > base.index && !core_pos_at(c, c->config_index, &joined)) {
+        if (c->config_index > base.index && !core_store_pos_at(c, c->config_index, &joined)) {
             continue;
         }
         welcome_to(c, p, false, &base, &joined, &c->committed)->flags = LS_WELCOME_VOTER;
-        p->rebased_us = c->now_us;
+        p->join.rebased_us = c->now_us;
         core_log(c, LS_LOGGER_INFO,
                  "nothing is committed without %s, whose log ends before ours begins: it begins "
                  "anew there",
@@ -212,7 +230,7 @@ void core_rebase_voters(struct ls_core *c)
     }
 }
 
-void core_hand_over_to_best(struct ls_core *c)
+void core_members_transfer_to_best(struct ls_core *c)
 {
     const struct peer *best = NULL;
 
@@ -222,21 +240,22 @@ void core_hand_over_to_best(struct ls_core *c)
         if (p->up && m != NULL) {
             core_leader_heartbeat(c, p); /* the commit of our leave */
             if (m->role == LS_MEMBER_VOTER && !m->no_data &&
-                (best == NULL || p->match > best->match)) {
+                (best == NULL || p->progress.match > best->progress.match)) {
                 best = p;
             }
         }
     }
     if (best != NULL) {
-        core_hand_over(c, &best->id);
+        core_lease_transfer(c, &best->id);
     }
 }
 
-void core_set_primary(struct ls_core *c, bool primary)
+void core_members_set_primary(struct ls_core *c, bool primary)
 {
     c->primary = primary;
     if (primary) {
-        c->highest = (struct epoch){.number = 0}; /* of no concern to a component that lives */
+        c->epoch.highest =
+            (struct epoch){.number = 0}; /* of no concern to a component that lives */
     }
 }
 
@@ -248,17 +267,18 @@ static void let_in_self(struct ls_core *c, const struct ls_member *me, uint64_t 
         return;
     }
     if (c->want_join) {
-        if (me->role == LS_MEMBER_VOTER && !c->need_state && core_pos_at(c, index, &joined)) {
+        if (me->role == LS_MEMBER_VOTER && !c->need_state && core_store_pos_at(c, index, &joined)) {
             act_welcome(c, true, &joined, c->cut_committed, &joined, &c->committed);
         } /* else WELCOME comes from the leader, with the place to start from */
     } else if (c->need_view) {
         c->need_view = false;
-        core_set_primary(c, true);
+        core_members_set_primary(c, true);
         core_act(c, LS_ACT_PRIMARY);
     }
 }
 
-void core_config_committed(struct ls_core *c, const struct ls_config *before, uint64_t index)
+void core_members_config_committed(struct ls_core *c, const struct ls_config *before,
+                                   uint64_t index)
 {
     const struct ls_member *me = ls_config_find(&c->committed, &c->me.id);
     struct ls_log_pos joined;
@@ -266,8 +286,8 @@ void core_config_committed(struct ls_core *c, const struct ls_config *before, ui
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT) {
         return;
     }
-    core_staged_origin_gone(c, &c->committed);
-    core_evictions_committed(c);
+    core_bulk_origin_gone(c, &c->committed);
+    core_member_requests_evictions_committed(c);
     if (me != NULL && me->incarnation == c->me.incarnation) {
         let_in_self(c, me, index);
     } else if (me == NULL && c->leaving) {
@@ -276,7 +296,7 @@ void core_config_committed(struct ls_core *c, const struct ls_config *before, ui
         /* the others took us for dead: ask to be let in again */
         core_log(c, LS_LOGGER_INFO, "the group has removed this node: asking to be let in again");
         if (c->primary) {
-            core_nonprimary(c);
+            core_members_nonprimary(c);
         }
         c->want_join = true;
     }
@@ -284,29 +304,29 @@ void core_config_committed(struct ls_core *c, const struct ls_config *before, ui
         return;
     }
     for (uint32_t i = 0; i < before->count; i++) {
-        struct peer *p = core_peer(c, &before->members[i].id);
+        struct peer *p = core_peers_find(c, &before->members[i].id);
         if (p != NULL && ls_config_find(&c->committed, &p->id) == NULL) {
             p->wants_leave = false;
             core_leader_heartbeat(c, p); /* a leaver waits to hear that it may go */
         }
     }
     if (c->removed) {
-        core_hand_over_to_best(c);
+        core_members_transfer_to_best(c);
         return;
     }
     if (me == NULL || me->role != LS_MEMBER_VOTER) {
         /* elected with an older configuration, this is the one that took our vote: others lead */
-        core_hand_over_to_best(c);
-        core_become_follower(c, &ls_uuid_zero);
+        core_members_transfer_to_best(c);
+        core_follower_become(c, &ls_uuid_zero);
         return;
     }
     for (uint32_t i = 0; i < c->committed.count; i++) {
         const struct ls_member *m = &c->committed.members[i];
-        struct peer *p = core_peer(c, &m->id);
-        if (m->joined_index == index && p != NULL && p->wants_join && p->up &&
-            p->join_me.incarnation == m->incarnation &&
-            (m->role == LS_MEMBER_LEARNER || core_can_continue(c, p)) &&
-            core_pos_at(c, index, &joined)) {
+        struct peer *p = core_peers_find(c, &m->id);
+        if (m->joined_index == index && p != NULL && p->join.wanted && p->up &&
+            p->join.member.incarnation == m->incarnation &&
+            (m->role == LS_MEMBER_LEARNER || core_reconfigure_can_continue(c, p)) &&
+            core_store_pos_at(c, index, &joined)) {
             /* a voter that cannot go on after all stays unanswered until it is a learner */
             send_welcome(c, p, &joined, &c->committed);
         }
@@ -348,39 +368,40 @@ static void send_leave(struct ls_core *c, const struct ls_uuid *to)
 
 /* ---- messages ---- */
 
-void core_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    core_origin_told(p, m);
+    core_ddl_recovery_on_join(p, m);
     if (c->role != LS_ROLE_LEADER) {
         /* A joiner asks everybody it knows, and only a leader lets it in. Where there is none, who
          * has been removed hears from nobody else that we are there: we ask only voters for votes.
          */
-        if (!c->primary && !core_votes(c, &p->id)) {
+        if (!c->primary && !core_quorum_votes(c, &p->id)) {
             core_epoch_greet(c, &p->id);
         }
         return;
     }
     if (!ls_uuid_equal(&m->u.join.me.id, &p->id) || m->u.join.me.incarnation != p->incarnation) {
-        core_refuse(c, p, LS_REFUSE_DUPLICATE,
-                    "the request names another node than the connection");
+        core_members_refuse(c, p, LS_REFUSE_DUPLICATE,
+                            "the request names another node than the connection");
         return;
     }
-    if (core_is_evicted(c, &p->id)) {
-        core_refuse(c, p, LS_REFUSE_EVICTED,
-                    "this node was shut out of the group (evs.evict); setting evs.evict to nothing "
-                    "on a member lets it in again");
+    if (core_member_requests_is_evicted(c, &p->id)) {
+        core_members_refuse(
+            c, p, LS_REFUSE_EVICTED,
+            "this node was shut out of the group (evs.evict); setting evs.evict to nothing "
+            "on a member lets it in again");
         return;
     }
-    if (p->welcomed_us != 0 && c->now_us - p->welcomed_us < WELCOME_PATIENCE_US) {
+    if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_PATIENCE_US) {
         return; /* sent before our answer came: that is on its way */
     }
     /* Also when it was let in before and the answer was lost: by a new view, since what its index
      * is rebuilt from belongs to the commit cut in force where it joins. */
-    p->join_me = m->u.join.me;
-    p->join_pos = m->u.join.pos;
-    p->join_need_state = m->u.join.need_state != 0;
-    p->wants_join = true;
-    core_manage_members(c);
+    p->join.member = m->u.join.me;
+    p->join.pos = m->u.join.pos;
+    p->join.need_state = m->u.join.need_state != 0;
+    p->join.wanted = true;
+    core_reconfigure_propose(c);
 }
 
 /* A log cannot hold what is younger than the leader's term, nor begin behind the entry that lets us
@@ -397,38 +418,40 @@ static bool is_sound_welcome(const struct ls_msg *m)
 
 static void follow(struct ls_core *c, const struct ls_uuid *leader)
 {
-    core_forget_matches(c); /* of another leader, maybe of another epoch, and of this very term */
+    core_follower_forget_matches(
+        c); /* of another leader, maybe of another epoch, and of this very term */
     c->role = LS_ROLE_FOLLOWER;
-    c->leader = *leader;
-    c->leader_heard_us = c->now_us;
-    core_reset_election(c);
+    c->leader_id = *leader;
+    c->follower.leader_heard_us = c->now_us;
+    core_election_reset(c);
     core_act_role(c);
 }
 
-/* See core_rebase_voters(). */
+/* See core_members_rebase_voters(). */
 static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     const struct ls_log_pos *base = &m->u.welcome.base;
     struct ls_log_pos mine;
 
-    if (!c->need_state || !core_votes(c, &c->me.id) || m->term < c->term ||
+    if (!c->need_state || !core_quorum_votes(c, &c->me.id) || m->term < c->term ||
         !ls_uuid_equal(&m->u.welcome.config->epoch_id, &c->latest.epoch_id) ||
         base->index < c->base.index || /* its log reaches ours */
-        (core_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain))) {
+        (core_store_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain))) {
         return;
     }
     if (m->term > c->term) {
-        core_set_term(c, m->term);
+        core_follower_set_term(c, m->term);
     }
     core_log(c, LS_LOGGER_INFO,
              "the log here ends at entry %llu, the leader's begins at %llu: it begins anew there, "
              "so that the group can go on; a state transfer follows",
              (unsigned long long)c->last.index, (unsigned long long)base->index);
     follow(c, from);
-    core_reset_log(c, base, m->u.welcome.base_cut, m->u.welcome.config, m->u.welcome.joined_index);
+    core_store_reset_log(c, base, m->u.welcome.base_cut, m->u.welcome.config,
+                         m->u.welcome.joined_index);
 }
 
-void core_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
+void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     const struct ls_config *config = m->u.welcome.config;
     const struct ls_member *me = ls_config_find(config, &c->me.id);
@@ -468,7 +491,7 @@ void core_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct
         return; /* of one epoch; our NACK tells a leader of another one our term */
     }
     if (m->term > c->term) {
-        core_set_term(c, m->term);
+        core_follower_set_term(c, m->term);
     }
     if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || c->need_state)) {
         return; /* asked for before it was known that our data are not good for it: asked again */
@@ -482,22 +505,22 @@ void core_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct
                 ls_uuid_equal(&config->group, &c->latest.group);
     if (m->u.welcome.from_log) {
         if (m->u.welcome.joined_index > c->config_index) {
-            core_catch_up_config(c, config, m->u.welcome.joined_index);
+            core_store_catch_up_config(c, config, m->u.welcome.joined_index);
         }
     } else {
         c->verdicts_upto = m->u.welcome.joined_index;
         c->joined_term = m->u.welcome.joined_pos.term; /* kept with the log that begins */
-        core_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,
-                       m->u.welcome.joined_index);
+        core_store_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,
+                             m->u.welcome.joined_index);
     }
     act_welcome(c, m->u.welcome.from_log, &m->u.welcome.base, m->u.welcome.base_cut,
                 &m->u.welcome.joined_pos, config);
     if (m->u.welcome.from_log) {
-        core_act_commit(c);
+        core_store_act_commit(c);
     }
 }
 
-void core_refuse(struct ls_core *c, struct peer *p, uint8_t reason, const char *text)
+void core_members_refuse(struct ls_core *c, struct peer *p, uint8_t reason, const char *text)
 {
     struct ls_msg *m;
 
@@ -514,7 +537,7 @@ void core_refuse(struct ls_core *c, struct peer *p, uint8_t reason, const char *
  * then is enough. */
 static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (p->refusal_told == m->u.refuse.reason && c->now_us - p->refusal_told_us < REFUSAL_TELL_US) {
+    if (p->refusal_told == m->u.refuse.reason && c->now_us - p->refusal_told_us < REFUSAL_LOG_US) {
         return;
     }
     p->refusal_told = m->u.refuse.reason;
@@ -522,7 +545,7 @@ static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *
     core_log(c, LS_LOGGER_INFO, "%s says: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
 }
 
-void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     switch (m->u.refuse.reason) {
     case LS_REFUSE_REMOVED:
@@ -531,12 +554,12 @@ void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
             (m->u.refuse.reason == LS_REFUSE_REMOVED && c->want_join)) {
             return;
         }
-        if (m->u.refuse.reason == LS_REFUSE_REMOVED && !ls_uuid_is_zero(&c->leader) &&
-            !ls_uuid_equal(&c->leader, &p->id)) {
+        if (m->u.refuse.reason == LS_REFUSE_REMOVED && !ls_uuid_is_zero(&c->leader_id) &&
+            !ls_uuid_equal(&c->leader_id, &p->id)) {
             return; /* said before we were let in again: our leader knows better */
         }
         if (c->leaving) {
-            core_left(c, "left the group");
+            core_members_left(c, "left the group");
             return;
         }
         if (m->term < c->term && c->primary) {
@@ -547,7 +570,7 @@ void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
         }
         log_refusal(c, p, m);
         if (c->primary) {
-            core_nonprimary(c);
+            core_members_nonprimary(c);
         }
         c->want_join = true;
         break;
@@ -555,13 +578,13 @@ void core_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
         if (c->want_join) {
             core_log(c, LS_LOGGER_ERROR, "%s refuses us: %s", LS_UUID_STR(&p->id),
                      m->u.refuse.text);
-            core_left(c, m->u.refuse.text);
+            core_members_left(c, m->u.refuse.text);
         }
         break;
     }
 }
 
-void core_on_leave(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_members_on_leave(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     const struct ls_member *old;
 
@@ -571,7 +594,7 @@ void core_on_leave(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     old = ls_config_find(&c->latest, &p->id);
     if (old == NULL || old->incarnation != m->u.leave.incarnation) {
         if (c->pending_index == 0) {
-            core_refuse(c, p, LS_REFUSE_REMOVED, "you have left");
+            core_members_refuse(c, p, LS_REFUSE_REMOVED, "you have left");
         }
         return;
     }
@@ -580,7 +603,7 @@ void core_on_leave(struct ls_core *c, struct peer *p, const struct ls_msg *m)
     }
     p->wants_leave = true;
     p->leave_incarnation = m->u.leave.incarnation;
-    core_manage_members(c);
+    core_reconfigure_propose(c);
 }
 
 /* ---- duties of everybody ---- */
@@ -590,21 +613,21 @@ void ls_core_get_seen(struct ls_core *c, struct ls_config *out)
     *out = c->committed;
     for (uint32_t i = out->count; i-- > 0;) {
         const struct ls_uuid id = out->members[i].id;
-        if (!core_is_seen(c, &id)) {
+        if (!core_reconfigure_is_seen(c, &id)) {
             ls_config_remove(out, &id);
         }
     }
 }
 
-void core_nonprimary(struct ls_core *c)
+void core_members_nonprimary(struct ls_core *c)
 {
     struct ls_config *seen = core_scratch(c, sizeof(*seen));
 
     ls_core_get_seen(c, seen);
     c->primary = false;
     c->need_view = true;
-    core_submissions_unknown(c);
-    core_read_fail(c);
+    core_submit_unknown(c);
+    core_read_index_fail(c);
     core_act(c, LS_ACT_NONPRIMARY)->u.nonprimary.config = seen;
 }
 
@@ -615,7 +638,7 @@ static void send_join(struct ls_core *c)
     c->asked_us = c->now_us;
     /* Also what only the database knows to be committed: a component that was formed without it
      * (pc.bootstrap) would bring other write-sets of the same seqnos, and they would be skipped. */
-    if (!core_pos_at(c, c->data > c->commit ? c->data : c->commit, &pos)) {
+    if (!core_store_pos_at(c, c->data > c->commit ? c->data : c->commit, &pos)) {
         pos = c->base;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -633,37 +656,37 @@ static void send_join(struct ls_core *c)
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = c->need_state;
-        m->flags = core_origin_could_be(c) ? LS_JOIN_HALF : 0;
+        m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_HALF : 0;
     }
 }
 
-void core_sample_commit(struct ls_core *c)
+void core_members_sample_commit(struct ls_core *c)
 {
-    if (c->now_us - c->commit_sample_us >= c->params.election_min_us) {
-        c->commit_sample_us = c->now_us;
-        c->commit_then = c->commit_sample;
-        c->commit_sample = c->commit;
+    if (c->now_us - c->leader.commit_sample_us >= c->params.election_min_us) {
+        c->leader.commit_sample_us = c->now_us;
+        c->leader.commit_then = c->leader.commit_sample;
+        c->leader.commit_sample = c->commit;
     }
 }
 
 void core_members_tick(struct ls_core *c)
 {
     if (c->leaving && c->now_us >= c->leave_due_us) {
-        core_left(c, "left without an answer of the group");
+        core_members_left(c, "left without an answer of the group");
         return;
     }
-    if (c->leaving && c->role != LS_ROLE_LEADER && !ls_uuid_is_zero(&c->leader) &&
+    if (c->leaving && c->role != LS_ROLE_LEADER && !ls_uuid_is_zero(&c->leader_id) &&
         c->now_us - c->asked_us >= LEAVE_INTERVAL_US) {
         c->asked_us = c->now_us;
-        send_leave(c, &c->leader);
+        send_leave(c, &c->leader_id);
     }
-    if (c->need_view && c->role == LS_ROLE_FOLLOWER && !core_may_stand(c) &&
-        c->now_us - c->leader_heard_us >
+    if (c->need_view && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
+        c->now_us - c->follower.leader_heard_us >
             (core_epoch_outlived(c) ? c->params.election_max_us : c->params.suspect_us)) {
         /* one that asks for no votes is not told that it was removed */
         c->want_join = true;
     }
-    if (!c->primary && c->now_us - c->leader_heard_us > c->params.suspect_us &&
+    if (!c->primary && c->now_us - c->follower.leader_heard_us > c->params.suspect_us &&
         core_epoch_has_failed(c)) {
         c->want_join = true;
     }
@@ -671,12 +694,13 @@ void core_members_tick(struct ls_core *c)
         c->now_us - c->asked_us >= JOIN_INTERVAL_US) {
         send_join(c);
     }
-    if (c->primary && core_is_quorum_lost(c, c->params.suspect_us) &&
-        core_is_quorum_lost(c, c->params.suspect_us + core_leader_writes_us(c))) {
-        if (!core_may_ignore_quorum(c)) {
-            core_nonprimary(c);
-        } else if (c->reform_until_us == 0 && c->now_us >= c->reform_hold_us) {
-            core_reform(c);
+    if (c->primary && core_reconfigure_is_quorum_lost(c, c->params.suspect_us) &&
+        core_reconfigure_is_quorum_lost(c,
+                                        c->params.suspect_us + core_election_leader_writes_us(c))) {
+        if (!core_epoch_may_ignore_quorum(c)) {
+            core_members_nonprimary(c);
+        } else if (c->epoch.reform_until_us == 0 && c->now_us >= c->epoch.reform_hold_us) {
+            core_epoch_reform(c);
         }
     }
 }

@@ -1,9 +1,22 @@
 /* Other nodes: connections, and what each of them acknowledged. */
+#include "gcomm/core/peers.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/election.h"
+#include "gcomm/core/epoch.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/lease.h"
+#include "gcomm/core/placement.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/store.h"
+#include "gcomm/core/submit.h"
 
 #include <string.h>
 
-struct peer *core_peer(const struct ls_core *c, const struct ls_uuid *id)
+struct peer *core_peers_find(const struct ls_core *c, const struct ls_uuid *id)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (ls_uuid_equal(&c->peers[i].id, id)) {
@@ -13,16 +26,16 @@ struct peer *core_peer(const struct ls_core *c, const struct ls_uuid *id)
     return NULL;
 }
 
-bool core_is_member(const struct ls_core *c, const struct ls_uuid *id)
+bool core_peers_is_member(const struct ls_core *c, const struct ls_uuid *id)
 {
     return ls_config_find(&c->old, id) != NULL ||
            (c->pending_index != 0 && ls_config_find(&c->latest, id) != NULL);
 }
 
 /* NULL only when the table is full of members and live connections. */
-struct peer *core_peer_get(struct ls_core *c, const struct ls_uuid *id)
+struct peer *core_peers_get(struct ls_core *c, const struct ls_uuid *id)
 {
-    struct peer *p = core_peer(c, id);
+    struct peer *p = core_peers_find(c, id);
 
     if (p != NULL) {
         return p;
@@ -31,7 +44,7 @@ struct peer *core_peer_get(struct ls_core *c, const struct ls_uuid *id)
         p = &c->peers[c->peer_count++];
     } else {
         for (uint32_t i = 0; i < c->peer_count && p == NULL; i++) {
-            if (!c->peers[i].up && !core_is_member(c, &c->peers[i].id)) {
+            if (!c->peers[i].up && !core_peers_is_member(c, &c->peers[i].id)) {
                 p = &c->peers[i];
             }
         }
@@ -42,16 +55,16 @@ struct peer *core_peer_get(struct ls_core *c, const struct ls_uuid *id)
     memset(p, 0, sizeof(*p));
     p->id = *id;
     p->heard_us = c->now_us;
-    p->applied = -1;
+    p->progress.applied = -1;
     if (c->role == LS_ROLE_LEADER) {
         core_leader_track(c, p, c->last.index);
     }
     return p;
 }
 
-void core_on_peer_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation)
+void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation)
 {
-    struct peer *p = core_peer_get(c, id);
+    struct peer *p = core_peers_get(c, id);
     bool fresh;
 
     if (p == NULL) {
@@ -60,47 +73,47 @@ void core_on_peer_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incar
     }
     p->up = true;
     p->unreachable = false;
-    core_staged_peer_up(c, id);
+    core_bulk_peer_up(c, id);
     p->heard_us = c->now_us;
-    p->welcomed_us = 0;
-    p->rebased_us = 0;
+    p->join.welcomed_us = 0;
+    p->join.rebased_us = 0;
     p->epoch_told = false;
     core_epoch_greet(c, id);
-    p->probed_us = 0;
-    core_place_forget_late(p);
+    p->progress.probed_us = 0;
+    core_placement_forget_late(p);
     fresh = p->incarnation != incarnation;
     if (fresh) {
         p->incarnation = incarnation;
-        p->wants_join = false;
-        p->told_state = false;
-        p->told_need = false;
+        p->join.wanted = false;
+        p->join.heard = false;
+        p->join.heard_need_state = false;
         p->wants_leave = false;
         p->wants_weight = false;
-        p->nonprimary = false;
-        p->applied = -1;
-        core_forget_ids(p);
+        p->progress.nonprimary = false;
+        p->progress.applied = -1;
+        core_submit_forget_ids(p);
     }
     if (c->role == LS_ROLE_LEADER) {
         /* what was in flight on the old connection may be lost */
-        core_leader_track(c, p, p->match > 0 ? p->match : c->last.index);
+        core_leader_track(c, p, p->progress.match > 0 ? p->progress.match : c->last.index);
         core_leader_heartbeat(c, p);
-        c->append_due = true;
-    } else if (ls_uuid_equal(id, &c->leader)) {
-        c->leader_suspected = false;
-        core_reset_election(c);
-        c->ack_index = 0; /* nor may our last acknowledgement have come there */
-        c->submitted_term =
+        c->leader.append_due = true;
+    } else if (ls_uuid_equal(id, &c->leader_id)) {
+        c->follower.leader_suspected = false;
+        core_election_reset(c);
+        c->follower.ack_index = 0; /* nor may our last acknowledgement have come there */
+        c->submit.sent_term =
             0; /* submissions may be lost, too: once more (the leader drops twins) */
     }
-    core_respread(c, id, fresh);
+    core_submit_bulk_resend(c, id, fresh);
     if (c->role == LS_ROLE_CANDIDATE) {
-        p->asked = false;
+        p->vote.asked = false;
     }
 }
 
-void core_on_peer_down(struct ls_core *c, const struct ls_uuid *id, bool unreachable)
+void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreachable)
 {
-    struct peer *p = core_peer(c, id);
+    struct peer *p = core_peers_find(c, id);
 
     if (p == NULL) {
         return;
@@ -109,20 +122,20 @@ void core_on_peer_down(struct ls_core *c, const struct ls_uuid *id, bool unreach
     p->unreachable = unreachable;
     p->unreachable_us = c->now_us;
     core_lease_doubt(c);
-    if (ls_uuid_equal(id, &c->leader) && c->role != LS_ROLE_LEADER) {
+    if (ls_uuid_equal(id, &c->leader_id) && c->role != LS_ROLE_LEADER) {
         /* Rule 13: a closed connection is suspicion. A short random pause keeps two from standing
          * at the same moment. */
         int64_t soon = c->now_us + 5000 + (int64_t)ls_prng_below(&c->prng, 40000);
-        c->leader_suspected = true;
-        if (soon < c->election_due_us) {
-            c->election_due_us = soon;
+        c->follower.leader_suspected = true;
+        if (soon < c->candidate.due_us) {
+            c->candidate.due_us = soon;
         }
     }
-    if (c->role == LS_ROLE_CATCHUP && ls_uuid_equal(id, &c->catchup_from)) {
-        c->election_due_us = c->now_us;
+    if (c->role == LS_ROLE_CATCHUP && ls_uuid_equal(id, &c->candidate.catchup_from)) {
+        c->candidate.due_us = c->now_us;
     }
     if (c->role == LS_ROLE_LEADER && unreachable) {
-        core_manage_members(c);
+        core_reconfigure_propose(c);
     }
 }
 
@@ -130,19 +143,19 @@ void core_on_peer_down(struct ls_core *c, const struct ls_uuid *id, bool unreach
  * Its bytes are a sign of life as good as a heartbeat: who would stand for election, or turn
  * non-primary, would have it sent once more from its beginning each time (rule 13). Only those of
  * what a leader sends say so of a leader: one that has stepped down sends other things. */
-void core_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type)
+void core_peers_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type)
 {
-    struct peer *p = core_peer(c, id);
+    struct peer *p = core_peers_find(c, id);
 
     if (p == NULL || !p->up || c->params.isolated || core_epoch_is_past(c, p)) {
         return;
     }
     p->heard_us = c->now_us;
-    if (type == LS_MSG_APPEND && c->role == LS_ROLE_FOLLOWER && ls_uuid_equal(id, &c->leader)) {
+    if (type == LS_MSG_APPEND && c->role == LS_ROLE_FOLLOWER && ls_uuid_equal(id, &c->leader_id)) {
         core_follower_arriving(c);
     } else if (type == LS_MSG_ENTRIES && c->role == LS_ROLE_CATCHUP &&
-               ls_uuid_equal(id, &c->catchup_from)) {
-        core_reset_election(c);
+               ls_uuid_equal(id, &c->candidate.catchup_from)) {
+        core_election_reset(c);
     }
 }
 
@@ -151,13 +164,13 @@ void core_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type)
 static void recheck_ack(struct ls_core *c, struct peer *p)
 {
     struct ls_log_pos mine;
-    uint64_t verified = c->role == LS_ROLE_LEADER ? c->last.index : c->matched.index;
+    uint64_t verified = c->role == LS_ROLE_LEADER ? c->last.index : c->follower.matched.index;
 
     if (p->ack_term != c->term || p->ack.index <= p->acked || p->ack.index > verified ||
         p->ack.index < c->base.index) {
         return;
     }
-    if (!core_pos_at(c, p->ack.index, &mine)) {
+    if (!core_store_pos_at(c, p->ack.index, &mine)) {
         return;
     }
     if (!ls_hash128_equal(mine.chain, p->ack.chain)) {
@@ -170,7 +183,7 @@ static void recheck_ack(struct ls_core *c, struct peer *p)
     p->acked = p->ack.index;
 }
 
-void core_recheck_acks(struct ls_core *c)
+void core_peers_recheck_acks(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].ack_term == c->term && c->peers[i].ack.index > c->peers[i].acked) {

@@ -1,30 +1,37 @@
 /* Who is a majority, and what is therefore committed. */
-#include "gcomm/core/internal.h"
+#include "gcomm/core/quorum.h"
 
-bool core_is_voter(const struct ls_config *config, const struct ls_uuid *id)
+#include "gcomm/core/epoch.h"
+#include "gcomm/core/internal.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/store.h"
+
+bool core_quorum_is_voter(const struct ls_config *config, const struct ls_uuid *id)
 {
     const struct ls_member *m = ls_config_find(config, id);
     return m != NULL && m->role == LS_MEMBER_VOTER;
 }
 
-bool core_log_is_given_up(const struct ls_core *c)
+bool core_quorum_log_is_discarded(const struct ls_core *c)
 {
-    return c->last.index < c->config_index && !core_is_voter(&c->latest, &c->me.id);
+    return c->last.index < c->config_index && !core_quorum_is_voter(&c->latest, &c->me.id);
 }
 
-bool core_votes(const struct ls_core *c, const struct ls_uuid *id)
+bool core_quorum_votes(const struct ls_core *c, const struct ls_uuid *id)
 {
-    return core_is_voter(&c->old, id) || (c->pending_index != 0 && core_is_voter(&c->latest, id));
+    return core_quorum_is_voter(&c->old, id) ||
+           (c->pending_index != 0 && core_quorum_is_voter(&c->latest, id));
 }
 
-uint32_t core_weight(const struct ls_config *config, const struct ls_uuid *id)
+uint32_t core_quorum_weight(const struct ls_config *config, const struct ls_uuid *id)
 {
     const struct ls_member *m = ls_config_find(config, id);
     return m == NULL ? 0 : ls_member_votes(m, ls_config_weight(config));
 }
 
-bool core_majority_of(struct ls_core *c, const struct ls_config *config,
-                      bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+bool core_quorum_majority_of(struct ls_core *c, const struct ls_config *config,
+                             bool (*has)(struct ls_core *c, const struct ls_uuid *id))
 {
     uint32_t raw = ls_config_weight(config);
     uint32_t sum = 0;
@@ -37,15 +44,16 @@ bool core_majority_of(struct ls_core *c, const struct ls_config *config,
     return 2 * sum > ls_config_votes(config);
 }
 
-bool core_majority(struct ls_core *c, bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+bool core_quorum_majority(struct ls_core *c,
+                          bool (*has)(struct ls_core *c, const struct ls_uuid *id))
 {
-    return core_majority_of(c, &c->old, has) &&
-           (c->pending_index == 0 || core_majority_of(c, &c->latest, has));
+    return core_quorum_majority_of(c, &c->old, has) &&
+           (c->pending_index == 0 || core_quorum_majority_of(c, &c->latest, has));
 }
 
 static bool is_reached(struct ls_core *c, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
     return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->reached);
 }
@@ -57,17 +65,18 @@ bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const 
         struct peer *p = &core->peers[i];
         p->reached = p->up && reaches(ctx, &p->id);
     }
-    return !core_majority(core, is_reached) && !core_may_ignore_quorum(core);
+    return !core_quorum_majority(core, is_reached) && !core_epoch_may_ignore_quorum(core);
 }
 
 /* Whether two nodes alone are a majority: then a commit needs nobody's notice (P6). */
-bool core_pair_is_majority(struct ls_core *c, const struct ls_uuid *a, const struct ls_uuid *b)
+bool core_quorum_pair_is_majority(struct ls_core *c, const struct ls_uuid *a,
+                                  const struct ls_uuid *b)
 {
     const struct ls_config *in_force[2] = {&c->old, c->pending_index != 0 ? &c->latest : NULL};
 
     for (int i = 0; i < 2; i++) {
         if (in_force[i] != NULL &&
-            2 * (core_weight(in_force[i], a) + core_weight(in_force[i], b)) <=
+            2 * (core_quorum_weight(in_force[i], a) + core_quorum_weight(in_force[i], b)) <=
                 ls_config_votes(in_force[i])) {
             return false;
         }
@@ -75,20 +84,21 @@ bool core_pair_is_majority(struct ls_core *c, const struct ls_uuid *a, const str
     return true;
 }
 
-bool core_vote_hinders(struct ls_core *c, const struct ls_uuid *dead)
+bool core_quorum_vote_hinders(struct ls_core *c, const struct ls_uuid *dead)
 {
     const struct ls_config *config = &c->latest;
     uint32_t total = ls_config_votes(config);
-    uint32_t without = total - core_weight(config, dead);
+    uint32_t without = total - core_quorum_weight(config, dead);
     uint32_t alive = 0;
 
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_uuid *id = &config->members[i].id;
-        alive += core_is_heard(c, id) ? core_weight(config, id) : 0;
+        alive += core_reconfigure_is_heard(c, id) ? core_quorum_weight(config, id) : 0;
     }
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_uuid *id = &config->members[i].id;
-        uint32_t left = core_is_heard(c, id) ? 2 * (alive - core_weight(config, id)) : 0;
+        uint32_t left =
+            core_reconfigure_is_heard(c, id) ? 2 * (alive - core_quorum_weight(config, id)) : 0;
         if (left > without && left <= total) {
             return true;
         }
@@ -102,9 +112,9 @@ static uint64_t acked_by(struct ls_core *c, const struct ls_uuid *id)
     const struct peer *p;
 
     if (ls_uuid_equal(id, &c->me.id)) {
-        return core_self_held(c);
+        return core_store_self_held(c);
     }
-    p = core_peer(c, id);
+    p = core_peers_find(c, id);
     return p == NULL ? 0 : p->acked;
 }
 
@@ -163,12 +173,12 @@ static uint64_t held_by_all(struct ls_core *c, const struct ls_config *config, u
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         bool me = ls_uuid_equal(&m->id, &c->me.id);
-        struct peer *p = me ? NULL : core_peer(c, &m->id);
+        struct peer *p = me ? NULL : core_peers_find(c, &m->id);
         bool heard = me || (p != NULL && p->up && c->now_us - p->heard_us <= c->params.quiet_us);
         uint64_t held = acked_by(c, &m->id);
 
         if (m->role == LS_MEMBER_VOTER && (me || p != NULL) &&
-            keeps_pace(c, me ? &c->own_pace : &p->pace, heard, held) && held < n) {
+            keeps_pace(c, me ? &c->leader.own_pace : &p->progress.pace, heard, held) && held < n) {
             n = held;
         }
     }
@@ -179,7 +189,7 @@ static uint64_t held_by_all(struct ls_core *c, const struct ls_config *config, u
  * one whose own weight is a majority. */
 static uint64_t known_to_leader(struct ls_core *c, uint64_t n)
 {
-    uint64_t held = acked_by(c, &c->leader);
+    uint64_t held = acked_by(c, &c->leader_id);
 
     return held < n ? held : n;
 }
@@ -187,7 +197,7 @@ static uint64_t known_to_leader(struct ls_core *c, uint64_t n)
 /* Every node counts for itself (P6): the leader, and any other that has matched the leader's log in
  * this term. Entries of older terms commit only through one of the current term (rule 2; Raft
  * section 3.6.2). A pending configuration and all behind it need both majorities (rule 8). */
-void core_advance_commit(struct ls_core *c)
+void core_quorum_advance_commit(struct ls_core *c)
 {
     for (;;) {
         uint64_t n;
@@ -207,6 +217,6 @@ void core_advance_commit(struct ls_core *c)
         if (n < c->term_first || n <= c->commit) {
             return;
         }
-        core_set_commit(c, n); /* may change the configurations: look again */
+        core_store_set_commit(c, n); /* may change the configurations: look again */
     }
 }

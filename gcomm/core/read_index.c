@@ -1,11 +1,18 @@
-/* Reads after writes (rule 25): one round trip to a majority, no clock.
+/* Read index for causal reads (rule 25): one round trip to a quorum, without a clock.
  *
- * A round asks every voter for the highest index that it has acknowledged. Whatever was committed
- * before the round began is acknowledged by a majority, so the highest answer of a majority covers
- * it. The reader waits until its own commit passes that; when the term or the configuration changes
- * meanwhile the entry may be gone, and it asks again. All readers that wait when a round starts
- * share it. */
+ * A round asks every voter for the highest index that it has acknowledged. Whatever was
+ * committed before the round began was acknowledged by a quorum, so the highest answer of a
+ * quorum covers it. The reader waits until its own commit index passes that. If the term or the
+ * configuration changes meanwhile the entry may be gone, and the round starts again. All readers
+ * that wait when a round starts share it. */
+#include "gcomm/core/read_index.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/lease.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -28,11 +35,11 @@ static bool answered(struct ls_core *c, const struct ls_uuid *id)
     if (ls_uuid_equal(id, &c->me.id)) {
         return acknowledged(c, &index);
     }
-    p = core_peer(c, id);
-    return p != NULL && p->read_round == c->read_round;
+    p = core_peers_find(c, id);
+    return p != NULL && p->read_round == c->reads.round;
 }
 
-void core_read_ask(struct ls_core *c, const struct peer *p, uint64_t round)
+void core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round)
 {
     struct ls_msg *m = core_send(c, &p->id, LS_MSG_READ_REQ);
 
@@ -42,24 +49,24 @@ void core_read_ask(struct ls_core *c, const struct peer *p, uint64_t round)
 
 static void send_round(struct ls_core *c)
 {
-    c->read_sent_us = c->now_us;
+    c->reads.sent_us = c->now_us;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        if (p->up && p->read_round != c->read_round && core_votes(c, &p->id)) {
-            core_read_ask(c, p, c->read_round);
+        if (p->up && p->read_round != c->reads.round && core_quorum_votes(c, &p->id)) {
+            core_read_index_ask(c, p, c->reads.round);
         }
     }
 }
 
 static void start_round(struct ls_core *c)
 {
-    c->read_round++;
-    c->read_running = true;
-    c->read_target = 0;
-    c->read_term = c->term;
-    c->read_config = c->config_index;
-    for (size_t i = 0; i < c->read_count; i++) {
-        c->reads[i].round = c->read_round;
+    c->reads.round++;
+    c->reads.running = true;
+    c->reads.target = 0;
+    c->reads.term = c->term;
+    c->reads.config = c->config_index;
+    for (size_t i = 0; i < c->reads.count; i++) {
+        c->reads.waiters[i].round = c->reads.round;
     }
     send_round(c);
 }
@@ -68,47 +75,47 @@ static void finish_round(struct ls_core *c)
 {
     size_t kept = 0;
 
-    for (size_t i = 0; i < c->read_count; i++) {
-        if (c->reads[i].round == c->read_round) {
+    for (size_t i = 0; i < c->reads.count; i++) {
+        if (c->reads.waiters[i].round == c->reads.round) {
             struct ls_action *a = core_act(c, LS_ACT_READ_READY);
-            a->u.read.token = c->reads[i].token;
-            a->u.read.index = c->read_target;
+            a->u.read.token = c->reads.waiters[i].token;
+            a->u.read.index = c->reads.target;
         } else {
-            c->reads[kept++] = c->reads[i];
+            c->reads.waiters[kept++] = c->reads.waiters[i];
         }
     }
-    c->read_count = kept;
-    c->read_running = false;
+    c->reads.count = kept;
+    c->reads.running = false;
     if (kept > 0) {
         start_round(c);
-        core_read_progress(c);
+        core_read_index_progress(c);
     }
 }
 
-void core_read_progress(struct ls_core *c)
+void core_read_index_progress(struct ls_core *c)
 {
-    if (!c->read_running) {
+    if (!c->reads.running) {
         return;
     }
-    if (c->read_term != c->term || c->read_config != c->config_index) {
+    if (c->reads.term != c->term || c->reads.config != c->config_index) {
         start_round(c);
     }
-    if (c->read_target == 0 && core_majority(c, answered)) {
+    if (c->reads.target == 0 && core_quorum_majority(c, answered)) {
         uint64_t target = 0;
         (void)acknowledged(c, &target);
         for (uint32_t i = 0; i < c->peer_count; i++) {
-            if (c->peers[i].read_round == c->read_round && c->peers[i].read_index > target) {
+            if (c->peers[i].read_round == c->reads.round && c->peers[i].read_index > target) {
                 target = c->peers[i].read_index;
             }
         }
-        c->read_target = target > 0 ? target : c->commit;
+        c->reads.target = target > 0 ? target : c->commit;
     }
-    if (c->read_target != 0 && c->commit >= c->read_target) {
+    if (c->reads.target != 0 && c->commit >= c->reads.target) {
         finish_round(c);
     }
 }
 
-void core_on_read(struct ls_core *c, uint64_t token)
+void core_read_index_on_event(struct ls_core *c, uint64_t token)
 {
     if (!c->primary) {
         struct ls_action *a = core_act(c, LS_ACT_READ_FAILED);
@@ -116,30 +123,31 @@ void core_on_read(struct ls_core *c, uint64_t token)
         a->u.read.index = 0;
         return;
     }
-    if (c->read_count == c->read_cap) {
-        size_t cap = c->read_cap == 0 ? 16 : 2 * c->read_cap;
-        struct read_waiter *grown = realloc(c->reads, cap * sizeof(*grown));
+    if (c->reads.count == c->reads.cap) {
+        size_t cap = c->reads.cap == 0 ? 16 : 2 * c->reads.cap;
+        struct read_waiter *grown = realloc(c->reads.waiters, cap * sizeof(*grown));
         LS_ASSERT(grown != NULL);
-        c->reads = grown;
-        c->read_cap = cap;
+        c->reads.waiters = grown;
+        c->reads.cap = cap;
     }
-    c->reads[c->read_count++] = (struct read_waiter){.token = token, .round = 0};
-    if (!c->read_running) {
+    c->reads.waiters[c->reads.count++] = (struct read_waiter){.token = token, .round = 0};
+    if (!c->reads.running) {
         start_round(c);
-        core_read_progress(c); /* a sole voter needs nobody */
+        core_read_index_progress(c); /* a sole voter needs nobody */
     }
 }
 
-void core_on_read_req(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
+void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
+                                const struct ls_msg *m)
 {
-    const struct peer *p = core_peer(c, from);
+    const struct peer *p = core_peers_find(c, from);
     struct ls_msg *r;
     uint64_t index;
 
     if (p != NULL && core_epoch_is_past(c, p)) {
         return; /* its term is not ours, whatever its number */
     }
-    if (m->term != c->term || !acknowledged(c, &index) || core_log_is_given_up(c) ||
+    if (m->term != c->term || !acknowledged(c, &index) || core_quorum_log_is_discarded(c) ||
         !core_lease_may_answer(c, from, m)) {
         return; /* the reader repeats */
     }
@@ -148,12 +156,12 @@ void core_on_read_req(struct ls_core *c, const struct ls_uuid *from, const struc
     r->u.read.index = index;
 }
 
-void core_on_read_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     if (core_lease_answer(c, p, m)) {
         return;
     }
-    if (!c->read_running || m->u.read.round != c->read_round) {
+    if (!c->reads.running || m->u.read.round != c->reads.round) {
         return;
     }
     if (m->term != c->term) {
@@ -161,24 +169,24 @@ void core_on_read_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m
     }
     p->read_round = m->u.read.round;
     p->read_index = m->u.read.index;
-    core_read_progress(c);
+    core_read_index_progress(c);
 }
 
-void core_read_fail(struct ls_core *c)
+void core_read_index_fail(struct ls_core *c)
 {
-    for (size_t i = 0; i < c->read_count; i++) {
+    for (size_t i = 0; i < c->reads.count; i++) {
         struct ls_action *a = core_act(c, LS_ACT_READ_FAILED);
-        a->u.read.token = c->reads[i].token;
+        a->u.read.token = c->reads.waiters[i].token;
         a->u.read.index = 0;
     }
-    c->read_count = 0;
-    c->read_running = false;
+    c->reads.count = 0;
+    c->reads.running = false;
 }
 
-void core_read_tick(struct ls_core *c)
+void core_read_index_tick(struct ls_core *c)
 {
-    if (c->read_running && c->read_target == 0 && c->now_us - c->read_sent_us > READ_RETRY_US) {
+    if (c->reads.running && c->reads.target == 0 && c->now_us - c->reads.sent_us > READ_RETRY_US) {
         send_round(c);
     }
-    core_read_progress(c);
+    core_read_index_progress(c);
 }

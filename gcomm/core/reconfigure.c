@@ -1,6 +1,16 @@
 /* The leader changes the configuration: who leaves, who is dead, who comes, who votes (rules 8 to
  * 10 and 13). */
+#include "gcomm/core/reconfigure.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/member_requests.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/store.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -8,14 +18,14 @@
 #define NEAR_US 5000000
 #define FAREWELL_US 500000
 
-bool core_is_quorum_lost(const struct ls_core *c, int64_t limit_us)
+bool core_reconfigure_is_quorum_lost(const struct ls_core *c, int64_t limit_us)
 {
     return c->now_us - c->quorum_seen_us > (c->params.isolated ? 0 : limit_us);
 }
 
 static bool heard_since(struct ls_core *c, const struct ls_uuid *id, int64_t limit_us)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
     if (ls_uuid_equal(id, &c->me.id)) {
         return true;
@@ -29,35 +39,35 @@ static bool heard_since(struct ls_core *c, const struct ls_uuid *id, int64_t lim
 /* It may be writing what we have sent. */
 static int64_t writing_us(const struct peer *p)
 {
-    return p != NULL ? (int64_t)(p->inflight_bytes / BYTES_A_US) : 0;
+    return p != NULL ? (int64_t)(p->progress.inflight_bytes / BYTES_A_US) : 0;
 }
 
 static bool heard_within(struct ls_core *c, const struct ls_uuid *id, int64_t limit_us)
 {
     if (c->role == LS_ROLE_LEADER) {
-        limit_us += writing_us(core_peer(c, id));
+        limit_us += writing_us(core_peers_find(c, id));
     }
     return heard_since(c, id, limit_us);
 }
 
-bool core_is_heard(struct ls_core *c, const struct ls_uuid *id)
+bool core_reconfigure_is_heard(struct ls_core *c, const struct ls_uuid *id)
 {
     return heard_within(c, id, c->params.quiet_us);
 }
 
-bool core_is_fresh(struct ls_core *c, const struct ls_uuid *id)
+bool core_reconfigure_is_fresh(struct ls_core *c, const struct ls_uuid *id)
 {
     return heard_since(c, id, c->params.heartbeat_us * 5 / 2);
 }
 
-bool core_is_seen(struct ls_core *c, const struct ls_uuid *id)
+bool core_reconfigure_is_seen(struct ls_core *c, const struct ls_uuid *id)
 {
     return heard_within(c, id, c->params.suspect_us);
 }
 
 bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id)
 {
-    return core_is_seen(core, id);
+    return core_reconfigure_is_seen(core, id);
 }
 
 /* Its process is gone: a reconnect was refused. When all are about to die, one a moment before the
@@ -68,19 +78,19 @@ static bool is_gone(struct ls_core *c, const struct ls_member *m, const struct p
 {
     return !p->up && p->unreachable &&
            (m->role != LS_MEMBER_VOTER || c->now_us - p->unreachable_us >= c->params.quiet_us ||
-            core_vote_hinders(c, &m->id));
+            core_quorum_vote_hinders(c, &m->id));
 }
 
 /* Removal needs the leader's own evidence (rule 13): a reconnect that was refused, or silence. */
 static bool is_dead(struct ls_core *c, const struct ls_member *m)
 {
-    const struct peer *p = core_peer(c, &m->id);
-    int64_t heard_us = c->leader_since_us; /* before that it may have had nothing to say to us */
+    const struct peer *p = core_peers_find(c, &m->id);
+    int64_t heard_us = c->leader.since_us; /* before that it may have had nothing to say to us */
 
     if (ls_uuid_equal(&m->id, &c->me.id)) {
         return false;
     }
-    if (core_is_evicted(c, &m->id)) {
+    if (core_member_requests_is_evicted(c, &m->id)) {
         return true;
     }
     if (p != NULL && (is_gone(c, m, p) || core_epoch_is_elsewhere(c, p))) {
@@ -98,7 +108,7 @@ static bool can_spare_one(const struct ls_config *config)
     uint32_t total = ls_config_votes(config);
 
     for (uint32_t i = 0; i < config->count; i++) {
-        if (2 * (total - core_weight(config, &config->members[i].id)) <= total) {
+        if (2 * (total - core_quorum_weight(config, &config->members[i].id)) <= total) {
             return false;
         }
     }
@@ -121,7 +131,7 @@ static bool all_leave(struct ls_core *c)
     }
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];
-        const struct peer *p = core_peer(c, &m->id);
+        const struct peer *p = core_peers_find(c, &m->id);
         if (p != NULL && p->up && !m->no_data && !p->wants_leave) {
             return false;
         }
@@ -133,10 +143,10 @@ static void dissolve(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].wants_leave) {
-            core_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all servers leave");
+            core_members_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all servers leave");
         }
     }
-    core_left(c, "left together with all others");
+    core_members_left(c, "left together with all others");
 }
 
 static bool change_leavers(struct ls_core *c, struct ls_config *next)
@@ -155,9 +165,9 @@ static bool change_leavers(struct ls_core *c, struct ls_config *next)
 
 static const char *why_dead(struct ls_core *c, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
-    if (core_is_evicted(c, id)) {
+    if (core_member_requests_is_evicted(c, id)) {
         return "is shut out";
     }
     return p != NULL && core_epoch_is_elsewhere(c, p) ? "has joined another cluster"
@@ -207,13 +217,13 @@ static void log_removals(struct ls_core *c, const struct ls_config *next)
     }
 }
 
-bool core_can_continue(struct ls_core *c, const struct peer *p)
+bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p)
 {
     struct ls_log_pos mine;
 
-    return !p->join_need_state && p->join_pos.index > 0 && p->join_pos.index >= c->base.index &&
-           core_pos_at(c, p->join_pos.index, &mine) &&
-           ls_hash128_equal(mine.chain, p->join_pos.chain);
+    return !p->join.need_state && p->join.pos.index > 0 && p->join.pos.index >= c->base.index &&
+           core_store_pos_at(c, p->join.pos.index, &mine) &&
+           ls_hash128_equal(mine.chain, p->join.pos.chain);
 }
 
 /* Who comes with the address of a member that is not connected stands in its place, with a new
@@ -222,7 +232,7 @@ static void replace_lost(struct ls_core *c, const struct ls_member *m, struct ls
 {
     for (uint32_t i = next->count; i-- > 0;) {
         const struct ls_member old = next->members[i];
-        const struct peer *p = core_peer(c, &old.id);
+        const struct peer *p = core_peers_find(c, &old.id);
         if (m->addr[0] != '\0' && strcmp(old.addr, m->addr) == 0 && (p == NULL || !p->up) &&
             !ls_uuid_equal(&old.id, &m->id) && !ls_uuid_equal(&old.id, &c->me.id)) {
             ls_config_remove(next, &old.id);
@@ -235,19 +245,19 @@ static void replace_lost(struct ls_core *c, const struct ls_member *m, struct ls
 static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 {
     const struct ls_member *old = ls_config_find(next, &p->id);
-    struct ls_member m = p->join_me;
+    struct ls_member m = p->join.member;
 
-    m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_can_continue(c, p)
+    m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
                  : LS_MEMBER_LEARNER;
     m.state = LS_NODE_JOINER;
     m.joined_index = c->last.index + 1;
-    core_staged_forgotten(c, &p->id);
+    core_bulk_forgotten(c, &p->id);
     ls_config_remove(next, &p->id);
     replace_lost(c, &m, next);
     if (!ls_config_add(next, &m)) {
-        core_refuse(c, p, LS_REFUSE_FULL, "the group has as many members as it can have");
-        p->wants_join = false;
+        core_members_refuse(c, p, LS_REFUSE_FULL, "the group has as many members as it can have");
+        p->join.wanted = false;
         return false;
     }
     return true;
@@ -255,7 +265,7 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 
 /* The joiner's index is rebuilt from what is above the commit cut (contract 2.4). False: our log
  * begins behind it, and an index without all of that would decide otherwise than ours (P2). */
-bool core_reach_back(struct ls_core *c, struct ls_log_pos *base)
+bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base)
 {
     if (!c->log.find_seqno(c->log.ctx, c->cut_committed, base)) {
         *base = c->base;
@@ -263,11 +273,11 @@ bool core_reach_back(struct ls_core *c, struct ls_log_pos *base)
     return base->seqno <= c->cut_committed;
 }
 
-void core_ask_again(struct ls_core *c, struct peer *p)
+void core_reconfigure_ask_again(struct ls_core *c, struct peer *p)
 {
-    core_refuse(c, p, LS_REFUSE_HISTORY,
-                "the log does not reach back to the commit cut yet: ask again");
-    p->wants_join = false; /* or each tick would make a view for it */
+    core_members_refuse(c, p, LS_REFUSE_HISTORY,
+                        "the log does not reach back to the commit cut yet: ask again");
+    p->join.wanted = false; /* or each tick would make a view for it */
 }
 
 /* Let in already, so that it holds no cut back any more, but not welcomed yet. */
@@ -275,8 +285,8 @@ static bool is_waiting(const struct ls_config *config, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(config, &p->id);
 
-    return m != NULL && m->incarnation == p->join_me.incarnation && m->role == LS_MEMBER_LEARNER &&
-           m->state == LS_NODE_JOINER;
+    return m != NULL && m->incarnation == p->join.member.incarnation &&
+           m->role == LS_MEMBER_LEARNER && m->state == LS_NODE_JOINER;
 }
 
 static bool change_joiners(struct ls_core *c, struct ls_config *next)
@@ -286,12 +296,14 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        p->wants_join &= !core_is_evicted(c, &p->id); /* it may have asked before that */
-        if (!p->wants_join || !p->up) {
+        p->join.wanted &=
+            !core_member_requests_is_evicted(c, &p->id); /* it may have asked before that */
+        if (!p->join.wanted || !p->up) {
             continue;
         }
-        if (is_waiting(next, p) && !core_can_continue(c, p) && !core_reach_back(c, &base)) {
-            core_ask_again(c, p);
+        if (is_waiting(next, p) && !core_reconfigure_can_continue(c, p) &&
+            !core_reconfigure_reach_back(c, &base)) {
+            core_reconfigure_ask_again(c, p);
         } else {
             changed |= admit(c, p, next);
         }
@@ -307,10 +319,10 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
 
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
-        struct peer *p = core_peer(c, &m->id);
+        struct peer *p = core_peers_find(c, &m->id);
         bool me = ls_uuid_equal(&m->id, &c->me.id);
         if (me ? (c->need_view || c->want_join)
-               : (p != NULL && p->up && p->nonprimary && !p->wants_join &&
+               : (p != NULL && p->up && p->progress.nonprimary && !p->join.wanted &&
                   p->incarnation == m->incarnation)) {
             if (me && c->want_join) {
                 uint8_t role = m->role;
@@ -321,8 +333,9 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
             m->state = LS_NODE_JOINER;
             changed = true;
             if (p != NULL) {
-                p->nonprimary = false; /* one view for one word of it, heard or not after that */
-                core_staged_forgotten(c, &p->id);
+                p->progress.nonprimary =
+                    false; /* one view for one word of it, heard or not after that */
+                core_bulk_forgotten(c, &p->id);
             }
         }
     }
@@ -336,7 +349,7 @@ static void doubt_unmet(struct ls_core *c, struct ls_config *next)
 {
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
-        const struct peer *p = core_peer(c, &m->id);
+        const struct peer *p = core_peers_find(c, &m->id);
         if (!ls_uuid_equal(&m->id, &c->me.id) && ls_node_is_full(m->state) &&
             (p == NULL || p->incarnation != m->incarnation)) {
             m->state = LS_NODE_UNDEFINED;
@@ -354,24 +367,25 @@ static void doubt_unmet(struct ls_core *c, struct ls_config *next)
 static bool holds_enough(struct ls_core *c, struct peer *p, const struct ls_config *next)
 {
     uint32_t total = ls_config_votes(next);
-    uint32_t others = total - core_weight(next, &p->id);
+    uint32_t others = total - core_quorum_weight(next, &p->id);
 
-    if (p->match < c->commit_then) {
-        p->near_us = 0;
-    } else if (p->near_us == 0) {
-        p->near_us = c->now_us;
+    if (p->progress.match < c->leader.commit_then) {
+        p->progress.near_us = 0;
+    } else if (p->progress.near_us == 0) {
+        p->progress.near_us = c->now_us;
     }
-    return p->match >= c->commit ||
-           (p->near_us != 0 && (2 * others > total || c->now_us - p->near_us > NEAR_US));
+    return p->progress.match >= c->commit ||
+           (p->progress.near_us != 0 &&
+            (2 * others > total || c->now_us - p->progress.near_us > NEAR_US));
 }
 
 static bool change_promotions(struct ls_core *c, struct ls_config *next)
 {
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
-        struct peer *p = core_peer(c, &m->id);
+        struct peer *p = core_peers_find(c, &m->id);
         if (m->role == LS_MEMBER_LEARNER && ls_node_is_full(m->state) && p != NULL && p->up &&
-            p->match > 0) {
+            p->progress.match > 0) {
             m->role = LS_MEMBER_VOTER;
             if (holds_enough(c, p, next)) {
                 return true; /* one by one: each is sure to leave the quorum alive */
@@ -396,29 +410,29 @@ static bool can_lead_itself(const struct ls_config *config)
  * learner, once that is committed: a majority that needs its vote for it would wait for ever. */
 static bool can_commit(struct ls_core *c, const struct ls_uuid *id)
 {
-    const struct peer *p = core_peer(c, id);
+    const struct peer *p = core_peers_find(c, id);
 
-    return core_is_heard(c, id) &&
-           (ls_uuid_equal(id, &c->me.id) || (p != NULL && p->match >= c->base.index));
+    return core_reconfigure_is_heard(c, id) &&
+           (ls_uuid_equal(id, &c->me.id) || (p != NULL && p->progress.match >= c->base.index));
 }
 
 /* One change at a time, only after an entry of our own term is committed (rule 8), and only when
  * the members now alive can commit it. */
-void core_manage_members(struct ls_core *c)
+void core_reconfigure_propose(struct ls_core *c)
 {
     struct ls_config next;
     bool is_view;
     bool changed;
 
-    if (c->role == LS_ROLE_LEADER && !core_majority(c, can_commit)) {
-        core_rebase_voters(c);
+    if (c->role == LS_ROLE_LEADER && !core_quorum_majority(c, can_commit)) {
+        core_members_rebase_voters(c);
     }
     if (c->role != LS_ROLE_LEADER || c->pending_index != 0 || c->term_first == 0 ||
         c->commit < c->term_first || c->removed) {
         return;
     }
     if (c->leaving && c->latest.count == 1) {
-        core_left(c, "left as the last member");
+        core_members_left(c, "left as the last member");
         return;
     }
     if (all_leave(c)) {
@@ -441,17 +455,18 @@ void core_manage_members(struct ls_core *c)
         next = c->latest;
         is_view = false;
     }
-    changed = core_change_weights(c, &next);
+    changed = core_member_requests_apply_weights(c, &next);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }
-    if (!core_majority_of(c, &c->old, can_commit) || !core_majority_of(c, &next, can_commit)) {
+    if (!core_quorum_majority_of(c, &c->old, can_commit) ||
+        !core_quorum_majority_of(c, &next, can_commit)) {
         return;
     }
     if (is_view) {
         doubt_unmet(c, &next);
     }
     log_removals(c, &next);
-    core_propose_config(c, &next, is_view, false);
-    core_advance_commit(c);
+    core_members_propose_config(c, &next, is_view, false);
+    core_quorum_advance_commit(c);
 }

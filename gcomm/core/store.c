@@ -1,10 +1,18 @@
 /* Our log as the core sees it, and the configurations, states and cuts that it contains. */
+#include "gcomm/core/store.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/read_index.h"
+#include "gcomm/core/submit.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-bool core_pos_at(struct ls_core *c, uint64_t index, struct ls_log_pos *out)
+bool core_store_pos_at(struct ls_core *c, uint64_t index, struct ls_log_pos *out)
 {
     struct ls_entry e;
 
@@ -26,11 +34,11 @@ bool core_pos_at(struct ls_core *c, uint64_t index, struct ls_log_pos *out)
 
 /* How much of our log we acknowledge: what matches the leader's in this term and, with
  * log.sync=majority, is durable (rules 2 and 19). */
-uint64_t core_self_held(const struct ls_core *c)
+uint64_t core_store_self_held(const struct ls_core *c)
 {
-    uint64_t held = c->role == LS_ROLE_LEADER ? c->last.index
-                    : c->matched.term != 0    ? c->matched.index
-                                              : 0;
+    uint64_t held = c->role == LS_ROLE_LEADER       ? c->last.index
+                    : c->follower.matched.term != 0 ? c->follower.matched.index
+                                                    : 0;
     if (c->params.sync_majority && c->log_held < held) {
         held = c->log_held;
     }
@@ -163,7 +171,7 @@ static void recompute(struct ls_core *c)
     }
 }
 
-void core_append(struct ls_core *c, struct ls_entry *e)
+void core_store_append(struct ls_core *c, struct ls_entry *e)
 {
     struct ls_action *a;
 
@@ -175,20 +183,21 @@ void core_append(struct ls_core *c, struct ls_entry *e)
         c->term_first = e->index;
     }
     if (!note_control(c, e)) {
-        core_left(c,
-                  "a control entry of the log cannot be read: this node cannot follow the group");
+        core_members_left(
+            c, "a control entry of the log cannot be read: this node cannot follow the group");
     }
-    core_submissions_appended(c, e);
+    core_submit_appended(c, e);
 }
 
-void core_truncate(struct ls_core *c, uint64_t index)
+void core_store_truncate(struct ls_core *c, uint64_t index)
 {
     struct ls_log_pos keep;
 
     LS_ASSERT(index > c->commit);
-    if (!core_pos_at(c, index - 1, &keep)) {
-        core_left(c, "the log cannot be read where it is to be cut: this node cannot follow the "
-                     "group");
+    if (!core_store_pos_at(c, index - 1, &keep)) {
+        core_members_left(
+            c, "the log cannot be read where it is to be cut: this node cannot follow the "
+               "group");
         return;
     }
     core_act(c, LS_ACT_TRUNCATE)->u.index = index;
@@ -207,7 +216,7 @@ void core_truncate(struct ls_core *c, uint64_t index)
     }
     c->controls_moved = true;
     recompute(c);
-    core_submissions_truncated(c, index);
+    core_submit_truncated(c, index);
 }
 
 static void drop_controls(struct ls_core *c, size_t count)
@@ -243,7 +252,7 @@ static void commit_controls(struct ls_core *c, uint64_t index)
                 c->old = c->committed;
             }
             /* the callee must not touch the list of controls' head: it may only append to it */
-            core_config_committed(c, &before, k.index);
+            core_members_config_committed(c, &before, k.index);
         } else if (k.type == LS_ENTRY_STATE) {
             apply_state(&c->committed, &k.u.state);
             if (c->pending_index == 0) {
@@ -261,34 +270,34 @@ static void commit_controls(struct ls_core *c, uint64_t index)
     }
 }
 
-void core_act_commit(struct ls_core *c)
+void core_store_act_commit(struct ls_core *c)
 {
     core_act(c, LS_ACT_COMMIT)->u.index = c->commit;
     c->commit_told = c->commit;
 }
 
-void core_set_commit(struct ls_core *c, uint64_t index)
+void core_store_set_commit(struct ls_core *c, uint64_t index)
 {
     LS_ASSERT(index > c->commit && index <= c->last.index);
     c->commit = index;
-    core_submissions_committed(c, index);
+    core_submit_committed(c, index);
     if (c->control_count > 0 && c->controls[0].index <= index) {
         commit_controls(c, index);
     }
     if (!c->want_join) { /* else WELCOME comes first, and the COMMIT right behind it */
-        core_act_commit(c);
+        core_store_act_commit(c);
     }
     if (c->removed) {
         if (c->role == LS_ROLE_FOLLOWER) {
             core_follower_flush(c); /* rule 8: we may know of the commit before the leader does */
         }
-        core_left(c, "left the group");
+        core_members_left(c, "left the group");
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
-        c->append_due = true;
+        c->leader.append_due = true;
     }
-    core_read_progress(c);
+    core_read_index_progress(c);
 }
 
 static void set_committed(struct ls_core *c, const struct ls_config *config, uint64_t index,
@@ -300,12 +309,12 @@ static void set_committed(struct ls_core *c, const struct ls_config *config, uin
     recompute(c);
 }
 
-void core_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
+void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
 {
     set_committed(c, config, index, c->control_count);
 }
 
-void core_catch_up_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
+void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
 {
     size_t passed = 0;
 
@@ -323,7 +332,7 @@ void core_catch_up_config(struct ls_core *c, const struct ls_config *config, uin
 }
 
 /* The host purges its log without a word. */
-void core_refresh_base(struct ls_core *c)
+void core_store_refresh_base(struct ls_core *c)
 {
     struct ls_log_pos base = c->log.base(c->log.ctx);
 
@@ -455,7 +464,8 @@ static uint64_t find_position(struct ls_core *c, int64_t seqno)
 
 /* Brings the state from the stored log: the context at its base, then the control entries. What is
  * not known to be committed stays pending; the next leader's first entry settles it. */
-enum ls_rc core_load(struct ls_core *c, const struct ls_core_start *start, struct ls_error *err)
+enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
+                           struct ls_error *err)
 {
     c->base = start->base;
     c->last = start->last;
@@ -492,7 +502,7 @@ enum ls_rc core_load(struct ls_core *c, const struct ls_core_start *start, struc
             return ls_error_set(err, LS_E_CORRUPT, "log entry %llu cannot be read",
                                 (unsigned long long)i);
         }
-        core_staged_loaded(c, &e);
+        core_bulk_loaded(c, &e);
         if (!note_control(c, &e)) {
             return ls_error_set(err, LS_E_CORRUPT, "control entry %llu of the log cannot be read",
                                 (unsigned long long)i);
@@ -505,14 +515,14 @@ enum ls_rc core_load(struct ls_core *c, const struct ls_core_start *start, struc
     return LS_OK;
 }
 
-void core_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
-                    const struct ls_config *config, uint64_t config_index)
+void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
+                          const struct ls_config *config, uint64_t config_index)
 {
     struct ls_action *a;
     void *context = core_scratch(c, LS_CORE_CONTEXT_MAX);
     size_t size;
 
-    core_submissions_truncated(c, 0);
+    core_submit_truncated(c, 0);
     c->base = *base;
     c->last = *base;
     c->commit = base->index;
@@ -521,12 +531,12 @@ void core_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cu
     c->delivered = base->index;
     c->log_held = base->index;
     c->term_first = 0;
-    c->matched = (struct ls_log_pos){0};
+    c->follower.matched = (struct ls_log_pos){0};
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].acked = 0; /* counts again once our log has come so far */
     }
     c->cut_committed = cut;
-    core_adopt_config(c, config, config_index);
+    core_store_adopt_config(c, config, config_index);
     size = context_put(c, context, LS_CORE_CONTEXT_MAX);
     LS_ASSERT(size > 0);
     a = core_act(c, LS_ACT_RESET);

@@ -6,14 +6,22 @@
  * submissions of its own term, and each id once (a window above the origin's lowest unsettled id):
  * so nothing is ordered twice, and nothing is lost by a change of leader.
  * A big one is ordered by the same rule, its payload goes apart (bulk.c). */
+#include "gcomm/core/submit.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/store.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 static struct window *window_of(struct ls_core *c, uint64_t id)
 {
-    return &c->subs[core_is_big_id(id)];
+    return &c->submit.windows[core_is_big_id(id)];
 }
 
 static struct submission *slot(const struct window *w, uint64_t id)
@@ -32,7 +40,7 @@ static struct submission *find(struct ls_core *c, uint64_t id)
 static struct submission *next(struct ls_core *c, uint64_t *id)
 {
     for (int i = core_is_big_id(*id); i < 2; i++) {
-        struct window *w = &c->subs[i];
+        struct window *w = &c->submit.windows[i];
         for (uint64_t n = *id >= w->low ? *id + 1 : w->low; n < w->next; n++) {
             if (slot(w, n)->id == n) {
                 *id = n;
@@ -43,15 +51,15 @@ static struct submission *next(struct ls_core *c, uint64_t *id)
     return NULL;
 }
 
-bool core_submissions_create(struct ls_core *c)
+bool core_submit_create(struct ls_core *c)
 {
     for (int i = 0; i < 2; i++) {
-        struct window *w = &c->subs[i];
+        struct window *w = &c->submit.windows[i];
         w->size = i == 0 ? LS_CORE_MAX_PENDING : LS_CORE_MAX_BIG;
         w->ring = calloc(w->size, sizeof(*w->ring));
         w->low = w->next = i == 0 ? 1 : LS_CORE_BIG_ID;
     }
-    return c->subs[0].ring != NULL && c->subs[1].ring != NULL;
+    return c->submit.windows[0].ring != NULL && c->submit.windows[1].ring != NULL;
 }
 
 static void clear(struct submission *s)
@@ -61,10 +69,10 @@ static void clear(struct submission *s)
     memset(s, 0, sizeof(*s));
 }
 
-void core_submissions_destroy(struct ls_core *c)
+void core_submit_destroy(struct ls_core *c)
 {
     for (int i = 0; i < 2; i++) {
-        struct window *w = &c->subs[i];
+        struct window *w = &c->submit.windows[i];
         for (uint64_t id = w->low; w->ring != NULL && id < w->next; id++) {
             clear(slot(w, id));
         }
@@ -83,7 +91,7 @@ static void settle(struct ls_core *c, struct submission *s)
 {
     struct window *w = window_of(c, s->id);
 
-    c->given_up -= s->given_up;
+    c->submit.cancelled -= s->given_up;
     clear(s);
     skip_settled(w);
 }
@@ -101,7 +109,7 @@ static struct ls_sub_id own_id(const struct ls_core *c, uint64_t id)
 uint64_t ls_core_next_id(const struct ls_core *core, uint8_t entry_type, uint64_t size)
 {
     bool big = entry_type == LS_ENTRY_WRITESET && size > core->params.big_bytes;
-    const struct window *w = &core->subs[big];
+    const struct window *w = &core->submit.windows[big];
 
     return w->next - w->low < w->size ? w->next : 0;
 }
@@ -149,7 +157,7 @@ static void spread(struct ls_core *c, struct submission *s, struct spread *k)
 /* Longer each time: who has no room for it would be sent gigabytes again and again. */
 static bool is_overdue(const struct ls_core *c, const struct submission *s, const struct spread *k)
 {
-    int64_t patience_us = SPREAD_PATIENCE_US + 4 * (int64_t)s->size;
+    int64_t patience_us = BULK_PATIENCE_US + 4 * (int64_t)s->size;
 
     patience_us *= 1 << (k->times < 4 ? k->times - 1 : 3);
     return c->now_us - k->sent_us > patience_us;
@@ -158,7 +166,7 @@ static bool is_overdue(const struct ls_core *c, const struct submission *s, cons
 static void spread_to_members(struct ls_core *c, struct submission *s)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
-        const struct peer *p = core_peer(c, &c->latest.members[i].id);
+        const struct peer *p = core_peers_find(c, &c->latest.members[i].id);
         struct spread *k = p != NULL && p->up ? spread_find(s, &p->id) : NULL;
         if (k != NULL && !k->held && (k->times == 0 || is_overdue(c, s, k))) {
             spread(c, s, k);
@@ -167,14 +175,14 @@ static void spread_to_members(struct ls_core *c, struct submission *s)
 }
 
 /* What another node says of one of ours: that it holds it, or that it asks for it. */
-void core_own_held(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
+void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
 {
     struct submission *own =
         m->u.submit.sub.incarnation == c->me.incarnation ? find(c, m->u.submit.sub.id) : NULL;
     struct spread *to = own != NULL && own->spread != NULL ? spread_find(own, &p->id) : NULL;
 
     if (own == NULL && m->u.submit.size == 0) {
-        core_send_about(c, &m->u.submit.sub, &p->id, false);
+        core_bulk_send_about(c, &m->u.submit.sub, &p->id, false);
     } else if (to != NULL && m->term == c->term) {
         to->held = m->u.submit.size != 0 || m->u.submit.low != 0;
         if (m->u.submit.size == 0 && to->held) {
@@ -192,19 +200,19 @@ static void abandon(struct ls_core *c, struct submission *s)
 {
     struct ls_sub_id sub = own_id(c, s->id);
 
-    core_staged_forget(c, &sub);
+    core_bulk_forget(c, &sub);
     reject(c, s->id);
     settle(c, s);
 }
 
-void core_respread(struct ls_core *c, const struct ls_uuid *to, bool fresh)
+void core_submit_bulk_resend(struct ls_core *c, const struct ls_uuid *to, bool fresh)
 {
     struct submission *s;
     uint64_t id = 0;
 
     while ((s = next(c, &id)) != NULL) {
         struct spread *k = wants_spread(c, s) ? spread_find(s, to) : NULL;
-        if (k != NULL && (fresh || !k->held) && core_is_member(c, to)) {
+        if (k != NULL && (fresh || !k->held) && core_peers_is_member(c, to)) {
             k->times = 0;
             spread(c, s, k);
         }
@@ -213,15 +221,15 @@ void core_respread(struct ls_core *c, const struct ls_uuid *to, bool fresh)
 
 /* Members come and go, connections break, and who took the origin for gone drops what it sent:
  * whoever should hold a payload and did not say so in time gets it again. */
-void core_spread_tick(struct ls_core *c)
+void core_submit_bulk_tick(struct ls_core *c)
 {
     struct submission *s;
     uint64_t id = 0;
 
-    if (c->now_us - c->spread_us < SPREAD_CHECK_US) {
+    if (c->now_us - c->submit.bulk_check_us < BULK_CHECK_US) {
         return;
     }
-    c->spread_us = c->now_us;
+    c->submit.bulk_check_us = c->now_us;
     while ((s = next(c, &id)) != NULL) {
         if (wants_spread(c, s)) {
             spread_to_members(c, s);
@@ -246,7 +254,7 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
     }
     s->sent_term = c->term;
     if (core_is_big_id(s->id)) {
-        core_staged_asked(c, &id, s->size, s->hash);
+        core_bulk_asked(c, &id, s->size, s->hash);
         return;
     }
     if (payload == NULL && s->state != NULL) {
@@ -255,7 +263,8 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
         memcpy(copy, s->state, s->size);
         payload = copy;
     }
-    core_propose(c, (enum ls_entry_type)s->type, &id, flags_of(s->type), s->size, s->hash, payload);
+    core_leader_propose(c, (enum ls_entry_type)s->type, &id, flags_of(s->type), s->size, s->hash,
+                        payload);
 }
 
 static void send_own(struct ls_core *c, struct submission *s)
@@ -263,7 +272,7 @@ static void send_own(struct ls_core *c, struct submission *s)
     struct ls_msg *m;
 
     s->sent_term = c->term;
-    m = core_send(c, &c->leader, LS_MSG_SUBMIT);
+    m = core_send(c, &c->leader_id, LS_MSG_SUBMIT);
     m->u.submit.sub = own_id(c, s->id);
     m->u.submit.low = window_of(c, s->id)->low;
     m->u.submit.entry_type = s->type;
@@ -276,11 +285,11 @@ static void send_own(struct ls_core *c, struct submission *s)
 /* Whether the leader's log is known to us up to its first entry of this term. */
 static bool synced_with_leader(const struct ls_core *c)
 {
-    return c->role == LS_ROLE_FOLLOWER && !ls_uuid_is_zero(&c->leader) &&
-           c->matched.term == c->term;
+    return c->role == LS_ROLE_FOLLOWER && !ls_uuid_is_zero(&c->leader_id) &&
+           c->follower.matched.term == c->term;
 }
 
-void core_on_submit_event(struct ls_core *c, const struct ls_event *ev)
+void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
 {
     uint64_t id = ev->u.submit.id;
     struct window *w = window_of(c, id);
@@ -314,7 +323,7 @@ void core_on_submit_event(struct ls_core *c, const struct ls_event *ev)
     } else if (synced_with_leader(c)) {
         send_own(c, s);
     } else {
-        c->submitted_term = 0; /* it goes once the leader's log is known, in this term, too */
+        c->submit.sent_term = 0; /* it goes once the leader's log is known, in this term, too */
     }
 }
 
@@ -322,13 +331,13 @@ void core_on_submit_event(struct ls_core *c, const struct ls_event *ev)
  * by a leader that comes after ours, until an entry of a later term is committed: that one is in
  * the log of every leader to come, and so is what is ahead of it, which is what we have (Ongaro's
  * thesis, 3.6.2). Only then has it not happened. */
-void core_given_up_tick(struct ls_core *c)
+void core_submit_cancelled_tick(struct ls_core *c)
 {
     struct ls_log_pos decided;
     struct submission *s;
     uint64_t id = 0;
 
-    if (c->given_up == 0 || !core_pos_at(c, c->commit, &decided)) {
+    if (c->submit.cancelled == 0 || !core_store_pos_at(c, c->commit, &decided)) {
         return;
     }
     while ((s = next(c, &id)) != NULL) {
@@ -338,7 +347,7 @@ void core_given_up_tick(struct ls_core *c)
     }
 }
 
-void core_on_give_up(struct ls_core *c, uint64_t id)
+void core_submit_on_cancel(struct ls_core *c, uint64_t id)
 {
     struct submission *s = find(c, id);
 
@@ -346,29 +355,29 @@ void core_on_give_up(struct ls_core *c, uint64_t id)
         return;
     }
     s->given_up = true;
-    c->given_up++;
+    c->submit.cancelled++;
     if (s->sent_term == 0) {
         abandon(c, s);
     }
 }
 
 /* After a change of leader, and when connections were lost: what is not in the log goes again. */
-void core_resubmit(struct ls_core *c)
+void core_submit_resend(struct ls_core *c)
 {
     bool lead = c->role == LS_ROLE_LEADER;
     struct submission *s;
     uint64_t id = 0;
 
-    if (c->submitted_term == c->term || (!lead && !synced_with_leader(c))) {
+    if (c->submit.sent_term == c->term || (!lead && !synced_with_leader(c))) {
         return;
     }
-    c->submitted_term = c->term;
+    c->submit.sent_term = c->term;
     while ((s = next(c, &id)) != NULL) {
         if (s->index != 0) {
             continue;
         }
         if (s->given_up && s->sent_term != c->term) {
-            continue; /* core_given_up_tick() */
+            continue; /* core_submit_cancelled_tick() */
         }
         if (lead) {
             order_own(c, s, NULL); /* the host finds the bytes by the id */
@@ -376,12 +385,12 @@ void core_resubmit(struct ls_core *c)
             send_own(c, s);
         }
     }
-    core_staged_tell(c);
+    core_bulk_report(c);
 }
 
-uint64_t core_big_bytes_waiting(struct ls_core *c)
+uint64_t core_submit_big_bytes_waiting(struct ls_core *c)
 {
-    uint64_t bytes = core_staged_bytes(c);
+    uint64_t bytes = core_bulk_bytes(c);
     const struct submission *s;
     uint64_t id = 0;
 
@@ -391,7 +400,7 @@ uint64_t core_big_bytes_waiting(struct ls_core *c)
     return bytes;
 }
 
-void core_submissions_new_term(struct ls_core *c)
+void core_submit_new_term(struct ls_core *c)
 {
     struct submission *s;
     uint64_t id = 0;
@@ -401,33 +410,35 @@ void core_submissions_new_term(struct ls_core *c)
             s->spread[i].held = false; /* who still holds it tells the new leader and us */
         }
     }
-    core_staged_new_term(c);
+    core_bulk_new_term(c);
 }
 
-void core_submissions_appended(struct ls_core *c, const struct ls_entry *e)
+void core_submit_appended(struct ls_core *c, const struct ls_entry *e)
 {
-    core_staged_appended(c, e);
+    core_bulk_appended(c, e);
     if (ls_uuid_equal(&e->sub.origin, &c->me.id) && e->sub.incarnation == c->me.incarnation &&
         e->sub.id != 0) {
         struct submission *s = find(c, e->sub.id);
         if (e->sub.id >= window_of(c, e->sub.id)->next ||
             (s != NULL && s->hash != e->payload_hash)) {
             /* Under ids that come again what is new would be taken for what was ordered then. */
-            core_failed(c, "the group has write-sets of this process that it knows nothing of: its "
-                           "machine has gone back to a snapshot with what was in memory");
+            core_members_failed(
+                c, "the group has write-sets of this process that it knows nothing of: its "
+                   "machine has gone back to a snapshot with what was in memory");
         } else if (s != NULL && s->index == 0) { /* a faulty leader may order one twice */
-            LS_ASSERT(c->own_count < OWN_MAX);
+            LS_ASSERT(c->submit.own_count < OWN_MAX);
             s->index = e->index;
-            c->own[(c->own_head + c->own_count++) % OWN_MAX] =
+            c->submit.own[(c->submit.own_head + c->submit.own_count++) % OWN_MAX] =
                 (struct own_in_log){.index = e->index, .id = e->sub.id};
         }
     }
 }
 
-void core_submissions_truncated(struct ls_core *c, uint64_t index)
+void core_submit_truncated(struct ls_core *c, uint64_t index)
 {
-    while (c->own_count > 0) {
-        const struct own_in_log *o = &c->own[(c->own_head + c->own_count - 1) % OWN_MAX];
+    while (c->submit.own_count > 0) {
+        const struct own_in_log *o =
+            &c->submit.own[(c->submit.own_head + c->submit.own_count - 1) % OWN_MAX];
         struct submission *s = find(c, o->id);
         if (o->index < index) {
             break;
@@ -435,28 +446,28 @@ void core_submissions_truncated(struct ls_core *c, uint64_t index)
         if (s != NULL) {
             s->index = 0;
         }
-        c->own_count--;
-        c->submitted_term = 0;
+        c->submit.own_count--;
+        c->submit.sent_term = 0;
     }
-    core_staged_truncated(c, index);
+    core_bulk_truncated(c, index);
 }
 
-void core_submissions_committed(struct ls_core *c, uint64_t index)
+void core_submit_committed(struct ls_core *c, uint64_t index)
 {
-    while (c->own_count > 0 && c->own[c->own_head].index <= index) {
-        struct submission *s = find(c, c->own[c->own_head].id);
+    while (c->submit.own_count > 0 && c->submit.own[c->submit.own_head].index <= index) {
+        struct submission *s = find(c, c->submit.own[c->submit.own_head].id);
         if (s != NULL) {
             settle(c, s);
         }
-        c->own_head = (c->own_head + 1) % OWN_MAX;
-        c->own_count--;
+        c->submit.own_head = (c->submit.own_head + 1) % OWN_MAX;
+        c->submit.own_count--;
     }
-    core_staged_committed(c, index);
+    core_bulk_committed(c, index);
 }
 
 /* Rule 5: with the component goes the knowledge of what became of them. Those that are in some log
  * may still be ordered: they are applied as if remote then. */
-void core_submissions_unknown(struct ls_core *c)
+void core_submit_unknown(struct ls_core *c)
 {
     struct submission *s;
     uint64_t id = 0;
@@ -465,16 +476,16 @@ void core_submissions_unknown(struct ls_core *c)
         clear(s);
     }
     for (int i = 0; i < 2; i++) {
-        c->subs[i].low = c->subs[i].next;
+        c->submit.windows[i].low = c->submit.windows[i].next;
     }
-    c->given_up = 0;
-    c->own_count = 0;
-    core_staged_unknown(c);
+    c->submit.cancelled = 0;
+    c->submit.own_count = 0;
+    core_bulk_unknown(c);
 }
 
 /* ---- the leader takes them ---- */
 
-void core_forget_ids(struct peer *p)
+void core_submit_forget_ids(struct peer *p)
 {
     memset(p->low, 0, sizeof(p->low));
     memset(p->seen, 0, sizeof(p->seen));
@@ -509,13 +520,13 @@ static bool accept_id(struct peer *p, const struct ls_msg *m)
     return true;
 }
 
-void core_on_submit(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_submit_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     uint8_t type = m->u.submit.entry_type;
     bool big = (m->u.submit.entry_flags & LS_EF_BIG) != 0;
 
     if (big != core_is_big_id(m->u.submit.sub.id) || c->role != LS_ROLE_LEADER ||
-        m->term != c->term || !core_is_of_member(c, &m->u.submit.sub) ||
+        m->term != c->term || !core_bulk_is_of_member(c, &m->u.submit.sub) ||
         !ls_uuid_equal(&m->u.submit.sub.origin, &p->id) ||
         (type != LS_ENTRY_WRITESET && type != LS_ENTRY_STATE && type != LS_ENTRY_SST_REQUEST &&
          type != LS_ENTRY_VOTE)) {
@@ -538,9 +549,9 @@ void core_on_submit(struct ls_core *c, struct peer *p, const struct ls_msg *m)
         return;
     }
     if (big) {
-        core_staged_asked(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
+        core_bulk_asked(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
         return;
     }
-    core_propose(c, (enum ls_entry_type)type, &m->u.submit.sub, flags_of(type), m->u.submit.size,
-                 m->u.submit.payload_hash, m->u.submit.payload);
+    core_leader_propose(c, (enum ls_entry_type)type, &m->u.submit.sub, flags_of(type),
+                        m->u.submit.size, m->u.submit.payload_hash, m->u.submit.payload);
 }

@@ -1,0 +1,23 @@
+/* The log as the core sees it: entries, configurations and the commit index. */
+#ifndef LS_CORE_STORE_H
+#define LS_CORE_STORE_H
+
+#include "gcomm/core/internal.h"
+
+bool core_store_pos_at(struct ls_core *c, uint64_t index, struct ls_log_pos *out);
+void core_store_append(struct ls_core *c, struct ls_entry *e);
+void core_store_refresh_base(struct ls_core *c);
+void core_store_truncate(struct ls_core *c, uint64_t index);
+void core_store_set_commit(struct ls_core *c, uint64_t index);
+void core_store_act_commit(struct ls_core *c);
+void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
+                          const struct ls_config *config, uint64_t config_index);
+/* What is committed from now on: nothing that our log holds counts beside it. */
+void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
+/* What is committed up to this place of our log, which may hold more behind it already. */
+void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
+enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
+                           struct ls_error *err);
+uint64_t core_store_self_held(const struct ls_core *c);
+
+#endif
