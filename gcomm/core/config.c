@@ -72,8 +72,8 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 static enum ls_rc newer(uint32_t version, uint32_t known, struct ls_error *err)
 {
     return ls_error_set(err, LS_E_VERSION,
-                        "the group writes records of version %u, this node knows %u: start a newer "
-                        "version of Lockstep here",
+                        "the cluster writes records of version %u, this node supports up to %u. "
+                        "Upgrade Lockstep on this node",
                         version, known);
 }
 
@@ -106,18 +106,18 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 || out->view > LS_COUNT_MAX) {
         out->count = 0;
         return ls_error_set(err, LS_E_CORRUPT,
-                            "configuration record is cut short, too large or impossible");
+                            "configuration record is truncated, too large or invalid");
     }
     for (uint32_t i = 0; i < out->count; i++) {
         if (!ls_member_decode(&r, &out->members[i])) {
-            return ls_error_set(err, LS_E_CORRUPT, "configuration record: member %u is damaged", i);
+            return ls_error_set(err, LS_E_CORRUPT, "configuration record: member %u is corrupt", i);
         }
         if (i > 0 && ls_uuid_compare(&out->members[i - 1].id, &out->members[i].id) >= 0) {
             return ls_error_set(err, LS_E_CORRUPT, "configuration record: members out of order");
         }
     }
     if (ls_reader_left(&r) != 0) {
-        return ls_error_set(err, LS_E_CORRUPT, "configuration record has bytes at its end");
+        return ls_error_set(err, LS_E_CORRUPT, "configuration record has trailing bytes");
     }
     return LS_OK;
 }
@@ -147,8 +147,8 @@ enum ls_rc ls_member_state_decode(const void *data, size_t size, struct ls_membe
     out->seqno = ls_get_i64(&r);
     if (r.failed || version != STATE_VERSION || out->state > LS_NODE_ERROR ||
         ls_reader_left(&r) != 0) {
-        return ls_error_set(err, LS_E_CORRUPT, "member state record is damaged or of version %u",
-                            version);
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "member state record is corrupt or of unknown version %u", version);
     }
     return LS_OK;
 }
@@ -167,8 +167,8 @@ enum ls_rc ls_cut_decode(const void *data, size_t size, int64_t *out, struct ls_
 
     *out = ls_get_i64(&r);
     if (r.failed || version != CUT_VERSION || *out < 0 || ls_reader_left(&r) != 0) {
-        return ls_error_set(err, LS_E_CORRUPT, "commit cut record is damaged or of version %u",
-                            version);
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "commit cut record is corrupt or of unknown version %u", version);
     }
     return LS_OK;
 }

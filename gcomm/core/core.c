@@ -116,7 +116,7 @@ static bool is_stranger(struct ls_core *c, struct peer *p)
     if (c->role != LS_ROLE_LEADER || core_peers_is_member(c, &p->id)) {
         return false;
     }
-    core_members_refuse(c, p, LS_REFUSE_REMOVED, "you are not a member of the group (any more)");
+    core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node is not a member of the cluster");
     return true;
 }
 
@@ -216,8 +216,10 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_leader_on_spare(c, p, m);
         break;
     default:
-        core_log(c, LS_LOGGER_WARN, "message of unknown type %u from %s ignored", m->type,
-                 LS_UUID_STR(from));
+        core_log(c, LS_LOGGER_WARN,
+                 "Ignoring a message of unknown type %u from node %s. Check that all nodes run "
+                 "compatible versions of Lockstep",
+                 m->type, LS_UUID_STR(from));
         break;
     }
 }
@@ -345,7 +347,8 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_REFORM:
         if (c->primary) {
-            core_log(c, LS_LOGGER_INFO, "this node is in a primary component already");
+            core_log(c, LS_LOGGER_INFO,
+                     "pc.bootstrap has no effect: this node is in a primary component already");
         } else {
             core_epoch_reform(c);
         }

@@ -96,8 +96,9 @@ void core_ddl_recovery_tick(struct ls_core *c)
         return;
     }
     core_log(c, LS_LOGGER_WARN,
-             "all members died in the middle of a statement that runs on all nodes (DDL), and none "
-             "has it whole: this node runs it again, and the others copy its data");
+             "All nodes crashed during a DDL statement, and none is known to have completed it. "
+             "This node is the recovery source: it executes the statement again, and the other "
+             "nodes receive an SST from it");
     c->need_state = false;
     c->ddl.chosen = true;
     core_election_reset(c);

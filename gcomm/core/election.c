@@ -385,8 +385,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     if (leader_alive && !granted && p != NULL && !core_peers_is_member(c, from)) {
         /* It may not know the leader, which came after its removal, so that nobody else tells it.
          */
-        core_members_refuse(c, p, LS_REFUSE_REMOVED,
-                            "you are not a member of the group (any more)");
+        core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node is not a member of the cluster");
     }
     r = core_send(c, from, LS_MSG_VOTE_RESP);
     r->term = granted && m->u.vote.pre ? m->term : c->term;
@@ -442,7 +441,9 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
     } else if (!core_store_pos_at(c, pos->index, &mine)) {
         return;
     } else if (!ls_hash128_equal(mine.chain, pos->chain)) {
-        core_log(c, LS_LOGGER_ERROR, "candidate %s has another history at entry %llu",
+        core_log(c, LS_LOGGER_ERROR,
+                 "Candidate %s has diverged from this node at log entry %llu and gets no entries "
+                 "from it. If no leader is elected, bootstrap the node with the right data",
                  LS_UUID_STR(from), (unsigned long long)pos->index);
         return;
     }
@@ -490,7 +491,10 @@ void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, con
     if (!core_follower_prev_fits(c, &m->u.append.prev) ||
         !core_follower_take_entries(c, m, false, &need_payload)) {
         if (c->role != LS_ROLE_LEFT) {
-            core_log(c, LS_LOGGER_WARN, "cannot adopt the log of %s", LS_UUID_STR(from));
+            core_log(c, LS_LOGGER_WARN,
+                     "Cannot adopt the log of node %s: its entries do not fit this node's log. The "
+                     "election starts again",
+                     LS_UUID_STR(from));
             core_follower_become(c, &ls_uuid_zero);
         }
         return;

@@ -174,17 +174,19 @@ static void warn_of_twin(struct ls_core *c, const struct peer *p)
 
     if (!core_epoch_is_elsewhere(c, p)) {
         core_log(c, LS_LOGGER_ERROR,
-                 "%s belongs to another primary component of this cluster (epoch %llu, ours %llu): "
-                 "stop the servers of one of the two and start them again; what was written there "
-                 "since they parted is given up",
+                 "Split brain: node %s is in another primary component of this cluster (epoch "
+                 "%llu; this node: epoch %llu, seqno %lld). Both accept writes. Stop all nodes of "
+                 "one component and start them again: the transactions committed there since the "
+                 "split will be lost",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
-                 (unsigned long long)mine.number);
+                 (unsigned long long)mine.number, (long long)c->last.seqno);
     } else {
-        core_log(c, LS_LOGGER_ERROR,
-                 "another cluster has this name (%s, ours %s): stop one of the two, remove "
-                 "grastate.dat there and start it without --wsrep-new-cluster, what was written "
-                 "there is given up, or change its wsrep_cluster_name",
-                 LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&mine.group));
+        core_log(
+            c, LS_LOGGER_ERROR,
+            "Another cluster has this name (state UUID %s; this cluster: %s, seqno %lld). Change "
+            "the wsrep_cluster_name of one. Or, to merge them, stop one, remove grastate.dat on "
+            "its nodes and start them without --wsrep-new-cluster: all its data will be lost",
+            LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&mine.group), (long long)c->last.seqno);
     }
 }
 
@@ -227,8 +229,9 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
     if (core_epoch_outlived(c) &&
         (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP)) {
         core_log(c, LS_LOGGER_INFO,
-                 "%s belongs to epoch %llu of this cluster, this node only to %llu: it forms no "
-                 "component without the other, but joins it",
+                 "Node %s is in epoch %llu of this cluster, this node in epoch %llu: the cluster "
+                 "was bootstrapped without this node, which will join it instead of forming a "
+                 "primary component",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
                  (unsigned long long)c->latest.epoch);
         core_follower_become(c, &ls_uuid_zero);
@@ -339,19 +342,19 @@ static bool is_formed(struct ls_core *c)
 static bool may_reform(struct ls_core *c, const char **why)
 {
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || c->leaving) {
-        *why = "it is not connected to the group";
+        *why = "it is not connected to the cluster";
     } else if (later_is_known(c)) {
-        *why = "another node belongs to a later epoch: this one will join it";
+        *why = "another node is in a later epoch (it was bootstrapped), and this node will join it";
     } else if (is_formed(c)) {
-        *why = "a node that can be reached is in one: mend the connections between the others and "
-               "this one, and it is let in";
+        *why = "a reachable node is in one already. Fix the connections between this node and the "
+               "other nodes; it then rejoins automatically";
     } else if (ls_config_find(&c->latest, &c->me.id) == NULL) {
-        *why = "the others had removed it: ask one that they had not. If there is none with data, "
-               "stop "
-               "this server, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
-               "galera_new_cluster";
+        *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
+               "such node has data, stop this server, set safe_to_bootstrap: 1 in its grastate.dat "
+               "and start it with galera_new_cluster";
     } else if (!core_epoch_may_reform(c)) {
-        *why = "its data are not complete, or it holds none: ask a node that was a full member";
+        *why = "its data is incomplete, or it is an arbitrator. Set pc.bootstrap on a node that "
+               "was Synced";
     } else {
         return true;
     }
@@ -377,13 +380,13 @@ void core_epoch_reform(struct ls_core *c)
     if (!may_reform(c, &why)) {
         c->epoch.highest = highest;
         c->epoch.overridden = given_up;
-        core_log(c, LS_LOGGER_WARN, "this node cannot form a primary component: %s", why);
+        core_log(c, LS_LOGGER_WARN, "This node cannot form a primary component: %s", why);
         return;
     }
     if (c->epoch.reform_until_us == 0) {
-        core_log(c, LS_LOGGER_INFO,
-                 "forming a primary component of the members that can be reached, without a "
-                 "majority of the last one");
+        core_log(
+            c, LS_LOGGER_INFO,
+            "Forcing a primary component of the reachable nodes, without a quorum of the last one");
     }
     c->epoch.reform_until_us = c->now_us + REFORM_PATIENCE_US;
     core_election_campaign_reform(c);
@@ -396,7 +399,10 @@ void core_epoch_reform_tick(struct ls_core *c)
         return;
     }
     if (c->now_us >= c->epoch.reform_until_us || core_epoch_outlived(c)) {
-        core_log(c, LS_LOGGER_WARN, "no primary component could be formed");
+        core_log(c, LS_LOGGER_WARN,
+                 "Failed to force a primary component: the attempt timed out, or another node was "
+                 "bootstrapped meanwhile. This node is non-primary. Check wsrep_cluster_status on "
+                 "all nodes before you set pc.bootstrap again");
         c->epoch.reform_until_us = 0;
         if (c->primary) {
             core_members_nonprimary(c);
@@ -487,9 +493,10 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
         return false;
     }
     core_log(c, LS_LOGGER_WARN,
-             "%s can be reached and has more than this node: no primary component is formed here. "
-             "Form it there, or stop that one first if its data are to go",
-             LS_UUID_STR(&better->id));
+             "Not forming a primary component: node %s has newer data (its log ends at seqno %lld, "
+             "this component's at %lld). Set pc.bootstrap on that node. If you stop it and retry "
+             "here, the transactions that only it has will be lost",
+             LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno, (long long)best.seqno);
     c->epoch.reform_until_us = 0;
     c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
     if (c->primary) {

@@ -110,8 +110,8 @@ static void note_verdict(struct ls_core *c, const struct ls_entry *e)
         return;
     }
     core_log(c, LS_LOGGER_INFO,
-             "entry %llu came without its verdict, which cannot be found here: asking to be let in "
-             "again",
+             "Log entry %llu arrived without its certification result, which this node cannot "
+             "compute. Rejoining the cluster",
              (unsigned long long)e->index);
     if (c->primary) {
         core_members_nonprimary(c);
@@ -237,10 +237,14 @@ static bool history_differs(struct ls_core *c, const struct ls_msg *m)
 static void give_up_history(struct ls_core *c, const struct ls_uuid *from)
 {
     if (!c->need_state) {
+        struct ls_log_pos committed = c->last; /* an upper bound, should the entry be unreadable */
+
+        (void)core_store_pos_at(c, c->commit, &committed);
         core_log(c, LS_LOGGER_ERROR,
-                 "%s leads a component that parted from this node's history: what was written here "
-                 "since then is given up, this node needs a state transfer",
-                 LS_UUID_STR(from));
+                 "This node has diverged from the primary component that node %s leads. The "
+                 "transactions that this node committed since the split, up to seqno %lld, will be "
+                 "lost: an SST will replace the local data",
+                 LS_UUID_STR(from), (long long)committed.seqno);
     }
     if (c->primary) {
         core_members_nonprimary(c);
@@ -303,7 +307,9 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
-        core_log(c, LS_LOGGER_ERROR, "%s claims to lead my own term %llu: ignored",
+        core_log(c, LS_LOGGER_ERROR,
+                 "Ignoring node %s: it claims to lead term %llu, which this node leads. Check "
+                 "whether a node was started from a copy of another node's data directory",
                  LS_UUID_STR(from), (unsigned long long)c->term);
         return;
     }
@@ -325,7 +331,9 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
     }
     if (!ok) {
         if (!need_payload) {
-            core_log(c, LS_LOGGER_WARN, "leader %s sent entries that do not follow each other",
+            core_log(c, LS_LOGGER_WARN,
+                     "Leader %s sent log entries that do not fit this node's log. They are not "
+                     "acknowledged; if this repeats, restart this node",
                      LS_UUID_STR(from));
         }
         end = c->last.index < end ? c->last.index : m->u.append.prev.index;

@@ -94,9 +94,9 @@ static bool cannot_serve(struct ls_core *c, struct peer *p)
         core_leader_track(c, p, c->base.index);
         return false;
     }
-    core_members_refuse(
-        c, p, LS_REFUSE_HISTORY,
-        "the log of the group no longer reaches back to yours: a state transfer is needed");
+    core_members_refuse(c, p, LS_REFUSE_HISTORY,
+                        "the leader's write-set log no longer has the entries that this node "
+                        "needs: IST is not possible, an SST follows");
     return true;
 }
 
@@ -485,7 +485,8 @@ void core_leader_tick(struct ls_core *c)
         }
     } else if (core_reconfigure_is_quorum_lost(c, c->params.quiet_us)) {
         /* Raft section 6.2: a leader without a majority steps down, so that it misleads nobody. */
-        core_log(c, LS_LOGGER_INFO, "leader of term %llu: no majority answers, stepping down",
+        core_log(c, LS_LOGGER_INFO,
+                 "leader of term %llu: lost contact with the quorum, stepping down",
                  (unsigned long long)c->term);
         core_follower_become(c, &ls_uuid_zero);
         return;

@@ -77,7 +77,8 @@ static void take_eviction(struct ls_core *c, const struct ls_uuid *id)
 void core_member_requests_evict(struct ls_core *c, const struct ls_uuid *id)
 {
     if (ls_uuid_equal(id, &c->me.id)) {
-        core_log(c, LS_LOGGER_WARN, "evs.evict names this node itself: ask another member");
+        core_log(c, LS_LOGGER_WARN,
+                 "Ignoring evs.evict: it names this node itself. Set it on another node");
         return;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -117,8 +118,8 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
     if (m->u.change.kind == LS_CHANGE_EVICT && c->role == LS_ROLE_LEADER &&
         ls_uuid_equal(&m->u.change.id, &c->me.id)) {
         core_log(c, LS_LOGGER_WARN,
-                 "evs.evict of %s names this node, which leads: another one is to "
-                 "lead, and to remove it",
+                 "evs.evict on node %s names this node, which is the leader. Transferring "
+                 "leadership; the next leader evicts this node",
                  LS_UUID_STR(&p->id));
         core_members_transfer_to_best(c);
     } else if (m->u.change.kind == LS_CHANGE_EVICT) {

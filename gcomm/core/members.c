@@ -125,7 +125,7 @@ void core_members_start_leave(struct ls_core *c)
     c->leave_due_us = c->now_us + LEAVE_LIMIT_US;
     c->asked_us = c->now_us - LEAVE_INTERVAL_US;
     if (c->role == LS_ROLE_IDLE || c->want_join || !c->primary) {
-        core_members_left(c, "left without being part of a primary component");
+        core_members_left(c, "left while non-primary");
     } else if (c->latest.count == 1) {
         core_members_left(c, "left as the last member");
     } else if (c->role == LS_ROLE_LEADER) {
@@ -224,8 +224,8 @@ void core_members_rebase_voters(struct ls_core *c)
         welcome_to(c, p, false, &base, &joined, &c->committed)->flags = LS_WELCOME_VOTER;
         p->join.rebased_us = c->now_us;
         core_log(c, LS_LOGGER_INFO,
-                 "nothing is committed without %s, whose log ends before ours begins: it begins "
-                 "anew there",
+                 "The quorum needs node %s, whose write-set log ends before the leader's begins. "
+                 "Resetting its log so that it can acknowledge; it will receive an SST",
                  LS_UUID_STR(&p->id));
     }
 }
@@ -294,7 +294,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
         c->removed = true;
     } else if (me == NULL && !c->want_join) {
         /* the others took us for dead: ask to be let in again */
-        core_log(c, LS_LOGGER_INFO, "the group has removed this node: asking to be let in again");
+        core_log(c, LS_LOGGER_INFO, "This node was removed from the cluster. Rejoining");
         if (c->primary) {
             core_members_nonprimary(c);
         }
@@ -350,12 +350,12 @@ static void tell_kept(struct ls_core *c, const struct peer *p)
         return;
     }
     c->kept_from = p->epoch.group;
-    core_log(
-        c, LS_LOGGER_ERROR,
-        "%s is in a cluster of another history (%s), which an empty node has founded; the data "
-        "here are of %s and are not given up for that by themselves: stop its servers if the "
-        "data here are the right ones; if not, remove grastate.dat here and start again",
-        LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep));
+    core_log(c, LS_LOGGER_ERROR,
+             "Not joining node %s: its cluster (state UUID %s) was bootstrapped from an empty "
+             "node, and this node's data (%s, up to seqno %lld) would be lost. If this data is "
+             "right, stop the nodes of that cluster. If not, remove grastate.dat here and restart",
+             LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep),
+             (long long)c->last.seqno);
 }
 
 static void send_leave(struct ls_core *c, const struct ls_uuid *to)
@@ -381,15 +381,15 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
         return;
     }
     if (!ls_uuid_equal(&m->u.join.me.id, &p->id) || m->u.join.me.incarnation != p->incarnation) {
-        core_members_refuse(c, p, LS_REFUSE_DUPLICATE,
-                            "the request names another node than the connection");
+        core_members_refuse(
+            c, p, LS_REFUSE_DUPLICATE,
+            "the node UUID in the join request differs from that of the connection");
         return;
     }
     if (core_member_requests_is_evicted(c, &p->id)) {
-        core_members_refuse(
-            c, p, LS_REFUSE_EVICTED,
-            "this node was shut out of the group (evs.evict); setting evs.evict to nothing "
-            "on a member lets it in again");
+        core_members_refuse(c, p, LS_REFUSE_EVICTED,
+                            "this node was evicted (evs.evict). To admit it again, set evs.evict "
+                            "to an empty value on a member and restart this node");
         return;
     }
     if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_PATIENCE_US) {
@@ -443,8 +443,8 @@ static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struc
         core_follower_set_term(c, m->term);
     }
     core_log(c, LS_LOGGER_INFO,
-             "the log here ends at entry %llu, the leader's begins at %llu: it begins anew there, "
-             "so that the group can go on; a state transfer follows",
+             "This node's write-set log ends at entry %llu, the leader's begins at %llu. Resetting "
+             "the log so that the cluster has quorum; an SST follows",
              (unsigned long long)c->last.index, (unsigned long long)base->index);
     follow(c, from);
     core_store_reset_log(c, base, m->u.welcome.base_cut, m->u.welcome.config,
@@ -462,7 +462,9 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         return;
     }
     if (!is_sound_welcome(m) || (other && m->u.welcome.from_log)) {
-        core_log(c, LS_LOGGER_WARN, "%s lets us in with positions that cannot be: ignored",
+        core_log(c, LS_LOGGER_WARN,
+                 "Ignoring the admission by node %s: its log positions are invalid. This node asks "
+                 "to join again",
                  LS_UUID_STR(from));
         return;
     }
@@ -478,11 +480,12 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (other) {
         /* Our log is of another history, whose data are given up for this one's: terms and votes
          * count within a history. Here we begin as a learner, promised nothing to anybody. */
-        if (!c->need_state) {
+        if (!c->need_state) { /* the provider warns of the data that the SST replaces */
             core_log(c, LS_LOGGER_INFO,
-                     "the cluster is another one than this node's last (history %s, not %s): what "
-                     "this node kept of that is given up",
-                     LS_UUID_STR(&config->group), LS_UUID_STR(&c->latest.group));
+                     "The cluster state UUID is %s, this node's was %s: discarding the write-set "
+                     "log of the old cluster (up to seqno %lld)",
+                     LS_UUID_STR(&config->group), LS_UUID_STR(&c->latest.group),
+                     (long long)c->last.seqno);
         }
         c->term = 0;
     }
@@ -542,7 +545,7 @@ static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *
     }
     p->refusal_told = m->u.refuse.reason;
     p->refusal_told_us = c->now_us;
-    core_log(c, LS_LOGGER_INFO, "%s says: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
+    core_log(c, LS_LOGGER_INFO, "Node %s reports: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
 }
 
 void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_msg *m)
@@ -559,7 +562,7 @@ void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_m
             return; /* said before we were let in again: our leader knows better */
         }
         if (c->leaving) {
-            core_members_left(c, "left the group");
+            core_members_left(c, "left the cluster");
             return;
         }
         if (m->term < c->term && c->primary) {
@@ -576,8 +579,8 @@ void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_m
         break;
     default:
         if (c->want_join) {
-            core_log(c, LS_LOGGER_ERROR, "%s refuses us: %s", LS_UUID_STR(&p->id),
-                     m->u.refuse.text);
+            core_log(c, LS_LOGGER_ERROR, "Node %s refused to admit this node: %s",
+                     LS_UUID_STR(&p->id), m->u.refuse.text);
             core_members_left(c, m->u.refuse.text);
         }
         break;
@@ -594,7 +597,7 @@ void core_members_on_leave(struct ls_core *c, struct peer *p, const struct ls_ms
     old = ls_config_find(&c->latest, &p->id);
     if (old == NULL || old->incarnation != m->u.leave.incarnation) {
         if (c->pending_index == 0) {
-            core_members_refuse(c, p, LS_REFUSE_REMOVED, "you have left");
+            core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node has left the cluster");
         }
         return;
     }
@@ -672,7 +675,7 @@ void core_members_sample_commit(struct ls_core *c)
 void core_members_tick(struct ls_core *c)
 {
     if (c->leaving && c->now_us >= c->leave_due_us) {
-        core_members_left(c, "left without an answer of the group");
+        core_members_left(c, "left without confirmation from the cluster");
         return;
     }
     if (c->leaving && c->role != LS_ROLE_LEADER && !ls_uuid_is_zero(&c->leader_id) &&

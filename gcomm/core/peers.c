@@ -68,7 +68,10 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     bool fresh;
 
     if (p == NULL) {
-        core_log(c, LS_LOGGER_WARN, "too many peers: %s is not taken in", LS_UUID_STR(id));
+        core_log(c, LS_LOGGER_WARN,
+                 "Too many peers: ignoring node %s. Check for nodes that use this "
+                 "wsrep_cluster_name by mistake",
+                 LS_UUID_STR(id));
         return;
     }
     p->up = true;
@@ -175,7 +178,9 @@ static void recheck_ack(struct ls_core *c, struct peer *p)
     }
     if (!ls_hash128_equal(mine.chain, p->ack.chain)) {
         core_log(c, LS_LOGGER_ERROR,
-                 "member %s acknowledges entry %llu with another history: not counted",
+                 "Node %s has diverged: its log differs from this node's at entry %llu, so its "
+                 "acknowledgement is not counted. If this repeats, restart that node without its "
+                 "grastate.dat, for an SST",
                  LS_UUID_STR(&p->id), (unsigned long long)p->ack.index);
         p->ack_term = 0;
         return;

@@ -234,8 +234,8 @@ static void hand_to_synced(struct ls_core *c)
     if (p != NULL) {
         c->placement.unfit_us = c->now_us + SAMPLE_US - UNFIT_US; /* until it is asked once more */
         core_log(c, LS_LOGGER_INFO,
-                 "this node leads and is desynced, read-only or out of rotation: %s may lead from "
-                 "now on",
+                 "Transferring leadership to node %s: this node is desynced, read-only or out of "
+                 "rotation",
                  LS_UUID_STR(&p->id));
         core_lease_transfer(c, &p->id);
     }
@@ -332,8 +332,8 @@ static void hand_over_for_link(struct ls_core *c)
     }
     if (!core_placement_is_spared(c)) {
         core_log(c, LS_LOGGER_WARN,
-                 "this node leads, and the answers of too many others come late again and again "
-                 "(is its network sound?): %s may lead from now on",
+                 "Transferring leadership to node %s: this node's connections lose packets, and "
+                 "too many nodes answer late. Check this node's network",
                  LS_UUID_STR(&p->id));
     }
     c->placement.spared_us = c->placement.gap_us = c->now_us;
@@ -366,7 +366,8 @@ void core_placement_tick(struct ls_core *c)
     }
     c->placement.streak = 0;
     core_log(c, LS_LOGGER_INFO,
-             "%s makes nearly all write-sets and is %.1f ms away: it may lead from now on",
+             "Transferring leadership to node %s: it originates nearly all write-sets and is %.1f "
+             "ms away",
              LS_UUID_STR(&writer->id), (double)writer->placement.way_us / 1000);
     core_lease_transfer(c, &writer->id);
 }

@@ -143,10 +143,10 @@ static void dissolve(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].wants_leave) {
-            core_members_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all servers leave");
+            core_members_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all nodes are shutting down");
         }
     }
-    core_members_left(c, "left together with all others");
+    core_members_left(c, "left together with all other nodes");
 }
 
 static bool change_leavers(struct ls_core *c, struct ls_config *next)
@@ -168,7 +168,7 @@ static const char *why_dead(struct ls_core *c, const struct ls_uuid *id)
     const struct peer *p = core_peers_find(c, id);
 
     if (core_member_requests_is_evicted(c, id)) {
-        return "is shut out";
+        return "is evicted";
     }
     return p != NULL && core_epoch_is_elsewhere(c, p) ? "has joined another cluster"
                                                       : "does not answer";
@@ -208,10 +208,11 @@ static void log_removals(struct ls_core *c, const struct ls_config *next)
             continue;
         }
         if (is_dead(c, m)) {
-            core_log(c, LS_LOGGER_INFO, "suspecting node: %s (%s) %s: removing it from the group",
+            core_log(c, LS_LOGGER_INFO, "suspecting node: %s (%s) %s: removing it from the cluster",
                      LS_UUID_STR(&m->id), m->name, why_dead(c, &m->id));
         } else if (m->addr[0] != '\0' && in_place != NULL) {
-            core_log(c, LS_LOGGER_INFO, "%s (%s) comes in the place of %s: removing that one",
+            core_log(c, LS_LOGGER_INFO,
+                     "Node %s (%s) joins at the address of member %s, which is removed",
                      LS_UUID_STR(&in_place->id), in_place->name, LS_UUID_STR(&m->id));
         }
     }
@@ -256,7 +257,8 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
     ls_config_remove(next, &p->id);
     replace_lost(c, &m, next);
     if (!ls_config_add(next, &m)) {
-        core_members_refuse(c, p, LS_REFUSE_FULL, "the group has as many members as it can have");
+        core_members_refuse(c, p, LS_REFUSE_FULL,
+                            "the cluster has reached its maximum number of members");
         p->join.wanted = false;
         return false;
     }
@@ -276,7 +278,8 @@ bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base)
 void core_reconfigure_ask_again(struct ls_core *c, struct peer *p)
 {
     core_members_refuse(c, p, LS_REFUSE_HISTORY,
-                        "the log does not reach back to the commit cut yet: ask again");
+                        "the leader's write-set log does not reach back to the commit cut yet; the "
+                        "join is retried");
     p->join.wanted = false; /* or each tick would make a view for it */
 }
 

@@ -90,7 +90,8 @@ static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct c
         LS_ASSERT(!"not a control entry");
     }
     if (rc != LS_OK) {
-        core_log(c, LS_LOGGER_ERROR, "log entry %llu: %s", (unsigned long long)e->index, err.text);
+        core_log(c, LS_LOGGER_ERROR, "Cannot read log entry %llu: %s", (unsigned long long)e->index,
+                 err.text);
         return false;
     }
     return true;
@@ -183,8 +184,8 @@ void core_store_append(struct ls_core *c, struct ls_entry *e)
         c->term_first = e->index;
     }
     if (!note_control(c, e)) {
-        core_members_left(
-            c, "a control entry of the log cannot be read: this node cannot follow the group");
+        core_members_left(c, "a control entry of the write-set log cannot be read, so this node "
+                             "cannot follow the cluster. See the error before this one");
     }
     core_submit_appended(c, e);
 }
@@ -195,9 +196,8 @@ void core_store_truncate(struct ls_core *c, uint64_t index)
 
     LS_ASSERT(index > c->commit);
     if (!core_store_pos_at(c, index - 1, &keep)) {
-        core_members_left(
-            c, "the log cannot be read where it is to be cut: this node cannot follow the "
-               "group");
+        core_members_left(c, "the write-set log cannot be read where it must be truncated. Check "
+                             "the disk and restart this node");
         return;
     }
     core_act(c, LS_ACT_TRUNCATE)->u.index = index;
@@ -291,7 +291,7 @@ void core_store_set_commit(struct ls_core *c, uint64_t index)
         if (c->role == LS_ROLE_FOLLOWER) {
             core_follower_flush(c); /* rule 8: we may know of the commit before the leader does */
         }
-        core_members_left(c, "left the group");
+        core_members_left(c, "left the cluster");
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
@@ -435,7 +435,8 @@ static enum ls_rc context_take(struct ls_core *c, const void *data, size_t size,
     len = ls_get_u32(&r);
     p = ls_get_view(&r, len);
     if (p == NULL || !context_known(version)) {
-        return ls_error_set(err, LS_E_CORRUPT, "context of the log is damaged or of version %u",
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "the context in the write-set log is corrupt or of unknown version %u",
                             version);
     }
     rc = ls_config_decode(p, len, &c->old, err);

@@ -423,8 +423,8 @@ void core_submit_appended(struct ls_core *c, const struct ls_entry *e)
             (s != NULL && s->hash != e->payload_hash)) {
             /* Under ids that come again what is new would be taken for what was ordered then. */
             core_members_failed(
-                c, "the group has write-sets of this process that it knows nothing of: its "
-                   "machine has gone back to a snapshot with what was in memory");
+                c, "the cluster has write-sets from this process that it does not know: its "
+                   "machine was restored from a snapshot that includes memory. Restart this node");
         } else if (s != NULL && s->index == 0) { /* a faulty leader may order one twice */
             LS_ASSERT(c->submit.own_count < OWN_MAX);
             s->index = e->index;
@@ -540,7 +540,7 @@ void core_submit_on_message(struct ls_core *c, struct peer *p, const struct ls_m
         if (ls_member_state_decode(m->u.submit.payload, m->u.submit.size, &s, NULL) != LS_OK ||
             !ls_uuid_equal(&s.id, &p->id)) {
             core_log(c, LS_LOGGER_WARN,
-                     "member %s sent a state report that is not its own: ignored",
+                     "Ignoring a state report from node %s: it is invalid or names another node",
                      LS_UUID_STR(&p->id));
             return;
         }

@@ -110,10 +110,11 @@ static void notice_older_files(struct ls_engine *e, const struct ls_sub_id *sub)
     if (sub->incarnation > e->incarnation_before && sub->incarnation < e->identity.incarnation &&
         sub->id != 0 && ls_uuid_equal(&sub->origin, &e->identity.id) && !e->older_files_told) {
         e->older_files_told = true;
-        ls_warn("the files of this node are an older copy: it was a member at a later time than "
-                "they know of. What is missing comes from the others. But it has forgotten what it "
-                "acknowledged since, so never put files back while other members are down, and "
-                "remove grastate.dat from such a copy: then the node comes as a new member");
+        ls_warn(
+            "This node was started from an older copy of its files. It receives the missing "
+            "write-sets from the cluster, but has forgotten what it acknowledged since the copy, "
+            "so committed transactions can be lost if other nodes are down. Remove grastate.dat "
+            "from a restored copy before the start: the node then joins as a new member");
     }
 }
 
@@ -138,7 +139,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
         if (count == 0) {
             ls_error_set(&err, LS_E_PROTO, "entry %" PRIu64 " was ordered without its payload",
                          entry->index);
-            engine_fail(e, "the order cannot be followed", &err);
+            engine_fail(e, "replication cannot continue", &err);
             return;
         }
     }
@@ -196,7 +197,7 @@ static void truncate_log(struct ls_engine *e, uint64_t index)
     e->last_appended = index - 1;
     e->config_dirty = true;
     if (ls_log_truncate(e->log, index, &err) != LS_OK) {
-        engine_fail(e, "the write-set log cannot be cut", &err);
+        engine_fail(e, "the write-set log cannot be truncated", &err);
         return;
     }
     engine_sync_dropped(e, index);
@@ -256,7 +257,7 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
     e->last_appended = base->index;
     e->config_dirty = true;
     if (ls_log_reset(e->log, base, context, context_size, &err) != LS_OK) {
-        engine_fail(e, "the write-set log cannot be started anew", &err);
+        engine_fail(e, "the write-set log cannot be reset", &err);
         return;
     }
     engine_sync_dropped(e, 0);
@@ -290,7 +291,9 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
         struct ls_entry *entry = &e->send_entries[i];
         if (!engine_corruption_entry_get(e, first + i, entry)) {
             if (!engine_corruption_found(e)) {
-                ls_warn("entry %" PRIu64 " is not in the log any more and cannot be sent",
+                ls_warn("Cannot send log entry %" PRIu64
+                        ": it was purged from the write-set log. The node that needs it will "
+                        "receive an SST; a larger gcache.size makes that rarer",
                         first + i);
             }
             return false;
@@ -339,9 +342,11 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
     }
     if (rc == LS_E_BUSY) {
         /* a hole in the order of messages is not allowed: better a new connection */
-        ls_net_drop(e->net, to, "it does not take what we send");
+        ls_net_drop(e->net, to, "its send queue is full");
     } else if (rc != LS_OK && rc != LS_E_CLOSED) {
-        ls_warn("a message of type %u cannot be sent: %s", msg->type, ls_rc_name(rc));
+        ls_warn("Cannot send a message of type %u to node %s: %s. Replication to that node may be "
+                "delayed; check this node's free memory",
+                msg->type, LS_UUID_STR(to), ls_rc_name(rc));
     }
 }
 

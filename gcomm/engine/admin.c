@@ -18,7 +18,7 @@ static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct
     }
     ls_mutex_unlock(&e->mutex);
     if (full) {
-        return ls_error_set(err, LS_E_BUSY, "too many changes of the group at once: try again");
+        return ls_error_set(err, LS_E_BUSY, "too many admin requests are pending: try again");
     }
     engine_wake_loop(e);
     return LS_OK;

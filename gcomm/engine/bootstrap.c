@@ -33,7 +33,7 @@ static void bootstrap(struct ls_engine *e)
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
     if (e->fresh) {
-        ls_info("no cluster of this name was found: founding it");
+        ls_info("No cluster of this name was found: bootstrapping a new one");
     }
     /* Who is not there yet comes by itself, with a list of its own. */
     e->bootstrap.probe_until_us = 0;
@@ -49,15 +49,13 @@ void engine_bootstrap_start(struct ls_engine *e)
     e->bootstrap.probe_until_us = e->now_us + ASK_US;
     e->bootstrap.probe_quiet_us = e->now_us;
     if (!e->fresh) {
-        ls_info(
-            "before it bootstraps the cluster this node asks the others whether they have formed "
-            "a primary component");
+        ls_info("Before bootstrapping, checking whether the other nodes have formed a primary "
+                "component");
         return;
     }
     e->bootstrap.probe_quiet_us += LISTEN_US - QUIET_US;
-    ls_info("this node is empty: before it founds a cluster it asks the nodes in "
-            "wsrep_cluster_address whether there is one, and listens %.1f s for members that look "
-            "for it",
+    ls_info("This node is empty. Before bootstrapping, checking for an existing cluster: asking "
+            "the nodes in wsrep_cluster_address and listening %.1f s for others",
             LISTEN_US / 1e6);
 }
 
@@ -104,22 +102,19 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer)
 
     e->bootstrap.probe_until_us = 0;
     if (is_arbitrator(e, peer)) {
-        ls_info(
-            "%s has write-sets of this cluster that are not here: this node starts as usual and "
-            "gets them",
-            p != NULL ? p->name : "the arbitrator");
+        ls_info("Not bootstrapping: %s has newer write-sets of this cluster. This node joins as "
+                "usual and receives them",
+                p != NULL ? p->name : "the arbitrator");
         e->bootstrap.announce = false;
         engine_join(e);
         return;
     }
     snprintf(text, sizeof(text),
-             "%.26s at %.40s waits, and has write-sets of this cluster that are not here: "
-             "bootstrap that "
-             "one and start this one as usual. To go "
-             "back to the state of this node, stop that one "
-             "first",
-             p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
-    ls_error_log("this node does not bootstrap the cluster: %s", text);
+             "%.26s at %.40s has newer data. Bootstrap that node and start this one normally. If "
+             "you stop it and bootstrap here, its transactions after seqno %lld will be lost",
+             p != NULL ? p->name : "a node", p != NULL ? p->addr : "?",
+             (long long)e->position.seqno);
+    ls_error_log("Not bootstrapping the cluster: %s", text);
     engine_finish(e, text);
 }
 
@@ -164,20 +159,20 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
         return;
     }
     e->bootstrap.probe_until_us = 0;
-    snprintf(text, sizeof(text),
-             !e->fresh ? "%.26s at %.40s is in a primary component of this cluster: start without "
-                         "--wsrep-new-cluster to join it. To give up what it has and go back to "
-                         "the state of this node, stop all of its servers first"
-             : msg->u.epoch.primary
-                 ? "%.26s at %.40s has this cluster already: start without "
-                   "--wsrep-new-cluster, with its address in wsrep_cluster_address, to join "
-                   "(or write safe_to_bootstrap: 1 into a new grastate.dat)"
-                 : "%.26s at %.40s has data of this cluster and waits for its members: start "
-                   "without --wsrep-new-cluster, with its address in wsrep_cluster_address, to "
-                   "wait with it (or write safe_to_bootstrap: 1 into a new grastate.dat)",
-             p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
-    ls_error_log(e->fresh ? "this empty node founds no cluster: %s"
-                          : "this node does not bootstrap the cluster: %s",
+    snprintf(
+        text, sizeof(text),
+        !e->fresh ? "%.26s at %.40s is in a primary component of this cluster: start without "
+                    "--wsrep-new-cluster to join it. If you stop it and bootstrap here, its newer "
+                    "transactions will be lost"
+        : msg->u.epoch.primary
+            ? "%.26s at %.40s runs this cluster: to join, list it in wsrep_cluster_address and "
+              "start without --wsrep-new-cluster (or write safe_to_bootstrap: 1 into a new "
+              "grastate.dat)"
+            : "%.26s at %.40s has data of this cluster: list it in wsrep_cluster_address and start "
+              "without --wsrep-new-cluster (or write safe_to_bootstrap: 1 into a new grastate.dat)",
+        p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
+    ls_error_log(e->fresh ? "Not bootstrapping from this empty node: %s"
+                          : "Not bootstrapping the cluster: %s",
                  text);
     engine_finish(e, text);
 }

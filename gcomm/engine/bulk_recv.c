@@ -62,15 +62,15 @@ static bool fits(struct ls_engine *e, const struct ls_uuid *origin, uint64_t tot
         all += p->total;
     }
     if (sum > BULK_RECV_ORIGIN_MAX) {
-        ls_warn("a member has more than %llu MiB of large write-sets under way: a further one is "
-                "not held here until it is ordered",
-                (unsigned long long)(BULK_RECV_ORIGIN_MAX >> 20));
+        ls_warn("Node %s has more than %llu MiB of large write-sets in flight. Its next one is not "
+                "buffered here and arrives only once it is ordered, which delays its commit",
+                LS_UUID_STR(origin), (unsigned long long)(BULK_RECV_ORIGIN_MAX >> 20));
         return false;
     }
     if (!engine_disk_full_log_fits(e, all)) {
-        ls_warn("a write-set of %llu MiB is not taken: the disk of the write-set log has no room "
-                "for it. Make room there, or its client waits until enough others have taken it",
-                (unsigned long long)(total >> 20));
+        ls_warn("Not buffering a write-set of %llu MiB from node %s: the disk of the write-set log "
+                "is low on space. Its commit waits until a quorum holds it. Free space in %s",
+                (unsigned long long)(total >> 20), LS_UUID_STR(origin), e->opt.data_dir);
         return false;
     }
     return true;
@@ -173,7 +173,8 @@ static void payload_complete(struct ls_engine *e, struct bulk_payload *p)
     struct ls_event ev = {.type = LS_EV_PAYLOAD_HELD};
 
     if (ls_hash64(p->bytes, (size_t)p->total) != p->hash) {
-        ls_warn("a large write-set of %s came in damaged and is dropped",
+        ls_warn("A large write-set from node %s arrived corrupt and is discarded; it will be sent "
+                "again. If this repeats, check the network and the memory of both nodes",
                 LS_UUID_STR(&p->sub.origin));
         engine_bulk_recv_drop(e, &p->sub);
         return;
@@ -209,7 +210,9 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
         return; /* a second attempt: what we have stays; or a hole: the next attempt fills it */
     }
     if (!payload_grow(p, (size_t)(offset + len))) {
-        ls_warn("no memory for a large write-set of %s", LS_UUID_STR(&p->sub.origin));
+        ls_warn("Out of memory for a large write-set from node %s. It is discarded and will be "
+                "sent again. Free memory on this node, or write smaller transactions",
+                LS_UUID_STR(&p->sub.origin));
         engine_bulk_recv_drop(e, sub);
         return;
     }

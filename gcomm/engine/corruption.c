@@ -52,7 +52,7 @@ bool engine_corruption_found(const struct ls_engine *e)
 
 static void leave(struct ls_engine *e)
 {
-    struct ls_error err = {.text = "an entry that was ordered cannot be read from it"};
+    struct ls_error err = {.text = "an ordered entry cannot be read from it"};
     bool stuck = atomic_load(&e->consumer_failed); /* it serves nobody, whoever else goes on */
     bool in_order = engine_disk_full_others_have_quorum(e, true);
 
@@ -65,8 +65,8 @@ static void leave(struct ls_engine *e)
     }
     if (!e->damage_told) {
         e->damage_told = true;
-        ls_error_log("%s: %s. This node leaves the cluster as soon as the others can go on without "
-                     "it; set the disk right and restart the server then",
+        ls_error_log("%s: %s. This node leaves the cluster as soon as the other nodes have quorum "
+                     "without it. Then check the disk and restart the server",
                      LOG_DAMAGED, err.text);
     }
 }

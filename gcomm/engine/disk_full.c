@@ -91,8 +91,8 @@ static void disconnect(struct ls_engine *e, const char *whose, uint64_t free_byt
 {
     e->disk.full = whose;
     e->disk.recheck_us = e->now_us + LOOK_AGAIN_US;
-    ls_warn("the disk of the %s is full (%llu KiB are left): this node stands aside, the others go "
-            "on without it. Make room (%llu MiB): it comes back by itself",
+    ls_warn("The disk of the %s is full (%llu KiB free). Disconnecting from the cluster. Free at "
+            "least %llu MiB; the node rejoins automatically once there is enough space",
             whose, (unsigned long long)(free_bytes >> 10),
             (unsigned long long)(BACK_BYTES / MEBIBYTE));
 }
@@ -109,8 +109,9 @@ bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *appe
         if (e->disk.full == NULL) {
             (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
             e->disk.needed_bytes = size;
-            ls_warn("a write-set of %llu MiB has no room on the disk of the write-set log",
-                    (unsigned long long)(size >> 20));
+            ls_warn("A write-set of %llu MiB does not fit on the disk of the write-set log (%s). "
+                    "This node needs that much more free space to rejoin",
+                    (unsigned long long)(size >> 20), e->opt.data_dir);
             disconnect(e, "write-set log", free_bytes);
         }
         return false;
@@ -132,7 +133,7 @@ static void check_reconnect(struct ls_engine *e)
         e->disk.full = NULL;
         e->disk.needed_bytes = 0;
         e->disk.low_since_us = 0;
-        ls_info("there is room on the disk again: this node comes back");
+        ls_info("There is enough disk space again. Rejoining the cluster");
     }
 }
 

@@ -87,8 +87,8 @@ void engine_fail(struct ls_engine *e, const char *what, const struct ls_error *e
         return;
     }
     e->failed = true;
-    ls_error_log("%s: %s. This node can no longer promise to keep what it acknowledges and leaves "
-                 "the cluster; set the disk right and restart the server",
+    ls_error_log("%s: %s. This node cannot keep what it acknowledges and leaves the cluster. Check "
+                 "the disk and restart the server",
                  what, err->text);
     snprintf(text, sizeof(text), "%s", what);
     engine_finish(e, text);
@@ -326,7 +326,7 @@ static void tick(void *ctx)
     e->turn_dirty = true;
     engine_bootstrap_tick(e);
     if (!e->left && e->leave_due_us != 0 && e->now_us >= e->leave_due_us) {
-        engine_finish(e, "left without an answer from the others");
+        engine_finish(e, "left without confirmation from the cluster");
     }
     if (e->left && !e->cut_off && (e->failed || e->now_us >= e->left_us + LINGER_US)) {
         e->cut_off = true;
@@ -438,7 +438,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     }
     e = calloc(1, sizeof(*e));
     if (e == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for the group engine");
+        return ls_error_set(err, LS_E_NOMEM, "no memory for the replication engine");
     }
     copy_options(e, opt);
     ls_mutex_init(&e->mutex);
@@ -565,7 +565,9 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     engine_config_changed(e); /* the members that the log knows are dialled, too */
     if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
         !ls_thread_start(&e->thread, "ls-engine", loop_thread, e)) {
-        return ls_error_set(err, LS_E_NOMEM, "the system has no thread to give");
+        return ls_error_set(err, LS_E_NOMEM,
+                            "cannot start a thread: check the limits on memory and processes "
+                            "(ulimit -u, TasksMax)");
     }
     e->started = true;
     return LS_OK;
@@ -665,7 +667,7 @@ void ls_engine_destroy(struct ls_engine *e)
         e->net = NULL;
     }
     if (e->core != NULL) {
-        engine_finish(e, "the engine was stopped");
+        engine_finish(e, "the replication engine was stopped");
         engine_submit_fail_all(e, true);
     }
     engine_bulk_send_destroy(e);

@@ -185,7 +185,7 @@ static void end_pause(struct ls_engine *e)
     engine_submit_capacity_changed(e);
     ls_mutex_unlock(&e->mutex);
     if (e->flow.logged) {
-        ls_info("flow control: new write-sets go on, after %.1f s (%s)", (double)took_us / 1e6, by);
+        ls_info("flow control: writes resume after %.1f s (%s)", (double)took_us / 1e6, by);
     }
 }
 

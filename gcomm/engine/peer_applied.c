@@ -93,8 +93,8 @@ static bool counts(struct ls_engine *e, const struct ls_member *m, struct engine
         p->applied_lost = false;
     } else if (!p->applied_lost && e->now_us - p->applied_moved_us > PATIENCE_US) {
         p->applied_lost = true;
-        ls_info("%s has not applied anything for %.1f s: commits do not wait for it "
-                "(ack.level=applied) until it has caught up",
+        ls_info("%s has applied nothing for %.1f s: commits do not wait for it (ack.level=applied) "
+                "until it has caught up",
                 m->name, PATIENCE_US / 1e6);
     }
     return !p->applied_lost;

@@ -242,24 +242,26 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
     if (e->been_in) {
         if (missing->len > 0 && !e->opt.no_data) {
             ls_info(
-                "nothing to do if they come back. If they are gone for good, and only then, SET "
-                "GLOBAL wsrep_provider_options='pc.bootstrap=yes' on one of those that are left");
+                "This node rejoins automatically when the missing nodes return. Only if they are "
+                "permanently down, run SET GLOBAL wsrep_provider_options='pc.bootstrap=yes' on one "
+                "remaining node; transactions that only the missing nodes have will be lost");
         }
     } else if (!e->log_usable && !e->opt.no_data) {
-        ls_info("this node cannot be the origin, the position of its database is not known or does "
-                "not fit its write-set log (if all say so: restart them by systemd or "
-                "mariadbd-safe, which find the positions; if they still do, bootstrap the one with "
-                "the highest position)");
+        ls_info("This node cannot be the recovery source: the position of its database is unknown "
+                "or does not fit its write-set log. If all nodes report this, restart them with "
+                "systemd or mariadbd-safe, which recover the position. If they still do, bootstrap "
+                "the node with the highest seqno");
     } else if (renewed->len > 0) {
-        ls_info("members that are back as new ones, because their write-set log was lost or "
-                "damaged: %s. If those with their log are too few to go on, stop the one with the "
-                "highest position, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
-                "--wsrep-new-cluster; the others then take their data from it",
+        ls_info("These nodes returned as new members because their write-set log was lost or "
+                "corrupt: %s. If the nodes with an intact log have no quorum, stop the node with "
+                "the highest seqno, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
+                "--wsrep-new-cluster; the other nodes then get its data",
                 renewed->text);
     } else if (missing->len > 0 && !e->opt.no_data) {
-        ls_info("nothing to do but to start them. If they are gone for good, and only then: stop "
-                "this server, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
-                "galera_new_cluster (of several that wait, the one with most write-sets)");
+        ls_info(
+            "Start the missing nodes. Only if they are permanently down: stop the waiting node "
+            "with the highest seqno, set safe_to_bootstrap: 1 in its grastate.dat and start it "
+            "with galera_new_cluster; transactions that only the missing nodes have will be lost");
     }
 }
 
@@ -276,12 +278,12 @@ static void obstacle_text(const struct ls_engine *e, char out[OBSTACLE_SIZE])
 
     out[0] = '\0';
     if (count > 0) {
-        snprintf(out, OBSTACLE_SIZE, "%s %s%s", at,
-                 count == 1 ? "answers, but not as a Lockstep node"
-                            : "answer, but not as Lockstep nodes",
-                 galera ? " (Galera's protocol): all nodes change provider together, with all of "
-                          "them down"
-                        : ": check wsrep_cluster_address");
+        snprintf(
+            out, OBSTACLE_SIZE, "%s %s%s", at,
+            count == 1 ? "answers, but not as a Lockstep node"
+                       : "answer, but not as Lockstep nodes",
+            galera ? " (Galera's protocol): stop all nodes, then change the provider on all of them"
+                   : ": check wsrep_cluster_address");
     } else if (refusal != NULL) {
         snprintf(out, OBSTACLE_SIZE, "no connection to %s", refusal);
     }
@@ -304,20 +306,20 @@ static void describe_wait(const struct ls_engine *e, const struct line *here, ui
 {
     char at[LS_GTID_STR_SIZE];
     int n = snprintf(text, LS_WAITING_TEXT_SIZE, "connected to: %s; ",
-                     here->len > 0 ? here->text : "nobody");
+                     here->len > 0 ? here->text : "no node");
     char *end = text + n;
     size_t room = LS_WAITING_TEXT_SIZE - (size_t)n;
 
     if (members > 0) {
         n = snprintf(end, room,
-                     "members of the last one that are missing: %s; this node has write-sets up to "
-                     "%lld",
+                     "members of the last primary component that are missing: %s; this node has "
+                     "write-sets up to seqno %lld",
                      missing->len > 0 ? missing->text : "none", (long long)last);
     } else {
         bool known = position_text(e, at);
         bool alone = here->len == 0 && obstacle[0] == '\0';
-        n = snprintf(end, room, "this node was in none before%s%s%s",
-                     known ? ", its database stands at " : "", known ? at : "",
+        n = snprintf(end, room, "this node knows no earlier primary component%s%s%s",
+                     known ? ", its database is at " : "", known ? at : "",
                      alone ? " (no address answers: is another node running?)" : "");
     }
     if (obstacle[0] != '\0' && (size_t)n < room) {
@@ -330,7 +332,7 @@ static void describe_isolation(const struct ls_engine *e, char text[LS_WAITING_T
 {
     if (e->disk.full != NULL) {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
-                       "this node stands aside until there is room on the disk of the %s",
+                       "this node is disconnected until there is free space on the disk of the %s",
                        e->disk.full);
     } else {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
@@ -401,7 +403,7 @@ void engine_peers_log_waiting(struct ls_engine *e)
 void engine_peers_update_advice(struct ls_engine *e)
 {
     char advice[LS_ADVICE_SIZE] =
-        "check that the other members run and can be reached, or bootstrap one";
+        "check that the other nodes are running and reachable, or bootstrap one";
     char at[LS_GTID_STR_SIZE];
     char obstacle[OBSTACLE_SIZE];
     struct ls_core_status st;
@@ -413,8 +415,8 @@ void engine_peers_update_advice(struct ls_engine *e)
         snprintf(advice, sizeof(advice), "%s", obstacle);
     } else if ((st.config == NULL || st.config->count == 0) && position_text(e, at)) {
         snprintf(advice, sizeof(advice),
-                 "check that the other members run and can be reached, or bootstrap the one with "
-                 "the highest position (this one's database stands at %s)",
+                 "check that the other nodes are running and reachable, or bootstrap the node with "
+                 "the highest seqno (this node's database is at %s)",
                  at);
     }
     ls_mutex_lock(&e->mutex);

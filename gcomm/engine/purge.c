@@ -69,12 +69,12 @@ static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
     }
     if (e->now_us >= e->purge.warned_us + TELL_US || e->purge.warned_us == 0) {
         e->purge.warned_us = e->now_us;
-        ls_warn(
-            "the write-set log has grown to %llu MiB, %llu MiB are left on its disk: it keeps the "
-            "last %zu s and no more (gcache.size is %llu MiB)",
-            (unsigned long long)mebibytes(e->opt.log_bytes + extra),
-            (unsigned long long)mebibytes(free_bytes), seconds_to_keep(e, true),
-            (unsigned long long)mebibytes(e->opt.log_bytes));
+        ls_warn("The write-set log has grown to %llu MiB and its disk has %llu MiB free. It now "
+                "keeps only the last %zu s (gcache.size is %llu MiB), so a node that falls behind "
+                "may need an SST. Free disk space",
+                (unsigned long long)mebibytes(e->opt.log_bytes + extra),
+                (unsigned long long)mebibytes(free_bytes), seconds_to_keep(e, true),
+                (unsigned long long)mebibytes(e->opt.log_bytes));
     }
     return true;
 }
@@ -211,10 +211,11 @@ void engine_purge_check_space(struct ls_engine *e)
     }
     atomic_store(&e->purge.log_full, !full);
     if (full) {
-        ls_info("the disk of the write-set log has room again");
+        ls_info("The disk of the write-set log has enough space again; writes resume");
     } else {
-        ls_warn("the disk of the write-set log is nearly full (%llu MiB are left): new write-sets "
-                "wait until the log's oldest part may go. Make room there, or write more slowly",
+        ls_warn("The disk of the write-set log is nearly full (%llu MiB free). New write-sets wait "
+                "until the oldest part of the log can be purged. Free disk space, or reduce the "
+                "write load",
                 (unsigned long long)mebibytes(free_bytes));
     }
 }

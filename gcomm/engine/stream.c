@@ -168,8 +168,8 @@ static enum ls_rc decode_config(struct ls_stream_event *out)
     LS_ASSERT(out->config != NULL);
     rc = ls_config_decode(out->entry.payload, out->entry.size, out->config, &err);
     if (rc != LS_OK) {
-        ls_error_log("configuration entry %llu: %s", (unsigned long long)out->entry.index,
-                     err.text);
+        ls_error_log("Cannot read configuration entry %llu of the write-set log: %s",
+                     (unsigned long long)out->entry.index, err.text);
         free(out->config);
         out->config = NULL;
     }

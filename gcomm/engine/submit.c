@@ -253,14 +253,15 @@ static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
 
     s->copy = NULL;
     if (!engine_disk_full_log_fits(e, s->size)) {
-        ls_warn("a write-set of %llu MiB is refused: the disk of the write-set log has no room for "
-                "it",
+        ls_warn("A write-set of %llu MiB is refused: it does not fit on the disk of the write-set "
+                "log. Its transaction is rolled back. Free disk space, or split the transaction",
                 (unsigned long long)(s->size >> 20));
         return false;
     }
     s->copy = big ? blob_new((size_t)s->size) : NULL;
     if (big && s->copy == NULL) {
-        ls_warn("a write-set of %llu MiB is refused: there is no memory to send it",
+        ls_warn("A write-set of %llu MiB is refused: there is no memory to send it. Its "
+                "transaction is rolled back. Free memory, or split the transaction",
                 (unsigned long long)(s->size >> 20));
         return false;
     }

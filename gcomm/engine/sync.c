@@ -18,7 +18,9 @@ static void write_mark(struct ls_engine *e)
     if (durable >= e->mark_from && durable > e->identity.durable_index) {
         e->identity.durable_index = durable;
         if (ls_identity_write(e->identity_file, &e->identity, &err) != LS_OK) {
-            ls_warn("%s", err.text); /* an old mark is a safe mark */
+            /* An old mark is a safe mark. */
+            ls_warn("Cannot update the durable mark: %s. Replication continues. Check the disk",
+                    err.text);
         }
     }
     ls_mutex_unlock(&e->identity_mutex);

@@ -53,9 +53,9 @@ void engine_watchdog_check(struct ls_engine *e, struct ls_engine_stats *out)
         out->primary = false;
         out->stands_still = true;
     }
-    snprintf(out->stuck, sizeof(out->stuck), "%s for %.1f s, so this node takes no part",
-             stands_in_disk(e) ? "the disk of the write-set log has not taken a write"
-                               : "the node's own thread has not moved",
+    snprintf(out->stuck, sizeof(out->stuck), "%s for %.1f s, so this node does not replicate",
+             stands_in_disk(e) ? "the disk of the write-set log has not completed a write"
+                               : "the replication thread has been stalled",
              (double)still_us / 1e6);
 }
 
@@ -77,8 +77,8 @@ static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
     if (since_us == 0 || now_us - since_us < STILL_US) {
         if (w->loop_told_us != 0) {
             w->loop_told_us = 0;
-            ls_info("%s", w->disk_told ? "the disk of the write-set log takes writes again"
-                                       : "the node's thread goes on");
+            ls_info("%s", w->disk_told ? "The disk of the write-set log completes writes again"
+                                       : "The replication thread runs again");
         }
         return;
     }
@@ -87,14 +87,14 @@ static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
     }
     w->disk_told = stands_in_disk(e);
     if (w->disk_told) {
-        ls_warn("the disk of the write-set log has not taken a write for %.1f s: this node stands "
-                "still and takes no part in the cluster, the others go on without it. It comes "
-                "back by itself once the disk answers; look what ails it",
+        ls_warn("The disk of the write-set log has not completed a write for %.1f s. This node is "
+                "stalled; the cluster continues if the other nodes have quorum. The node rejoins "
+                "automatically when the disk responds. Check the disk",
                 (double)(now_us - since_us) / 1e6);
     } else {
-        ls_warn("the node's thread has not moved for %.1f s, and not for a write to the disk: this "
-                "node takes no part in the cluster meanwhile. Is the machine short of CPU time or "
-                "memory?",
+        ls_warn("The replication thread has been stalled for %.1f s, and not by a disk write. This "
+                "node does not replicate meanwhile. Check whether the machine is short of CPU time "
+                "or memory",
                 (double)(now_us - since_us) / 1e6);
     }
 }
@@ -108,13 +108,14 @@ static void look_at_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
     if (since_us == 0 || now_us - since_us < STILL_US) {
         if (w->sync_told_us != 0) {
             w->sync_told_us = 0;
-            ls_info("the disk of the write-set log answers again");
+            ls_info("The disk of the write-set log completes syncs again");
         }
         return;
     }
     if (is_due(&w->sync_told_us, now_us)) {
-        ls_warn("the disk of the write-set log has not finished a sync for %.1f s: meanwhile this "
-                "node acknowledges nothing, and the cluster needs a majority of the others",
+        ls_warn("The disk of the write-set log has not completed a sync for %.1f s. This node "
+                "acknowledges nothing meanwhile, so commits need a quorum of the other nodes. "
+                "Check the disk",
                 (double)(now_us - since_us) / 1e6);
     }
 }
@@ -142,8 +143,8 @@ static void *watchdog_thread(void *arg)
         ls_mutex_unlock(&w->mutex);
         if (now_us - looked_us >= STILL_US) {
             awake_us = now_us;
-            ls_info("this server has stood still as a whole for %.1f s: the machine was paused (a "
-                    "snapshot, a migration), or has no CPU time or memory for it",
+            ls_info("This whole process was stalled for %.1f s: the machine was paused (snapshot, "
+                    "migration) or is short of CPU time or memory",
                     (double)(now_us - looked_us) / 1e6);
         }
         looked_us = now_us;

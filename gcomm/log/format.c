@@ -121,9 +121,8 @@ enum ls_rc ls_segment_header_decode(const uint8_t *data, size_t size, struct ls_
     if (out->needs > LS_LOG_FORMAT_CURRENT || out->format < LS_LOG_FORMAT_LOWEST) {
         return ls_error_set(
             err, LS_E_VERSION,
-            "written in format %u, which needs a reader of version %u; this one "
-            "reads %u to %u: start the version of Lockstep that wrote it, or remove "
-            "grastate.dat to get the state from another node",
+            "written in format %u, which needs a reader of version %u; this one reads %u to %u. "
+            "Start the version of Lockstep that wrote it, or remove grastate.dat to receive an SST",
             out->format, out->needs, LS_LOG_FORMAT_LOWEST, LS_LOG_FORMAT_CURRENT);
     }
     /* Numbers near the end of their range are none that a cluster could have reached. */

@@ -216,7 +216,10 @@ static enum ls_rc open_locked(const char *path, unsigned flags, int *fd, struct 
             return rc;
         }
     }
-    return ls_error_set(err, LS_E_BUSY, "%s is removed and made again all the time", path);
+    return ls_error_set(
+        err, LS_E_BUSY,
+        "%s keeps being removed and recreated: check for another process that uses this directory",
+        path);
 }
 
 enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,

@@ -107,13 +107,16 @@ enum ls_rc ls_log_fail(struct ls_log *log, const struct ls_error *why, struct ls
     first = !log->failed;
     if (first) {
         log->failure = *why;
-        (void)ls_error_wrap(&log->failure, why->code,
-                            "the write-set log takes no more writes until the server is restarted");
+        (void)ls_error_wrap(
+            &log->failure, why->code,
+            "the write-set log accepts no more writes until the server is restarted");
         atomic_store(&log->failed, true);
     }
     ls_mutex_unlock(&log->lock);
     if (first) {
-        ls_error_log("write-set log: %s", why->text);
+        ls_error_log("write-set log: %s. The log accepts no more writes. Check the disk and "
+                     "restart the server",
+                     why->text);
     }
     return ls_log_check_failed(log, err);
 }
@@ -238,8 +241,8 @@ static enum ls_rc check_entry(const struct ls_log *log, const struct ls_entry *e
 static enum ls_rc wrong_payload(const struct ls_entry *e, struct ls_error *err)
 {
     return ls_error_set(err, LS_E_CORRUPT,
-                        "the payload of log entry %" PRIu64 " has another hash "
-                        "than the entry says: it was changed on its way",
+                        "the payload of log entry %" PRIu64
+                        " does not match its hash: it was corrupted in transit",
                         e->index);
 }
 
@@ -359,8 +362,8 @@ static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
     }
     /* As long as purge yields no spare one, reserve it here: a full disk shows a segment early. */
     if (ls_log_table_bytes(log) < log->max_bytes && ls_log_spare_prepare(log, &why) != LS_OK) {
-        ls_warn("write-set log: no room for a spare segment: %s. Free some disk space, or lower "
-                "gcache.size",
+        ls_warn("write-set log: no disk space for a spare segment: %s. This node disconnects if "
+                "the next segment cannot be allocated. Free disk space, or lower gcache.size",
                 why.text);
     }
     return LS_OK;
@@ -565,8 +568,8 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
     }
     if (index <= last.index) {
         return ls_error_set(err, LS_E_INVAL,
-                            "cannot cut the write-set log at %" PRIu64
-                            ": it starts behind %" PRIu64,
+                            "cannot truncate the write-set log at entry %" PRIu64
+                            ": it starts after entry %" PRIu64,
                             index, last.index);
     }
     if (index > last.index + 1) {
@@ -641,7 +644,8 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
         return rc;
     }
     if (context_size > LS_LOG_CONTEXT_CAP) {
-        return ls_error_set(err, LS_E_TOOBIG, "log context of %zu bytes", context_size);
+        return ls_error_set(err, LS_E_TOOBIG, "the log context of %zu bytes is too large",
+                            context_size);
     }
     fresh = malloc(sizeof(struct ls_segment *));
     if (fresh == NULL) {

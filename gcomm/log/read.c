@@ -70,8 +70,9 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
     memcpy(&h, bytes, sizeof(h));
     if (!ls_entry_header_check(&h, s->key) || h.index != index) {
         if (may_tell_bad(log)) {
-            ls_error_log("write-set log: the header of entry %" PRIu64 " in %s has gone bad: check "
-                         "the disk; after a restart this node gets what it lacks from the others",
+            ls_error_log("write-set log: the header of entry %" PRIu64
+                         " in %s is corrupt. Check the disk; after a restart this node receives "
+                         "what it lacks by IST or SST",
                          index, s->path);
         }
         return false;
@@ -87,8 +88,9 @@ bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e)
         return true;
     }
     if (may_tell_bad(log)) {
-        ls_error_log("write-set log: entry %" PRIu64 " has gone bad: check the disk; after a "
-                     "restart this node gets what it lacks from the others",
+        ls_error_log("write-set log: entry %" PRIu64
+                     " is corrupt. Check the disk; after a restart this node receives what it "
+                     "lacks by IST or SST",
                      e->index);
     }
     return false;
@@ -314,7 +316,9 @@ void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verd
     if (bytes[LS_ENTRY_VERDICT_OFFSET] != code &&
         ls_file_write_at(s->fd, &code, 1, offset + LS_ENTRY_VERDICT_OFFSET, s->path, &err) !=
             LS_OK) {
-        ls_warn("write-set log: verdict of entry %" PRIu64 " not kept: %s", index, err.text);
+        ls_warn("write-set log: cannot store the certification result of entry %" PRIu64
+                ": %s. It is computed again when needed. Check the disk",
+                index, err.text);
     }
     ls_segment_unref(s);
 }

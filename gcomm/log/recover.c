@@ -170,7 +170,8 @@ static void skip_headless(struct recovery *r)
         return;
     }
     for (; r->first < i; r->first++) {
-        ls_warn("write-set log: %s is dropped, %s; the log starts behind it",
+        ls_warn("write-set log: discarding %s (%s). The log starts with the next segment, so a "
+                "node that needs older write-sets from this node receives an SST",
                 r->files[r->first].path, r->files[r->first].why);
     }
 }
@@ -256,7 +257,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
         rc = read_start(fd, f->path, size, &data, &got, err);
     }
     if (rc == LS_OK && got < f->header.data_start) {
-        rc = ls_error_set(err, LS_E_IO, "%s has been cut while it was read", f->path);
+        rc = ls_error_set(err, LS_E_IO, "%s was truncated while it was read", f->path);
         free(data);
     }
     if (rc != LS_OK) {
@@ -362,16 +363,18 @@ static bool report(const struct recovery *r)
     bool lost = r->durable > r->pos.index;
 
     if (lost || (r->behind > 0 && !r->opt->rebooted)) {
-        ls_error_log("write-set log: damaged behind entry %" PRIu64 " (seqno %" PRId64 "), %s. "
-                     "%zu newer entries or segments behind it are dropped%s; this node gets them "
-                     "from the others. Check the disk",
-                     r->pos.index, r->pos.seqno, r->where, r->behind,
-                     lost ? ", among them some that were acknowledged" : "");
+        ls_error_log(
+            "write-set log: corrupt after entry %" PRIu64 " (seqno %" PRId64
+            "), %s. All write-sets after that seqno are lost on this node (%zu entries or segments "
+            "found)%s; it receives them from the other nodes by IST or SST. Check the disk",
+            r->pos.index, r->pos.seqno, r->where, r->behind,
+            lost ? ", among them some that were acknowledged" : "");
         return true;
     }
     if (r->behind > 0 || r->torn) {
-        ls_info("write-set log: ends behind entry %" PRIu64 " (seqno %" PRId64 "), %s. What stands "
-                "there is an unfinished write or left from an earlier use of the file",
+        ls_info("write-set log: ends after entry %" PRIu64 " (seqno %" PRId64
+                "), %s. The bytes there are an unfinished write or remain from an earlier use of "
+                "the file",
                 r->pos.index, r->pos.seqno, r->where);
     }
     return false;
@@ -470,7 +473,7 @@ static enum ls_rc settle(struct recovery *r, bool *damaged, struct ls_error *err
     enum ls_rc rc;
 
     if (r->generation >= LS_LOG_GENERATION_CAP / 2) {
-        return ls_error_set(err, LS_E_CORRUPT, "its segments claim to have been cut %u times",
+        return ls_error_set(err, LS_E_CORRUPT, "its segments claim to have been truncated %u times",
                             r->generation); /* and there must be room for more */
     }
     *damaged = report(r);

@@ -391,7 +391,8 @@ static void retire(struct ls_log *log, struct ls_segment *s, bool pinned)
     } else {
         struct ls_error err;
         if (ls_file_unlink(s->path, &err) != LS_OK) {
-            ls_warn("write-set log: %s", err.text);
+            ls_warn("write-set log: %s. The purged segment still takes disk space; remove the file",
+                    err.text);
         }
     }
     free(spare);

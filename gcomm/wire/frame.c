@@ -35,7 +35,7 @@ enum ls_rc ls_frame_open(const uint8_t *header, struct ls_frame *out, struct ls_
     uint32_t check;
 
     if (ls_get_u16(&r) != FRAME_MAGIC) {
-        return ls_error_set(err, LS_E_PROTO, "these are no bytes of a Lockstep node");
+        return ls_error_set(err, LS_E_PROTO, "the peer does not speak Lockstep's protocol");
     }
     out->version = ls_get_u8(&r);
     out->type = ls_get_u8(&r);

@@ -94,15 +94,16 @@ enum ls_rc ls_hello_decode(const uint8_t *body, size_t size, struct ls_hello *ou
 
     memset(out, 0, sizeof(*out));
     if (size > LS_FRAME_HELLO_MAX) {
-        return ls_error_set(err, LS_E_PROTO, "a greeting of %zu bytes is over the limit", size);
+        return ls_error_set(err, LS_E_PROTO, "a handshake message of %zu bytes is over the limit",
+                            size);
     }
     msg = lockstep__hello__unpack(NULL, size, body);
     if (msg == NULL) {
-        return ls_error_set(err, LS_E_PROTO, "the greeting cannot be read");
+        return ls_error_set(err, LS_E_PROTO, "the handshake message cannot be decoded");
     }
     ok = copy_hello(msg, out);
     lockstep__hello__free_unpacked(msg, NULL);
-    return ok ? LS_OK : ls_error_set(err, LS_E_PROTO, "the greeting has impossible fields");
+    return ok ? LS_OK : ls_error_set(err, LS_E_PROTO, "the handshake message has invalid fields");
 }
 
 /* The layout of a refusal never changes, since it tells of versions that do not match. */
@@ -134,7 +135,7 @@ enum ls_rc ls_refused_decode(const uint8_t *body, size_t size, uint8_t *code,
             *p = '?';
         }
     }
-    return r.failed ? ls_error_set(err, LS_E_PROTO, "a refusal cannot be read") : LS_OK;
+    return r.failed ? ls_error_set(err, LS_E_PROTO, "a refusal message cannot be decoded") : LS_OK;
 }
 
 size_t ls_signal_encode(uint8_t type, uint64_t value, uint8_t *out, size_t size)
@@ -188,7 +189,7 @@ enum ls_rc ls_chunk_decode(const struct ls_frame *f, const uint8_t *body, struct
     if (r.failed || ls_reader_left(&r) != 0 || out->total == 0 ||
         out->total > LS_FRAME_PAYLOAD_MAX || f->payload_size == 0 || out->offset > out->total ||
         f->payload_size > out->total - out->offset) {
-        return ls_error_set(err, LS_E_PROTO, "a piece of a big write-set has impossible fields");
+        return ls_error_set(err, LS_E_PROTO, "a chunk of a large write-set has invalid fields");
     }
     return LS_OK;
 }

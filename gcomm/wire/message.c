@@ -131,7 +131,7 @@ static enum ls_rc get_entry(struct ls_reader *r, uint8_t msg_flags, const uint8_
         ((e->flags & LS_EF_BIG) != 0 && e->type != LS_ENTRY_WRITESET) ||
         (carries && ((msg_flags & LS_APPEND_META_ONLY) != 0 || e->size == 0)) ||
         (!carries && e->size > 0 && (e->flags & LS_EF_BIG) == 0)) {
-        return ls_error_set(err, LS_E_PROTO, "a log entry in a message has impossible fields");
+        return ls_error_set(err, LS_E_PROTO, "a log entry in a message has invalid fields");
     }
     if (!carries) {
         return LS_OK;
@@ -143,7 +143,7 @@ static enum ls_rc get_entry(struct ls_reader *r, uint8_t msg_flags, const uint8_
     *payload += e->size;
     *left -= e->size;
     if (ls_hash64(e->payload, e->size) != e->payload_hash) {
-        return ls_error_set(err, LS_E_PROTO, "log entry %llu came with damaged data",
+        return ls_error_set(err, LS_E_PROTO, "log entry %llu arrived with a corrupt payload",
                             (unsigned long long)e->index);
     }
     return LS_OK;
@@ -204,11 +204,13 @@ static enum ls_rc get_append(struct ls_wire_decoder *d, struct ls_reader *r, con
             return rc;
         }
         if (i > 0 && d->entries[i].index != d->entries[i - 1].index + 1) {
-            return ls_error_set(err, LS_E_PROTO, "log entries in a message do not follow");
+            return ls_error_set(err, LS_E_PROTO,
+                                "the log entries in a message are not consecutive");
         }
     }
     if (payload_size != 0) {
-        return ls_error_set(err, LS_E_PROTO, "a message has data that no log entry owns");
+        return ls_error_set(err, LS_E_PROTO,
+                            "a message has payload bytes that belong to no log entry");
     }
     m->u.append.entries = d->entries;
     m->u.append.count = count;
@@ -281,7 +283,7 @@ static enum ls_rc get_submit(struct ls_reader *r, const uint8_t *payload, uint32
     if (r->failed || (m->u.submit.entry_flags & ~(LS_EF_SEQNO | LS_EF_BIG)) != 0 ||
         m->u.submit.entry_type > LS_ENTRY_VOTE ||
         (m->type == LS_MSG_SUBMIT && m->u.submit.entry_type < LS_ENTRY_NOOP)) {
-        return ls_error_set(err, LS_E_PROTO, "a submission has impossible fields");
+        return ls_error_set(err, LS_E_PROTO, "a submission has invalid fields");
     }
     expected = submit_has_payload(m) ? m->u.submit.size : 0;
     if (payload_size != expected) {
@@ -291,7 +293,7 @@ static enum ls_rc get_submit(struct ls_reader *r, const uint8_t *payload, uint32
     if (expected > 0) {
         m->u.submit.payload = payload;
         if (ls_hash64(payload, expected) != m->u.submit.payload_hash) {
-            return ls_error_set(err, LS_E_PROTO, "a submission came with damaged data");
+            return ls_error_set(err, LS_E_PROTO, "a submission arrived with a corrupt payload");
         }
     }
     return LS_OK;
@@ -354,7 +356,8 @@ static enum ls_rc get_welcome(struct ls_wire_decoder *d, struct ls_reader *r, st
     bytes = ls_get_view(r, left);
     rc = ls_config_decode(bytes, left, &d->config, err);
     if (rc != LS_OK) {
-        return ls_error_wrap(err, LS_E_PROTO, "the configuration in a welcome cannot be read");
+        return ls_error_wrap(err, LS_E_PROTO,
+                             "the configuration in a WELCOME message cannot be decoded");
     }
     m->u.welcome.config = &d->config;
     return LS_OK;
@@ -557,12 +560,13 @@ enum ls_rc ls_wire_message_decode(struct ls_wire_decoder *d, const struct ls_fra
         break;
     default:
         rc = f->payload_size != 0
-                 ? ls_error_set(err, LS_E_PROTO, "a message of type %u with data", f->type)
+                 ? ls_error_set(err, LS_E_PROTO, "a message of type %u has an unexpected payload",
+                                f->type)
                  : get_plain(d, &r, out, err);
     }
     if (rc == LS_OK && (r.failed || ls_reader_left(&r) != 0)) {
         rc = ls_error_set(err, LS_E_PROTO,
-                          "a message of type %u has a wrong size or impossible fields", f->type);
+                          "a message of type %u has a wrong size or invalid fields", f->type);
     }
     return rc;
 }

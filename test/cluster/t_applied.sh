@@ -28,7 +28,7 @@ session_open waiter 1
 id=$(session waiter "SELECT CONNECTION_ID()")
 must session killer "SELECT 1"
 # Its applier has to wait for a lock. On a machine that is so busy that it takes too long, it is told.
-fresh_or_told() { [ "$(stale 3 b)" = 0 ] || log_says 1 "node3 has not applied anything"; }
+fresh_or_told() { [ "$(stale 3 b)" = 0 ] || log_says 1 "node3 has applied nothing"; }
 exec 7> >(client 3 --batch --skip-column-names --unbuffered >"$LS_WORK/locker")
 locked() { grep -q "^$1\$" "$LS_WORK/locker"; }
 echo "LOCK TABLES t.k READ; SELECT 'once'; SELECT SLEEP(0.7); UNLOCK TABLES;" >&7
@@ -46,9 +46,9 @@ must wait_until 10 arrived
 must session killer "DO (SELECT COUNT(*) FROM information_schema.PROCESSLIST); KILL $id"
 # After 1.5 s nobody waits for node 3 any more, and this tells nothing.
 [ $(($(now_ms) - began)) -gt 1000 ] ||
-    expect "KILL does not wait for node 3" eval "! log_adds 1 'node3 has not applied anything'"
+    expect "KILL does not wait for node 3" eval "! log_adds 1 'node3 has applied nothing'"
 must sql 1 "INSERT INTO t.k VALUES ('while node 3 stands still')"
-expect "the others do not wait for ever" log_says 1 "node3 has not applied anything"
+expect "the others do not wait for ever" log_says 1 "node3 has applied nothing"
 expect_same "the second one has it" 1 "$(sql 2 "SELECT COUNT(*) FROM t.k WHERE k='while node 3 stands still'")"
 exec 7>&-
 must node_wait 3

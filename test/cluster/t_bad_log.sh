@@ -39,12 +39,12 @@ comes_back() {
 }
 where='lockstep-[0-9]+\.log'
 flip_middle() { flip "$(newest)" $(($(used) / 2)); }
-comes_back "a flipped byte after a crash" "damaged behind entry [0-9]+.*$where, offset.*Check the disk" node_kill flip_middle
-comes_back "a flipped byte after a clean stop" "damaged behind entry [0-9]+.*$where, offset" node_stop flip_middle
+comes_back "a flipped byte after a crash" "corrupt after entry [0-9]+.*$where, offset.*Check the disk" node_kill flip_middle
+comes_back "a flipped byte after a clean stop" "corrupt after entry [0-9]+.*$where, offset" node_stop flip_middle
 zero_middle() { zero "$(newest)" $(($(used) / 2)) 5000; }
-comes_back "missing bytes" "damaged behind entry [0-9]+.*$where, offset" node_kill zero_middle
+comes_back "missing bytes" "corrupt after entry [0-9]+.*$where, offset" node_kill zero_middle
 cut_half() { truncate -s $(($(used) / 2)) "$(newest)"; }
-comes_back "a file cut to its half" "damaged behind entry [0-9]+|ends at entry [0-9]+, but was on disk up to" node_stop cut_half
+comes_back "a file cut to its half" "corrupt after entry [0-9]+|ends at entry [0-9]+, but was on disk up to" node_stop cut_half
 no_bytes() { : >"$(newest)"; }
 comes_back "an empty file" "damaged|ends at entry [0-9]+, but|write-set log of a former member is missing" node_kill no_bytes
 no_segments() { rm "$data"/lockstep-[0-9]*.log; }

@@ -41,7 +41,7 @@ load_start c "$leader" t.k # or leadership would follow the only writer
 must load_grows b
 log_mark "$away"
 must node_start "$away"
-expect "the leader says what it found" log_says "$leader" "write-set log: entry [0-9]+ has gone bad: check the disk"
+expect "the leader says what it found" log_says "$leader" "write-set log: entry [0-9]+ is corrupt. Check the disk"
 expect "and leaves" wait_until 30 log_says "$leader" "write-set log is damaged.*leaves the cluster"
 expect "its server ends" ends_within 30 "$leader"
 expect "and says so" log_says "$leader" "The server ends now"

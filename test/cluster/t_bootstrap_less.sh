@@ -14,7 +14,7 @@ must wait_until 30 waits
 must sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir 1)/data/grastate.dat"
 node_launch 1 --wsrep-new-cluster
 expect "the one that lacks it founds no cluster" ends_within 60 1
-expect "and says where to do that" log_says 1 "does not bootstrap the cluster: node2 at .* has write-sets of this cluster that are not here"
+expect "and says where to do that" log_says 1 "Not bootstrapping the cluster: node2 at .* has newer data"
 must sql 2 "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'"
 must node_start 1
 expect "there it works" cluster_wait_size 2 1 2

@@ -47,7 +47,7 @@ expect "the others are two" cluster_wait_size 2 1 2
 expect_same "and name who is out" "$id" "$(status 1 wsrep_evs_evict_list)"
 gone() { [ "$(status 3 wsrep_connected)" = OFF ]; }
 expect "it has left" wait_until 30 gone
-expect "and says why" log_says 3 "shut out"
+expect "and says why" log_says 3 "this node was evicted"
 must sql 2 "SET GLOBAL wsrep_provider_options='evs.evict='"
 must node_stop 3
 must node_launch 3

@@ -36,11 +36,11 @@ full() {
     must disk_fill "$LS_WORK/small$n" "$left"
     # the log goes on to the end of what it has reserved
     for i in $(seq 20); do must sql 1 "UPDATE t.b SET n = $i, b = REPEAT('x', 300000 + $i) WHERE id = 1"; done
-    expect "node$n stands aside and says why" wait_until 30 log_says "$n" "is full .*: this node stands aside"
+    expect "node$n stands aside and says why" wait_until 30 log_says "$n" "is full .*Disconnecting from the cluster"
     expect "the others go on" load_grows "a$n"
     expect "without it" cluster_wait_size 2 1 "$((5 - n))"
     expect "its server runs" node_alive "$n"
-    expect "it says what it waits for" wait_until 30 log_says "$n" "waiting for a primary component; this node stands aside until there is room"
+    expect "it says what it waits for" wait_until 30 log_says "$n" "waiting for a primary component; this node is disconnected until there is free space"
     expect "and refuses writes" refused 1047 "$n" "INSERT INTO t.k VALUES ('full')"
     must disk_clear "$LS_WORK/small$n"
     expect "with room it is back" node_wait "$n"

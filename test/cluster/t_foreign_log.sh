@@ -93,14 +93,14 @@ must load_grows a
 comes_back "a recent copy of the database" "what counts is the database" near_engine
 expect "a recent copy of the database: the log has what it lacks" eval "! log_says 3 'SST received'"
 older_all() { rm -rf "$data" && cp -a "$early" "$data"; }
-comes_back "an older copy of everything" "the files of this node are an older copy" older_all
+comes_back "an older copy of everything" "started from an older copy of its files" older_all
 
 # A whole node of another cluster does not give up its data for this one's before it is told to.
 NODES=4
 must node_configure 4
 log_forget 4
 node_launch 4
-expect "a node of another cluster: it is told" wait_until 60 log_says 4 "the data here are of .* are not given up .* remove grastate.dat"
+expect "a node of another cluster: it is told" wait_until 60 log_says 4 "this node's data .* would be lost.* remove grastate.dat"
 for i in 1 2 3; do expect_same "node$i sees three members" 3 "$(status "$i" wsrep_cluster_size)"; done
 node_kill 4
 must rm "$other/grastate.dat"

@@ -17,7 +17,7 @@ NODE_OPTIONS="gcache.dir=$LS_WORK/log1" must node_wipe 1
 must sed -i 's#^wsrep-cluster-address=.*#wsrep-cluster-address=gcomm://#' "$(node_dir 1)/my.cnf"
 node_launch 1
 expect "it founds no cluster" ends_within 60 1
-expect "and says whose there is" log_says 1 "founds no cluster: node[23] at"
+expect "and says whose there is" log_says 1 "from this empty node: node[23] at"
 NODE_OPTIONS="gcache.dir=$LS_WORK/log1" must node_configure 1
 must node_start 1
 expect "with the addresses of the others it joins them" cluster_wait_size 3 1 2 3

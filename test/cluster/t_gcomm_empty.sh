@@ -14,9 +14,9 @@ founds_none() {
     node_launch 1
     expect "$1: it founds no cluster" ends_within 60 1
     expect "$1: it says whose there is, and what to do" log_says 1 \
-        "founds no cluster: node[23] at .* start without --wsrep-new-cluster, with its address in wsrep_cluster_address"
+        "from this empty node: node[23] at .* list it in wsrep_cluster_address and start without --wsrep-new-cluster"
     expect "$1: and how to insist" log_says 1 "safe_to_bootstrap: 1"
-    expect "$1: it said what it waits for" log_says 1 "before it founds a cluster .* listens"
+    expect "$1: it said what it waits for" log_says 1 "This node is empty. Before bootstrapping.* listening"
 }
 must node_stop 1
 founds_none "stopped just now"
@@ -53,7 +53,7 @@ must node_wipe 1
 empty_address
 node_launch 1
 expect "beside one that waits it founds no cluster" ends_within 60 1
-expect "and says who has the data" log_says 1 "founds no cluster: node2 at .* has data of this cluster and waits for its members"
+expect "and says who has the data" log_says 1 "from this empty node: node2 at .* has data of this cluster"
 must node_kill 2
 
 # Where nobody is up gcomm:// founds a cluster as ever; but those who have the data do not give them up for it.
@@ -64,18 +64,18 @@ must node_start 1
 expect "where nobody lives it founds a cluster" [ "$(status 1 wsrep_cluster_state_uuid)" != "$uuid" ]
 must sql 1 "CREATE DATABASE u; CREATE TABLE u.k (k VARCHAR(40) PRIMARY KEY)"
 node_launch 2
-expect "the first of the others waits" wait_until 60 log_says 2 "another history .* are not given up .* remove grastate.dat"
+expect "the first of the others waits" wait_until 60 log_says 2 "Not joining node .* would be lost.* remove grastate.dat"
 node_launch 3
 expect "they go on by themselves" node_wait 2
 expect "both" node_wait 3
 expect_same "with their data" kept "$(sql 3 "SELECT k FROM t.k WHERE k = 'kept'")"
 expect_same "in their history" "$uuid" "$(status 2 wsrep_cluster_state_uuid)"
-expect "that there are two clusters is told" wait_until 30 any_log_says "another cluster has this name"
+expect "that there are two clusters is told" wait_until 30 any_log_says "Another cluster has this name"
 # The way out, as the messages say.
 must node_stop 1
 must sed -i 's#^wsrep-cluster-address=.*#wsrep-cluster-address=gcomm://127.0.0.1:'"$(node_group_port 2)"'#' "$(node_dir 1)/my.cnf"
 node_launch 1
-expect "nor does the founder give up what it has" wait_until 60 log_says 1 "another history .* are not given up .* remove grastate.dat"
+expect "nor does the founder give up what it has" wait_until 60 log_says 1 "Not joining node .* would be lost.* remove grastate.dat"
 must node_kill 1
 must rm "$(node_dir 1)/data/grastate.dat"
 must node_start 1

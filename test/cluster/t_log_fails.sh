@@ -21,7 +21,7 @@ load_start b 3 t.k
 must load_grows a
 must load_grows b
 must disk_fail 3
-expect "it leaves and says why" wait_until 30 log_says 3 "leaves the cluster; set the disk right"
+expect "it leaves and says why" wait_until 30 log_says 3 "leaves the cluster. Check the disk"
 expect "the others go on" load_grows a
 expect "without it" cluster_wait_size 2 1 2
 expect "its server ends" ends_within 30 3

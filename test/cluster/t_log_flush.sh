@@ -25,7 +25,7 @@ load_start a 1 t.k
 must load_grows a
 # 8 MB of write-set each, of which the storage engine logs some bytes.
 for i in $(seq 37); do must sql 1 "UPDATE t.b SET n = $i WHERE id = 1"; done
-must wait_until 10 any_log_says "write-set log has grown to .* it keeps the last"
+must wait_until 10 any_log_says "write-set log has grown to .* It now keeps only the last"
 # Longer than the log of a small disk was kept for.
 sleep 14
 load_stop a

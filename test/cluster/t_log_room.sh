@@ -25,7 +25,7 @@ for i in $(seq 130); do
 done
 sql 1 "$statements" &
 writer=$!
-expect "that the log keeps less is told" wait_until 100 any_log_says "write-set log has grown to .* it keeps the last 10 s"
+expect "that the log keeps less is told" wait_until 100 any_log_says "write-set log has grown to .* It now keeps only the last 10 s"
 # Slow writers never wait: what is 10 s old goes. Something else takes their room.
 for n in 1 2 3; do must fallocate -l 70M "$(logs $n)/ballast"; done
 expect "that writes wait is told" wait_until 60 any_log_says "disk of the write-set log is nearly full"

@@ -23,8 +23,8 @@ must wait_until 10 test -S "$LS_WORK/manager"
 NOTIFY_SOCKET=$LS_WORK/manager node_launch 2
 sleep 32 # more than pc.wait_prim_timeout
 expect "the one without a disk waits" node_alive 2
-expect "and says that nobody answers" log_says 2 "waiting for a primary component; connected to: nobody.*no address answers"
-expect "systemd shows that, too" grep -aq "STATUS=connected to: nobody.*no address answers" "$LS_WORK/told"
+expect "and says that nobody answers" log_says 2 "waiting for a primary component; connected to: no node.*no address answers"
+expect "systemd shows that, too" grep -aq "STATUS=connected to: no node.*no address answers" "$LS_WORK/told"
 for i in 3 1; do node_launch $i; done
 for i in 1 2 3; do must node_wait $i 90; done
 expect "and that it is a member" grep -aq "STATUS=a member of the primary component" "$LS_WORK/told"

@@ -17,7 +17,7 @@ pause() {
     expect "they go on while node$i stands still" [ "$longest" -lt 7000 ]
     expect "all are members again" cluster_wait_size 3 1 2 3
     must node_wait "$i" 30
-    expect "its log says that it stood still" log_adds "$i" "has stood still as a whole for"
+    expect "its log says that it stood still" log_adds "$i" "whole process was stalled for"
     expect "with what it missed from a log" came_back_by_ist "$i"
     expect "writes go on" load_grows "l$i"
     load_stop "l$i"

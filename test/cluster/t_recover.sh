@@ -130,7 +130,7 @@ for i in 1 2 3; do
     expect "all bare: node$i says that its position is missing" wait_until 30 log_says "$i" "started without.*--wsrep_start_position"
 done
 for i in 1 2 3; do
-    expect "all bare: node$i says what to do" wait_until 30 log_says "$i" "cannot be the origin.*restart them by"
+    expect "all bare: node$i says what to do" wait_until 30 log_says "$i" "cannot be the recovery source.*restart them with"
     expect "all bare: node$i does not serve" eval "! node_is_synced $i"
 done
 for i in 1 2 3; do node_kill "$i"; done

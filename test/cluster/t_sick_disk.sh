@@ -32,12 +32,12 @@ freeze() {
     say "    longest time without a commit on node$((i % 3 + 1)): $longest ms"
     for j in $(others_of "$i"); do expect "node$j goes on while the disk of node$i is frozen" load_grows "$round$j"; done
     expect "node$i is taken out of the load balancers" wait_until 10 health_is "$i" / 503
-    expect "with the reason" wait_until 10 health_tells "$i" "the disk of the write-set log has not taken a write"
-    expect "its log has it" wait_until 10 log_adds "$i" "the disk of the write-set log has not taken a write for .* this node stands still"
+    expect "with the reason" wait_until 10 health_tells "$i" "the disk of the write-set log has not completed a write"
+    expect "its log has it" wait_until 10 log_adds "$i" "the disk of the write-set log has not completed a write for .* This node is stalled"
     expect "its status answers and says so" wait_until 10 shows "$i" lockstep_majority_heard OFF
     # shellcheck disable=SC2046 # two numbers
     expect "the others remove it" cluster_wait_size 2 $(others_of "$i")
-    expect "and say whom and why" others_log_that "$i" "\(node$i\) does not answer: removing it from the group"
+    expect "and say whom and why" others_log_that "$i" "\(node$i\) does not answer: removing it from the cluster"
     expect "it does not call itself synced" wait_until 10 shows "$i" wsrep_local_state_comment Initialized
     expect_same "it is not the one to write to" 503 "$(health_code "$i" /writer)"
     for j in $(others_of "$i"); do expect "node$j still goes on" load_grows "$round$j"; done
@@ -62,7 +62,7 @@ must load_grows f1
 log_mark 3
 must disk_fail 3
 # The storage engine may meet it first, and aborts.
-says_why() { log_adds 3 'leaves the cluster; set the disk right|\[FATAL\] InnoDB: .*operating system error 5'; }
+says_why() { log_adds 3 'leaves the cluster. Check the disk|\[FATAL\] InnoDB: .*operating system error 5'; }
 expect "it says why it leaves" wait_until 30 says_why
 expect "and its server ends" ends_within 60 3
 expect "the others go on" load_grows f1

@@ -21,7 +21,7 @@ for i in 1 2 3 4; do
     expect "it sees its half" cluster_wait_size 2 "$i"
 done
 expect "its log says who is missing" wait_until 15 log_adds 3 "connected to: node4 [^;]*; .*missing: node1 .*, node2"
-expect "and what a person can do" log_adds 3 "gone for good, and only then, .*pc.bootstrap=yes"
+expect "and what a person can do" log_adds 3 "Only if they are permanently down, .*pc.bootstrap=yes"
 must space_cut 4
 expect "node3 loses sight of node4, too" cluster_wait_size 1 3
 must space_mend 4

@@ -37,7 +37,7 @@ waits_beside() {
     unset "LS_PID[stranger]"
 }
 options=$(sed -n 's/^wsrep-provider-options="\(.*\)"$/\1/p' "$(node_dir 1)/my.cnf")
-waits_beside "Galera" galera_bytes "answers, but not as a Lockstep node \(Galera's protocol\): all nodes change provider together"
+waits_beside "Galera" galera_bytes "answers, but not as a Lockstep node \(Galera's protocol\): stop all nodes, then change the provider"
 waits_beside "another server" server_bytes "answers, but not as a Lockstep node: check wsrep_cluster_address"
 
 # Nobody at all: where the database stands is what nodes are compared by.
@@ -51,7 +51,7 @@ for start in first second; do
     node_launch 1 --wsrep-cluster-address="gcomm://$nobody" \
         --wsrep-provider-options="$options;pc.wait_prim_timeout=PT7S;pc.announce_timeout=PT1S"
     expect "$start start alone: the server ends" ends_within 60 1
-    expect "$start start alone: its position while it waits" log_says 1 "none before, its database stands at $at"
-    expect "$start start alone: and in the end" log_says 1 "highest position \(this one's database stands at $at\)"
+    expect "$start start alone: its position while it waits" log_says 1 "no earlier primary component, its database is at $at"
+    expect "$start start alone: and in the end" log_says 1 "highest seqno \(this node's database is at $at\)"
     node_kill 1
 done

@@ -22,7 +22,7 @@ pids="$(node_pid 2) $(node_pid 3)"
 load_start a 2 t.k
 must load_grows a
 must spaces_join
-told() { log_says "$1" "\(node[0-9]\) belongs to another primary component of this cluster"; }
+told() { log_says "$1" "\(node[0-9]\) is in another primary component of this cluster"; }
 two_told() { told 2 || told 3; }
 expect "the one says that there is another" wait_until 20 told 1
 expect "and so does the leader of the two" wait_until 20 two_told
@@ -47,7 +47,7 @@ must node_wait 2
 sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "$(node_dir 1)/data/grastate.dat"
 node_launch 1 --wsrep-new-cluster
 expect "bootstrapped beside living ones it ends" ends_within 60 1
-expect "and says what to do" log_says 1 "does not bootstrap the cluster: node[23] at .* is in a primary component of this cluster: start without"
+expect "and says what to do" log_says 1 "Not bootstrapping the cluster: node[23] at .* is in a primary component of this cluster: start without"
 must node_start 1
 expect "started without it joins" cluster_wait_size 3 1 2 3
 must sql 2 "INSERT INTO t.k VALUES ('after')"

@@ -10,7 +10,7 @@ must node_start 1 --wsrep-new-cluster
 # An empty server that is told to found what is there already refuses; a person who insists says so.
 node_launch 2 --wsrep-new-cluster
 expect "an empty server does not found a second cluster beside a living one" ends_within 60 2
-expect "and says who has it" log_says 2 "founds no cluster: node1 at .* start without --wsrep-new-cluster"
+expect "and says who has it" log_says 2 "from this empty node: node1 at .* start without --wsrep-new-cluster"
 node_kill 2
 node_launch 2 --wsrep-new-cluster
 expect "nor when it is started again" ends_within 60 2
@@ -29,11 +29,11 @@ expect "one here" cluster_wait_size 1 1
 expect "each goes on: the first" sql 1 "INSERT INTO t.k VALUES ('one')"
 expect "and the second" sql 2 "INSERT INTO u.k VALUES ('two')"
 told() { log_says 1 "$1" || log_says 2 "$1"; }
-expect "what is wrong is told" wait_until 20 told "another cluster has this name .*remove grastate.dat .*wsrep_cluster_name"
+expect "what is wrong is told" wait_until 20 told "Another cluster has this name .*wsrep_cluster_name .*remove grastate.dat"
 # The way out, as the message says.
 must node_stop 1
 node_launch 1
-expect "what was written there is not given up unasked" wait_until 60 log_says 1 "are not given up .* remove grastate.dat"
+expect "what was written there is not given up unasked" wait_until 60 log_says 1 "would be lost.* remove grastate.dat"
 must node_kill 1
 must rm "$(node_dir 1)/data/grastate.dat"
 must node_start 1

@@ -35,7 +35,7 @@ static void check_refuses_all(struct fixture *f, enum ls_rc rc)
     struct ls_error err;
 
     assert_int_equal(fixture_try_append(f, 1, 0, &err), rc);
-    assert_non_null(strstr(err.text, "takes no more writes"));
+    assert_non_null(strstr(err.text, "accepts no more writes"));
     assert_int_equal(ls_log_flush(f->log, &err), rc);
     assert_int_equal(ls_log_sync(f->log, &err), rc);
     assert_int_equal(ls_log_truncate(f->log, 1, &err), rc);

@@ -205,7 +205,7 @@ static void test_newer_group(void **state)
                          i == 0 ? LS_OK : LS_E_VERSION);
         config.format++;
     }
-    assert_non_null(strstr(err.text, "start a newer version"));
+    assert_non_null(strstr(err.text, "Upgrade Lockstep"));
 }
 
 static void test_flipped_bits(void **state)
