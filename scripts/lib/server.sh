@@ -225,7 +225,7 @@ safe_program() {
 }
 
 # As the unit file of the distribution does: ask the storage engine where it stands, and say so. That run may never end
-# (docs/operations.md), which is after the position was told.
+# (docs/operating/troubleshooting.md), which is after the position was told.
 node_recovered_position() {
     local dir log program pid
     dir=$(node_dir "$1")

@@ -1,6 +1,6 @@
 # A binary log that is not synced. After a crash the engine asks the binary log about transactions that it had
 # prepared, and either of them may have kept more than the other. The tables have everything all the same. What
-# docs/failures.md promises of the binary log, no more and no less, is what is seen in it: each transaction once, but its end
+# docs/guarantees.md promises of the binary log, no more and no less, is what is seen in it: each transaction once, but its end
 # is missing after a power cut. Node 2 writes into its own what its own clients do only.
 . "$(dirname "$0")/lib.sh"
 test_begin

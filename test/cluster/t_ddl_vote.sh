@@ -1,4 +1,4 @@
-# A statement that changes the schema fails on one server only. With wsrep_ignore_apply_errors=3, as docs/installation.md has it,
+# A statement that changes the schema fails on one server only. With wsrep_ignore_apply_errors=3, as docs/quickstart.md has it,
 # that server leaves; with the server's default the difference would stay and nobody would hear of it.
 . "$(dirname "$0")/lib.sh"
 test_begin

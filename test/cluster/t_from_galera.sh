@@ -1,4 +1,4 @@
-# The way from Galera 4 and back, as docs/installation.md describes it: the same data directories and options, all nodes
+# The way from Galera 4 and back, as docs/operating/migrate.md describes it: the same data directories and options, all nodes
 # change together, the last one that was stopped is bootstrapped.
 . "$(dirname "$0")/lib.sh"
 test_begin

@@ -53,7 +53,7 @@ expect "one comes later: one cluster" cluster_wait_size 3 1 2 3
 expect "with what was written without it" has 3 "without the third"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 
-# By mariabackup, as docs/operations.md has it: one is restored and founds the cluster, the others are empty.
+# By mariabackup, as docs/operating/disaster-recovery.md has it: one is restored and founds the cluster, the others are empty.
 for i in 1 2 3; do node_wipe $i; done
 must mariabackup --prepare --target-dir="$backup" >>"$LS_WORK/mariabackup" 2>&1
 rm -rf "$(data_of 1)" && cp -a "$backup" "$(data_of 1)"

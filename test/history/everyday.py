@@ -2,7 +2,7 @@
 them stop all others. Beside the tables of tables.py.
 
 Not unique_checks = 0 together with foreign_key_checks = 0: the storage engine then takes back what an earlier
-statement of the transaction has inserted into an empty table, when a later one fails (docs/operations.md)."""
+statement of the transaction has inserted into an empty table, when a later one fails (docs/guarantees.md)."""
 
 from tables import Area, key, maybe, number
 
