@@ -47,10 +47,10 @@ find_path(MARIADB_SERVER_INCLUDE mysql/plugin.h PATHS /usr/include/mariadb/serve
 
 include_directories(${CMAKE_SOURCE_DIR})
 
-# ls_library(name [LINK libs...]): every .c file of the folder becomes lib ls_<name>.
+# ls_library(name [LINK libs...]): every .c file in and below the folder becomes lib ls_<name>.
 function(ls_library name)
   cmake_parse_arguments(A "" "" "LINK" ${ARGN})
-  file(GLOB srcs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
+  file(GLOB_RECURSE srcs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
   add_library(ls_${name} STATIC ${srcs})
   target_link_libraries(ls_${name} PUBLIC ${A_LINK})
 endfunction()

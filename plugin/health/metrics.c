@@ -184,7 +184,8 @@ static void label(FILE *f, const char *text)
     }
 }
 
-/* ---- what is more than a number: JSON in a status variable (plugin/provider/export.c) ---- */
+/* ---- what is more than a number: JSON in a status variable (plugin/provider/stats/export.c) ----
+ */
 
 static json_t *json_of(const struct ls_health_sample *s, const char *name)
 {

@@ -12,8 +12,8 @@
 #include "wsrep/base/error.h"
 
 #define LS_HEALTH_FRESH_US 250000
-/* Less than a new writer waits before it says so (WRITER_HOLD_US in plugin/provider/export.c), so
- * that no answer that was kept names the old one beside it. */
+/* Less than a new writer waits before it says so (WRITER_HOLD_US in
+ * plugin/provider/stats/export.c), so that no answer that was kept names the old one beside it. */
 #define LS_HEALTH_WRITER_FRESH_US 100000
 /* ON in a sample that took longer than LS_HEALTH_FRESH_US: by now another server may be the writer.
  */

@@ -1,5 +1,5 @@
 /* wsrep_loader: fills the function table. The server hands it over unzeroed (trap 1). */
-#include "plugin/provider/provider.h"
+#include "plugin/provider/node/node.h"
 #include "plugin/provider/services.h"
 
 #include "wsrep/base/logger.h"

@@ -2,7 +2,7 @@
  * as the process, not as long as a provider. */
 #include "plugin/provider/services.h"
 
-#include "plugin/provider/provider.h"
+#include "plugin/provider/node/node.h"
 
 #include <string.h>
 

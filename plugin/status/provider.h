@@ -3,7 +3,7 @@
 #ifndef LS_STATUS_PROVIDER_H
 #define LS_STATUS_PROVIDER_H
 
-#include "plugin/provider/export.h"
+#include "plugin/provider/stats/export.h"
 
 /* As lockstep_status_fn and lockstep_variables_fn; -1 also while no provider of ours is loaded. */
 int status_read(struct lockstep_status *out);

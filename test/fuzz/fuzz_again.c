@@ -1,6 +1,6 @@
 /* Binary log events of a member's write-set, which are looked through when they are applied once
  * more: left as they are, or eleven bytes longer, and then there is nothing more to do in them. */
-#include "plugin/provider/again.h"
+#include "plugin/provider/apply/ctas.h"
 #include "wsrep/base/assert.h"
 
 #include <stdint.h>

@@ -127,7 +127,7 @@ struct ls_node;
 void ls_oracle_elected(struct ls_world *w, const struct ls_node *winner);
 /* A node appends a configuration. */
 void ls_oracle_proposed(struct ls_world *w, const struct ls_node *n, const struct ls_entry *e);
-/* Never two that are sure to lead and would say so (plugin/provider/export.c). */
+/* Never two that are sure to lead and would say so (plugin/provider/stats/export.c). */
 void ls_oracle_writers(struct ls_world *w);
 /* Bounds on what the nodes hold; fails the oracle. */
 void ls_oracle_bounds(struct ls_world *w);

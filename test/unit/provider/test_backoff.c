@@ -1,6 +1,6 @@
 /* How long who has lost a conflict waits: next to nothing where that is rare, more where many lose.
  */
-#include "plugin/provider/backoff.h"
+#include "plugin/provider/client/backoff.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

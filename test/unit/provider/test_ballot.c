@@ -1,5 +1,5 @@
 /* Votes on errors: who wins, and from when on that is certain. */
-#include "plugin/provider/ballot.h"
+#include "plugin/provider/apply/ballot.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

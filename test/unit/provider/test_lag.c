@@ -1,5 +1,5 @@
 /* When a member leaves flow control: stuck, slow, and who has to stay. */
-#include "plugin/provider/lag_rule.h"
+#include "plugin/provider/node/lag_rule.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

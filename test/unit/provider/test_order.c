@@ -1,6 +1,6 @@
 /* The order monitors: positions, gaps, targeted wake-ups, cancelling; meant to run under TSan too.
  */
-#include "plugin/provider/order.h"
+#include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/prng.h"
 #include "wsrep/os/clock.h"

@@ -1,5 +1,5 @@
 /* The apply queue: order, growth, barriers, closing; meant to run under TSan too. */
-#include "plugin/provider/queue.h"
+#include "plugin/provider/order/queue.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

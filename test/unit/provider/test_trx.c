@@ -1,8 +1,8 @@
 /* Local transactions: the answers to an abort in every state (contract 3.6), verdicts, the table,
  * and the list of unfinished last_seen values. */
 #include "certification/index/index.h"
-#include "plugin/provider/pending.h"
-#include "plugin/provider/trx.h"
+#include "plugin/provider/order/pending.h"
+#include "plugin/provider/order/trx.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

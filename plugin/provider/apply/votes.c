@@ -1,0 +1,496 @@
+/* Votes on errors: a write-set or statement that fails on a minority of the members shows that
+ * their data are not the others', and they leave; what fails on most of them alike counts nowhere,
+ * and who has it all the same leaves. Without a vote the only member whose table differs would make
+ * all the others leave. */
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KEPT 32                /* write-sets whose votes are kept when they are over */
+#define LATE_US 3000000        /* so long one is waited for whose appliers stand still */
+#define LOST_LIMIT_US 10000000 /* and a component that was lost in the middle of a vote */
+#define LOOK_US 500000
+#define ASKED_AT_ONCE 8
+#define LOOKS_TO_ASK 5 /* one in so many asks again */
+
+void ls_votes_init(struct ls_votes *v)
+{
+    atomic_store(&v->next, INT64_MAX);
+}
+
+void ls_votes_destroy(struct ls_votes *v)
+{
+    free(v->held);
+}
+
+void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
+{
+    ls_mutex_lock(&p->lock);
+    p->votes.before = ls_order_position(&p->apply);
+    p->votes.by = p->self;
+    p->votes.known_upto = known_upto;
+    p->votes.forgotten_upto = 0;
+    p->votes.count = 0; /* what still matters is in the log, and comes again */
+    atomic_store(&p->votes.next, INT64_MAX);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uuid *donor,
+                     uint64_t index)
+{
+    ls_mutex_lock(&p->lock);
+    p->votes.before = position;
+    p->votes.by = *donor;
+    p->votes.known_upto = index;
+    ls_mutex_unlock(&p->lock);
+}
+
+/* ---- what is held; `lock` is held as well ---- */
+
+static struct ls_voting *find(struct ls_provider *p, int64_t seqno)
+{
+    for (size_t i = 0; i < p->votes.count; i++) {
+        if (p->votes.held[i].ballot.seqno == seqno) {
+            return &p->votes.held[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_over(const struct ls_voting *v)
+{
+    return v->decided && v->judged && !v->awaited;
+}
+
+/* In the place of the oldest one that is over, when there are many; else there is room made. */
+static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_votes *all = &p->votes;
+    struct ls_voting *v = NULL;
+
+    for (size_t i = 0; all->count >= KEPT && i < all->count; i++) {
+        struct ls_voting *at = &all->held[i];
+        if (is_over(at) && (v == NULL || at->ballot.seqno < v->ballot.seqno)) {
+            v = at;
+        }
+    }
+    if (v == NULL && all->count == all->room) {
+        all->room = all->room == 0 ? KEPT : 2 * all->room;
+        all->held = realloc(all->held, all->room * sizeof(*all->held));
+        LS_ASSERT(all->held != NULL);
+    }
+    if (v == NULL) {
+        v = &all->held[all->count++];
+    } else if (v->ballot.seqno > all->forgotten_upto) {
+        all->forgotten_upto = v->ballot.seqno;
+    }
+    /* What came of it here may be forgotten. Then it is no answer to who has only read in the log
+     * that it failed everywhere; who has found nothing there asks again. */
+    bool forgotten = seqno <= all->forgotten_upto;
+    *v = (struct ls_voting){.ballot = {.seqno = seqno},
+                            .since_us = ls_clock_us(),
+                            .answered = forgotten || seqno <= all->before,
+                            .judged = forgotten};
+    return v;
+}
+
+static struct ls_voting *find_or_begin(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_voting *v = find(p, seqno);
+
+    return v != NULL ? v : begin(p, seqno);
+}
+
+/* What came of it here, once it is applied. */
+static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v)
+{
+    uint64_t said = LS_VOTE_SUCCESS;
+
+    if (v->failed) {
+        return v->own;
+    }
+    if (v->ballot.seqno <= p->votes.before) {
+        ls_ballot_get(&v->ballot, &p->votes.by, &said);
+    }
+    return said;
+}
+
+static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
+{
+    bool known =
+        !v->failed && v->ballot.seqno <= p->votes.before && v->result_index <= p->votes.known_upto;
+
+    return !known && own_value(p, v) != v->result;
+}
+
+static bool is_asked(const struct ls_provider *p, const struct ls_voting *v)
+{
+    return !v->decided && !v->answered && !v->awaited && v->ballot.count > 0 &&
+           !ls_ballot_get(&v->ballot, &p->self, NULL);
+}
+
+static void note_next(struct ls_provider *p)
+{
+    int64_t next = INT64_MAX;
+
+    for (size_t i = 0; i < p->votes.count; i++) {
+        const struct ls_voting *v = &p->votes.held[i];
+        if ((is_asked(p, v) || (v->decided && !v->judged && !v->awaited)) &&
+            v->ballot.seqno < next) {
+            next = v->ballot.seqno;
+        }
+    }
+    atomic_store(&p->votes.next, next);
+}
+
+/* ---- */
+
+static void submit(struct ls_provider *p, const struct ls_vote *vote)
+{
+    uint8_t buf[64];
+    struct ls_writer w = ls_writer_init(buf, sizeof(buf));
+    struct ls_engine *e = ls_provider_use_engine(p);
+
+    if (e != NULL) {
+        bool fits = ls_vote_encode(vote, &w);
+        LS_ASSERT(fits);
+        ls_engine_submit_control(e, LS_ENTRY_VOTE, buf, (size_t)(w.pos - buf));
+        ls_provider_drop_engine(p);
+    }
+}
+
+/* One write-set that is applied here and was to be looked at; false: there is none. */
+static bool look_at_one(struct ls_provider *p, int64_t applied)
+{
+    struct ls_vote own = {.seqno = 0};
+    bool outvoted = false;
+
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find(p, atomic_load(&p->votes.next));
+    if (v != NULL && v->ballot.seqno <= applied) {
+        own.seqno = v->ballot.seqno;
+        own.value = own_value(p, v);
+        outvoted = v->decided && is_outvoted(p, v);
+        v->judged = v->judged || v->decided;
+        v->answered = true;
+    }
+    bool answers = own.seqno > 0 && !v->decided;
+    note_next(p);
+    ls_mutex_unlock(&p->lock);
+    if (answers) {
+        submit(p, &own);
+    } else if (outvoted) {
+        ls_phase_outvoted(p, own.seqno, own.value);
+    }
+    return own.seqno > 0;
+}
+
+void ls_votes_applied(struct ls_provider *p)
+{
+    /* The position has moved, or `next` has: of two threads one sees both. */
+    atomic_thread_fence(memory_order_seq_cst);
+    while (atomic_load_explicit(&p->votes.next, memory_order_relaxed) <=
+               ls_order_position(&p->apply) &&
+           !atomic_load(&p->inconsistent) && look_at_one(p, ls_order_position(&p->apply))) {
+    }
+}
+
+/* ---- the log says something ---- */
+
+/* `lock` is held. */
+static void tell(const struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
+                 bool first)
+{
+    int at_index = ls_config_index_of(&p->config, &e->sub.origin);
+    struct ls_gtid at = {.uuid = p->group, .seqno = v->seqno};
+    char gtid[LS_GTID_STR_SIZE], value[32] = "success";
+
+    if (v->value != LS_VOTE_SUCCESS) {
+        snprintf(value, sizeof(value), "error %016llx", (unsigned long long)v->value);
+    }
+    if (e->index <= p->votes.known_upto) {
+        return; /* an earlier process has told it */
+    }
+    if (v->is_result) {
+        ls_info("Vote on %s: the result: %s. Winner: %016llx", ls_gtid_format(&at, gtid), value,
+                (unsigned long long)v->value);
+        return;
+    }
+    ls_info("Member %d(%s) %s vote on %s,%016llx: %s", at_index,
+            at_index >= 0 ? p->config.members[at_index].name : "that has left",
+            first ? "initiates" : "responds to", ls_gtid_format(&at, gtid),
+            (unsigned long long)v->value, value);
+}
+
+/* Of rows: who wrote them has them, also where it gives its state to another one, stands still for
+ * that and cannot say so. Else one that lacks a row could take it back from everybody. `lock` is
+ * held. */
+static void count_silent_writer(struct ls_provider *p, struct ls_voting *v)
+{
+    const struct ls_member *m = ls_config_find(&p->config, &v->writer);
+
+    if (m != NULL && m->state != LS_NODE_SYNCED) {
+        ls_ballot_add(&v->ballot, &v->writer, LS_VOTE_SUCCESS);
+    }
+}
+
+/* Who wrote the rows has not voted, and will: or it is gone soon, and counts as having them. */
+static bool writer_is_awaited(const struct ls_provider *p, const struct ls_voting *v)
+{
+    const struct ls_member *m = ls_config_find(&p->config, &v->writer);
+
+    return m != NULL && m->state == LS_NODE_SYNCED && !ls_ballot_get(&v->ballot, &v->writer, NULL);
+}
+
+/* A vote is in the log. Whether the result is certain with it, which every member then has ordered;
+ * who asks again has missed it. `lock` is held. */
+static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls_voting *v,
+                      const struct ls_vote *vote, struct ls_vote *result)
+{
+    bool again = ls_ballot_get(&v->ballot, &e->sub.origin, NULL);
+    bool past = e->index < p->known_upto; /* it will be asked again, if there is no result */
+
+    if (!again) {
+        tell(p, e, vote, v->ballot.count == 0);
+        ls_ballot_add(&v->ballot, &e->sub.origin, vote->value);
+    }
+    if (!ls_uuid_is_zero(&vote->writer)) { /* it is gone, and has it */
+        ls_ballot_add(&v->ballot, &vote->writer, LS_VOTE_SUCCESS);
+    }
+    v->answered = past || (v->answered && !again);
+    *result = (struct ls_vote){.is_result = true, .seqno = vote->seqno, .value = v->result};
+    if (past || v->decided) {
+        return !past && again && !ls_uuid_equal(&e->sub.origin, &p->self);
+    }
+    bool late = ls_clock_us() - v->since_us > LATE_US;
+    if (late) {
+        count_silent_writer(p, v);
+    }
+    /* Without those who do not answer, an error is for them to find certain who have it: they know
+     * whose rows these are. */
+    return ls_ballot_decide(&v->ballot, &p->config, p->settings.vote_policy, late,
+                            &result->value) &&
+           (!late || result->value == LS_VOTE_SUCCESS ||
+            (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v)));
+}
+
+void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_vote vote, result;
+    struct ls_error err = {0};
+    bool certain = false;
+
+    if (ls_vote_decode(e->payload, e->size, &vote, &err) != LS_OK) {
+        ls_error_log("Entry %llu of the log is ignored, on all nodes: %s",
+                     (unsigned long long)e->index, err.text);
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find_or_begin(p, vote.seqno);
+    if (!vote.is_result) {
+        certain = take_vote(p, e, v, &vote, &result);
+    } else if (!v->decided) {
+        tell(p, e, &vote, false);
+        v->decided = true;
+        v->result = vote.value;
+        v->result_index = e->index;
+    }
+    note_next(p);
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+    if (certain) {
+        submit(p, &result);
+    }
+    ls_votes_applied(p);
+}
+
+bool ls_votes_skip(struct ls_provider *p, int64_t seqno)
+{
+    if (atomic_load(&p->votes.next) > seqno) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find(p, seqno);
+    bool skip = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
+    struct ls_vote own = {.seqno = seqno};
+    if (skip) {
+        v->failed = true;
+        v->own = own.value = v->result;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (skip) { /* who copies this database reads in the log what came of it here */
+        submit(p, &own);
+    }
+    return skip;
+}
+
+/* ---- it failed here ---- */
+
+/* An error that this node has, or its earlier process had, and that nobody has decided on. */
+static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
+{
+    bool earlier = ls_uuid_equal(&p->votes.by, &p->self) && v->ballot.seqno <= p->votes.before;
+
+    return !v->decided && (v->asks || earlier) && own_value(p, v) != LS_VOTE_SUCCESS;
+}
+
+/* Who wrote it says himself what came of it: he may have had to replay it, and then it may have
+ * failed there, too. Once he is gone he counts as having it. */
+void ls_votes_ask_again(struct ls_provider *p)
+{
+    struct ls_vote open[ASKED_AT_ONCE];
+    struct ls_engine *e = atomic_load(&p->engine);
+    size_t count = 0;
+
+    ls_mutex_lock(&p->lock);
+    bool in = atomic_load(&p->phase) >= LS_PHASE_PRIMARY;
+    for (size_t i = 0; in && count < ASKED_AT_ONCE && i < p->votes.count; i++) {
+        struct ls_voting *v = &p->votes.held[i];
+        if (!needs_result(p, v)) {
+            continue;
+        }
+        bool gone = !ls_uuid_is_zero(&v->writer) && !ls_engine_sees(e, &v->writer);
+        if (++v->looks % LOOKS_TO_ASK == 0 || gone) {
+            open[count++] = (struct ls_vote){.seqno = v->ballot.seqno,
+                                             .value = own_value(p, v),
+                                             .writer = gone ? v->writer : ls_uuid_zero};
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    for (size_t i = 0; i < count; i++) {
+        submit(p, &open[i]);
+    }
+}
+
+bool ls_votes_left_open(struct ls_provider *p)
+{
+    bool open = false, unsaid = false;
+
+    ls_mutex_lock(&p->lock);
+    for (size_t i = 0; i < p->votes.count; i++) {
+        const struct ls_voting *v = &p->votes.held[i];
+        if (needs_result(p, v)) {
+            open = true;
+            unsaid = unsaid || !ls_ballot_get(&v->ballot, &p->self, NULL);
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    if (unsaid) {
+        ls_phase_diverge(p, "a statement failed here, and the group has not heard of it");
+    }
+    return open;
+}
+
+/* `lock` is held. False: the node leaves, or the component was lost and does not come back. */
+static bool await_result(struct ls_provider *p, int64_t seqno)
+{
+    int64_t lost_us = INT64_MAX;
+
+    while (!find(p, seqno)->decided) {
+        int64_t now_us = ls_clock_us();
+        bool lost = atomic_load(&p->phase) < LS_PHASE_PRIMARY;
+        lost_us = !lost ? INT64_MAX : lost_us == INT64_MAX ? now_us : lost_us;
+        if (p->closing || atomic_load(&p->inconsistent) ||
+            (lost && now_us - lost_us > LOST_LIMIT_US)) {
+            return false;
+        }
+        ls_cond_wait_until(&p->changed, &p->lock, now_us + LOOK_US);
+    }
+    return true;
+}
+
+/* One that was started again answers for itself: it may have failed to apply its own. */
+static bool was_restarted(const struct ls_provider *p, const struct ls_failure *f)
+{
+    const struct ls_member *m = ls_config_find(&p->config, &f->writer);
+
+    return m != NULL && m->incarnation != f->incarnation;
+}
+
+/* `lock` is held. */
+static void note_error(struct ls_provider *p, const struct ls_failure *f)
+{
+    struct ls_voting *v = find_or_begin(p, f->seqno);
+
+    v->failed = true;
+    v->own = ls_vote_of_error(f->error->ptr, f->error->len);
+    v->writer = was_restarted(p, f) ? ls_uuid_zero : f->writer;
+    v->judged = v->judged || f->again;
+}
+
+static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *decided)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find(p, f->seqno);
+    struct ls_vote own = {.seqno = f->seqno, .value = v->own};
+    v->asks = v->awaited = true;
+    ls_mutex_unlock(&p->lock);
+    submit(p, &own);
+    ls_mutex_lock(&p->lock);
+    *decided = await_result(p, f->seqno);
+    v = find(p, f->seqno);
+    /* At a shutdown it stays open: ls_votes_left_open(). */
+    bool accepted = *decided ? v->result == v->own : f->statement || p->closing;
+    v->awaited = false;
+    v->judged = *decided;
+    note_next(p);
+    ls_mutex_unlock(&p->lock);
+    return accepted;
+}
+
+/* Disks that fill up alike are no reason to take back what was acknowledged. */
+static bool is_want_of_room(const struct ls_provider *p, const wsrep_buf_t *error)
+{
+    static const char *const codes[] = {"Error_code: 1021;", "Error_code: 1026;",
+                                        "Error_code: 1114;"}; /* disk, file or table is full */
+
+    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+        if (memmem(error->ptr, error->len, codes[i], strlen(codes[i])) != NULL) {
+            return true;
+        }
+    }
+    return ls_engine_disk_is_short(p->server.data_dir);
+}
+
+bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
+{
+    struct ls_gtid at = {.seqno = f->seqno};
+    char gtid[LS_GTID_STR_SIZE];
+    bool decided;
+
+    ls_mutex_lock(&p->lock);
+    at.uuid = p->group;
+    note_error(p, f);
+    ls_mutex_unlock(&p->lock);
+    if (f->again) { /* which does not speak against what the others have */
+        return true;
+    }
+    /* A statement has freed what it took, and is as well off failed everywhere. */
+    if (!f->statement && is_want_of_room(p, f->error)) {
+        ls_phase_diverge(p, "a write-set could not be applied here for want of room");
+        return false;
+    }
+    ls_info("%s failed here. The members vote on it.", ls_gtid_format(&at, gtid));
+    atomic_fetch_add(&p->votes.awaited, 1);
+    ls_pause_go_on(p);
+    bool accepted = vote_on(p, f, &decided);
+    atomic_fetch_sub(&p->votes.awaited, 1);
+    ls_pause_look_again(p);
+    if (accepted) {
+        ls_info("%s: %s", gtid,
+                decided ? "most members have the same error, it counts nowhere"
+                        : "without the group there is no vote, and it stays open");
+    } else {
+        char why[LS_GTID_STR_SIZE + 64];
+        snprintf(why, sizeof(why), "%s failed here, and %s", gtid,
+                 decided ? "not with most of the others" : "there is no group to vote on it");
+        ls_phase_diverge(p, why);
+    }
+    return accepted;
+}

@@ -1,0 +1,222 @@
+/* Variables of the storage engine, which does not export them itself; the server exports the list
+ * of its built-in plugins, each with a table of its variables in the layout that every plugin is
+ * made with. Declared here in our own words, used only when the server says that its layout has
+ * this size and version, and when flags and name are those that are looked for. */
+#include "plugin/provider/mariadb/innodb.h"
+
+#include "plugin/provider/mariadb/innodb_purge.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+
+#include <dlfcn.h>
+#include <stdint.h>
+#include <string.h>
+
+#define PLUGIN_VERSION_MAJOR 1 /* of the layout below */
+#define ENGINE "InnoDB"
+#define FLAGS_OF_TYPE 0x1ff
+#define FLAGS_UNSIGNED_INT 0x82   /* global, unsigned, int */
+#define FLAGS_UNSIGNED_LONG 0x83  /* global, unsigned, long */
+#define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
+#define PLUGINS_MAX 100
+#define VARIABLES_MAX 1000
+
+#define ASSUMED_SECONDS 1 /* the default */
+#define KEEP_TIMES 10
+#define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
+
+/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
+#define AT_PREPARE 1
+#define AT_BOTH 3
+
+#define LOOK_AGAIN_SECONDS 2
+
+struct server_variable {
+    int flags;
+    const char *name;
+    const char *comment;
+    void *check, *update;
+};
+
+struct server_global {
+    struct server_variable variable;
+    volatile void *value; /* SET GLOBAL changes it at any time */
+};
+
+struct ls_server_setting {
+    struct server_variable variable;
+    int offset;
+    unsigned usual, least, most, step;
+    unsigned *(*of)(void *connection, int offset);
+};
+
+struct server_plugin {
+    int type;
+    void *info;
+    const char *name;
+    const char *author;
+    const char *description;
+    int license;
+    void *init, *deinit;
+    unsigned version;
+    void *status_variables;
+    struct server_variable **variables;
+    const char *version_text;
+    unsigned maturity;
+};
+
+/* As another plugin of the same server was made: the one whose symbols are there in any with wsrep.
+ */
+static bool layout_is_known(void)
+{
+    const int *size = dlsym(RTLD_DEFAULT, "builtin_maria_wsrep_sizeof_struct_st_plugin");
+    const int *version = dlsym(RTLD_DEFAULT, "builtin_maria_wsrep_plugin_interface_version");
+
+    return size != NULL && version != NULL && *size == (int)sizeof(struct server_plugin) &&
+           *version >> 8 == PLUGIN_VERSION_MAJOR;
+}
+
+/* The server puts the engine's name in front when it has registered the variable. */
+static bool is_it(const struct server_variable *v, const char *name, int flags)
+{
+    const size_t len = strlen(name);
+    size_t n = v->name != NULL ? strlen(v->name) : 0;
+
+    return (v->flags & FLAGS_OF_TYPE) == flags && n >= len && strcmp(v->name + n - len, name) == 0;
+}
+
+static const void *find_variable(const struct server_plugin *plugin, const char *name, int flags)
+{
+    for (size_t i = 0; plugin->variables != NULL && i < VARIABLES_MAX; i++) {
+        const struct server_variable *v = plugin->variables[i];
+        if (v == NULL) {
+            break;
+        }
+        if (is_it(v, name, flags)) {
+            return v;
+        }
+    }
+    return NULL;
+}
+
+static volatile void *find_global(const struct server_plugin *plugin, const char *name, int flags)
+{
+    const struct server_global *v = find_variable(plugin, name, flags);
+
+    return v != NULL ? v->value : NULL;
+}
+
+/* Lists of libraries' plugins, each ended by one without a descriptor; NULL ends the list. */
+static const struct server_plugin *find_engine(const char *list_name)
+{
+    struct server_plugin **list = dlsym(RTLD_DEFAULT, list_name);
+
+    for (size_t i = 0; list != NULL && i < PLUGINS_MAX && list[i] != NULL; i++) {
+        for (const struct server_plugin *p = list[i]; p->info != NULL; p++) {
+            if (p->name != NULL && strcmp(p->name, ENGINE) == 0) {
+                return p;
+            }
+        }
+    }
+    return NULL;
+}
+
+void ls_storage_find(struct ls_provider *p)
+{
+    const struct server_plugin *engine = NULL;
+
+    if (layout_is_known()) {
+        engine = find_engine("mysql_mandatory_plugins");
+        if (engine == NULL) {
+            engine = find_engine("mysql_optional_plugins");
+        }
+    }
+    if (engine != NULL) {
+        p->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
+        p->flush_at_commit = find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
+        p->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
+    }
+}
+
+static bool has_binary_log(void)
+{
+    const bool *on = dlsym(RTLD_DEFAULT, "opt_bin_log");
+
+    return on != NULL && *on;
+}
+
+/* Prepared transactions come into the engine's log in any order. After a crash the server commits
+ * those of them that its binary log has, and takes the last one for its position: also when the
+ * engine's log ends before one in between was prepared, and then no replay brings that one back.
+ * When each is on the disk before it is in the binary log, none is missing. Without a binary log
+ * the server looks for such gaps itself. */
+static void keep_order(const struct ls_provider *p)
+{
+    if (!has_binary_log() || p->flush_at_commit == NULL) {
+        return;
+    }
+    unsigned long now = *p->flush_at_commit;
+    if (now == AT_PREPARE || now == AT_BOTH) {
+        return;
+    }
+    *p->flush_at_commit = AT_PREPARE;
+    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because this server has a binary "
+            "log: after a crash it commits what that log has, and would pass over transactions "
+            "that the storage engine had not written yet. Set it to 1, or go without log_bin",
+            now);
+}
+
+void ls_storage_up(struct ls_provider *p)
+{
+    keep_order(p);
+    ls_purge_guard();
+    if (!atomic_exchange(&p->engines_up, true) && has_binary_log() && p->flush_at_commit == NULL) {
+        ls_warn("this server has a binary log, and does not tell its "
+                "innodb_flush_log_at_trx_commit in a way that is known here: set it to 1 yourself, "
+                "or go without log_bin; with any other value a crash may cost this node "
+                "transactions that others have");
+    }
+}
+
+void ls_storage_look_again(const struct ls_provider *p)
+{
+    const struct ls_server_setting *timeout = p->lock_wait_timeout;
+    void *connection = ls_host_connection();
+
+    if (timeout != NULL && timeout->of != NULL && connection != NULL) {
+        *timeout->of(connection, timeout->offset) = LOOK_AGAIN_SECONDS;
+    }
+}
+
+unsigned ls_storage_flush_timeout(const struct ls_provider *p)
+{
+    return p->flush_timeout != NULL ? *p->flush_timeout : ASSUMED_SECONDS;
+}
+
+void ls_storage_watch(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_provider_use_engine(p);
+    unsigned seconds = ls_storage_flush_timeout(p);
+
+    if (atomic_load(&p->engines_up)) {
+        keep_order(p);
+    }
+    if (e == NULL) {
+        return;
+    }
+    ls_engine_keep(e, KEEP_TIMES * seconds);
+    ls_provider_drop_engine(p);
+    if (seconds == p->flush_timeout_s) {
+        return;
+    }
+    p->flush_timeout_s = seconds;
+    if (seconds > USUAL_SECONDS) {
+        ls_warn("innodb_flush_log_at_timeout is %u: the storage engine may be without what was "
+                "written in so many seconds, so the write-set log keeps what was written in %u s, "
+                "also on a disk that has no room for it: new write-sets wait then. Set it to 1; "
+                "the write-set log makes commits durable",
+                seconds, KEEP_TIMES * seconds);
+    }
+}

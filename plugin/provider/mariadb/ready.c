@@ -1,0 +1,47 @@
+#include "plugin/provider/mariadb/ready.h"
+
+#include "plugin/provider/mariadb/server.h"
+
+#include "wsrep/base/logger.h"
+
+void ls_ready_init(struct ls_ready *r)
+{
+    *r = (struct ls_ready){0};
+    ls_mutex_init(&r->lock);
+}
+
+void ls_ready_destroy(struct ls_ready *r)
+{
+    ls_mutex_destroy(&r->lock);
+}
+
+void ls_ready_take(struct ls_ready *r)
+{
+    ls_mutex_lock(&r->lock);
+    r->ours = true;
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_ready_give_back(struct ls_ready *r)
+{
+    ls_mutex_lock(&r->lock);
+    r->ours = r->refusing = false;
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_ready_follow(struct ls_ready *r, bool minority)
+{
+    /* A replica's thread that is refused a statement waits for a view, and none may come. */
+    bool refuse = minority && !ls_host_restarts_replica();
+
+    ls_mutex_lock(&r->lock);
+    bool changed = r->ours && (refuse || r->refusing) && ls_host_set_ready(!refuse);
+    r->refusing = refuse && (r->refusing || changed);
+    ls_mutex_unlock(&r->lock);
+    if (changed && refuse) {
+        ls_info("This node reaches no majority of the members: new statements get error 1047. "
+                "Commits that are under way wait for the others until evs.suspect_timeout is over");
+    } else if (changed && !minority) {
+        ls_info("This node reaches a majority of the members again, and takes statements");
+    }
+}

@@ -1,0 +1,289 @@
+#include "plugin/provider/order/queue.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define BLOCK_ITEMS 512u
+/* Small write-sets take less time than waking another thread for them, which would then wait for
+ * its place in the commit order: whoever is at work takes them as well, unless it is too much for
+ * one. */
+#define ALONE_ITEMS 12u /* a good deal less than gcs.fc_limit */
+#define ALONE_US 500
+/* Where processors are what is short another one brings nothing, however many there are: it is for
+ * when the one at work is stuck. */
+#define ALONE_CROWDED_US 20000
+
+struct ls_item_block {
+    struct ls_item_block *next;
+    struct ls_item items[BLOCK_ITEMS];
+};
+
+struct ls_handed {
+    struct ls_handed *next;
+    struct ls_item item;
+};
+
+struct ls_item ls_item_of_entry(const struct ls_entry *e, struct ls_log_pin *pin, bool pass,
+                                int64_t depends_on)
+{
+    return (struct ls_item){
+        .type = LS_ITEM_APPLY,
+        .pass = pass,
+        .size = e->size,
+        .seqno = e->seqno,
+        .depends_on = depends_on,
+        .index = e->index,
+        .payload = e->payload,
+        .origin = e->sub.origin,
+        .incarnation = e->sub.incarnation,
+        .pin = pin,
+    };
+}
+
+static struct ls_item_block *block_new(void)
+{
+    struct ls_item_block *b = malloc(sizeof(*b));
+    LS_ASSERT(b != NULL);
+    b->next = NULL;
+    return b;
+}
+
+void ls_queue_init(struct ls_queue *q)
+{
+    memset(q, 0, sizeof(*q));
+    ls_mutex_init(&q->lock);
+    ls_cond_init(&q->cond);
+    q->first = q->last = block_new();
+    q->closed = true;
+    atomic_store(&q->first_handed, INT64_MAX);
+}
+
+void ls_queue_destroy(struct ls_queue *q)
+{
+    LS_ASSERT(q->head == q->tail && q->handed == NULL);
+    free(q->first);
+    ls_cond_destroy(&q->cond);
+    ls_mutex_destroy(&q->lock);
+}
+
+void ls_queue_reopen(struct ls_queue *q)
+{
+    ls_mutex_lock(&q->lock);
+    q->blocked = false;
+    q->closed = false;
+    ls_mutex_unlock(&q->lock);
+}
+
+bool ls_item_is_barrier(const struct ls_item *item)
+{
+    return item->type != LS_ITEM_APPLY;
+}
+
+static void sample(struct ls_queue *q)
+{
+    uint64_t length = q->tail - q->head;
+    q->sum += length;
+    q->samples++;
+    q->max = length > q->max ? length : q->max;
+    q->min = length < q->min ? length : q->min;
+}
+
+static bool needs_another(const struct ls_queue *q)
+{
+    const struct ls_item *next = &q->first->items[q->head % BLOCK_ITEMS];
+    int64_t waits_us;
+
+    if (q->handed != NULL) {
+        return true;
+    }
+    if (q->head == q->tail) {
+        return false;
+    }
+    if (atomic_load(&q->busy) == 0 || ls_item_is_barrier(next)) {
+        return true;
+    }
+    waits_us = ls_clock_us() - next->put_us;
+    return q->crowded ? waits_us >= ALONE_CROWDED_US
+                      : waits_us >= ALONE_US || q->tail - q->head >= ALONE_ITEMS;
+}
+
+/* Unlocks. One sleeper is woken at a time, and wakes the next when it leaves too much behind. */
+static void release(struct ls_queue *q)
+{
+    bool wake = q->sleepers > 0 && !q->waking && !q->blocked && needs_another(q);
+
+    q->waking = q->waking || wake;
+    ls_mutex_unlock(&q->lock);
+    if (wake) {
+        ls_cond_signal(&q->cond);
+    }
+}
+
+static void note_length(struct ls_queue *q)
+{
+    atomic_store(&q->length, q->tail - q->head + q->handed_count);
+}
+
+void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
+{
+    ls_mutex_lock(&q->lock);
+    LS_ASSERT(!q->closed);
+    sample(q);
+    q->last->items[q->tail % BLOCK_ITEMS] = *item;
+    q->last->items[q->tail % BLOCK_ITEMS].put_us = ls_clock_us();
+    if (++q->tail % BLOCK_ITEMS == 0) {
+        q->last = q->last->next = block_new();
+    }
+    note_length(q);
+    release(q);
+}
+
+bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item)
+{
+    struct ls_handed *h = malloc(sizeof(*h));
+    struct ls_handed **link = &q->handed;
+
+    LS_ASSERT(h != NULL);
+    h->item = *item;
+    ls_mutex_lock(&q->lock);
+    bool open = !q->closed;
+    if (open) {
+        while (*link != NULL && (*link)->item.seqno < item->seqno) {
+            link = &(*link)->next;
+        }
+        h->next = *link;
+        *link = h;
+        atomic_store(&q->first_handed, q->handed->item.seqno);
+        q->handed_count++;
+        note_length(q);
+    }
+    release(q);
+    if (!open) {
+        free(h);
+    }
+    return open;
+}
+
+static bool take_handed(struct ls_queue *q, int64_t upto, struct ls_item *item)
+{
+    struct ls_handed *h = q->handed;
+
+    if (h == NULL || h->item.seqno > upto) {
+        return false;
+    }
+    *item = h->item;
+    q->handed = h->next;
+    atomic_store(&q->first_handed, h->next != NULL ? h->next->item.seqno : INT64_MAX);
+    free(h);
+    q->handed_count--;
+    note_length(q);
+    return true;
+}
+
+bool ls_queue_take_handed(struct ls_queue *q, int64_t upto, struct ls_item *item)
+{
+    ls_mutex_lock(&q->lock);
+    bool got = take_handed(q, upto, item);
+    ls_mutex_unlock(&q->lock);
+    return got;
+}
+
+/* What the one at the head comes before: that has its turn, since one may wait for the other. */
+static int64_t before_head(const struct ls_queue *q)
+{
+    return q->head != q->tail ? q->first->items[q->head % BLOCK_ITEMS].seqno : INT64_MAX;
+}
+
+static void take_next(struct ls_queue *q, struct ls_item *item)
+{
+    if (take_handed(q, before_head(q), item)) {
+        return;
+    }
+    *item = q->first->items[q->head % BLOCK_ITEMS];
+    if (++q->head % BLOCK_ITEMS == 0) {
+        struct ls_item_block *done = q->first;
+        q->first = done->next;
+        free(done);
+    }
+    note_length(q);
+}
+
+bool ls_queue_take(struct ls_queue *q, struct ls_item *item)
+{
+    bool got;
+
+    ls_mutex_lock(&q->lock);
+    while (!q->closed && (q->blocked || !needs_another(q))) {
+        q->sleepers++;
+        ls_cond_wait_turn(&q->cond, &q->lock);
+        q->sleepers--;
+        q->waking = false;
+    }
+    got = !q->closed;
+    if (got) {
+        take_next(q, item);
+        q->blocked = ls_item_is_barrier(item);
+        atomic_fetch_add(&q->busy, 1);
+    }
+    release(q);
+    return got;
+}
+
+bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item)
+{
+    bool got;
+
+    ls_mutex_lock(&q->lock);
+    got = ls_queue_length(q) > 0;
+    if (got) {
+        take_next(q, item);
+    }
+    ls_mutex_unlock(&q->lock);
+    return got;
+}
+
+void ls_queue_done(struct ls_queue *q)
+{
+    atomic_fetch_sub(&q->busy, 1);
+}
+
+void ls_queue_look_again(struct ls_queue *q, bool crowded)
+{
+    if (ls_queue_length(q) > 0 || crowded != q->crowded) {
+        ls_mutex_lock(&q->lock);
+        q->crowded = crowded;
+        release(q);
+    }
+}
+
+void ls_queue_unblock(struct ls_queue *q)
+{
+    ls_mutex_lock(&q->lock);
+    LS_ASSERT(q->blocked || q->closed);
+    q->blocked = false;
+    release(q);
+}
+
+void ls_queue_close(struct ls_queue *q)
+{
+    ls_mutex_lock(&q->lock);
+    q->closed = true;
+    ls_cond_broadcast(&q->cond);
+    ls_mutex_unlock(&q->lock);
+}
+
+uint64_t ls_queue_length(const struct ls_queue *q)
+{
+    return atomic_load(&q->length);
+}
+
+void ls_queue_reset_stats(struct ls_queue *q)
+{
+    ls_mutex_lock(&q->lock);
+    q->max = q->min = q->tail - q->head;
+    q->sum = q->samples = 0;
+    ls_mutex_unlock(&q->lock);
+}
