@@ -35,7 +35,7 @@ static void log_to_server(enum ls_logger_level level, const char *text)
     }
 }
 
-struct ls_engine *ls_provider_use_engine(struct ls_provider *p)
+struct ls_engine *ls_node_use_engine(struct ls_provider *p)
 {
     atomic_fetch_add(&p->engine_users, 1);
     struct ls_engine *e = atomic_load(&p->engine);
@@ -45,7 +45,7 @@ struct ls_engine *ls_provider_use_engine(struct ls_provider *p)
     return e;
 }
 
-void ls_provider_drop_engine(struct ls_provider *p)
+void ls_node_drop_engine(struct ls_provider *p)
 {
     /* The lock is only needed when somebody waits to take the engine down. */
     if (atomic_fetch_sub(&p->engine_users, 1) == 1 && atomic_load(&p->engine) == NULL) {
@@ -57,7 +57,7 @@ void ls_provider_drop_engine(struct ls_provider *p)
 
 /* ---- init ---- */
 
-static void copy_server(struct ls_server *s, const struct wsrep_init_args *args)
+static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *args)
 {
     s->app_ctx = args->app_ctx;
     s->logger = args->logger_cb;
@@ -80,7 +80,7 @@ static void copy_server(struct ls_server *s, const struct wsrep_init_args *args)
 }
 
 /* Values that hot paths read without the lock, and those that the engine must hear of. */
-void ls_provider_take_settings(struct ls_provider *p)
+void ls_set_option_take_settings(struct ls_provider *p)
 {
     struct ls_provider_settings s;
 
@@ -97,13 +97,13 @@ static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_mutex_init(&p->lock);
     ls_cond_init(&p->changed);
-    ls_order_init(&p->commit, position);
-    ls_order_init(&p->apply, position);
+    ls_monitor_init(&p->commit, position);
+    ls_monitor_init(&p->apply, position);
     ls_queue_init(&p->queue);
     ls_trx_table_init(&p->trxs);
     ls_trx_table_init(&p->tois);
     ls_pending_init(&p->pending);
-    ls_tally_init(&p->conflicts);
+    ls_conflicts_init(&p->conflicts);
     ls_backoff_init(&p->backoff);
     ls_ready_init(&p->ready);
     ls_votes_init(&p->votes);
@@ -172,7 +172,7 @@ static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
     ls_saved_state_set(p->saved, &s, NULL);
 }
 
-void ls_provider_settle_half(struct ls_provider *p)
+void ls_node_settle_ddl(struct ls_provider *p)
 {
     if (atomic_exchange(&p->half, false)) {
         ls_saved_state_mark_safe(p->saved, NULL);
@@ -216,15 +216,15 @@ static enum ls_rc open_state(struct ls_provider *p, const struct ls_provider_set
     return LS_OK;
 }
 
-wsrep_status_t ls_provider_init(wsrep_t *self, const struct wsrep_init_args *args)
+wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_provider_settings settings;
     struct ls_gtid position = {.seqno = LS_SEQNO_UNDEFINED};
     struct ls_error err = {0};
 
     copy_server(&p->server, args);
-    ls_storage_find(p);
+    ls_innodb_find(p);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
@@ -244,8 +244,8 @@ wsrep_status_t ls_provider_init(wsrep_t *self, const struct wsrep_init_args *arg
     init_parts(p, position.seqno);
     p->initialized = true;
     ls_export_open(p);
-    ls_provider_take_settings(p);
-    ls_provider_options_set_hook(p->options, ls_change_option, p);
+    ls_set_option_take_settings(p);
+    ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     return WSREP_OK;
 }
 
@@ -255,7 +255,7 @@ wsrep_status_t ls_provider_init(wsrep_t *self, const struct wsrep_init_args *arg
  * safe_to_bootstrap is believed, but not against that mark. */
 static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
 {
-    bool known = ls_order_position(&p->apply) >= 0;
+    bool known = ls_monitor_position(&p->apply) >= 0;
     struct ls_grastate s;
     const char *why;
 
@@ -283,19 +283,19 @@ static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
 /* A server that starts takes no connections: `systemctl status` is where its status can be read. */
 static void tell_wait(struct ls_provider *p)
 {
-    struct ls_engine *e = p->was_primary ? NULL : ls_provider_use_engine(p);
+    struct ls_engine *e = p->was_primary ? NULL : ls_node_use_engine(p);
     struct ls_engine_stats stats;
 
     if (e == NULL) {
         return;
     }
     ls_engine_get_stats(e, &stats);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     p->was_primary = stats.primary;
     if (stats.primary) {
-        ls_host_tell_manager("a member of the primary component");
+        ls_server_tell_manager("a member of the primary component");
     } else if (stats.waiting_for[0] != '\0') {
-        ls_host_tell_manager(stats.waiting_for);
+        ls_server_tell_manager(stats.waiting_for);
     }
 }
 
@@ -306,7 +306,7 @@ static void extend_start(struct ls_provider *p)
     bool copying = p->sst.active && !atomic_load(&p->engines_up);
     ls_mutex_unlock(&p->lock);
     if (copying) {
-        ls_host_extend_start();
+        ls_server_extend_start();
     }
 }
 
@@ -317,7 +317,7 @@ static void watch_index(struct ls_provider *p)
     uint64_t keys = atomic_load(&p->counters.cert_index_size);
     int64_t cut = atomic_load(&p->counters.cert_cut);
     int64_t now_us = ls_clock_us();
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     /* One huge transaction takes all others some time, too. */
     bool held_up = keys > INDEX_KEYS_MANY && cut < p->delivered_then;
@@ -328,7 +328,7 @@ static void watch_index(struct ls_provider *p)
     }
     if (e != NULL) {
         ls_engine_set_short(e, held_up);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     if (held_up && now_us >= p->index_told_us + INDEX_TELL_US) {
         p->index_told_us = now_us;
@@ -344,20 +344,20 @@ static void once_a_second(void *ctx)
     tell_wait(ctx);
     extend_start(ctx);
     ls_lag_check(ctx);
-    ls_ist_tell(ctx);
-    ls_storage_watch(ctx);
+    ls_ist_log_progress(ctx);
+    ls_node_storage_watch(ctx);
     watch_index(ctx);
 }
 
 static void reading(void *ctx)
 {
     (void)ctx;
-    ls_host_extend_start();
+    ls_server_extend_start();
 }
 
 static void often(void *ctx)
 {
-    ls_change_watch_willing(ctx);
+    ls_set_option_watch_willing(ctx);
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
 }
@@ -407,7 +407,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->watch = often;
     o->tick = tick;
     o->chore_ctx = p;
-    o->parted = ls_transfer_distrust;
+    o->parted = ls_joiner_distrust;
     o->parted_ctx = p;
 }
 
@@ -416,7 +416,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
 {
     struct ls_engine_options o;
     /* Without a position a bootstrap starts a new history: the log of another one is of no use. */
-    bool anew = bootstrap && ls_order_position(&p->apply) < 0;
+    bool anew = bootstrap && ls_monitor_position(&p->apply) < 0;
     struct ls_engine_state state = {.discard = p->saved_missing || anew, .fresh = p->saved_missing};
     struct ls_grastate saved;
     struct ls_engine *e;
@@ -425,7 +425,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     state.half = atomic_load(&p->half);
     ls_saved_state_get(p->saved, &saved);
     state.keep = p->history;
-    state.position.seqno = ls_order_position(&p->apply);
+    state.position.seqno = ls_monitor_position(&p->apply);
     if (state.position.seqno >= 0) {
         state.position.uuid = saved.position.uuid;
     }
@@ -454,7 +454,7 @@ static void discard_queue(struct ls_provider *p)
 
     ls_queue_close(&p->queue);
     while (ls_queue_take_left(&p->queue, &item)) {
-        ls_item_done(p, &item);
+        ls_apply_item_done(p, &item);
     }
 }
 
@@ -495,8 +495,8 @@ static void drop_connection(struct ls_provider *p)
  * can take a copy while it runs with wsrep_sst_method=mysqldump, and is ended with the others. */
 static void give_up_data(struct ls_provider *p)
 {
-    ls_order_reset(&p->commit, LS_SEQNO_UNDEFINED);
-    ls_order_reset(&p->apply, LS_SEQNO_UNDEFINED);
+    ls_monitor_reset(&p->commit, LS_SEQNO_UNDEFINED);
+    ls_monitor_reset(&p->apply, LS_SEQNO_UNDEFINED);
     p->history = ls_uuid_zero;
     atomic_store(&p->inconsistent, false);
 }
@@ -515,7 +515,7 @@ static bool prepare_connect(struct ls_provider *p, const char *state_donor)
     if (differs) {
         give_up_data(p);
     }
-    int64_t position = ls_order_position(&p->apply);
+    int64_t position = ls_monitor_position(&p->apply);
     ls_mutex_lock(&p->lock);
     p->closing = false;
     p->dismissed = false;
@@ -557,7 +557,7 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
         peers[i] = url->peers[i];
     }
     ls_mutex_lock(&p->lock);
-    ls_phase_shift(p, LS_PHASE_OPEN);
+    ls_state_shift(p, LS_PHASE_OPEN);
     ls_mutex_unlock(&p->lock);
     enum ls_rc rc = ls_engine_connect(e, peers, url->count, bootstrap, false, err);
     if (rc != LS_OK) {
@@ -573,7 +573,7 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
 
 static bool told_to_end(void *ctx)
 {
-    return ls_host_told_to_end();
+    return ls_server_told_to_end();
 }
 
 static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, const char *address,
@@ -592,7 +592,7 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         rc = check_bootstrap(p, err);
     }
     if (rc == LS_OK) {
-        ls_provider_take_settings(p);
+        ls_set_option_take_settings(p);
         ls_provider_options_get(p->options, &s);
         rc = create_engine(p, &s, cluster_name, bootstrap, err);
     }
@@ -604,10 +604,10 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
                        : rc;
 }
 
-wsrep_status_t ls_provider_connect(wsrep_t *self, const char *cluster_name, const char *url,
-                                   const char *state_donor, wsrep_bool_t bootstrap)
+wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const char *url,
+                               const char *state_donor, wsrep_bool_t bootstrap)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_error err = {0};
 
     if (!prepare_connect(p, state_donor)) {
@@ -618,7 +618,7 @@ wsrep_status_t ls_provider_connect(wsrep_t *self, const char *cluster_name, cons
         ls_error_log("Failed to open channel '%s' at '%s': %s", cluster_name, url, err.text);
         drop_connection(p);
         ls_mutex_lock(&p->lock);
-        ls_phase_shift(p, LS_PHASE_CLOSED);
+        ls_state_shift(p, LS_PHASE_CLOSED);
         ls_mutex_unlock(&p->lock);
         ls_queue_close(&p->queue);
         return WSREP_NODE_FAIL;
@@ -630,10 +630,10 @@ wsrep_status_t ls_provider_connect(wsrep_t *self, const char *cluster_name, cons
     return WSREP_OK;
 }
 
-wsrep_status_t ls_provider_disconnect(wsrep_t *self)
+wsrep_status_t ls_connect_close(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
     p->closing = true;
@@ -644,14 +644,14 @@ wsrep_status_t ls_provider_disconnect(wsrep_t *self)
         ls_info("Closing the connection to the cluster");
         ls_engine_leave(e);
         ls_engine_wake(e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     return WSREP_OK;
 }
 
-void ls_provider_free(wsrep_t *self)
+void ls_init_free(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
     if (p == NULL) {
         return; /* it is called twice (trap 1) */
@@ -660,13 +660,13 @@ void ls_provider_free(wsrep_t *self)
     ls_export_close(p);
     if (p->initialized) {
         drop_connection(p);
-        ls_order_destroy(&p->commit);
-        ls_order_destroy(&p->apply);
+        ls_monitor_destroy(&p->commit);
+        ls_monitor_destroy(&p->apply);
         ls_queue_destroy(&p->queue);
         ls_trx_table_destroy(&p->trxs);
         ls_trx_table_destroy(&p->tois);
         ls_pending_destroy(&p->pending);
-        ls_tally_destroy(&p->conflicts);
+        ls_conflicts_destroy(&p->conflicts);
         ls_backoff_destroy(&p->backoff);
         ls_ready_destroy(&p->ready);
         ls_votes_destroy(&p->votes);

@@ -19,7 +19,7 @@ static wsrep_status_t options_set(wsrep_t *self, const char *conf)
 {
     struct ls_error err = {0};
 
-    if (ls_provider_options_set(ls_provider_of(self)->options, conf, &err) != LS_OK) {
+    if (ls_provider_options_set(ls_node_of(self)->options, conf, &err) != LS_OK) {
         ls_error_log("%s", err.text); /* the server tells a person no more than "returned 7" */
         return WSREP_NODE_FAIL;
     }
@@ -28,7 +28,7 @@ static wsrep_status_t options_set(wsrep_t *self, const char *conf)
 
 static char *options_get(wsrep_t *self)
 {
-    return ls_provider_options_format(ls_provider_of(self)->options);
+    return ls_provider_options_format(ls_node_of(self)->options);
 }
 
 /* ---- what MariaDB 10.11 never calls, or what a later version brings ---- */
@@ -90,41 +90,41 @@ static wsrep_bool_t is_locked(wsrep_t *self, const char *name, uint64_t *conn, w
 
 static const wsrep_t table = {
     .version = WSREP_INTERFACE_VERSION,
-    .init = ls_provider_init,
+    .init = ls_init_provider,
     .capabilities = capabilities,
     .options_set = options_set,
     .options_get = options_get,
     .enc_set_key = enc_set_key,
-    .connect = ls_provider_connect,
-    .disconnect = ls_provider_disconnect,
-    .recv = ls_provider_recv,
+    .connect = ls_connect_open,
+    .disconnect = ls_connect_close,
+    .recv = ls_recv_loop,
     .assign_read_view = assign_read_view,
-    .certify = ls_provider_certify,
-    .commit_order_enter = ls_provider_commit_order_enter,
-    .commit_order_leave = ls_provider_commit_order_leave,
-    .release = ls_provider_release,
-    .replay_trx = ls_provider_replay,
-    .abort_certification = ls_provider_abort_certification,
+    .certify = ls_commit_certify,
+    .commit_order_enter = ls_commit_order_enter,
+    .commit_order_leave = ls_commit_order_leave,
+    .release = ls_commit_release,
+    .replay_trx = ls_commit_replay,
+    .abort_certification = ls_commit_abort_certification,
     .rollback = rollback,
-    .append_key = ls_provider_append_key,
-    .append_data = ls_provider_append_data,
-    .sync_wait = ls_provider_sync_wait,
-    .last_committed_id = ls_provider_last_committed_id,
+    .append_key = ls_commit_append_key,
+    .append_data = ls_commit_append_data,
+    .sync_wait = ls_sync_wait,
+    .last_committed_id = ls_sync_wait_last_committed,
     .free_connection = free_connection,
-    .to_execute_start = ls_provider_toi_start,
-    .to_execute_end = ls_provider_toi_end,
+    .to_execute_start = ls_toi_start,
+    .to_execute_end = ls_toi_end,
     .preordered_collect = preordered_collect,
     .preordered_commit = preordered_commit,
-    .sst_sent = ls_provider_sst_sent,
-    .sst_received = ls_provider_sst_received,
+    .sst_sent = ls_donation_sst_sent,
+    .sst_received = ls_joiner_sst_received,
     .snapshot = snapshot,
-    .stats_get = ls_provider_stats_get,
-    .stats_free = ls_provider_stats_free,
-    .stats_reset = ls_provider_stats_reset,
-    .pause = ls_provider_pause,
-    .resume = ls_provider_resume,
-    .desync = ls_provider_desync,
-    .resync = ls_provider_resync,
+    .stats_get = ls_wsrep_stats_get,
+    .stats_free = ls_wsrep_stats_free,
+    .stats_reset = ls_wsrep_stats_reset,
+    .pause = ls_pause_begin,
+    .resume = ls_pause_resume,
+    .desync = ls_pause_desync,
+    .resync = ls_pause_resync,
     .lock = lock,
     .unlock = unlock,
     .is_locked = is_locked,
@@ -132,7 +132,7 @@ static const wsrep_t table = {
     /* The server's suites read a.b.c and ask for Galera's 26.4.x: the interface we keep up with. */
     .provider_version = "26.4.23(Lockstep " LS_VERSION ")",
     .provider_vendor = "Lockstep project",
-    .free = ls_provider_free,
+    .free = ls_init_free,
 };
 
 int wsrep_loader(wsrep_t *self)

@@ -89,7 +89,7 @@ wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_ha
                                 uint32_t flags, wsrep_trx_meta_t *meta,
                                 const wsrep_seq_cb_t *seq_cb)
 {
-    return ls_provider_certify_v1(self, conn, handle, flags, meta, seq_cb);
+    return ls_commit_certify_v1(self, conn, handle, flags, meta, seq_cb);
 }
 
 /* ---- options as typed parameters ---- */
@@ -154,7 +154,7 @@ static wsrep_status_t get_parameters(wsrep_t *self, wsrep_get_parameters_cb_t ca
 {
     struct parameter_call call = {.callback = callback, .context = context, .rc = WSREP_OK};
 
-    ls_provider_options_each(ls_provider_of(self)->options, give_parameter, &call);
+    ls_provider_options_each(ls_node_of(self)->options, give_parameter, &call);
     return call.rc;
 }
 

@@ -75,7 +75,7 @@ static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_e
     return rc;
 }
 
-void ls_change_fill_params(const struct ls_provider *p, struct ls_core_params *params)
+void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_params *params)
 {
     ls_settings_fill_params(&p->settings, params);
     params->unwilling = p->unwilling;
@@ -105,10 +105,11 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     if (strcmp(name, "socket.ssl_reload") == 0) {
         return reload_tls(e, value, err);
     }
-    /* under the lock, or what ls_change_watch_willing() tells at this moment could come out first
+    /* under the lock, or what ls_set_option_watch_willing() tells at this moment could come out
+     * first
      */
     ls_mutex_lock(&p->lock);
-    ls_change_fill_params(p, &params);
+    ls_set_option_fill_params(p, &params);
     ls_engine_set_params(e, &params);
     ls_mutex_unlock(&p->lock);
     ls_engine_want_applied(e, p->settings.ack_applied);
@@ -118,7 +119,7 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
 /* The server's own, exported for its plugins; no symbol in a process that is no server. */
 extern const char server_read_only __asm__("read_only") __attribute__((weak));
 
-void ls_change_watch_willing(struct ls_provider *p)
+void ls_set_option_watch_willing(struct ls_provider *p)
 {
     char file[LS_SETTING_PATH_SIZE];
     struct ls_core_params params;
@@ -133,31 +134,31 @@ void ls_change_watch_willing(struct ls_provider *p)
     if (now == p->unwilling) {
         return;
     }
-    e = ls_provider_use_engine(p);
+    e = ls_node_use_engine(p);
     ls_mutex_lock(&p->lock);
     p->unwilling = now;
     if (e != NULL) {
-        ls_change_fill_params(p, &params);
+        ls_set_option_fill_params(p, &params);
         ls_engine_set_params(e, &params);
     }
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
 }
 
-enum ls_rc ls_change_option(void *ctx, const char *name, const char *value, struct ls_error *err)
+enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, struct ls_error *err)
 {
     struct ls_provider *p = ctx;
     struct ls_engine *e;
     enum ls_rc rc = LS_OK;
 
-    ls_provider_take_settings(p);
-    ls_control_update_flow(p);
-    e = ls_provider_use_engine(p);
+    ls_set_option_take_settings(p);
+    ls_state_update_flow(p);
+    e = ls_node_use_engine(p);
     if (e != NULL) {
         rc = tell_engine(p, e, name, value, err);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     return rc;
 }

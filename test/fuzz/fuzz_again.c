@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     size_t copy_size = 0;
-    uint8_t *copy = ls_again_replacing(data, size, &copy_size);
+    uint8_t *copy = ls_ctas_replacing(data, size, &copy_size);
 
     if (copy != NULL) {
         LS_ASSERT(copy_size == size + strlen("OR REPLACE "));

@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-void ls_item_done(struct ls_provider *p, struct ls_item *item)
+void ls_apply_item_done(struct ls_provider *p, struct ls_item *item)
 {
     if (item->pin != NULL) {
         ls_log_unpin(item->pin);
@@ -19,7 +19,7 @@ void ls_item_done(struct ls_provider *p, struct ls_item *item)
     free(item->join);
     item->join = NULL;
     if (item->donation != NULL && item->donation->dumps) {
-        ls_pause_for_dump(p, false);
+        ls_gate_for_dump(p, false);
     }
     free(item->donation);
     item->donation = NULL;
@@ -30,10 +30,10 @@ static void finish(struct ls_provider *p, struct ls_remote *r)
     /* What the server has ordered itself has left already; what it gave up must pass all the same
      * (trap 13). */
     if (!r->left) {
-        ls_order_pass(&p->commit, r->seqno);
+        ls_monitor_pass(&p->commit, r->seqno);
     }
-    ls_order_pass(&p->apply, r->seqno);
-    ls_phase_report_applied(p);
+    ls_monitor_pass(&p->apply, r->seqno);
+    ls_progress_applied(p);
 }
 
 /* Flags and data as the server wants them (contract 3.5). */
@@ -55,7 +55,7 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
 
 static void count_start(struct ls_provider *p, const struct ls_item *item, bool waited)
 {
-    int64_t at = ls_order_position(&p->apply);
+    int64_t at = ls_monitor_position(&p->apply);
     struct ls_counters *c = &p->counters;
 
     atomic_fetch_add_explicit(&c->applies, 1, memory_order_relaxed);
@@ -101,15 +101,15 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     void *replacing = NULL;
     if (!isolated && item->seqno <= p->again_upto) {
         size_t size;
-        replacing = ls_again_replacing(data.ptr, data.len, &size);
+        replacing = ls_ctas_replacing(data.ptr, data.len, &size);
         data = replacing != NULL ? (wsrep_buf_t){replacing, size} : data;
     }
-    ls_storage_look_again(p);
+    ls_innodb_look_again(p);
     bool ok =
         p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
     free(replacing);
     if (atomic_load(&p->half) && item->seqno >= p->half_upto) {
-        ls_provider_settle_half(p);
+        ls_node_settle_ddl(p);
     }
     return ok;
 }
@@ -129,18 +129,18 @@ static bool is_handed(void *arg)
     return atomic_load(&w->p->queue.first_handed) <= w->upto;
 }
 
-enum ls_rc ls_applier_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno,
-                           int64_t deadline_us)
+enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us)
 {
     struct handed_wait w = {p, seqno};
     struct ls_item item;
     enum ls_rc rc;
 
-    while ((rc = ls_order_wait(&p->apply, seqno, deadline_us, is_handed, &w)) == LS_E_INTERRUPTED) {
+    while ((rc = ls_monitor_wait(&p->apply, seqno, deadline_us, is_handed, &w)) ==
+           LS_E_INTERRUPTED) {
         if (ls_queue_take_handed(&p->queue, seqno, &item)) {
             wsrep_bool_t exit_loop = false;
             apply(p, recv_ctx, &item, &exit_loop);
-            ls_item_done(p, &item);
+            ls_apply_item_done(p, &item);
             if (exit_loop) { /* not in the middle of something else */
                 atomic_fetch_add(&p->exits_owed, 1);
             }
@@ -161,9 +161,9 @@ static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                   wsrep_bool_t *exit_loop)
 {
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE, .seqno = item->seqno};
-    bool waited = ls_order_position(&p->apply) < item->depends_on;
+    bool waited = ls_monitor_position(&p->apply) < item->depends_on;
 
-    ls_applier_wait(p, recv_ctx, item->depends_on, -1);
+    ls_apply_wait(p, recv_ctx, item->depends_on, -1);
     if (is_superseded(p, item)) {
         finish(p, &r);
         return;
@@ -173,7 +173,7 @@ static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     if (!atomic_load(&p->inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->inconsistent)) { /* else a vote was lost, which has been told */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
-        ls_phase_diverge(p, "a write-set that the others could apply failed here");
+        ls_fatal_diverge(p, "a write-set that the others could apply failed here");
     }
     finish(p, &r);
     if (r.marked) { /* a sync that nobody has to wait for */
@@ -185,22 +185,22 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
 {
     switch (item->type) {
     case LS_ITEM_CONNECTED:
-        ls_view_connected(p, recv_ctx, item);
+        ls_views_connected(p, recv_ctx, item);
         break;
     case LS_ITEM_VIEW:
-        ls_view_primary(p, recv_ctx, item);
+        ls_views_primary(p, recv_ctx, item);
         break;
     case LS_ITEM_NONPRIMARY:
-        ls_view_nonprimary(p, recv_ctx, item);
+        ls_views_nonprimary(p, recv_ctx, item);
         break;
     case LS_ITEM_DONATE:
-        ls_transfer_donate(p, recv_ctx, item);
+        ls_donation_begin(p, recv_ctx, item);
         break;
     case LS_ITEM_SYNCED:
-        ls_view_synced(p, recv_ctx, item);
+        ls_views_synced(p, recv_ctx, item);
         break;
     case LS_ITEM_FINAL:
-        ls_view_final(p, recv_ctx, item);
+        ls_views_final(p, recv_ctx, item);
         break;
     default:
         LS_ASSERT(!"an item that the queue knows");
@@ -221,7 +221,7 @@ static void wake_server_once(struct ls_provider *p, void *recv_ctx)
     if (up) {
         return;
     }
-    ls_view_wake_server(p, recv_ctx);
+    ls_views_wake_server(p, recv_ctx);
     ls_mutex_lock(&p->lock);
     p->waking = false;
     ls_cond_broadcast(&p->changed);
@@ -244,16 +244,16 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         }
         apply(p, recv_ctx, item, exit_loop);
     } /* else it is in the database, and passed when the orders were set to its position */
-    ls_item_done(p, item);
+    ls_apply_item_done(p, item);
 }
 
 static void queue_changed(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
-        ls_phase_report_queue(p, e);
-        ls_provider_drop_engine(p);
+        ls_progress_queue(p, e);
+        ls_node_drop_engine(p);
     }
 }
 
@@ -291,9 +291,9 @@ static bool is_exit_owed(struct ls_provider *p)
     return owed > 0;
 }
 
-wsrep_status_t ls_provider_recv(wsrep_t *self, void *recv_ctx)
+wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_item item;
     bool final = false;
 
@@ -305,7 +305,7 @@ wsrep_status_t ls_provider_recv(wsrep_t *self, void *recv_ctx)
         final = item.type == LS_ITEM_FINAL;
         queue_changed(p);
         do_item(p, recv_ctx, &item, &exit_loop);
-        ls_phase_check_sync(p);
+        ls_state_check_sync(p);
         ls_queue_done(&p->queue);
         if ((exit_loop || is_exit_owed(p)) && may_exit(p)) {
             return WSREP_OK;

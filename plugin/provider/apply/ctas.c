@@ -71,7 +71,7 @@ static void *copy_replacing(const uint8_t *events, size_t size, const uint8_t *e
     return copy;
 }
 
-void *ls_again_replacing(const void *events, size_t size, size_t *copy_size)
+void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size)
 {
     struct ls_reader r = ls_reader_init(events, size);
 

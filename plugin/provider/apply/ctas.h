@@ -15,6 +15,6 @@
 /* A copy of these binary log events in which the table to be made replaces one of its name, for
  * free(); NULL: there is none in them, they can be applied as they are. Bytes of any kind are
  * borne. */
-void *ls_again_replacing(const void *events, size_t size, size_t *copy_size);
+void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size);
 
 #endif

@@ -32,7 +32,7 @@ void ls_votes_destroy(struct ls_votes *v)
 void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
 {
     ls_mutex_lock(&p->lock);
-    p->votes.before = ls_order_position(&p->apply);
+    p->votes.before = ls_monitor_position(&p->apply);
     p->votes.by = p->self;
     p->votes.known_upto = known_upto;
     p->votes.forgotten_upto = 0;
@@ -155,13 +155,13 @@ static void submit(struct ls_provider *p, const struct ls_vote *vote)
 {
     uint8_t buf[64];
     struct ls_writer w = ls_writer_init(buf, sizeof(buf));
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         bool fits = ls_vote_encode(vote, &w);
         LS_ASSERT(fits);
         ls_engine_submit_control(e, LS_ENTRY_VOTE, buf, (size_t)(w.pos - buf));
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
 }
 
@@ -186,7 +186,7 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
     if (answers) {
         submit(p, &own);
     } else if (outvoted) {
-        ls_phase_outvoted(p, own.seqno, own.value);
+        ls_fatal_outvoted(p, own.seqno, own.value);
     }
     return own.seqno > 0;
 }
@@ -196,8 +196,8 @@ void ls_votes_applied(struct ls_provider *p)
     /* The position has moved, or `next` has: of two threads one sees both. */
     atomic_thread_fence(memory_order_seq_cst);
     while (atomic_load_explicit(&p->votes.next, memory_order_relaxed) <=
-               ls_order_position(&p->apply) &&
-           !atomic_load(&p->inconsistent) && look_at_one(p, ls_order_position(&p->apply))) {
+               ls_monitor_position(&p->apply) &&
+           !atomic_load(&p->inconsistent) && look_at_one(p, ls_monitor_position(&p->apply))) {
     }
 }
 
@@ -382,7 +382,7 @@ bool ls_votes_left_open(struct ls_provider *p)
     }
     ls_mutex_unlock(&p->lock);
     if (unsaid) {
-        ls_phase_diverge(p, "a statement failed here, and the group has not heard of it");
+        ls_fatal_diverge(p, "a statement failed here, and the group has not heard of it");
     }
     return open;
 }
@@ -473,15 +473,15 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     }
     /* A statement has freed what it took, and is as well off failed everywhere. */
     if (!f->statement && is_want_of_room(p, f->error)) {
-        ls_phase_diverge(p, "a write-set could not be applied here for want of room");
+        ls_fatal_diverge(p, "a write-set could not be applied here for want of room");
         return false;
     }
     ls_info("%s failed here. The members vote on it.", ls_gtid_format(&at, gtid));
     atomic_fetch_add(&p->votes.awaited, 1);
-    ls_pause_go_on(p);
+    ls_gate_go_on(p);
     bool accepted = vote_on(p, f, &decided);
     atomic_fetch_sub(&p->votes.awaited, 1);
-    ls_pause_look_again(p);
+    ls_gate_look_again(p);
     if (accepted) {
         ls_info("%s: %s", gtid,
                 decided ? "most members have the same error, it counts nowhere"
@@ -490,7 +490,7 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
         char why[LS_GTID_STR_SIZE + 64];
         snprintf(why, sizeof(why), "%s failed here, and %s", gtid,
                  decided ? "not with most of the others" : "there is no group to vote on it");
-        ls_phase_diverge(p, why);
+        ls_fatal_diverge(p, why);
     }
     return accepted;
 }

@@ -39,11 +39,11 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
     return trx;
 }
 
-wsrep_status_t ls_provider_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                      const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
-                                      wsrep_bool_t copy)
+wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                    const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
+                                    wsrep_bool_t copy)
 {
-    struct ls_trx *trx = context_of(ls_provider_of(self), handle);
+    struct ls_trx *trx = context_of(ls_node_of(self), handle);
 
     if (trx == NULL) {
         return WSREP_NODE_FAIL;
@@ -53,7 +53,7 @@ wsrep_status_t ls_provider_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         ls_trx_note_table(trx, &(struct ls_piece){part[0].ptr, part[0].len},
                           &(struct ls_piece){part[1].ptr, part[1].len});
     }
-    ls_host_follow_rollback();
+    ls_server_follow_rollback();
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
@@ -61,11 +61,11 @@ wsrep_status_t ls_provider_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     return status_of_append(rc);
 }
 
-wsrep_status_t ls_provider_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                       const wsrep_buf_t *data, size_t count,
-                                       wsrep_data_type_t type, wsrep_bool_t copy)
+wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                     const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
+                                     wsrep_bool_t copy)
 {
-    struct ls_trx *trx = context_of(ls_provider_of(self), handle);
+    struct ls_trx *trx = context_of(ls_node_of(self), handle);
     enum ls_rc rc = LS_OK;
 
     if (trx == NULL) {
@@ -101,7 +101,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         return WSREP_BF_ABORT;
     case LS_TRX_FAILED:
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_tally_add(&p->conflicts, ls_trx_conflict_table(trx));
+        ls_conflicts_add(&p->conflicts, ls_trx_conflict_table(trx));
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_TRX_FAIL;
     case LS_TRX_LOST:
@@ -139,10 +139,10 @@ static wsrep_status_t refuse_fragment(struct ls_provider *p)
     return WSREP_SIZE_EXCEEDED;
 }
 
-wsrep_status_t ls_provider_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
-                                   uint32_t flags, wsrep_trx_meta_t *meta)
+wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                 uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_trx *trx = handle->opaque;
 
     ls_submit_clear_meta(meta);
@@ -165,7 +165,7 @@ wsrep_status_t ls_provider_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws
     if (atomic_load(&p->inconsistent)) {
         return WSREP_NODE_FAIL;
     }
-    if (!ls_phase_accepts_commits(p)) {
+    if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
     }
     trx->conn = conn;
@@ -175,11 +175,11 @@ wsrep_status_t ls_provider_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws
     return certify_decided(p, trx, meta);
 }
 
-wsrep_status_t ls_provider_certify_v1(wsrep_t *self, wsrep_conn_id_t conn,
-                                      wsrep_ws_handle_t *handle, uint32_t flags,
-                                      wsrep_trx_meta_t *meta, const wsrep_seq_cb_t *seq_cb)
+wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                    uint32_t flags, wsrep_trx_meta_t *meta,
+                                    const wsrep_seq_cb_t *seq_cb)
 {
-    wsrep_status_t rc = ls_provider_certify(self, conn, handle, flags, meta);
+    wsrep_status_t rc = ls_commit_certify(self, conn, handle, flags, meta);
     /* The place in the order is known when certify returns; it is early enough for the caller, who
      * uses the call to let the next one of a group in. */
     if (seq_cb != NULL && seq_cb->fn != NULL && meta->gtid.seqno != WSREP_SEQNO_UNDEFINED) {
@@ -202,9 +202,9 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 {
     wsrep_status_t rc = WSREP_OK;
 
-    ls_host_wait_begin();
-    ls_order_wait(&p->commit, trx->seqno - 1, -1, must_replay, trx);
-    ls_host_wait_end();
+    ls_server_wait_begin();
+    ls_monitor_wait(&p->commit, trx->seqno - 1, -1, must_replay, trx);
+    ls_server_wait_end();
     ls_mutex_lock(&trx->lock);
     switch (trx->state) {
     case LS_TRX_MUST_REPLAY:
@@ -223,7 +223,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 
 /* A replay that failed (the server tells an error of a local transaction in no other case): the
  * server has rolled it back and written a dummy in its place. When the others have the same error
- * it counts nowhere, as if it had lost a conflict. ls_provider_replay() says so, and the server
+ * it counts nowhere, as if it had lost a conflict. ls_commit_replay() says so, and the server
  * comes by once more to leave. */
 static bool is_voted_down(struct ls_provider *p, struct ls_trx *trx, const wsrep_buf_t *error)
 {
@@ -258,25 +258,25 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
     ls_trx_move(trx, rolled_back ? LS_TRX_ROLLED_BACK : LS_TRX_COMMITTED);
     trx->retired = rolled_back;
     ls_mutex_unlock(&trx->lock);
-    trx->awaited = ls_order_pass(&p->commit, trx->seqno);
+    trx->awaited = ls_monitor_pass(&p->commit, trx->seqno);
     if (rolled_back) { /* nothing of it will become visible */
-        ls_order_pass(&p->apply, trx->seqno);
-        ls_phase_report_applied(p);
+        ls_monitor_pass(&p->apply, trx->seqno);
+        ls_progress_applied(p);
     }
     return failed ? WSREP_NODE_FAIL : WSREP_OK;
 }
 
-wsrep_status_t ls_provider_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
-                                              const wsrep_trx_meta_t *meta)
+wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     const enum ls_handle_kind *kind = handle->opaque;
 
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
     int64_t seqno = meta->gtid.seqno;
-    int64_t at = ls_order_position(&p->commit);
+    int64_t at = ls_monitor_position(&p->commit);
     atomic_fetch_add(&p->counters.commit_enters, 1);
     if (seqno > at) {
         atomic_fetch_add(&p->counters.commit_window_sum, (uint64_t)(seqno - at));
@@ -286,15 +286,14 @@ wsrep_status_t ls_provider_commit_order_enter(wsrep_t *self, const wsrep_ws_hand
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
-    ls_order_wait(&p->commit, r->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->commit, r->seqno - 1, -1, NULL, NULL);
     return WSREP_OK;
 }
 
-wsrep_status_t ls_provider_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
-                                              const wsrep_trx_meta_t *meta,
-                                              const wsrep_buf_t *error)
+wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta, const wsrep_buf_t *error)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     const enum ls_handle_kind *kind = handle->opaque;
 
     if (kind == NULL) {
@@ -319,7 +318,7 @@ wsrep_status_t ls_provider_commit_order_leave(wsrep_t *self, const wsrep_ws_hand
         rc = ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;
-    ls_order_pass(&p->commit, r->seqno);
+    ls_monitor_pass(&p->commit, r->seqno);
     return rc;
 }
 
@@ -329,10 +328,10 @@ static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
 {
     if (trx->state == LS_TRX_CERTIFIED || trx->state == LS_TRX_MUST_REPLAY ||
         trx->state == LS_TRX_REPLAYING || trx->state == LS_TRX_COMMITTING) {
-        ls_phase_diverge(p, "the server gave up a transaction that the others commit");
+        ls_fatal_diverge(p, "the server gave up a transaction that the others commit");
     }
-    ls_order_pass(&p->commit, trx->seqno);
-    ls_order_pass(&p->apply, trx->seqno);
+    ls_monitor_pass(&p->commit, trx->seqno);
+    ls_monitor_pass(&p->apply, trx->seqno);
 }
 
 /* The next one in the order is awake, and all behind it wait for it to commit, which takes some 10
@@ -340,10 +339,10 @@ static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
  * the next statement. Not earlier than here: others wait for this one's rows as well. */
 static void let_next_commit(void)
 {
-    void *connection = ls_host_leave_connection();
+    void *connection = ls_server_leave_connection();
 
     ls_thread_yield();
-    ls_host_enter_connection(connection);
+    ls_server_enter_connection(connection);
 }
 
 /* It was aborted, or has failed, because of what another node has written. */
@@ -353,9 +352,9 @@ static bool has_lost(const struct ls_trx *trx)
            (trx->aborted || trx->state == LS_TRX_FAILED || trx->state == LS_TRX_ROLLED_BACK);
 }
 
-wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle)
+wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
@@ -370,20 +369,20 @@ wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     int64_t wait_us = committed || lost ? ls_backoff_count(&p->backoff, lost, ls_clock_us()) : 0;
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
-        ls_order_pass(&p->apply, trx->seqno);
-        ls_phase_report_committed(p, trx->seqno); /* its locks are gone, it is visible here */
+        ls_monitor_pass(&p->apply, trx->seqno);
+        ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
         if (trx->awaited) {
             let_next_commit();
         }
     } else if (trx->seqno != LS_SEQNO_UNDEFINED && !trx->retired) {
         pass_given_up(p, trx);
-        ls_phase_report_applied(p);
+        ls_progress_applied(p);
     }
     ls_trx_remove(&p->trxs, trx);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */
-        ls_host_wait_begin();
+        ls_server_wait_begin();
         ls_thread_sleep(wait_us);
-        ls_host_wait_end();
+        ls_server_wait_end();
     }
     return WSREP_OK;
 }
@@ -407,7 +406,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
     wsrep_trx_meta_t meta;
     wsrep_bool_t exit_loop = false;
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     wsrep_status_t rc = WSREP_NODE_FAIL;
 
     if (e == NULL) {
@@ -418,7 +417,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
-            ls_storage_look_again(p);
+            ls_innodb_look_again(p);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
                 WSREP_CB_SUCCESS) {
                 rc = WSREP_OK;
@@ -426,13 +425,13 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
         }
         ls_log_unpin(pin);
     }
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return rc;
 }
 
-wsrep_status_t ls_provider_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx)
+wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL || trx->state == LS_TRX_FAILED) {
@@ -444,8 +443,8 @@ wsrep_status_t ls_provider_replay(wsrep_t *self, const wsrep_ws_handle_t *handle
         return WSREP_NODE_FAIL;
     }
     atomic_fetch_add(&p->counters.local_replays, 1);
-    ls_order_wait(&p->commit, trx->seqno - 1, -1, NULL, NULL);
-    ls_order_wait(&p->apply, trx->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->commit, trx->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->apply, trx->seqno - 1, -1, NULL, NULL);
     wsrep_status_t rc = replay_entry(p, trx, trx_ctx);
     if (rc == WSREP_OK && trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
@@ -458,7 +457,7 @@ wsrep_status_t ls_provider_replay(wsrep_t *self, const wsrep_ws_handle_t *handle
         leave_local(p, trx, &no_error);
     }
     if (rc != WSREP_OK) {
-        ls_phase_diverge(p, "an own transaction that the others commit could not be replayed");
+        ls_fatal_diverge(p, "an own transaction that the others commit could not be replayed");
     }
     return rc;
 }
@@ -484,10 +483,10 @@ static void abort_one(struct ls_trx *trx, void *arg)
     ls_mutex_unlock(&trx->lock);
 }
 
-wsrep_status_t ls_provider_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
-                                               wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno)
+wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
+                                             wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct abort_call call = {.p = p,
                               .bf_seqno = bf_seqno,
                               .victim_seqno = WSREP_SEQNO_UNDEFINED,
@@ -496,15 +495,15 @@ wsrep_status_t ls_provider_abort_certification(wsrep_t *self, wsrep_seqno_t bf_s
     ls_trx_with(&p->trxs, victim, abort_one, &call);
     *victim_seqno = call.victim_seqno;
     if (call.action == LS_ABORT_KICK_SUBMIT) {
-        struct ls_engine *e = ls_provider_use_engine(p);
+        struct ls_engine *e = ls_node_use_engine(p);
         if (e != NULL) {
             ls_engine_submit_kick(e);
-            ls_provider_drop_engine(p);
+            ls_node_drop_engine(p);
         }
     } else if (call.action == LS_ABORT_KICK_COMMIT) {
-        ls_order_kick(&p->commit, call.victim_seqno - 1);
+        ls_monitor_kick(&p->commit, call.victim_seqno - 1);
     } else if (call.sent) {
-        ls_pause_go_on(p);
+        ls_gate_go_on(p);
     }
     return call.action == LS_ABORT_REFUSED ? WSREP_NOT_ALLOWED : WSREP_OK;
 }

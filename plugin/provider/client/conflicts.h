@@ -7,25 +7,25 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_TALLY_NAMES 20 /* a status variable shows 2,048 bytes */
-#define LS_TALLY_NAME_SIZE 132
+#define LS_CONFLICTS_NAMES 20 /* a status variable shows 2,048 bytes */
+#define LS_CONFLICTS_NAME_SIZE 132
 
-struct ls_tally {
+struct ls_conflicts {
     ls_mutex lock;
     uint32_t count;
     uint64_t other;
     struct {
         uint64_t n;
-        char name[LS_TALLY_NAME_SIZE];
-    } names[LS_TALLY_NAMES];
+        char name[LS_CONFLICTS_NAME_SIZE];
+    } names[LS_CONFLICTS_NAMES];
 };
 
-void ls_tally_init(struct ls_tally *t);
-void ls_tally_destroy(struct ls_tally *t);
+void ls_conflicts_init(struct ls_conflicts *t);
+void ls_conflicts_destroy(struct ls_conflicts *t);
 /* "": not known, counted as other. Any thread. */
-void ls_tally_add(struct ls_tally *t, const char *name);
+void ls_conflicts_add(struct ls_conflicts *t, const char *name);
 /* fn for each name with a count, the other ones as "other"; it must not call into this module. */
-void ls_tally_each(struct ls_tally *t, void (*fn)(void *ctx, const char *name, uint64_t n),
-                   void *ctx);
+void ls_conflicts_each(struct ls_conflicts *t, void (*fn)(void *ctx, const char *name, uint64_t n),
+                       void *ctx);
 
 #endif

@@ -5,14 +5,14 @@
 
 /* What stands at the end of out[0, len) for a space: its length, or 0. `next` is the byte that
  * follows: 00 02 09 is the end of another character before 02 09, not 00 02 before a 09. */
-static size_t blank_at_end(enum ls_blanks kind, const uint8_t *out, size_t len, int next)
+static size_t blank_at_end(enum ls_pad_space kind, const uint8_t *out, size_t len, int next)
 {
     const uint8_t *end = out + len;
 
     switch (kind) {
-    case LS_BLANKS_BYTES:
+    case LS_PAD_SPACE_BYTES:
         return end[-1] == 0x20 ? 1 : 0;
-    case LS_BLANKS_POINTS:
+    case LS_PAD_SPACE_POINTS:
         return len >= 3 && end[-1] == 0x20 && end[-2] == 0 && end[-3] == 0 ? 3 : 0;
     default:
         break;
@@ -28,7 +28,7 @@ static size_t blank_at_end(enum ls_blanks kind, const uint8_t *out, size_t len, 
 
 /* What closes up where a space was may be one, too: without looking at that the result would depend
  * on how many there were. */
-size_t ls_blanks_drop(enum ls_blanks kind, const uint8_t *key, size_t len, uint8_t *out)
+size_t ls_pad_space_drop(enum ls_pad_space kind, const uint8_t *key, size_t len, uint8_t *out)
 {
     size_t kept = 1;
 

@@ -21,16 +21,17 @@
 
 /* Of MariaDB 10.11's 693 padding collations all but cp1250_czech_cs and three of latin7 are one of
  * these. */
-enum ls_blanks {
-    LS_BLANKS_WEIGHTS, /* two bytes: the Unicode collations on each of their levels, general_ci */
-    LS_BLANKS_BYTES,   /* one byte: latin1, gbk, sjis, ... */
-    LS_BLANKS_POINTS,  /* three bytes: utf8mb4_bin, utf32_bin */
-    LS_BLANKS_KINDS
+enum ls_pad_space {
+    LS_PAD_SPACE_WEIGHTS, /* two bytes: the Unicode collations on each of their levels, general_ci
+                           */
+    LS_PAD_SPACE_BYTES,   /* one byte: latin1, gbk, sjis, ... */
+    LS_PAD_SPACE_POINTS,  /* three bytes: utf8mb4_bin, utf32_bin */
+    LS_PAD_SPACE_KINDS
 };
 
 /* Writes the key, whose first byte is the number of its index, without such spaces to `out`, where
  * there is room for `len` bytes. Returns the new length: `len` when there were none. Keys that
  * differ in spaces only come out the same, wherever in them the spaces are. */
-size_t ls_blanks_drop(enum ls_blanks kind, const uint8_t *key, size_t len, uint8_t *out);
+size_t ls_pad_space_drop(enum ls_pad_space kind, const uint8_t *key, size_t len, uint8_t *out);
 
 #endif

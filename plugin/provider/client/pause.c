@@ -15,7 +15,7 @@ static bool must_go_on(const struct ls_provider *p)
 /* Standing still means that the delivery thread takes no further entry: then nothing new can start
  * to apply, and local transactions wait in certify. The group goes on meanwhile: what it orders is
  * acknowledged by the engine and waits in the log. */
-bool ls_pause_gate(struct ls_provider *p)
+bool ls_gate_pass(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     while ((p->paused || p->dumping) && !p->closing && !must_go_on(p)) {
@@ -33,13 +33,13 @@ bool ls_pause_gate(struct ls_provider *p)
     }
     ls_mutex_unlock(&p->lock);
     if (again) { /* pause() waits for what was delivered so far, which is not the last any more */
-        ls_order_kick_all(&p->commit);
-        ls_order_kick_all(&p->apply);
+        ls_monitor_kick_all(&p->commit);
+        ls_monitor_kick_all(&p->apply);
     }
     return !held;
 }
 
-void ls_pause_for_dump(struct ls_provider *p, bool on)
+void ls_gate_for_dump(struct ls_provider *p, bool on)
 {
     ls_mutex_lock(&p->lock);
     p->dumping = on;
@@ -47,7 +47,7 @@ void ls_pause_for_dump(struct ls_provider *p, bool on)
     ls_mutex_unlock(&p->lock);
 }
 
-void ls_pause_go_on(struct ls_provider *p)
+void ls_gate_go_on(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     if (p->paused || p->dumping) {
@@ -57,13 +57,13 @@ void ls_pause_go_on(struct ls_provider *p)
 }
 
 /* Without an entry there is nothing that would bring the delivery thread back to its gate. */
-void ls_pause_look_again(struct ls_provider *p)
+void ls_gate_look_again(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         ls_engine_wake(e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
 }
 
@@ -99,10 +99,10 @@ static bool is_drained(struct ls_provider *p)
     return drained;
 }
 
-wsrep_seqno_t ls_provider_pause(wsrep_t *self)
+wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
     p->paused = true;
@@ -111,21 +111,21 @@ wsrep_seqno_t ls_provider_pause(wsrep_t *self)
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
         ls_engine_wake(e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     do {
         int64_t upto = wait_standing(p);
-        ls_wait_applied(p, NULL, upto, -1, ends_wait, "before this server can stand still");
+        ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this server can stand still");
     } while (!is_drained(p));
-    int64_t seqno = ls_order_position(&p->apply);
+    int64_t seqno = ls_monitor_position(&p->apply);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
     /* The server takes exactly -1 for a failure: a node without position has nothing to hold. */
     return seqno < 0 ? 0 : seqno;
 }
 
-wsrep_status_t ls_provider_resume(wsrep_t *self)
+wsrep_status_t ls_pause_resume(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
     ls_mutex_lock(&p->lock);
     bool was = p->paused;
@@ -134,7 +134,7 @@ wsrep_status_t ls_provider_resume(wsrep_t *self)
     ls_mutex_unlock(&p->lock);
     if (was) {
         ls_info("Provider resumed");
-        ls_phase_check_sync(p); /* what came in as it began was not asked for */
+        ls_state_check_sync(p); /* what came in as it began was not asked for */
     }
     return WSREP_OK;
 }
@@ -151,7 +151,7 @@ static void give_up_desync(struct ls_provider *p)
                 !p->lag.out;
     ls_mutex_unlock(&p->lock);
     if (back) {
-        ls_phase_announce(p, LS_NODE_JOINED, false, ls_order_position(&p->apply));
+        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply));
     }
 }
 
@@ -174,17 +174,18 @@ static wsrep_status_t wait_for_donor_phase(struct ls_provider *p)
     return ok ? WSREP_OK : WSREP_CONN_FAIL;
 }
 
-wsrep_status_t ls_provider_desync(wsrep_t *self)
+wsrep_status_t ls_pause_desync(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
-    if (!ls_phase_accepts_writes(p)) {
+    if (!ls_state_accepts_writes(p)) {
         return WSREP_CONN_FAIL;
     }
     ls_mutex_lock(&p->lock);
     bool first = p->desyncs++ == 0;
     ls_mutex_unlock(&p->lock);
-    if (first && ls_phase_announce(p, LS_NODE_DONOR, true, ls_order_position(&p->apply)) != LS_OK) {
+    if (first &&
+        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply)) != LS_OK) {
         ls_mutex_lock(&p->lock);
         p->desyncs -= p->desyncs > 0;
         ls_mutex_unlock(&p->lock);
@@ -193,16 +194,16 @@ wsrep_status_t ls_provider_desync(wsrep_t *self)
     return wait_for_donor_phase(p);
 }
 
-wsrep_status_t ls_provider_resync(wsrep_t *self)
+wsrep_status_t ls_pause_resync(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
     ls_mutex_lock(&p->lock);
     /* The desync before it may have failed, or the component been lost since (trap 28). */
     bool last = p->desyncs > 0 && --p->desyncs == 0 && p->donations == 0;
     ls_mutex_unlock(&p->lock);
     if (last) {
-        ls_phase_announce(p, LS_NODE_JOINED, false, ls_order_position(&p->apply));
+        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply));
     }
     return WSREP_OK;
 }

@@ -21,8 +21,8 @@ static enum ls_rc add_without_blanks(struct ls_ws_builder *b, struct ls_piece *p
     if (given.len > sizeof(shorter)) {
         return LS_OK;
     }
-    for (int kind = 0; kind < LS_BLANKS_KINDS && rc == LS_OK; kind++) {
-        size_t len = ls_blanks_drop((enum ls_blanks)kind, given.data, given.len, shorter);
+    for (int kind = 0; kind < LS_PAD_SPACE_KINDS && rc == LS_OK; kind++) {
+        size_t len = ls_pad_space_drop((enum ls_pad_space)kind, given.data, given.len, shorter);
         if (len < given.len) {
             *row = (struct ls_piece){shorter, len};
             rc = ls_ws_add_key(b, parts, ROW_KEY_PARTS, type);
@@ -81,7 +81,7 @@ static void before_send(struct ls_submission *s)
     }
     ls_mutex_unlock(&trx->lock);
     if (victim) {
-        ls_pause_go_on(p);
+        ls_gate_go_on(p);
     }
 }
 
@@ -107,7 +107,7 @@ static void rejected(struct ls_submission *s, enum ls_rc rc)
     ls_cond_signal(&trx->cond);
     ls_mutex_unlock(&trx->lock);
     if (victim) {
-        ls_pause_look_again(p);
+        ls_gate_look_again(p);
     }
 }
 
@@ -172,12 +172,12 @@ static void sample_send_queue(struct ls_counters *c)
 
 static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
     enum ls_rc rc = ls_engine_submit(e, &trx->sub, cancellable ? cancelled : NULL, false);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return rc;
 }
 
@@ -192,12 +192,12 @@ static bool is_withdrawn(struct ls_provider *p, struct ls_trx *trx)
     bool unsent = trx->state == LS_TRX_SUBMITTING;
     ls_mutex_unlock(&trx->lock);
 
-    struct ls_engine *e = unsent ? ls_provider_use_engine(p) : NULL;
+    struct ls_engine *e = unsent ? ls_node_use_engine(p) : NULL;
     if (e == NULL) {
         return false;
     }
     bool withdrawn = ls_engine_submit_withdraw(e, &trx->sub);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return withdrawn;
 }
 
@@ -214,7 +214,7 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
 
     prepare(p, trx, flags, trx_id);
     sample_send_queue(&p->counters);
-    ls_host_wait_begin();
+    ls_server_wait_begin();
     enum ls_rc rc = hand_over(p, trx, cancellable);
     if (rc == LS_OK && cancellable && is_withdrawn(p, trx)) {
         rc = LS_E_INTERRUPTED;
@@ -232,7 +232,7 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
         atomic_fetch_sub(&p->counters.send_now, 1);
     }
     ls_mutex_unlock(&trx->lock);
-    ls_host_wait_end();
+    ls_server_wait_end();
     if (ordered) {
         count_replicated(p, trx);
     }

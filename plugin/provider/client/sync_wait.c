@@ -10,15 +10,15 @@
 
 #define TELL_US 10000000
 
-wsrep_status_t ls_provider_last_committed_id(wsrep_t *self, wsrep_gtid_t *gtid)
+wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     int64_t shown = atomic_load(&p->shown_position);
 
     ls_mutex_lock(&p->lock);
     gtid->uuid = ls_uuid_to_wsrep(&p->group);
     ls_mutex_unlock(&p->lock);
-    gtid->seqno = shown >= -1 ? shown : ls_order_position(&p->apply);
+    gtid->seqno = shown >= -1 ? shown : ls_monitor_position(&p->apply);
     if (gtid->seqno < 0) {
         memset(gtid, 0, sizeof(*gtid));
         gtid->seqno = WSREP_SEQNO_UNDEFINED;
@@ -26,8 +26,8 @@ wsrep_status_t ls_provider_last_committed_id(wsrep_t *self, wsrep_gtid_t *gtid)
     return WSREP_OK;
 }
 
-void ls_wait_applied(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
-                     ls_order_cancel ends, const char *what_for)
+void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
+                    ls_monitor_cancel ends, const char *what_for)
 {
     enum ls_rc rc = LS_E_TIMEOUT;
 
@@ -35,8 +35,8 @@ void ls_wait_applied(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64
         int64_t tell_us = ls_clock_us() + TELL_US;
         bool last = deadline_us >= 0 && deadline_us <= tell_us;
         int64_t until_us = last ? deadline_us : tell_us;
-        rc = recv_ctx != NULL ? ls_applier_wait(p, recv_ctx, seqno, until_us)
-                              : ls_order_wait(&p->apply, seqno, until_us, ends, p);
+        rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
+                              : ls_monitor_wait(&p->apply, seqno, until_us, ends, p);
         if (last) {
             break;
         }
@@ -45,7 +45,7 @@ void ls_wait_applied(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64
                 "Write-sets up to %lld are to be applied %s; it has those up to %lld. If that does "
                 "not move, look for a client that holds tables (LOCK TABLES, FLUSH TABLES WITH "
                 "READ LOCK)",
-                (long long)seqno, what_for, (long long)ls_order_position(&p->apply));
+                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply));
         }
     }
 }
@@ -55,7 +55,7 @@ void ls_wait_applied(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64
 static enum ls_rc causal_point(struct ls_provider *p, int64_t deadline_us, int64_t *seqno)
 {
     uint64_t index;
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
@@ -67,7 +67,7 @@ static enum ls_rc causal_point(struct ls_provider *p, int64_t deadline_us, int64
     if (rc == LS_OK && *seqno < 0) { /* purged since: then a later one will do as well */
         *seqno = atomic_load(&p->delivered_seqno);
     }
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return rc;
 }
 
@@ -77,7 +77,7 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
     int64_t timeout_us;
 
     atomic_fetch_add(&p->counters.causal_reads, 1);
-    if (!ls_phase_accepts_writes(p)) {
+    if (!ls_state_accepts_writes(p)) {
         return WSREP_CONN_FAIL;
     }
     ls_mutex_lock(&p->lock);
@@ -89,7 +89,7 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
     int64_t deadline_us = ls_clock_us() + timeout_us;
     enum ls_rc rc = causal_point(p, deadline_us, &seqno);
     if (rc == LS_OK) {
-        rc = ls_order_wait(&p->apply, seqno, deadline_us, NULL, NULL);
+        rc = ls_monitor_wait(&p->apply, seqno, deadline_us, NULL, NULL);
     }
     if (atomic_load(&p->inconsistent)) {
         return WSREP_CONN_FAIL; /* numbers pass, but nothing is applied any more */
@@ -111,20 +111,19 @@ static wsrep_status_t wait_upto(struct ls_provider *p, const wsrep_gtid_t *upto,
     }
     int64_t deadline_us =
         timeout_s < 0 || timeout_s == INT_MAX ? -1 : ls_clock_us() + (int64_t)timeout_s * 1000000;
-    enum ls_rc rc = ls_order_wait(&p->apply, upto->seqno, deadline_us, NULL, NULL);
+    enum ls_rc rc = ls_monitor_wait(&p->apply, upto->seqno, deadline_us, NULL, NULL);
     return rc == LS_OK ? WSREP_OK : WSREP_TRX_MISSING;
 }
 
-wsrep_status_t ls_provider_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s,
-                                     wsrep_gtid_t *gtid)
+wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, wsrep_gtid_t *gtid)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
-    ls_host_wait_begin();
+    ls_server_wait_begin();
     wsrep_status_t rc = upto != NULL ? wait_upto(p, upto, timeout_s) : wait_causal(p, timeout_s);
-    ls_host_wait_end();
+    ls_server_wait_end();
     if (rc == WSREP_OK && gtid != NULL) {
-        ls_provider_last_committed_id(self, gtid);
+        ls_sync_wait_last_committed(self, gtid);
     }
     return rc;
 }

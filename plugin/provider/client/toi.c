@@ -28,9 +28,9 @@ static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls
 
     if (toi->state == LS_TRX_FAILED) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_order_pass(&p->commit, toi->seqno);
-        ls_order_pass(&p->apply, toi->seqno);
-        ls_phase_report_applied(p);
+        ls_monitor_pass(&p->commit, toi->seqno);
+        ls_monitor_pass(&p->apply, toi->seqno);
+        ls_progress_applied(p);
         rc = WSREP_TRX_FAIL;
     }
     ls_trx_remove(&p->tois, toi);
@@ -40,7 +40,7 @@ static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls
 /* An applier executes it then, as on the other nodes. */
 static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     struct ls_log_pin *pin;
     struct ls_entry entry;
     bool ok = false;
@@ -55,9 +55,9 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
             ls_log_unpin(pin);
         }
     }
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     if (ok) {
-        ls_order_kick_all(&p->apply);
+        ls_monitor_kick_all(&p->apply);
     }
     return ok;
 }
@@ -69,12 +69,12 @@ static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
 {
     bool handed = false;
 
-    ls_host_wait_begin();
-    while (!handed && ls_order_wait(&p->apply, toi->seqno - 1, ls_clock_us() + LOOK_US, NULL,
-                                    NULL) == LS_E_TIMEOUT) {
-        handed = ls_host_is_killed() && hand_over(p, toi);
+    ls_server_wait_begin();
+    while (!handed && ls_monitor_wait(&p->apply, toi->seqno - 1, ls_clock_us() + LOOK_US, NULL,
+                                      NULL) == LS_E_TIMEOUT) {
+        handed = ls_server_is_killed() && hand_over(p, toi);
     }
-    ls_host_wait_end();
+    ls_server_wait_end();
     return !handed;
 }
 
@@ -85,7 +85,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
                 "(%lld): an applier executes it, as on all nodes",
                 (long long)toi->seqno);
         ls_trx_remove(&p->tois, toi);
-        ls_host_tell_handed();
+        ls_server_tell_handed();
         return WSREP_NOT_ALLOWED;
     }
     ls_mutex_lock(&toi->lock);
@@ -97,7 +97,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     /* The others execute it, whatever was killed here: the server, which protects a statement from
      * KILL from now on, would end one that was killed before, and take its error for one to ignore
      * (wsrep_ignore_apply_errors). */
-    if (ls_host_forget_kill()) {
+    if (ls_server_forget_kill()) {
         ls_info("A statement that changes the schema was killed when all nodes had to execute it "
                 "already: this one does so, too (%lld)",
                 (long long)toi->seqno);
@@ -105,11 +105,11 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     return WSREP_OK;
 }
 
-wsrep_status_t ls_provider_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
-                                     size_t keys_num, const wsrep_buf_t *action, size_t count,
-                                     uint32_t flags, wsrep_trx_meta_t *meta)
+wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
+                            size_t keys_num, const wsrep_buf_t *action, size_t count,
+                            uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
 
     ls_submit_clear_meta(meta);
     if ((flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0) {
@@ -119,13 +119,13 @@ wsrep_status_t ls_provider_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const 
     if (atomic_load(&p->inconsistent)) {
         return WSREP_NODE_FAIL;
     }
-    if (!ls_phase_accepts_commits(p)) {
+    if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
     }
     if (ls_trx_find(&p->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    if (ls_host_refuse_statement()) {
+    if (ls_server_refuse_statement()) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *toi = ls_trx_create(&p->tois, conn);
@@ -143,9 +143,9 @@ wsrep_status_t ls_provider_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const 
     return enter(p, toi, meta);
 }
 
-wsrep_status_t ls_provider_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
+wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_trx *toi = ls_trx_find(&p->tois, conn);
 
     if (toi == NULL) {
@@ -156,7 +156,7 @@ wsrep_status_t ls_provider_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const ws
      * none that the server tells. */
     char killed[40];
     wsrep_buf_t own = {killed, 0};
-    unsigned code = error == NULL || error->len == 0 ? ls_host_kill_error() : 0;
+    unsigned code = error == NULL || error->len == 0 ? ls_server_kill_error() : 0;
     if (code != 0) {
         own.len = (size_t)snprintf(killed, sizeof(killed), "Killed, Error_code: %u;", code);
         error = &own;
@@ -168,10 +168,10 @@ wsrep_status_t ls_provider_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const ws
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
-    ls_order_pass(&p->commit, toi->seqno);
-    ls_order_pass(&p->apply, toi->seqno);
+    ls_monitor_pass(&p->commit, toi->seqno);
+    ls_monitor_pass(&p->apply, toi->seqno);
     ls_saved_state_mark_safe(p->saved, NULL); /* a sync that nobody else has to wait for */
-    ls_phase_report_committed(p, toi->seqno);
+    ls_progress_committed(p, toi->seqno);
     ls_trx_remove(&p->tois, toi);
     return WSREP_OK;
 }

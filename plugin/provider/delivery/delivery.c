@@ -196,13 +196,13 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         break;
     case LS_ENTRY_CONFIG:
         atomic_store(&p->delivered_seqno, e->seqno);
-        ls_control_config(p, ev);
+        ls_membership_config(p, ev);
         break;
     case LS_ENTRY_STATE:
-        ls_control_state(p, e);
+        ls_membership_state(p, e);
         break;
     case LS_ENTRY_SST_REQUEST:
-        ls_control_sst_request(p, e);
+        ls_requests_deliver(p, e);
         break;
     case LS_ENTRY_CUT:
         deliver_cut(p, e);
@@ -226,17 +226,17 @@ static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stre
 
     switch (ev->type) {
     case LS_STREAM_CONNECTED:
-        ls_control_connected(p, ev);
+        ls_membership_connected(p, ev);
         break;
     case LS_STREAM_ENTRY:
         deliver_entry(p, eng, ev);
-        ls_phase_report_queue(p, eng);
+        ls_progress_queue(p, eng);
         break;
     case LS_STREAM_NONPRIMARY:
-        ls_control_nonprimary(p, ev);
+        ls_membership_nonprimary(p, ev);
         break;
     case LS_STREAM_LEFT:
-        ls_control_left(p, ev);
+        ls_membership_left(p, ev);
         more = false;
         break;
     }
@@ -265,7 +265,7 @@ void *ls_delivery_main(void *arg)
 
     while (more) {
         struct ls_stream_event ev;
-        held = !ls_pause_gate(p) || held;
+        held = !ls_gate_pass(p) || held;
         enum ls_rc rc = ls_engine_next(eng, &ev);
         if (rc == LS_OK) {
             more = held ? pass_over(p, eng, &ev) : deliver(p, eng, &ev);

@@ -32,9 +32,9 @@ static const char *member_text(const struct ls_config *c, const struct ls_uuid *
 
 /* gcs.fc_limit grows with the square root of the members that write; a node that donates or is
  * desynced lets its queue grow. */
-void ls_control_update_flow(struct ls_provider *p)
+void ls_state_update_flow(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e == NULL) {
         return;
@@ -48,7 +48,7 @@ void ls_control_update_flow(struct ls_provider *p)
     bool part = atomic_load(&p->phase) == LS_PHASE_SYNCED;
     ls_mutex_unlock(&p->lock);
     ls_engine_set_flow_limit(e, part && limit < UINT32_MAX ? (uint32_t)limit : UINT32_MAX, factor);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
 }
 
 /* The same process as when it was chosen: one that was started again knows nothing of it. */
@@ -124,10 +124,10 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     look_after_donor(p, false);
     ls_cond_broadcast(&p->changed);
     if (atomic_load(&p->phase) == LS_PHASE_OPEN && ls_config_find(c, &p->self) != NULL) {
-        ls_phase_shift(p, LS_PHASE_PRIMARY); /* the component is back, with us in it */
+        ls_state_shift(p, LS_PHASE_PRIMARY); /* the component is back, with us in it */
     }
     ls_mutex_unlock(&p->lock);
-    ls_control_update_flow(p);
+    ls_state_update_flow(p);
 }
 
 /* Ordered before we became a member: CONNECTED brought the members and states that came of it. */
@@ -136,7 +136,7 @@ static bool is_past(const struct ls_provider *p, const struct ls_entry *e)
     return e->index < p->known_upto;
 }
 
-void ls_control_config(struct ls_provider *p, struct ls_stream_event *ev)
+void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
     bool past = is_past(p, e);
@@ -176,7 +176,7 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
     switch (s->state) {
     case LS_NODE_DONOR:
         if (phase >= LS_PHASE_JOINED) {
-            ls_phase_shift(p, LS_PHASE_DONOR);
+            ls_state_shift(p, LS_PHASE_DONOR);
         }
         return false;
     case LS_NODE_JOINED:
@@ -185,13 +185,13 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
         }
         p->sync_asked = false;
         p->lag.out = false;
-        ls_phase_shift(p, LS_PHASE_JOINED);
+        ls_state_shift(p, LS_PHASE_JOINED);
         return false;
     case LS_NODE_SYNCED:
         if (phase != LS_PHASE_JOINED) {
             return false;
         }
-        ls_phase_shift(p, LS_PHASE_SYNCED);
+        ls_state_shift(p, LS_PHASE_SYNCED);
         return true;
     default:
         return false;
@@ -269,7 +269,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
     }
 }
 
-void ls_control_state(struct ls_provider *p, const struct ls_entry *e)
+void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_member_state s;
     struct ls_error err = {0};
@@ -298,12 +298,12 @@ void ls_control_state(struct ls_provider *p, const struct ls_entry *e)
     if (!counts) {
         return;
     }
-    ls_control_update_flow(p);
+    ls_state_update_flow(p);
     if (synced) {
         ls_queue_put(&p->queue, &(struct ls_item){
                                     .type = LS_ITEM_SYNCED, .seqno = e->seqno, .index = e->index});
     }
-    ls_phase_check_sync(p);
+    ls_state_check_sync(p);
 }
 
 static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
@@ -321,7 +321,7 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
     d->dumps = d->bypass_at == LS_SEQNO_UNDEFINED && d->size >= sizeof(DUMP_METHOD) &&
                memcmp(d->request, DUMP_METHOD, sizeof(DUMP_METHOD)) == 0;
     if (d->dumps) {
-        ls_pause_for_dump(p, true);
+        ls_gate_for_dump(p, true);
     }
     ls_queue_put(&p->queue,
                  &(struct ls_item){
@@ -392,7 +392,7 @@ static bool begin_transfer(struct ls_provider *p, const struct ls_sst_request *r
     return ls_uuid_equal(&donor->id, &p->self);
 }
 
-void ls_control_sst_request(struct ls_provider *p, const struct ls_entry *e)
+void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_sst_request r;
     struct ls_donor_choice choice;
@@ -419,14 +419,14 @@ void ls_control_sst_request(struct ls_provider *p, const struct ls_entry *e)
     }
     if (chosen) {
         p->donations++;
-        ls_phase_shift(p, LS_PHASE_DONOR);
+        ls_state_shift(p, LS_PHASE_DONOR);
     }
     ls_mutex_unlock(&p->lock);
     if (chosen) {
         /* Before what is ordered so far is applied, which may take minutes: a view that comes
          * meanwhile shows the state that the log has, and a second joiner must not choose us. */
-        ls_phase_announce(p, LS_NODE_DONOR, false, ls_order_position(&p->apply));
-        ls_control_update_flow(p);
+        ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply));
+        ls_state_update_flow(p);
         queue_donation(p, e, &r);
     }
 }
@@ -442,10 +442,10 @@ static void start_index(struct ls_provider *p, const struct ls_stream_event *ev,
     }
     p->known_upto = ev->joined.index;
     /* Right after a start nothing is under way: the database position is the apply order's. */
-    p->unneeded_upto = !continues && ev->from_log ? ls_order_position(&p->apply) : -1;
+    p->unneeded_upto = !continues && ev->from_log ? ls_monitor_position(&p->apply) : -1;
 }
 
-void ls_control_connected(struct ls_provider *p, struct ls_stream_event *ev)
+void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
 {
     struct ls_join *join = malloc(sizeof(*join));
 
@@ -467,7 +467,7 @@ void ls_control_connected(struct ls_provider *p, struct ls_stream_event *ev)
     p->components++;
     forget_ended_transfers(p);
     look_after_donor(p, missed);
-    ls_phase_shift(p, LS_PHASE_PRIMARY);
+    ls_state_shift(p, LS_PHASE_PRIMARY);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
@@ -475,14 +475,14 @@ void ls_control_connected(struct ls_provider *p, struct ls_stream_event *ev)
                                               .join = join});
 }
 
-void ls_control_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
+void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 {
     LS_ASSERT(ev->config != NULL);
     ls_engine_log_view(ev->config, &p->self, false);
     ls_mutex_lock(&p->lock);
     p->components++;
     p->losses++;
-    ls_phase_shift(p, LS_PHASE_OPEN);
+    ls_state_shift(p, LS_PHASE_OPEN);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_NONPRIMARY,
@@ -491,7 +491,7 @@ void ls_control_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
     ev->config = NULL; /* the item's now */
 }
 
-void ls_control_left(struct ls_provider *p, const struct ls_stream_event *ev)
+void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
 {
     if (ev->text[0] != '\0') {
         ls_info("Left the group: %s", ev->text);
@@ -502,14 +502,14 @@ void ls_control_left(struct ls_provider *p, const struct ls_stream_event *ev)
     p->failed = failed;
     p->left = true;
     p->closing = true;
-    ls_phase_shift(p, LS_PHASE_CLOSED);
+    ls_state_shift(p, LS_PHASE_CLOSED);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
-    ls_order_kick_all(&p->commit);
-    ls_order_kick_all(&p->apply);
+    ls_monitor_kick_all(&p->commit);
+    ls_monitor_kick_all(&p->apply);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_FINAL,
                                               .seqno = atomic_load(&p->delivered_seqno)});
     if (failed || ends_full) {
-        ls_phase_end_failed(p, failed ? ev->text : "the disk of the database is full");
+        ls_fatal_end_failed(p, failed ? ev->text : "the disk of the database is full");
     }
 }

@@ -123,7 +123,7 @@ static const struct server_plugin *find_engine(const char *list_name)
     return NULL;
 }
 
-void ls_storage_find(struct ls_provider *p)
+void ls_innodb_find(struct ls_provider *p)
 {
     const struct server_plugin *engine = NULL;
 
@@ -168,10 +168,10 @@ static void keep_order(const struct ls_provider *p)
             now);
 }
 
-void ls_storage_up(struct ls_provider *p)
+void ls_node_storage_up(struct ls_provider *p)
 {
     keep_order(p);
-    ls_purge_guard();
+    ls_innodb_purge_guard();
     if (!atomic_exchange(&p->engines_up, true) && has_binary_log() && p->flush_at_commit == NULL) {
         ls_warn("this server has a binary log, and does not tell its "
                 "innodb_flush_log_at_trx_commit in a way that is known here: set it to 1 yourself, "
@@ -180,25 +180,25 @@ void ls_storage_up(struct ls_provider *p)
     }
 }
 
-void ls_storage_look_again(const struct ls_provider *p)
+void ls_innodb_look_again(const struct ls_provider *p)
 {
     const struct ls_server_setting *timeout = p->lock_wait_timeout;
-    void *connection = ls_host_connection();
+    void *connection = ls_server_connection();
 
     if (timeout != NULL && timeout->of != NULL && connection != NULL) {
         *timeout->of(connection, timeout->offset) = LOOK_AGAIN_SECONDS;
     }
 }
 
-unsigned ls_storage_flush_timeout(const struct ls_provider *p)
+unsigned ls_innodb_flush_timeout(const struct ls_provider *p)
 {
     return p->flush_timeout != NULL ? *p->flush_timeout : ASSUMED_SECONDS;
 }
 
-void ls_storage_watch(struct ls_provider *p)
+void ls_node_storage_watch(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
-    unsigned seconds = ls_storage_flush_timeout(p);
+    struct ls_engine *e = ls_node_use_engine(p);
+    unsigned seconds = ls_innodb_flush_timeout(p);
 
     if (atomic_load(&p->engines_up)) {
         keep_order(p);
@@ -207,7 +207,7 @@ void ls_storage_watch(struct ls_provider *p)
         return;
     }
     ls_engine_keep(e, KEEP_TIMES * seconds);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     if (seconds == p->flush_timeout_s) {
         return;
     }

@@ -23,7 +23,7 @@ static void *revive(void *connection)
 {
     static atomic_flag told = ATOMIC_FLAG_INIT;
 
-    if (ls_host_revive(connection)) {
+    if (ls_server_revive(connection)) {
         atomic_store(&reviving, false);
         if (!atomic_flag_test_and_set(&told)) {
             ls_info("A schema change has stopped InnoDB's purge, as the server does it to whoever "
@@ -37,7 +37,7 @@ static void *revive(void *connection)
  * has to. Until then the thread comes by here again and again. */
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
-    void *connection = code == ER_QUERY_INTERRUPTED ? ls_host_connection() : NULL;
+    void *connection = code == ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
     ls_thread thread;
 
     if (connection == NULL || thd_get_thread_id(connection) != THREAD_OF_NO_CLIENT) {
@@ -51,7 +51,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
     }
 }
 
-void ls_purge_guard(void)
+void ls_innodb_purge_guard(void)
 {
     if (&error_handler_hook != NULL && thd_get_thread_id != NULL &&
         error_handler_hook != handle_error) {

@@ -11,6 +11,6 @@
 
 /* From here on such a thread that finds itself killed is brought back. Once the server's engines
  * are up, as often as one likes; nothing in other programs. */
-void ls_purge_guard(void);
+void ls_innodb_purge_guard(void);
 
 #endif

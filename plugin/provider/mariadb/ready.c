@@ -32,10 +32,10 @@ void ls_ready_give_back(struct ls_ready *r)
 void ls_ready_follow(struct ls_ready *r, bool minority)
 {
     /* A replica's thread that is refused a statement waits for a view, and none may come. */
-    bool refuse = minority && !ls_host_restarts_replica();
+    bool refuse = minority && !ls_server_restarts_replica();
 
     ls_mutex_lock(&r->lock);
-    bool changed = r->ours && (refuse || r->refusing) && ls_host_set_ready(!refuse);
+    bool changed = r->ours && (refuse || r->refusing) && ls_server_set_ready(!refuse);
     r->refusing = refuse && (r->refusing || changed);
     ls_mutex_unlock(&r->lock);
     if (changed && refuse) {

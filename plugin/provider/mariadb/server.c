@@ -75,17 +75,17 @@ extern join_transaction
 extern void wsrep_thd_LOCK(const void *connection) __attribute__((weak));
 extern void wsrep_thd_UNLOCK(const void *connection) __attribute__((weak));
 
-bool ls_host_gtid_mode(void)
+bool ls_server_gtid_mode(void)
 {
     return &wsrep_gtid_mode != NULL && wsrep_gtid_mode != 0;
 }
 
-bool ls_host_restarts_replica(void)
+bool ls_server_restarts_replica(void)
 {
     return &wsrep_restart_slave != NULL && wsrep_restart_slave != 0;
 }
 
-void ls_host_tell_manager(const char *status)
+void ls_server_tell_manager(const char *status)
 {
     char text[LS_WAITING_TEXT_SIZE + 16];
 
@@ -95,14 +95,14 @@ void ls_host_tell_manager(const char *status)
     }
 }
 
-void ls_host_extend_start(void)
+void ls_server_extend_start(void)
 {
     if (sd_notify != NULL) {
         sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
     }
 }
 
-bool ls_host_set_ready(bool ready)
+bool ls_server_set_ready(bool ready)
 {
     if (server_is_ready == NULL || server_set_ready == NULL || server_is_ready() == ready) {
         return false;
@@ -111,7 +111,7 @@ bool ls_host_set_ready(bool ready)
     return true;
 }
 
-void *ls_host_connection(void)
+void *ls_server_connection(void)
 {
     return _current_thd != NULL ? _current_thd() : NULL;
 }
@@ -119,7 +119,7 @@ void *ls_host_connection(void)
 /* The same when it was killed; else NULL. */
 static void *killed_connection(void)
 {
-    void *connection = thd_kill_level != NULL ? ls_host_connection() : NULL;
+    void *connection = thd_kill_level != NULL ? ls_server_connection() : NULL;
 
     return connection != NULL && thd_kill_level(connection) != 0 ? connection : NULL;
 }
@@ -129,17 +129,17 @@ static bool is_ending(void)
     return ls_process_term_pending() || (&server_ends != NULL && server_ends != 0);
 }
 
-bool ls_host_told_to_end(void)
+bool ls_server_told_to_end(void)
 {
     return is_ending() || killed_connection() != NULL;
 }
 
-bool ls_host_is_killed(void)
+bool ls_server_is_killed(void)
 {
     return killed_connection() != NULL;
 }
 
-void ls_host_tell_handed(void)
+void ls_server_tell_handed(void)
 {
     if (my_printf_error != NULL) {
         my_printf_error(ER_ERROR_DURING_COMMIT,
@@ -149,11 +149,11 @@ void ls_host_tell_handed(void)
     }
 }
 
-unsigned ls_host_kill_error(void)
+unsigned ls_server_kill_error(void)
 {
     static const unsigned codes[] = {1053, 1317, 1927,
                                      1969}; /* shutdown, query, connection, time */
-    void *connection = ls_host_connection();
+    void *connection = ls_server_connection();
     unsigned code =
         connection != NULL && thd_get_error_number != NULL ? thd_get_error_number(connection) : 0;
 
@@ -165,7 +165,7 @@ unsigned ls_host_kill_error(void)
     return 0;
 }
 
-bool ls_host_revive(void *connection)
+bool ls_server_revive(void *connection)
 {
     if (server_forget_kill == NULL || is_ending()) {
         return false;
@@ -174,7 +174,7 @@ bool ls_host_revive(void *connection)
     return true;
 }
 
-bool ls_host_forget_kill(void)
+bool ls_server_forget_kill(void)
 {
     void *connection = killed_connection();
 
@@ -199,9 +199,9 @@ static const char *in_the_way(void *connection, const struct server_text *text)
     return NULL;
 }
 
-bool ls_host_refuse_statement(void)
+bool ls_server_refuse_statement(void)
 {
-    void *connection = ls_host_connection();
+    void *connection = ls_server_connection();
     const struct server_text *text =
         connection != NULL && thd_query_string != NULL ? thd_query_string(connection) : NULL;
     const char *reason = NULL;
@@ -237,9 +237,9 @@ static void warn_of_rollback(void)
     }
 }
 
-void ls_host_follow_rollback(void)
+void ls_server_follow_rollback(void)
 {
-    void *connection = ls_host_connection();
+    void *connection = ls_server_connection();
     void *binlog = &server_binlog != NULL ? server_binlog : &server_binlog_11;
     join_transaction *join = &server_binlog != NULL ? server_join : server_join_11;
 
@@ -260,9 +260,9 @@ void ls_host_follow_rollback(void)
 /* A transaction that is released in this state is in after_commit() of the server's wsrep-lib,
  * which holds the lock; nobody can abort it any more, whatever happens while it is free. Others may
  * be released without. */
-void *ls_host_leave_connection(void)
+void *ls_server_leave_connection(void)
 {
-    void *connection = ls_host_connection();
+    void *connection = ls_server_connection();
 
     if (connection == NULL || wsrep_thd_transaction_state_str == NULL || wsrep_thd_LOCK == NULL ||
         wsrep_thd_UNLOCK == NULL ||
@@ -273,21 +273,21 @@ void *ls_host_leave_connection(void)
     return connection;
 }
 
-void ls_host_enter_connection(void *connection)
+void ls_server_enter_connection(void *connection)
 {
     if (connection != NULL) {
         wsrep_thd_LOCK(connection);
     }
 }
 
-void ls_host_wait_begin(void)
+void ls_server_wait_begin(void)
 {
     if (thd_wait_begin != NULL) {
         thd_wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
     }
 }
 
-void ls_host_wait_end(void)
+void ls_server_wait_end(void)
 {
     if (thd_wait_end != NULL) {
         thd_wait_end(NULL);

@@ -8,47 +8,47 @@
 
 /* Sets wsrep_ready: while it is off statements get error 1047. False: it was so, or there is none.
  */
-bool ls_host_set_ready(bool ready);
+bool ls_server_set_ready(bool ready);
 /* wsrep_restart_slave: an asynchronous replica that 1047 has stopped goes on with the next view. */
-bool ls_host_restarts_replica(void);
+bool ls_server_restarts_replica(void);
 /* The connection whose thread this is; NULL: it has none. */
-void *ls_host_connection(void);
+void *ls_server_connection(void);
 /* What systemd shows of the service (`systemctl status`); nothing without systemd. */
-void ls_host_tell_manager(const char *status);
+void ls_server_tell_manager(const char *status);
 /* A start that takes its time is not to be ended by systemd for the next minute. */
-void ls_host_extend_start(void);
+void ls_server_extend_start(void);
 /* For who waits on a thread of the server: a signal that it has no ears for yet, its shutdown, or
  * KILL of this connection. */
-bool ls_host_told_to_end(void);
-bool ls_host_is_killed(void); /* this thread's connection */
+bool ls_server_told_to_end(void);
+bool ls_server_is_killed(void); /* this thread's connection */
 /* Its client is told that the statement goes on without it. */
-void ls_host_tell_handed(void);
+void ls_server_tell_handed(void);
 /* This thread's connection goes on although it was killed; false: it was not. */
-bool ls_host_forget_kill(void);
+bool ls_server_forget_kill(void);
 /* The same for another one, whose thread does not end meanwhile; false also when the server ends.
  */
-bool ls_host_revive(void *connection);
+bool ls_server_revive(void *connection);
 /* Whether the server would refuse the statement of this thread's connection, and only after the
  * others have executed it (statement.h). The client's error is set then. */
-bool ls_host_refuse_statement(void);
+bool ls_server_refuse_statement(void);
 /* For each row that a client changes. What a statement that fails has done, or ROLLBACK TO
  * SAVEPOINT takes back, has to leave the row events, too. Without a binary log of its own the
  * server forgets that: its binlog is no part of the transaction (MDEV-16509), and nobody tells it.
  * The others then get rows that this server does not have. Made a part of the statement and of the
  * transaction now, it does what it does with log_bin. Doing so again is nothing. */
-void ls_host_follow_rollback(void);
+void ls_server_follow_rollback(void);
 /* The error with which a kill or a time-out has ended its statement; 0: none of these. */
-unsigned ls_host_kill_error(void);
-bool ls_host_gtid_mode(void); /* the server numbers transactions by the group's order */
+unsigned ls_server_kill_error(void);
+bool ls_server_gtid_mode(void); /* the server numbers transactions by the group's order */
 /* For a wait inside of release(), where the server holds the lock of the connection whose thread
  * this is: KILL, the list of processes and whoever else looks at the connection would wait as well.
  * Gives the lock back; NULL: it is not known to be held, and stays as it is. */
-void *ls_host_leave_connection(void);
-void ls_host_enter_connection(void *connection);
+void *ls_server_leave_connection(void);
+void ls_server_enter_connection(void *connection);
 /* Around what a client waits for here: with thread_handling=pool-of-threads the server lets another
  * thread run meanwhile. It has few, and else they would all stand still for each other's commits.
  */
-void ls_host_wait_begin(void);
-void ls_host_wait_end(void);
+void ls_server_wait_begin(void);
+void ls_server_wait_end(void);
 
 #endif

@@ -31,9 +31,9 @@ bool ls_ist_end(struct ls_provider *p)
     return was;
 }
 
-void ls_ist_tell(struct ls_provider *p)
+void ls_ist_log_progress(struct ls_provider *p)
 {
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
     int64_t now_us = ls_clock_us();
 
     ls_mutex_lock(&p->lock);

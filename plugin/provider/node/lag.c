@@ -45,10 +45,10 @@ static struct ls_lag_others look_at_others(const struct ls_provider *p, struct l
 
 static void leave_flow_control(struct ls_provider *p, const char *why)
 {
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
     uint64_t length = ls_queue_length(&p->queue);
 
-    if (ls_phase_announce(p, LS_NODE_DONOR, true, applied) != LS_OK) {
+    if (ls_state_announce(p, LS_NODE_DONOR, true, applied) != LS_OK) {
         return;
     }
     ls_mutex_lock(&p->lock);
@@ -62,9 +62,9 @@ static void leave_flow_control(struct ls_provider *p, const char *why)
 
 static void come_back(struct ls_provider *p)
 {
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
 
-    if (ls_phase_announce(p, LS_NODE_JOINED, false, applied) == LS_OK) {
+    if (ls_state_announce(p, LS_NODE_JOINED, false, applied) == LS_OK) {
         ls_info("This node has caught up and takes part in flow control again");
         ls_mutex_lock(&p->lock);
         p->lag.out = false;
@@ -80,8 +80,8 @@ static bool takes_part(const struct ls_provider *p)
 
 void ls_lag_watch(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
-    int64_t applied = ls_order_position(&p->apply);
+    struct ls_engine *e = ls_node_use_engine(p);
+    int64_t applied = ls_monitor_position(&p->apply);
     char why[160];
 
     if (e == NULL) {
@@ -94,7 +94,7 @@ void ls_lag_watch(struct ls_provider *p)
     bool stuck = ls_lag_is_stuck(&p->lag, asks, applied, &others);
     bool leave = stuck && takes_part(p) && p->settings.fc_time_limit_us > 0;
     ls_mutex_unlock(&p->lock);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     if (leave) {
         snprintf(why, sizeof(why),
                  "it has applied nothing for %.1f s and stands at %lld, which others are beyond "
@@ -106,10 +106,10 @@ void ls_lag_watch(struct ls_provider *p)
 
 void ls_lag_check(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     struct ls_engine_stats stats;
     uint64_t length = ls_queue_length(&p->queue);
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
 
     if (e == NULL) {
         return;
@@ -124,7 +124,7 @@ void ls_lag_check(struct ls_provider *p)
     bool back = atomic_load(&p->phase) == LS_PHASE_DONOR && p->lag.out && p->desyncs == 0 &&
                 p->donations == 0 && length <= p->settings.fc_limit / BACK_SHARE && !stats.log_full;
     ls_mutex_unlock(&p->lock);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     if (leave) {
         leave_flow_control(p, stats.log_full ? "the disk of its write-set log is nearly full"
                                              : "it applies too slowly");

@@ -47,7 +47,7 @@ enum ls_phase {
     LS_PHASE_COUNT,
 };
 
-struct ls_server { /* what init gave; constant afterwards */
+struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
     wsrep_log_cb_t logger;
     wsrep_connected_cb_t connected;
@@ -111,7 +111,7 @@ struct ls_counters {
 };
 
 struct ls_provider {
-    struct ls_server server;
+    struct ls_server_args server;
     struct ls_provider_options *options;
     struct ls_saved_state *saved;
     bool saved_missing;        /* no grastate.dat at start: a node without history */
@@ -124,14 +124,14 @@ struct ls_provider {
     struct ls_uuid history; /* that of the data at start, zero: none, or not known */
     bool initialized;
 
-    struct ls_order commit;
-    struct ls_order apply;
+    struct ls_monitor commit;
+    struct ls_monitor apply;
     struct ls_queue queue;
     struct ls_trx_table trxs; /* by transaction id */
     struct ls_trx_table tois; /* by connection id */
     struct ls_pending pending;
     struct ls_counters counters;
-    struct ls_tally conflicts; /* lost in certification here, by table */
+    struct ls_conflicts conflicts; /* lost in certification here, by table */
     struct ls_backoff backoff;
     struct ls_ready ready;
     struct ls_votes votes;
@@ -207,7 +207,7 @@ struct ls_provider {
     /* [A] of the applier that holds the barrier item */
     bool announced; /* connected_cb was called since connect */
     struct ls_uuid announced_group;
-    bool bootstraps;    /* the connection began a new cluster: see ls_view_wake_server() */
+    bool bootstraps;    /* the connection began a new cluster: see ls_views_wake_server() */
     int64_t skip_upto;  /* the database has everything up to it */
     int64_t again_upto; /* it may have had a part of what is up to it, before its server died
                            (again.h) */
@@ -240,103 +240,102 @@ struct ls_remote {
 };
 
 /* ---- provider.c: life ---- */
-wsrep_status_t ls_provider_init(wsrep_t *self, const struct wsrep_init_args *args);
-wsrep_status_t ls_provider_connect(wsrep_t *self, const char *cluster_name, const char *url,
-                                   const char *state_donor, wsrep_bool_t bootstrap);
-wsrep_status_t ls_provider_disconnect(wsrep_t *self);
-void ls_provider_free(wsrep_t *self);
+wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args);
+wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const char *url,
+                               const char *state_donor, wsrep_bool_t bootstrap);
+wsrep_status_t ls_connect_close(wsrep_t *self);
+void ls_init_free(wsrep_t *self);
 
-void ls_provider_take_settings(struct ls_provider *p);
+void ls_set_option_take_settings(struct ls_provider *p);
 
 /* ---- change.c: the hook of the options ---- */
 /* The core's parameters as of now. `lock` is held, or nothing runs yet. */
-void ls_change_fill_params(const struct ls_provider *p, struct ls_core_params *params);
+void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_params *params);
 /* Five times a second: a server that is read-only or out of rotation would not lead. */
-void ls_change_watch_willing(struct ls_provider *p);
-enum ls_rc ls_change_option(void *ctx, const char *name, const char *value, struct ls_error *err);
+void ls_set_option_watch_willing(struct ls_provider *p);
+enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, struct ls_error *err);
 
 /* The engine, for a call into it; NULL when there is none. Give it back. */
-struct ls_engine *ls_provider_use_engine(struct ls_provider *p);
-void ls_provider_drop_engine(struct ls_provider *p);
+struct ls_engine *ls_node_use_engine(struct ls_provider *p);
+void ls_node_drop_engine(struct ls_provider *p);
 
 /* ---- phase.c: where this node stands, and what the others are told ---- */
 const char *ls_phase_name(enum ls_phase phase);
 /* `lock` is held. Logs the shift. */
-void ls_phase_shift(struct ls_provider *p, enum ls_phase to);
-bool ls_phase_accepts_writes(struct ls_provider *p);
+void ls_state_shift(struct ls_provider *p, enum ls_phase to);
+bool ls_state_accepts_writes(struct ls_provider *p);
 /* The same, for write-sets of clients. While what was missed is not applied there are none: it may
  * be this node's own, whose answer was lost, and certification takes a node for having seen its
  * own. */
-bool ls_phase_accepts_commits(struct ls_provider *p);
+bool ls_state_accepts_commits(struct ls_provider *p);
 /* Orders a STATE entry of ours. seqno: position, or below 0 when a transfer failed: then that is
  * what is told with each end of a donation, until it is known to be ordered. */
-enum ls_rc ls_phase_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
+enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
                              int64_t seqno);
 /* Asks to be SYNCED when everything is applied that should be. */
-void ls_phase_check_sync(struct ls_provider *p);
+void ls_state_check_sync(struct ls_provider *p);
 /* This node's data are not the others': leaves the cluster, the saved state says so. */
-void ls_phase_diverge(struct ls_provider *p, const char *why);
+void ls_fatal_diverge(struct ls_provider *p, const char *why);
 /* The same for what was applied here, and is decided otherwise. vote: what came of it here. */
-void ls_phase_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
+void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
 /* The state transfer cannot succeed and the database cannot be used: ends the process. */
-_Noreturn void ls_phase_abort(struct ls_provider *p, const char *why);
+_Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* [D] Log or disk have failed, and FINAL is in the queue: ends the process, so that its service
  * manager starts another one. What is committed gets a while to reach the disk. */
-_Noreturn void ls_phase_end_failed(struct ls_provider *p, const char *why);
+_Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
 /* After an own seqno finished: what we may report. */
-void ls_phase_report_applied(struct ls_provider *p);
+void ls_progress_applied(struct ls_provider *p);
 /* The same for what a client of this server did; with ack.level=applied it returns when every
  * healthy member has applied it, too. */
-void ls_phase_report_committed(struct ls_provider *p, int64_t seqno);
+void ls_progress_committed(struct ls_provider *p, int64_t seqno);
 /* After each change of the apply queue, for flow control. */
-void ls_phase_report_queue(struct ls_provider *p, struct ls_engine *e);
+void ls_progress_queue(struct ls_provider *p, struct ls_engine *e);
 
 /* ---- delivery.c, control.c: the delivery thread ---- */
 void *ls_delivery_main(void *arg);
-void ls_control_config(struct ls_provider *p, struct ls_stream_event *ev);
-void ls_control_state(struct ls_provider *p, const struct ls_entry *e);
-void ls_control_sst_request(struct ls_provider *p, const struct ls_entry *e);
-void ls_control_connected(struct ls_provider *p, struct ls_stream_event *ev);
-void ls_control_nonprimary(struct ls_provider *p, struct ls_stream_event *ev);
+void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev);
+void ls_membership_state(struct ls_provider *p, const struct ls_entry *e);
+void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e);
+void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev);
+void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev);
 /* Ends the process when log or disk have failed under a running server. */
-void ls_control_left(struct ls_provider *p, const struct ls_stream_event *ev);
+void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev);
 /* The limit of flow control follows options, members and state. */
-void ls_control_update_flow(struct ls_provider *p);
+void ls_state_update_flow(struct ls_provider *p);
 
 /* ---- applier.c ---- */
-wsrep_status_t ls_provider_recv(wsrep_t *self, void *recv_ctx);
+wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx);
 /* Until all up to seqno is applied (or deadline_us), by a thread that can apply what was handed to
  * the appliers meanwhile (queue.h). */
-enum ls_rc ls_applier_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno,
-                           int64_t deadline_us);
+enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us);
 /* Gives back what the item holds of the log. */
-void ls_item_done(struct ls_provider *p, struct ls_item *item);
+void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
 
 /* ---- views.c: barrier items but transfers ---- */
-void ls_view_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-void ls_view_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-void ls_view_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-void ls_view_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-void ls_view_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 /* Before the first write-set that is applied after a restart: the server brings its engines up only
  * when it is shown a primary view. */
-void ls_view_wake_server(struct ls_provider *p, void *recv_ctx);
+void ls_views_wake_server(struct ls_provider *p, void *recv_ctx);
 
 /* ---- transfer.c ---- */
 /* The data here are not the group's, until they are replaced, also after a restart. False: that was
  * known. */
-bool ls_transfer_give_up_data(struct ls_provider *p);
+bool ls_joiner_give_up_data(struct ls_provider *p);
 /* The engine's `parted`: what the database has is not of the group's history. */
-void ls_transfer_distrust(void *ctx);
+void ls_joiner_distrust(void *ctx);
 /* Joiner: fetches a snapshot; returns the position got, ends the process when it cannot. False: the
  * node leaves. */
-bool ls_transfer_fetch(struct ls_provider *p, const struct ls_join *join, int64_t *seqno);
+bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t *seqno);
 /* The stream brings what is missing; a donor's script is needed for its word only. */
-bool ls_transfer_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno);
-void ls_transfer_donate(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-wsrep_status_t ls_provider_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode);
-wsrep_status_t ls_provider_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
-                                        const wsrep_buf_t *state, int rcode);
+bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno);
+void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
+wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode);
+wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
+                                      const wsrep_buf_t *state, int rcode);
 
 /* ---- vote.c ---- */
 struct ls_failure {
@@ -374,26 +373,25 @@ bool ls_votes_left_open(struct ls_provider *p);
 void ls_votes_ask_again(struct ls_provider *p);
 
 /* ---- commit.c ---- */
-wsrep_status_t ls_provider_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                      const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
-                                      wsrep_bool_t copy);
-wsrep_status_t ls_provider_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                       const wsrep_buf_t *data, size_t count,
-                                       wsrep_data_type_t type, wsrep_bool_t copy);
-wsrep_status_t ls_provider_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
-                                   uint32_t flags, wsrep_trx_meta_t *meta);
-wsrep_status_t ls_provider_certify_v1(wsrep_t *self, wsrep_conn_id_t conn,
-                                      wsrep_ws_handle_t *handle, uint32_t flags,
-                                      wsrep_trx_meta_t *meta, const wsrep_seq_cb_t *seq_cb);
-wsrep_status_t ls_provider_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
-                                              const wsrep_trx_meta_t *meta);
-wsrep_status_t ls_provider_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
-                                              const wsrep_trx_meta_t *meta,
-                                              const wsrep_buf_t *error);
-wsrep_status_t ls_provider_release(wsrep_t *self, wsrep_ws_handle_t *handle);
-wsrep_status_t ls_provider_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
-wsrep_status_t ls_provider_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
-                                               wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
+wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                    const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
+                                    wsrep_bool_t copy);
+wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                     const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
+                                     wsrep_bool_t copy);
+wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                 uint32_t flags, wsrep_trx_meta_t *meta);
+wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                    uint32_t flags, wsrep_trx_meta_t *meta,
+                                    const wsrep_seq_cb_t *seq_cb);
+wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta);
+wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
+wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle);
+wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
+wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
+                                             wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
 
 /* ---- submit.c: from a builder to a decided place in the order ---- */
 /* Adds keys of the server to a builder; type as given. */
@@ -416,7 +414,7 @@ void ls_lag_check(struct ls_provider *p);
 /* ---- ist.c: what was missed, from the log ---- */
 void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last);
 /* About once a second. */
-void ls_ist_tell(struct ls_provider *p);
+void ls_ist_log_progress(struct ls_provider *p);
 /* `lock` is held. True when one was under way. */
 bool ls_ist_end(struct ls_provider *p);
 
@@ -424,32 +422,31 @@ bool ls_ist_end(struct ls_provider *p);
 /* Until all up to seqno is in the database, or deadline_us (-1: none), or `ends` (may be NULL; it
  * gets p) says so. Told every ten seconds, with what it is for. recv_ctx: an applier's thread,
  * which applies what is handed to it meanwhile, and does not ask `ends`; else NULL. */
-void ls_wait_applied(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
-                     ls_order_cancel ends, const char *what_for);
-wsrep_status_t ls_provider_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
-                                     size_t keys_num, const wsrep_buf_t *action, size_t count,
-                                     uint32_t flags, wsrep_trx_meta_t *meta);
-wsrep_status_t ls_provider_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error);
-wsrep_status_t ls_provider_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s,
-                                     wsrep_gtid_t *gtid);
-wsrep_status_t ls_provider_last_committed_id(wsrep_t *self, wsrep_gtid_t *gtid);
-wsrep_seqno_t ls_provider_pause(wsrep_t *self);
-wsrep_status_t ls_provider_resume(wsrep_t *self);
-wsrep_status_t ls_provider_desync(wsrep_t *self);
-wsrep_status_t ls_provider_resync(wsrep_t *self);
+void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
+                    ls_monitor_cancel ends, const char *what_for);
+wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
+                            size_t keys_num, const wsrep_buf_t *action, size_t count,
+                            uint32_t flags, wsrep_trx_meta_t *meta);
+wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error);
+wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, wsrep_gtid_t *gtid);
+wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid);
+wsrep_seqno_t ls_pause_begin(wsrep_t *self);
+wsrep_status_t ls_pause_resume(wsrep_t *self);
+wsrep_status_t ls_pause_desync(wsrep_t *self);
+wsrep_status_t ls_pause_resync(wsrep_t *self);
 /* [D] Stands still while paused. False: the node leaves meanwhile, and its database must stay as it
  * is to the end: the lock on it lasts as long as the connection that has it. */
-bool ls_pause_gate(struct ls_provider *p);
+bool ls_gate_pass(struct ls_provider *p);
 /* `victims` has grown. */
-void ls_pause_go_on(struct ls_provider *p);
+void ls_gate_go_on(struct ls_provider *p);
 /* What it went on for is over. */
-void ls_pause_look_again(struct ls_provider *p);
+void ls_gate_look_again(struct ls_provider *p);
 /* mysqldump reads the tables one after the other, each as it is then: nothing is committed
  * meanwhile. */
-void ls_pause_for_dump(struct ls_provider *p, bool on);
-struct wsrep_stats_var *ls_provider_stats_get(wsrep_t *self);
-void ls_provider_stats_free(wsrep_t *self, struct wsrep_stats_var *vars);
-void ls_provider_stats_reset(wsrep_t *self);
+void ls_gate_for_dump(struct ls_provider *p, bool on);
+struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self);
+void ls_wsrep_stats_free(wsrep_t *self, struct wsrep_stats_var *vars);
+void ls_wsrep_stats_reset(wsrep_t *self);
 
 /* ---- services.c: symbols beside the loader ---- */
 /* export.c: status under our own names shows this provider; or none any more. */
@@ -459,13 +456,13 @@ void ls_export_close(struct ls_provider *p);
 bool ls_recover_position(const struct ls_provider *p, struct ls_gtid *out);
 /* provider.c: a database that was left in the middle of a statement in total order has it whole
  * now, or is another one. */
-void ls_provider_settle_half(struct ls_provider *p);
+void ls_node_settle_ddl(struct ls_provider *p);
 bool ls_services_allow(void *ctx, const char *address);
 void ls_services_event(const char *name, const char *value);
 /* The engine that node isolation cuts off. */
 void ls_services_set_engine(struct ls_engine *e);
 
-static inline struct ls_provider *ls_provider_of(wsrep_t *self)
+static inline struct ls_provider *ls_node_of(wsrep_t *self)
 {
     return self->ctx;
 }

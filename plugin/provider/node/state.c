@@ -25,7 +25,7 @@ const char *ls_phase_name(enum ls_phase phase)
     return names[phase];
 }
 
-void ls_phase_shift(struct ls_provider *p, enum ls_phase to)
+void ls_state_shift(struct ls_provider *p, enum ls_phase to)
 {
     enum ls_phase from = (enum ls_phase)atomic_load(&p->phase);
     int64_t seqno = atomic_load(&p->delivered_seqno);
@@ -43,29 +43,29 @@ void ls_phase_shift(struct ls_provider *p, enum ls_phase to)
     ls_services_event("state", json);
 }
 
-bool ls_phase_accepts_writes(struct ls_provider *p)
+bool ls_state_accepts_writes(struct ls_provider *p)
 {
     return atomic_load(&p->phase) >= LS_PHASE_JOINED && !atomic_load(&p->inconsistent);
 }
 
-bool ls_phase_accepts_commits(struct ls_provider *p)
+bool ls_state_accepts_commits(struct ls_provider *p)
 {
-    if (!ls_phase_accepts_writes(p)) {
+    if (!ls_state_accepts_writes(p)) {
         return false;
     }
     if (atomic_load(&p->phase) == LS_PHASE_SYNCED) {
         return true;
     }
     ls_mutex_lock(&p->lock);
-    bool caught_up = ls_order_position(&p->apply) >= p->joined_seqno;
+    bool caught_up = ls_monitor_position(&p->apply) >= p->joined_seqno;
     ls_mutex_unlock(&p->lock);
     return caught_up;
 }
 
-enum ls_rc ls_phase_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
+enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
                              int64_t seqno)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     enum ls_rc rc;
 
     if (e == NULL) {
@@ -77,13 +77,13 @@ enum ls_rc ls_phase_announce(struct ls_provider *p, enum ls_node_state state, bo
         ls_mutex_unlock(&p->lock);
     }
     rc = ls_engine_submit_state(e, state, desynced, seqno);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return rc;
 }
 
-void ls_phase_check_sync(struct ls_provider *p)
+void ls_state_check_sync(struct ls_provider *p)
 {
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
 
     if (atomic_load(&p->phase) != LS_PHASE_JOINED) {
         return;
@@ -101,7 +101,7 @@ void ls_phase_check_sync(struct ls_provider *p)
     if (ist) {
         ls_info("IST received: %s", ls_gtid_format(&upto, (char[LS_GTID_STR_SIZE]){0}));
     }
-    if (ask && ls_phase_announce(p, LS_NODE_SYNCED, false, applied) != LS_OK) {
+    if (ask && ls_state_announce(p, LS_NODE_SYNCED, false, applied) != LS_OK) {
         ls_mutex_lock(&p->lock);
         p->sync_asked = false;
         ls_mutex_unlock(&p->lock);
@@ -117,41 +117,41 @@ static void report_applied(struct ls_provider *p, struct ls_engine *e)
         if (atomic_load(&p->inconsistent)) {
             return; /* numbers pass, but nothing is applied any more */
         }
-        position = ls_order_position(&p->apply);
+        position = ls_monitor_position(&p->apply);
         ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply));
         ls_engine_applied_to(e, position);
-    } while (position != ls_order_position(&p->apply));
+    } while (position != ls_monitor_position(&p->apply));
 }
 
-void ls_phase_report_applied(struct ls_provider *p)
+void ls_progress_applied(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         report_applied(p, e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     ls_votes_applied(p);
 }
 
-void ls_phase_report_committed(struct ls_provider *p, int64_t seqno)
+void ls_progress_committed(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         report_applied(p, e);
         ls_votes_applied(p);
         if (ls_engine_awaits_applied(e, seqno)) {
-            void *connection = ls_host_leave_connection();
+            void *connection = ls_server_leave_connection();
             ls_engine_await_applied(e, seqno);
-            ls_host_enter_connection(connection);
+            ls_server_enter_connection(connection);
         }
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
 }
 
 /* As with what is applied: a pause that nobody ends would stop the cluster. */
-void ls_phase_report_queue(struct ls_provider *p, struct ls_engine *e)
+void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
 {
     uint64_t length;
 
@@ -163,7 +163,7 @@ void ls_phase_report_queue(struct ls_provider *p, struct ls_engine *e)
 
 static void leave(struct ls_provider *p)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
     p->closing = true;
@@ -172,7 +172,7 @@ static void leave(struct ls_provider *p)
     if (e != NULL) {
         ls_engine_leave(e);
         ls_engine_wake(e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
 }
 
@@ -194,7 +194,7 @@ static void leave_different(struct ls_provider *p, const char *text)
     leave(p);
 }
 
-void ls_phase_diverge(struct ls_provider *p, const char *why)
+void ls_fatal_diverge(struct ls_provider *p, const char *why)
 {
     char text[512];
 
@@ -202,12 +202,12 @@ void ls_phase_diverge(struct ls_provider *p, const char *why)
         snprintf(text, sizeof(text),
                  "Inconsistency detected: Inconsistent by consensus on %s:%lld: %s. Leaving "
                  "cluster",
-                 LS_UUID_STR(&p->group), (long long)ls_order_position(&p->apply), why);
+                 LS_UUID_STR(&p->group), (long long)ls_monitor_position(&p->apply), why);
         leave_different(p, text);
     }
 }
 
-void ls_phase_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
+void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
 {
     char text[256];
 
@@ -218,14 +218,14 @@ void ls_phase_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
                  LS_UUID_STR(&p->group), (long long)seqno);
         if (!atomic_load(&p->engines_up)) {
             ls_saved_state_mark_corrupt(p->saved, NULL);
-            ls_phase_abort(p,
+            ls_fatal_abort(p,
                            text); /* started again it takes a copy, and nobody has to be called */
         }
         leave_different(p, text);
     }
 }
 
-void ls_phase_abort(struct ls_provider *p, const char *why)
+void ls_fatal_abort(struct ls_provider *p, const char *why)
 {
     if (!p->untouched) {
         ls_saved_state_mark_corrupt(p->saved, NULL);
@@ -248,12 +248,12 @@ void ls_phase_abort(struct ls_provider *p, const char *why)
 /* How long the storage engine may take to flush what it has. */
 static int64_t flush_us(const struct ls_provider *p)
 {
-    int64_t us = FLUSH_MARGIN_US + ls_storage_flush_timeout(p) * INT64_C(1000000);
+    int64_t us = FLUSH_MARGIN_US + ls_innodb_flush_timeout(p) * INT64_C(1000000);
 
     return us < FLUSH_LIMIT_US ? us : FLUSH_LIMIT_US;
 }
 
-void ls_phase_end_failed(struct ls_provider *p, const char *why)
+void ls_fatal_end_failed(struct ls_provider *p, const char *why)
 {
     int64_t deadline_us = ls_clock_us() + FINAL_BEFORE_END_US;
 

@@ -10,9 +10,9 @@
  * the submissions and appliers that could be open are counted in thousands. */
 #define RING_BITS_MAX (UINT64_C(1) << 34)
 
-static struct ls_order_slot *slot_of(struct ls_order *o, int64_t number)
+static struct ls_monitor_slot *slot_of(struct ls_monitor *o, int64_t number)
 {
-    return &o->slots[(uint64_t)number % LS_ORDER_SLOTS];
+    return &o->slots[(uint64_t)number % LS_MONITOR_SLOTS];
 }
 
 static uint64_t *ring_alloc(uint64_t bits)
@@ -22,13 +22,13 @@ static uint64_t *ring_alloc(uint64_t bits)
     return ring;
 }
 
-static bool ring_get(const struct ls_order *o, int64_t number)
+static bool ring_get(const struct ls_monitor *o, int64_t number)
 {
     uint64_t bit = (uint64_t)number & (o->ring_bits - 1);
     return (o->passed[bit / 64] >> (bit % 64)) & 1;
 }
 
-static void ring_put(struct ls_order *o, int64_t number, bool on)
+static void ring_put(struct ls_monitor *o, int64_t number, bool on)
 {
     uint64_t bit = (uint64_t)number & (o->ring_bits - 1);
     uint64_t mask = UINT64_C(1) << (bit % 64);
@@ -36,7 +36,7 @@ static void ring_put(struct ls_order *o, int64_t number, bool on)
 }
 
 /* Numbers position+1 .. number must have a bit each. */
-static void ring_grow(struct ls_order *o, int64_t position, int64_t number)
+static void ring_grow(struct ls_monitor *o, int64_t position, int64_t number)
 {
     uint64_t *old = o->passed;
     uint64_t old_bits = o->ring_bits;
@@ -57,11 +57,11 @@ static void ring_grow(struct ls_order *o, int64_t position, int64_t number)
     free(old);
 }
 
-void ls_order_init(struct ls_order *o, int64_t position)
+void ls_monitor_init(struct ls_monitor *o, int64_t position)
 {
     memset(o, 0, sizeof(*o));
     ls_mutex_init(&o->lock);
-    for (int i = 0; i < LS_ORDER_SLOTS; i++) {
+    for (int i = 0; i < LS_MONITOR_SLOTS; i++) {
         ls_cond_init(&o->slots[i].cond);
     }
     o->ring_bits = RING_BITS_MIN;
@@ -70,9 +70,9 @@ void ls_order_init(struct ls_order *o, int64_t position)
     atomic_store(&o->position, position);
 }
 
-void ls_order_destroy(struct ls_order *o)
+void ls_monitor_destroy(struct ls_monitor *o)
 {
-    for (int i = 0; i < LS_ORDER_SLOTS; i++) {
+    for (int i = 0; i < LS_MONITOR_SLOTS; i++) {
         LS_ASSERT(o->slots[i].waiters == 0);
         ls_cond_destroy(&o->slots[i].cond);
     }
@@ -81,31 +81,31 @@ void ls_order_destroy(struct ls_order *o)
     o->passed = NULL;
 }
 
-static void wake_slot(struct ls_order_slot *s)
+static void wake_slot(struct ls_monitor_slot *s)
 {
     if (s->waiters > 0) {
         ls_cond_broadcast(&s->cond);
     }
 }
 
-void ls_order_reset(struct ls_order *o, int64_t position)
+void ls_monitor_reset(struct ls_monitor *o, int64_t position)
 {
     ls_mutex_lock(&o->lock);
     memset(o->passed, 0, o->ring_bits / 8);
     o->highest = position;
     atomic_store(&o->position, position);
-    for (int i = 0; i < LS_ORDER_SLOTS; i++) {
+    for (int i = 0; i < LS_MONITOR_SLOTS; i++) {
         wake_slot(&o->slots[i]);
     }
     ls_mutex_unlock(&o->lock);
 }
 
-int64_t ls_order_position(const struct ls_order *o)
+int64_t ls_monitor_position(const struct ls_monitor *o)
 {
     return atomic_load(&o->position);
 }
 
-bool ls_order_pass(struct ls_order *o, int64_t number)
+bool ls_monitor_pass(struct ls_monitor *o, int64_t number)
 {
     ls_mutex_lock(&o->lock);
     int64_t before = atomic_load_explicit(&o->position, memory_order_relaxed);
@@ -135,24 +135,24 @@ bool ls_order_pass(struct ls_order *o, int64_t number)
     ls_mutex_unlock(&o->lock);
     /* Who wakes needs the lock at once: it is free now. Where nobody waits this is a look at a
      * word. */
-    for (int64_t n = now; n > before && n > now - LS_ORDER_SLOTS; n--) {
+    for (int64_t n = now; n > before && n > now - LS_MONITOR_SLOTS; n--) {
         ls_cond_broadcast(&slot_of(o, n)->cond);
     }
     return awaited;
 }
 
-enum ls_rc ls_order_wait(struct ls_order *o, int64_t number, int64_t deadline_us,
-                         ls_order_cancel cancel, void *arg)
+enum ls_rc ls_monitor_wait(struct ls_monitor *o, int64_t number, int64_t deadline_us,
+                           ls_monitor_cancel cancel, void *arg)
 {
     enum ls_rc rc = LS_OK;
-    struct ls_order_slot *s = slot_of(o, number);
+    struct ls_monitor_slot *s = slot_of(o, number);
 
-    if (ls_order_position(o) >= number) {
+    if (ls_monitor_position(o) >= number) {
         return LS_OK;
     }
     ls_mutex_lock(&o->lock);
     s->waiters++;
-    while (ls_order_position(o) < number) {
+    while (ls_monitor_position(o) < number) {
         if (cancel != NULL && cancel(arg)) {
             rc = LS_E_INTERRUPTED;
             break;
@@ -160,7 +160,7 @@ enum ls_rc ls_order_wait(struct ls_order *o, int64_t number, int64_t deadline_us
         if (deadline_us < 0) {
             ls_cond_wait(&s->cond, &o->lock);
         } else if (!ls_cond_wait_until(&s->cond, &o->lock, deadline_us) &&
-                   ls_order_position(o) < number) {
+                   ls_monitor_position(o) < number) {
             rc = LS_E_TIMEOUT;
             break;
         }
@@ -170,23 +170,23 @@ enum ls_rc ls_order_wait(struct ls_order *o, int64_t number, int64_t deadline_us
     return rc;
 }
 
-void ls_order_kick(struct ls_order *o, int64_t number)
+void ls_monitor_kick(struct ls_monitor *o, int64_t number)
 {
     ls_mutex_lock(&o->lock);
     wake_slot(slot_of(o, number));
     ls_mutex_unlock(&o->lock);
 }
 
-void ls_order_kick_all(struct ls_order *o)
+void ls_monitor_kick_all(struct ls_monitor *o)
 {
     ls_mutex_lock(&o->lock);
-    for (int i = 0; i < LS_ORDER_SLOTS; i++) {
+    for (int i = 0; i < LS_MONITOR_SLOTS; i++) {
         wake_slot(&o->slots[i]);
     }
     ls_mutex_unlock(&o->lock);
 }
 
-void ls_order_reset_stats(struct ls_order *o)
+void ls_monitor_reset_stats(struct ls_monitor *o)
 {
     ls_mutex_lock(&o->lock);
     o->passes = 0;

@@ -19,14 +19,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LS_ORDER_SLOTS 1024 /* more than there are clients, or each number wakes several */
+#define LS_MONITOR_SLOTS 1024 /* more than there are clients, or each number wakes several */
 
-struct ls_order_slot {
+struct ls_monitor_slot {
     ls_cond cond;
     uint32_t waiters;
 };
 
-struct ls_order {
+struct ls_monitor {
     ls_mutex lock;
     _Atomic int64_t position;
     uint64_t *passed;   /* ring of bits for the numbers above the position */
@@ -36,35 +36,35 @@ struct ls_order {
     uint64_t passes;
     uint64_t out_of_order; /* passed while a lower one had not */
     uint64_t window_sum;   /* of highest - position at each pass */
-    struct ls_order_slot slots[LS_ORDER_SLOTS];
+    struct ls_monitor_slot slots[LS_MONITOR_SLOTS];
 };
 
 /* Asked with the monitor's lock held: must be quick and take no lock that is held while one calls
  * into the monitor. */
-typedef bool (*ls_order_cancel)(void *arg);
+typedef bool (*ls_monitor_cancel)(void *arg);
 
-void ls_order_init(struct ls_order *o, int64_t position);
-void ls_order_destroy(struct ls_order *o);
+void ls_monitor_init(struct ls_monitor *o, int64_t position);
+void ls_monitor_destroy(struct ls_monitor *o);
 
 /* A new start: everything at or below position counts as passed. Nobody may be on the way. */
-void ls_order_reset(struct ls_order *o, int64_t position);
+void ls_monitor_reset(struct ls_monitor *o, int64_t position);
 
 /* The highest number up to which all have passed. */
-int64_t ls_order_position(const struct ls_order *o);
+int64_t ls_monitor_position(const struct ls_monitor *o);
 
 /* True when it is now somebody's turn who has slept until then. */
-bool ls_order_pass(struct ls_order *o, int64_t number);
+bool ls_monitor_pass(struct ls_monitor *o, int64_t number);
 
 /* Until position >= number. deadline_us < 0: for ever. cancel may be NULL; it is asked at the start
- * and after each ls_order_kick(). LS_OK, LS_E_TIMEOUT or LS_E_INTERRUPTED. A number already reached
- * is LS_OK whatever cancel would say. */
-enum ls_rc ls_order_wait(struct ls_order *o, int64_t number, int64_t deadline_us,
-                         ls_order_cancel cancel, void *arg);
+ * and after each ls_monitor_kick(). LS_OK, LS_E_TIMEOUT or LS_E_INTERRUPTED. A number already
+ * reached is LS_OK whatever cancel would say. */
+enum ls_rc ls_monitor_wait(struct ls_monitor *o, int64_t number, int64_t deadline_us,
+                           ls_monitor_cancel cancel, void *arg);
 
 /* Makes those who wait for this number ask their cancel function. */
-void ls_order_kick(struct ls_order *o, int64_t number);
-void ls_order_kick_all(struct ls_order *o);
+void ls_monitor_kick(struct ls_monitor *o, int64_t number);
+void ls_monitor_kick_all(struct ls_monitor *o);
 
-void ls_order_reset_stats(struct ls_order *o);
+void ls_monitor_reset_stats(struct ls_monitor *o);
 
 #endif

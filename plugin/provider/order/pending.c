@@ -17,10 +17,10 @@ void ls_pending_destroy(struct ls_pending *p)
     ls_mutex_destroy(&p->lock);
 }
 
-int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls_order *applied)
+int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls_monitor *applied)
 {
     ls_mutex_lock(&p->lock);
-    int64_t last_seen = ls_order_position(applied);
+    int64_t last_seen = ls_monitor_position(applied);
     LS_ASSERT(!trx->is_pending);
     LS_ASSERT(p->last == NULL || p->last->last_seen <= last_seen);
     trx->is_pending = true;
@@ -56,9 +56,9 @@ void ls_pending_remove(struct ls_pending *p, struct ls_trx *trx)
     ls_mutex_unlock(&p->lock);
 }
 
-int64_t ls_pending_limit(struct ls_pending *p, const struct ls_order *applied)
+int64_t ls_pending_limit(struct ls_pending *p, const struct ls_monitor *applied)
 {
-    int64_t limit = ls_order_position(applied);
+    int64_t limit = ls_monitor_position(applied);
     int64_t least = limit - LS_CERT_LENGTH_MAX;
     ls_mutex_lock(&p->lock);
     if (p->first != NULL && p->first->last_seen < limit) {

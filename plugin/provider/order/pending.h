@@ -19,13 +19,13 @@ void ls_pending_destroy(struct ls_pending *p);
 
 /* At the moment of sending: reads last_seen from the apply order and enters it, in one step, so
  * that ls_pending_limit() can never have let a higher number out in between. Returns it. */
-int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls_order *applied);
+int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls_monitor *applied);
 /* Settled, one way or the other; harmless when it is not in the list. */
 void ls_pending_remove(struct ls_pending *p, struct ls_trx *trx);
 
 /* What this node may report: the position of the apply order, or an older last_seen in the list.
  * Not one of a write-set that fails anyway: a large one that nobody has room for would hold up the
  * commit cut, and with it all logs, for as long as it waits. */
-int64_t ls_pending_limit(struct ls_pending *p, const struct ls_order *applied);
+int64_t ls_pending_limit(struct ls_pending *p, const struct ls_monitor *applied);
 
 #endif

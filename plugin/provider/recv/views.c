@@ -70,11 +70,11 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
         ls_ready_give_back(&p->ready);
     }
     if (p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) != WSREP_CB_SUCCESS) {
-        ls_phase_diverge(p, "the server could not take a view of the cluster");
+        ls_fatal_diverge(p, "the server could not take a view of the cluster");
     }
     free(v);
     if (status == WSREP_VIEW_PRIMARY) {
-        ls_storage_up(p);
+        ls_node_storage_up(p);
     } else {
         p->shown_out = true;
     }
@@ -115,7 +115,7 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
     }
     wsrep_view_info_t *v = make_view(p, c, WSREP_VIEW_PRIMARY, join->joined.seqno, true);
     if (p->server.connected(p->server.app_ctx, v) != WSREP_CB_SUCCESS) {
-        ls_phase_diverge(p, "the server did not accept the connection to the cluster");
+        ls_fatal_diverge(p, "the server did not accept the connection to the cluster");
     }
     free(v);
     p->announced = true;
@@ -125,8 +125,8 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
 /* Where both orders go on. */
 static void set_position(struct ls_provider *p, int64_t seqno)
 {
-    ls_order_reset(&p->commit, seqno);
-    ls_order_reset(&p->apply, seqno);
+    ls_monitor_reset(&p->commit, seqno);
+    ls_monitor_reset(&p->apply, seqno);
     p->skip_upto = seqno;
 }
 
@@ -134,7 +134,7 @@ static void set_position(struct ls_provider *p, int64_t seqno)
  * passed its number ahead of the others. */
 static void keep_position(struct ls_provider *p, int64_t seqno)
 {
-    if (ls_order_position(&p->commit) < seqno || ls_order_position(&p->apply) < seqno) {
+    if (ls_monitor_position(&p->commit) < seqno || ls_monitor_position(&p->apply) < seqno) {
         set_position(p, seqno);
     }
     p->skip_upto = seqno;
@@ -151,13 +151,13 @@ static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
     }
     ls_info("The cluster was bootstrapped since this node was in it, and without its write-set log "
             "nobody can say whether it has the same write-sets: it takes a copy");
-    ls_transfer_give_up_data(p);
+    ls_joiner_give_up_data(p);
 }
 
 /* The stream brings everything that our database lacks: no donor is needed. */
 static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
 {
-    int64_t have = ls_order_position(&p->apply);
+    int64_t have = ls_monitor_position(&p->apply);
     struct ls_grastate saved;
 
     ls_saved_state_get(p->saved, &saved);
@@ -183,7 +183,7 @@ static void forget_skipped(struct ls_provider *p)
  * the component is lost instead, the next one starts this again. */
 static void tell_state(struct ls_provider *p, enum ls_node_state state, bool desynced)
 {
-    enum ls_rc rc = ls_phase_announce(p, state, desynced, ls_order_position(&p->apply));
+    enum ls_rc rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply));
 
     while (rc == LS_E_NOT_PRIMARY) {
         int64_t deadline_us = ls_clock_us() + TELL_RETRY_US;
@@ -196,7 +196,7 @@ static void tell_state(struct ls_provider *p, enum ls_node_state state, bool des
         if (over) {
             return;
         }
-        rc = ls_phase_announce(p, state, desynced, ls_order_position(&p->apply));
+        rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply));
     }
 }
 
@@ -225,15 +225,15 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
     ls_saved_state_set(p->saved, &s, NULL);
 }
 
-void ls_view_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_join *join = item->join;
 
-    ls_applier_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno, -1);
     if (atomic_load(&p->inconsistent)) {
         return;
     }
-    int64_t position = ls_order_position(&p->apply); /* with what the drain has let through */
+    int64_t position = ls_monitor_position(&p->apply); /* with what the drain has let through */
     announce(p, join);
     judge_epoch(p, join);
     bool known = stream_suffices(p, join);
@@ -250,20 +250,20 @@ void ls_view_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     if (join->bootstrap) {
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
-        if (!ls_transfer_greet(p, join, &position)) {
+        if (!ls_joiner_greet(p, join, &position)) {
             p->no_state = true;
             return;
         }
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
     } else {
-        if (!ls_transfer_fetch(p, join, &position)) {
+        if (!ls_joiner_fetch(p, join, &position)) {
             p->no_state = true;
             return;
         }
         set_position(p, position);
-        ls_storage_up(p);
-        ls_provider_settle_half(p);
+        ls_node_storage_up(p);
+        ls_node_settle_ddl(p);
     }
     forget_skipped(p);
     p->brought = false;
@@ -285,7 +285,7 @@ static void skip_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
     item->config = NULL;
 }
 
-void ls_view_wake_server(struct ls_provider *p, void *recv_ctx)
+void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 {
     struct ls_config *c = p->last_skipped_view;
 
@@ -331,7 +331,7 @@ static bool is_doubted(struct ls_provider *p)
 
 static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_applier_wait(p, recv_ctx, item->seqno - 1, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
     if (item->parting && leaving(p)) {
         p->parted_at = item->seqno; /* the final view follows here, this one is the others' */
         return;
@@ -346,12 +346,12 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
             save_seqno(p, LS_SEQNO_UNDEFINED); /* as when the server was woken without a view */
         }
     }
-    ls_order_pass(&p->commit, item->seqno);
-    ls_order_pass(&p->apply, item->seqno);
-    ls_phase_report_applied(p);
+    ls_monitor_pass(&p->commit, item->seqno);
+    ls_monitor_pass(&p->apply, item->seqno);
+    ls_progress_applied(p);
 }
 
-void ls_view_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     if (item->seqno <= p->skip_upto) {
         skip_view(p, recv_ctx, item);
@@ -365,9 +365,9 @@ void ls_view_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item
     }
 }
 
-void ls_view_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_applier_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno, -1);
     p->rejoin = true;
     /* Out of the component nobody is desynced: it comes back as Synced, or the server would wait
      * for synced_cb until somebody resyncs it. A donation goes on and ends by itself. */
@@ -376,20 +376,20 @@ void ls_view_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     p->losses_shown++;
     ls_mutex_unlock(&p->lock);
     if (!atomic_load(&p->inconsistent)) {
-        show_view(p, recv_ctx, item->config, WSREP_VIEW_NON_PRIMARY, ls_order_position(&p->apply),
+        show_view(p, recv_ctx, item->config, WSREP_VIEW_NON_PRIMARY, ls_monitor_position(&p->apply),
                   true);
     }
 }
 
-void ls_view_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_applier_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno, -1);
     if (atomic_load(&p->inconsistent)) {
         return;
     }
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
-        ls_phase_diverge(p, "the server could not go to the synced state");
+        ls_fatal_diverge(p, "the server could not go to the synced state");
     }
     ls_ready_take(&p->ready);
 }
@@ -403,7 +403,7 @@ static void save_final(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     s.position.uuid = p->group;
     ls_mutex_unlock(&p->lock);
-    s.position.seqno = ls_order_position(&p->apply);
+    s.position.seqno = ls_monitor_position(&p->apply);
     if (s.position.seqno >= 0 && !ls_uuid_is_zero(&s.position.uuid)) {
         ls_exit_position_set(ls_saved_state_dir(p->saved), &s);
         s.position.seqno = LS_SEQNO_UNDEFINED;
@@ -425,11 +425,11 @@ static void drain_for_final(struct ls_provider *p, void *recv_ctx, int64_t seqno
 {
     int64_t deadline_us = atomic_load(&p->inconsistent) ? ls_clock_us() + FINAL_DRAIN_US : -1;
 
-    ls_wait_applied(p, recv_ctx, seqno, deadline_us, NULL, "before this server ends");
+    ls_apply_drain(p, recv_ctx, seqno, deadline_us, NULL, "before this server ends");
 }
 
 /* Shutdown hangs until the server has seen this view and every receiver has returned (trap 38). */
-void ls_view_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     struct ls_config none = {.count = 0};
     int64_t position = LS_SEQNO_UNDEFINED;
@@ -445,7 +445,7 @@ void ls_view_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             save_final(p);
         }
-        position = ls_order_position(&p->apply); /* the server goes on showing where it stands */
+        position = ls_monitor_position(&p->apply); /* the server goes on showing where it stands */
         ls_mutex_lock(&p->lock);
         none.group = p->group;
         ls_mutex_unlock(&p->lock);

@@ -157,7 +157,7 @@ static json_t *conflict_table(struct ls_provider *p)
 {
     json_t *o = json_object();
 
-    ls_tally_each(&p->conflicts, add_count, o);
+    ls_conflicts_each(&p->conflicts, add_count, o);
     return o;
 }
 
@@ -186,7 +186,7 @@ static json_t *commit_histogram(const struct ls_engine_stats *s)
 /* What this node is missing and gets from the log; null: nothing. */
 static json_t *transfer_table(struct ls_provider *p)
 {
-    int64_t applied = ls_order_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply);
 
     ls_mutex_lock(&p->lock);
     bool running = p->ist.running;
@@ -240,7 +240,7 @@ static void fill(struct ls_provider *p, struct text *t)
 {
     struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
     struct ls_config *config = calloc(1, sizeof(*config));
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (stats == NULL || config == NULL) {
         goto out;
@@ -305,7 +305,7 @@ static void fill(struct ls_provider *p, struct text *t)
     add_tables(p, t, stats, config);
 out:
     if (e != NULL) {
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     free(stats);
     free(config);
@@ -352,11 +352,11 @@ int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *va
     ls_mutex_lock(&gate);
     if (in_use != NULL) {
         self.ctx = in_use;
-        struct wsrep_stats_var *vars = ls_provider_stats_get(&self);
+        struct wsrep_stats_var *vars = ls_wsrep_stats_get(&self);
         for (const struct wsrep_stats_var *v = vars; v != NULL && v->name != NULL; v++) {
             show_variable(v, fn, ctx);
         }
-        ls_provider_stats_free(&self, vars);
+        ls_wsrep_stats_free(&self, vars);
         rc = 0;
     }
     ls_mutex_unlock(&gate);

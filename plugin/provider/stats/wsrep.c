@@ -97,13 +97,13 @@ static void take_orders(struct ls_provider *p, struct snapshot *s)
 
 static void take_snapshot(struct ls_provider *p, struct snapshot *s)
 {
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     memset(s, 0, sizeof(*s));
     if (e != NULL) {
         ls_engine_get_stats(e, &s->engine);
         s->cached_downto = ls_log_first_seqno(ls_engine_log(e));
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
     ls_mutex_lock(&p->lock);
     s->config = p->config;
@@ -291,9 +291,9 @@ static void add_group(const struct snapshot *s, struct answer *a)
     add_text(a, "gmcast_segment", "%u", s->segment);
 }
 
-struct wsrep_stats_var *ls_provider_stats_get(wsrep_t *self)
+struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct answer *a = calloc(1, sizeof(*a));
     struct snapshot *s = malloc(sizeof(*s));
 
@@ -303,7 +303,7 @@ struct wsrep_stats_var *ls_provider_stats_get(wsrep_t *self)
         return NULL;
     }
     take_snapshot(p, s);
-    int64_t committed = atomic_load(&p->inconsistent) ? -1 : ls_order_position(&p->apply);
+    int64_t committed = atomic_load(&p->inconsistent) ? -1 : ls_monitor_position(&p->apply);
     add_text(a, "local_state_uuid", "%s", LS_UUID_STR(&s->group));
     add_int(a, "protocol_version", REPL_PROTOCOL);
     add_int(a, "protocol_application", p->server.proto_ver);
@@ -319,24 +319,24 @@ struct wsrep_stats_var *ls_provider_stats_get(wsrep_t *self)
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */
 }
 
-void ls_provider_stats_free(wsrep_t *self, struct wsrep_stats_var *vars)
+void ls_wsrep_stats_free(wsrep_t *self, struct wsrep_stats_var *vars)
 {
     _Static_assert(offsetof(struct answer, vars) == 0, "the array is the answer's address");
     free(vars);
 }
 
-void ls_provider_stats_reset(wsrep_t *self)
+void ls_wsrep_stats_reset(wsrep_t *self)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_counters *c = &p->counters;
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         ls_engine_reset_stats(e);
-        ls_provider_drop_engine(p);
+        ls_node_drop_engine(p);
     }
-    ls_order_reset_stats(&p->apply);
-    ls_order_reset_stats(&p->commit);
+    ls_monitor_reset_stats(&p->apply);
+    ls_monitor_reset_stats(&p->commit);
     ls_queue_reset_stats(&p->queue);
     uint64_t now = atomic_load(&c->send_now);
     atomic_store(&c->send_max, now);

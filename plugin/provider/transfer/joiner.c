@@ -39,7 +39,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
         .request = ask->request,
         .request_size = ask->size,
     };
-    struct ls_engine *e = ls_provider_use_engine(p);
+    struct ls_engine *e = ls_node_use_engine(p);
 
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
@@ -50,7 +50,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     enum ls_rc rc =
         buf == NULL ? LS_E_TOOBIG : ls_engine_submit_control(e, LS_ENTRY_SST_REQUEST, buf, size);
     free(buf);
-    ls_provider_drop_engine(p);
+    ls_node_drop_engine(p);
     return rc;
 }
 
@@ -116,9 +116,9 @@ static bool wait_to_begin(struct ls_provider *p)
     pause_before_retry(p);
     bool stop = over(p);
     ls_mutex_unlock(&p->lock);
-    if (!stop && !atomic_load(&p->engines_up) && ls_host_told_to_end()) {
+    if (!stop && !atomic_load(&p->engines_up) && ls_server_told_to_end()) {
         p->untouched = true;
-        ls_phase_abort(p, "The server was told to end before it had begun to copy the data");
+        ls_fatal_abort(p, "The server was told to end before it had begun to copy the data");
     }
     return !stop;
 }
@@ -152,7 +152,7 @@ static void *ask_server(struct ls_provider *p, size_t *len)
 
     *len = 0;
     if (p->server.sst_request(p->server.app_ctx, &req, len) != WSREP_CB_SUCCESS) {
-        ls_phase_abort(p, "The server could not prepare to receive it (SST request)");
+        ls_fatal_abort(p, "The server could not prepare to receive it (SST request)");
     }
     return req;
 }
@@ -175,7 +175,7 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     } else {
         return;
     }
-    ls_phase_abort(p, why);
+    ls_fatal_abort(p, why);
 }
 
 static bool wait_received(struct ls_provider *p, struct ls_sst_wait *got)
@@ -195,7 +195,7 @@ static void begin_wait(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     memset(&p->sst, 0, sizeof(p->sst));
     p->sst.active = true; /* sst_received may come before sst_request_cb has returned (trap 33) */
-    ls_phase_shift(p, LS_PHASE_JOINER);
+    ls_state_shift(p, LS_PHASE_JOINER);
     ls_mutex_unlock(&p->lock);
 }
 
@@ -213,7 +213,7 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
     }
 }
 
-bool ls_transfer_give_up_data(struct ls_provider *p)
+bool ls_joiner_give_up_data(struct ls_provider *p)
 {
     if (atomic_exchange(&p->foreign, true)) {
         return false;
@@ -222,12 +222,12 @@ bool ls_transfer_give_up_data(struct ls_provider *p)
     return true;
 }
 
-void ls_transfer_distrust(void *ctx)
+void ls_joiner_distrust(void *ctx)
 {
     struct ls_provider *p = ctx;
     bool asked_for;
 
-    if (!ls_transfer_give_up_data(p)) {
+    if (!ls_joiner_give_up_data(p)) {
         return;
     }
     ls_mutex_lock(&p->lock);
@@ -259,10 +259,10 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, const str
     find_donor(p, ask);
     if (!wait_received(p, got)) {
         if (got->failure[0] != '\0') {
-            ls_phase_abort(p, got->failure);
+            ls_fatal_abort(p, got->failure);
         }
         if (thrown_out(p)) {
-            ls_phase_abort(p,
+            ls_fatal_abort(p,
                            "This node has left the group before the state transfer was complete");
         }
         return false;
@@ -274,7 +274,7 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, const str
 /* The database of this running server does not lead to the group's, and why. */
 static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_join *join)
 {
-    int64_t have = ls_order_position(&p->apply);
+    int64_t have = ls_monitor_position(&p->apply);
     struct ls_grastate own;
     char why[400];
     const char *how;
@@ -291,7 +291,7 @@ static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_joi
              "%s, and a running server cannot take a full copy: restart it (position here %lld, of "
              "the group %lld, write-sets are to be had from %lld on)",
              how, (long long)have, (long long)join->joined.seqno, (long long)join->base.seqno + 1);
-    ls_phase_abort(p, why);
+    ls_fatal_abort(p, why);
 }
 
 /* Who would be the donor now, and why nobody. */
@@ -395,7 +395,7 @@ static void end_wait(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
-bool ls_transfer_fetch(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
+bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
 {
     struct ls_sst_wait got;
     size_t len;
@@ -403,7 +403,7 @@ bool ls_transfer_fetch(struct ls_provider *p, const struct ls_join *join, int64_
     ls_info("State transfer required: group state %s:%lld, local state %lld, write-sets are to be "
             "had from %lld on",
             LS_UUID_STR(&join->config.group), (long long)join->joined.seqno,
-            (long long)ls_order_position(&p->apply), (long long)join->base.seqno + 1);
+            (long long)ls_monitor_position(&p->apply), (long long)join->base.seqno + 1);
     tell_if_foreign(p, &join->config.group);
     begin_wait(p);
     wait_for_room(p);
@@ -419,7 +419,7 @@ bool ls_transfer_fetch(struct ls_provider *p, const struct ls_join *join, int64_
     if (is_trivial(req, len)) {
         if (!p->brought) {
             p->untouched = true;
-            ls_phase_abort(
+            ls_fatal_abort(
                 p, "The data of this node lack what the group has, or differ, and with "
                    "wsrep_sst_method=skip nobody is asked for them: set another method. Who "
                    "has brought the data by hand, while nobody wrote, removes grastate.dat");
@@ -454,13 +454,13 @@ bool ls_transfer_fetch(struct ls_provider *p, const struct ls_join *join, int64_
 /* With wsrep_gtid_mode a server that starts learns the domain of the group's GTIDs from the script
  * of a donor and from nowhere else. As with Galera's IST the scripts shake hands and send no data.
  */
-bool ls_transfer_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
+bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
 {
     struct ls_donor_choice choice;
     struct ls_sst_wait got;
     size_t len;
 
-    if (atomic_load(&p->engines_up) || !ls_host_gtid_mode()) {
+    if (atomic_load(&p->engines_up) || !ls_server_gtid_mode()) {
         return true;
     }
     /* Once asked, the server does not start without an answer: only where somebody can give it. */
@@ -484,15 +484,15 @@ bool ls_transfer_greet(struct ls_provider *p, const struct ls_join *join, int64_
         end_wait(p);
     } else if (ok) {
         *seqno = got.position.seqno;
-        ls_storage_up(p);
+        ls_node_storage_up(p);
     }
     return ok;
 }
 
-wsrep_status_t ls_provider_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
-                                        const wsrep_buf_t *state, int rcode)
+wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
+                                      const wsrep_buf_t *state, int rcode)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_uuid uuid = ls_uuid_from_wsrep(&id->uuid);
 
     ls_mutex_lock(&p->lock);
@@ -527,13 +527,13 @@ static bool end_donation(struct ls_provider *p, int64_t seqno)
     }
     bool desynced = p->desyncs > 0;
     ls_mutex_unlock(&p->lock);
-    ls_pause_for_dump(p, false);
+    ls_gate_for_dump(p, false);
     if (!donating) {
         return false;
     }
-    ls_phase_announce(p, LS_NODE_JOINED, false, seqno);
+    ls_state_announce(p, LS_NODE_JOINED, false, seqno);
     if (desynced) {
-        ls_phase_announce(p, LS_NODE_DONOR, true, ls_order_position(&p->apply));
+        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply));
     }
     return true;
 }
@@ -551,19 +551,19 @@ static void end_failed_donation(struct ls_provider *p)
     }
 }
 
-void ls_transfer_donate(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_donation *d = item->donation;
     wsrep_buf_t req = {.ptr = d->request, .len = d->size};
     wsrep_buf_t state = {NULL, 0};
     wsrep_gtid_t at;
 
-    ls_wait_applied(p, recv_ctx, item->seqno, -1, NULL,
-                    "before this node can give its data to another one");
+    ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL,
+                   "before this node can give its data to another one");
     if (atomic_load(&p->inconsistent)) {
         return;
     }
-    int64_t seqno = ls_order_position(&p->apply);
+    int64_t seqno = ls_monitor_position(&p->apply);
     if (is_trivial(d->request, d->size)) {
         end_donation(p, seqno);
         return;
@@ -587,9 +587,9 @@ void ls_transfer_donate(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     }
 }
 
-wsrep_status_t ls_provider_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode)
+wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode)
 {
-    struct ls_provider *p = ls_provider_of(self);
+    struct ls_provider *p = ls_node_of(self);
     struct ls_uuid uuid = ls_uuid_from_wsrep(&id->uuid);
 
     if (rcode >= 0 && ls_uuid_is_zero(&uuid)) {

@@ -62,14 +62,14 @@ static void test_a_table_to_be_made_replaces(void **state)
     size_t wanted_size =
         write_set(wanted, sizeof(wanted), "CREATE OR REPLACE TABLE `c` (\n  `i` int(11)\n)");
     size_t copy_size = 0;
-    void *copy = ls_again_replacing(given, size, &copy_size);
+    void *copy = ls_ctas_replacing(given, size, &copy_size);
 
     (void)state;
     assert_non_null(copy);
     assert_int_equal(copy_size, wanted_size);
     assert_memory_equal(copy, wanted, wanted_size);
     /* once is enough */
-    assert_null(ls_again_replacing(copy, copy_size, &copy_size));
+    assert_null(ls_ctas_replacing(copy, copy_size, &copy_size));
     free(copy);
 }
 
@@ -84,11 +84,11 @@ static void test_names_are_quoted_in_three_ways(void **state)
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         void *copy =
-            ls_again_replacing(given, write_set(given, sizeof(given), replaced[i]), &copy_size);
+            ls_ctas_replacing(given, write_set(given, sizeof(given), replaced[i]), &copy_size);
         assert_non_null(copy);
         free(copy);
     }
-    assert_null(ls_again_replacing(
+    assert_null(ls_ctas_replacing(
         given, write_set(given, sizeof(given), "CREATE TABLE IF NOT EXISTS `c` (`i` int)"),
         &copy_size));
 }
@@ -103,7 +103,7 @@ static void test_behind_other_events(void **state)
     put_text(&w, 162, "a GTID");
     put_query(&w, "BEGIN");
     put_query(&w, "CREATE TABLE `c` (`i` int)");
-    void *copy = ls_again_replacing(given, (size_t)(w.pos - given), &copy_size);
+    void *copy = ls_ctas_replacing(given, (size_t)(w.pos - given), &copy_size);
     assert_non_null(copy);
     assert_int_equal(copy_size, (size_t)(w.pos - given) + strlen("OR REPLACE "));
     free(copy);
@@ -124,9 +124,9 @@ static void test_others_are_left_alone(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(statements) / sizeof(*statements); i++) {
         size_t size = write_set(given, sizeof(given), statements[i]);
-        assert_null(ls_again_replacing(given, size, &copy_size));
+        assert_null(ls_ctas_replacing(given, size, &copy_size));
     }
-    assert_null(ls_again_replacing(NULL, 0, &copy_size));
+    assert_null(ls_ctas_replacing(NULL, 0, &copy_size));
 }
 
 /* Cut anywhere, and with each byte changed: no more is read than there is (the sanitizer looks on).
@@ -147,7 +147,7 @@ static void test_damage_is_borne(void **state)
             if (!cut) {
                 bytes[1 + i] ^= 0xff;
             }
-            free(ls_again_replacing(bytes + 1, len, &copy_size));
+            free(ls_ctas_replacing(bytes + 1, len, &copy_size));
             free(bytes);
         }
     }

@@ -22,11 +22,11 @@ struct key {
         sizeof(text) - 1, text                                                                     \
     }
 
-static struct key dropped(enum ls_blanks kind, const struct key *from)
+static struct key dropped(enum ls_pad_space kind, const struct key *from)
 {
     struct key out = {0};
 
-    out.len = ls_blanks_drop(kind, from->bytes, from->len, out.bytes);
+    out.len = ls_pad_space_drop(kind, from->bytes, from->len, out.bytes);
     assert_in_range(out.len, 0, from->len);
     memset(out.bytes + out.len, 0, sizeof(out.bytes) - out.len);
     return out;
@@ -39,8 +39,8 @@ static bool same(const struct key *a, const struct key *b)
 
 static bool meet(const struct key *a, const struct key *b)
 {
-    for (int kind = 0; kind < LS_BLANKS_KINDS; kind++) {
-        struct key x = dropped((enum ls_blanks)kind, a), y = dropped((enum ls_blanks)kind, b);
+    for (int kind = 0; kind < LS_PAD_SPACE_KINDS; kind++) {
+        struct key x = dropped((enum ls_pad_space)kind, a), y = dropped((enum ls_pad_space)kind, b);
         if (same(&x, &y)) {
             return true;
         }
@@ -95,12 +95,12 @@ static struct key random_key(struct ls_prng *rng, size_t width)
 static void test_the_place_does_not_count(void **state)
 {
     static const struct {
-        enum ls_blanks kind;
+        enum ls_pad_space kind;
         struct key blank;
-    } of[] = {{LS_BLANKS_WEIGHTS, {2, {0x02, 0x09}}},
-              {LS_BLANKS_WEIGHTS, {2, {0x02, 0x0a}}},
-              {LS_BLANKS_BYTES, {1, {0x20}}},
-              {LS_BLANKS_POINTS, {3, {0x00, 0x00, 0x20}}}};
+    } of[] = {{LS_PAD_SPACE_WEIGHTS, {2, {0x02, 0x09}}},
+              {LS_PAD_SPACE_WEIGHTS, {2, {0x02, 0x0a}}},
+              {LS_PAD_SPACE_BYTES, {1, {0x20}}},
+              {LS_PAD_SPACE_POINTS, {3, {0x00, 0x00, 0x20}}}};
     struct ls_prng rng;
 
     ls_prng_seed(&rng, 4);
@@ -131,8 +131,8 @@ static void test_numbers_stay_apart(void **state)
             k.bytes[1 + i] = (uint8_t)(id >> (8 * i));
         }
         bool any = false;
-        for (int kind = 0; kind < LS_BLANKS_KINDS; kind++) {
-            any = any || dropped((enum ls_blanks)kind, &k).len < k.len;
+        for (int kind = 0; kind < LS_PAD_SPACE_KINDS; kind++) {
+            any = any || dropped((enum ls_pad_space)kind, &k).len < k.len;
         }
         looks += any;
     }

@@ -143,28 +143,28 @@ static void test_pending_limit(void **state)
     struct fixture *f = *state;
     struct ls_trx *b = ls_trx_create(&f->table, 43);
     struct ls_pending p;
-    struct ls_order o;
+    struct ls_monitor o;
 
     ls_pending_init(&p);
-    ls_order_init(&o, 10);
+    ls_monitor_init(&o, 10);
     assert_int_equal(ls_pending_limit(&p, &o), 10);
     assert_int_equal(ls_pending_add(&p, f->trx, &o), 10);
-    ls_order_pass(&o, 11);
+    ls_monitor_pass(&o, 11);
     assert_int_equal(ls_pending_add(&p, b, &o), 11);
-    ls_order_pass(&o, 12);
+    ls_monitor_pass(&o, 12);
     assert_int_equal(ls_pending_limit(&p, &o), 10);
     ls_pending_remove(&p, f->trx);
     ls_pending_remove(&p, f->trx); /* harmless */
     assert_int_equal(ls_pending_limit(&p, &o), 11);
-    ls_order_reset(&o, 11 + LS_CERT_LENGTH_MAX);
+    ls_monitor_reset(&o, 11 + LS_CERT_LENGTH_MAX);
     assert_int_equal(ls_pending_limit(&p, &o), 11);
-    ls_order_pass(&o, 12 + LS_CERT_LENGTH_MAX); /* whatever comes is too far ahead of it */
+    ls_monitor_pass(&o, 12 + LS_CERT_LENGTH_MAX); /* whatever comes is too far ahead of it */
     assert_int_equal(ls_pending_limit(&p, &o), 12);
-    ls_order_reset(&o, 12);
+    ls_monitor_reset(&o, 12);
     ls_pending_remove(&p, b);
     assert_int_equal(ls_pending_limit(&p, &o), 12);
     ls_trx_remove(&f->table, b);
-    ls_order_destroy(&o);
+    ls_monitor_destroy(&o);
     ls_pending_destroy(&p);
 }
 
