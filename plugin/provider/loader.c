@@ -1,12 +1,22 @@
 /* wsrep_loader: fills the function table. The server hands it over unzeroed (trap 1). */
+#include "plugin/provider/loader.h"
+
+#include "plugin/provider/client/commit.h"
+#include "plugin/provider/client/pause.h"
+#include "plugin/provider/client/sync_wait.h"
+#include "plugin/provider/client/toi.h"
+#include "plugin/provider/connect.h"
+#include "plugin/provider/init.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/services.h"
+#include "plugin/provider/recv/recv.h"
+#include "plugin/provider/stats/wsrep.h"
+#include "plugin/provider/transfer/donation.h"
+#include "plugin/provider/transfer/joiner.h"
 
 #include "wsrep/base/logger.h"
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 const char *const wsrep_interface_version = WSREP_INTERFACE_VERSION;
 

@@ -1,13 +1,14 @@
-/* Options changed on a running node: those that change the group, and those that the engine must
- * hear of. */
-#include "gcomm/options/engine_options.h"
-#include "plugin/provider/node/node.h"
+/* Passes changed options to the replication engine, and runs those that are admin requests. */
+#include "plugin/provider/set_option.h"
 
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
+
+#include "gcomm/options/engine_options.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define WEIGHT_WAIT_US 2000000
@@ -161,4 +162,18 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
         ls_node_drop_engine(p);
     }
     return rc;
+}
+
+/* Values that hot paths read without the lock, and those that the engine must hear of. */
+void ls_set_option_take_settings(struct ls_provider *p)
+{
+    struct ls_provider_settings s;
+
+    ls_provider_options_get(p->options, &s);
+    ls_mutex_lock(&p->lock);
+    p->settings = s;
+    ls_mutex_unlock(&p->lock);
+    atomic_store(&p->max_ws_size, (uint64_t)s.max_ws_size);
+    atomic_store(&p->optimistic_pa, s.cert_optimistic_pa);
+    ls_logger_set_level(s.debug ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
 }

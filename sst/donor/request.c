@@ -1,5 +1,6 @@
 #include "sst/donor/request.h"
 
+#include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
 
@@ -91,4 +92,10 @@ bool ls_sst_request_is_plain(const void *request, size_t size)
 
     return size >= n + 2 && method[size - 1] == '\0' && has_only(method, n, "-_.") &&
            (size == n + 2 || has_only(method + n + 1, size - n - 2, "-_.:/[]@ *+=()"));
+}
+
+bool ls_sst_request_is_trivial(const void *request, size_t size)
+{
+    return size == 0 || (size == sizeof(WSREP_STATE_TRANSFER_TRIVIAL) &&
+                         memcmp(request, WSREP_STATE_TRANSFER_TRIVIAL, size) == 0);
 }

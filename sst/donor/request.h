@@ -41,4 +41,7 @@ enum ls_rc ls_sst_request_decode(const void *data, size_t size, struct ls_sst_re
  * file to write to. */
 bool ls_sst_request_is_plain(const void *request, size_t size);
 
+/* Whether the joiner wants no data (an arbitrator, or wsrep_sst_method=skip). */
+bool ls_sst_request_is_trivial(const void *request, size_t size);
+
 #endif

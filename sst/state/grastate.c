@@ -445,3 +445,11 @@ void ls_saved_state_mark_replaced(struct ls_saved_state *s)
     s->corrupt = false;
     ls_mutex_unlock(&s->lock);
 }
+
+bool ls_grastate_sst_interrupted(const char *data_dir)
+{
+    char path[PATH_MAX];
+    int n = snprintf(path, sizeof(path), "%s/sst_in_progress", data_dir);
+
+    return n > 0 && (size_t)n < sizeof(path) && ls_file_exists(path);
+}

@@ -91,4 +91,8 @@ struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct
  * that does not tell whether the statement ran (rule 22). */
 bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given);
 
+/* Whether the data directory has the file sst_in_progress, which the SST scripts remove when the
+ * copy is complete. */
+bool ls_grastate_sst_interrupted(const char *data_dir);
+
 #endif

@@ -1,12 +1,20 @@
-/* The server's applier threads: each takes the next item of the apply queue and does it. */
+/* Waits for a write-set's dependencies, presents it to the server, and passes its seqno through
+ * both monitors whatever the outcome. */
+#include "plugin/provider/apply/apply.h"
+
 #include "plugin/provider/apply/ctas.h"
+#include "plugin/provider/apply/progress.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
 
 #include <stdlib.h>
+
+#define TELL_US 10000000
 
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item)
 {
@@ -104,7 +112,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         replacing = ls_ctas_replacing(data.ptr, data.len, &size);
         data = replacing != NULL ? (wsrep_buf_t){replacing, size} : data;
     }
-    ls_innodb_look_again(p);
+    ls_innodb_look_again(&p->innodb);
     bool ok =
         p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
     free(replacing);
@@ -113,9 +121,6 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     }
     return ok;
 }
-
-static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
-                  wsrep_bool_t *exit_loop);
 
 struct handed_wait {
     struct ls_provider *p;
@@ -139,7 +144,7 @@ enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, i
            LS_E_INTERRUPTED) {
         if (ls_queue_take_handed(&p->queue, seqno, &item)) {
             wsrep_bool_t exit_loop = false;
-            apply(p, recv_ctx, &item, &exit_loop);
+            ls_apply_item(p, recv_ctx, &item, &exit_loop);
             ls_apply_item_done(p, &item);
             if (exit_loop) { /* not in the middle of something else */
                 atomic_fetch_add(&p->exits_owed, 1);
@@ -157,8 +162,8 @@ static bool is_superseded(struct ls_provider *p, const struct ls_item *item)
     return !item->pass && atomic_load(&p->delivered_writeset) > item->seqno;
 }
 
-static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
-                  wsrep_bool_t *exit_loop)
+void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
+                   wsrep_bool_t *exit_loop)
 {
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE, .seqno = item->seqno};
     bool waited = ls_monitor_position(&p->apply) < item->depends_on;
@@ -181,139 +186,26 @@ static void apply(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
 }
 
-static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
+                    ls_monitor_cancel ends, const char *what_for)
 {
-    switch (item->type) {
-    case LS_ITEM_CONNECTED:
-        ls_views_connected(p, recv_ctx, item);
-        break;
-    case LS_ITEM_VIEW:
-        ls_views_primary(p, recv_ctx, item);
-        break;
-    case LS_ITEM_NONPRIMARY:
-        ls_views_nonprimary(p, recv_ctx, item);
-        break;
-    case LS_ITEM_DONATE:
-        ls_donation_begin(p, recv_ctx, item);
-        break;
-    case LS_ITEM_SYNCED:
-        ls_views_synced(p, recv_ctx, item);
-        break;
-    case LS_ITEM_FINAL:
-        ls_views_final(p, recv_ctx, item);
-        break;
-    default:
-        LS_ASSERT(!"an item that the queue knows");
-    }
-}
+    enum ls_rc rc = LS_E_TIMEOUT;
 
-/* The first view starts the server's engines, and with them the other appliers, while the callback
- * still runs: they must find neither the server asleep nor wake it a second time. */
-static void wake_server_once(struct ls_provider *p, void *recv_ctx)
-{
-    ls_mutex_lock(&p->lock);
-    while (p->waking) {
-        ls_cond_wait(&p->changed, &p->lock);
-    }
-    bool up = atomic_load(&p->engines_up);
-    p->waking = !up;
-    ls_mutex_unlock(&p->lock);
-    if (up) {
-        return;
-    }
-    ls_views_wake_server(p, recv_ctx);
-    ls_mutex_lock(&p->lock);
-    p->waking = false;
-    ls_cond_broadcast(&p->changed);
-    ls_mutex_unlock(&p->lock);
-}
-
-static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
-                    wsrep_bool_t *exit_loop)
-{
-    bool over = p->no_state || p->parted_at > 0;
-
-    if (ls_item_is_barrier(item)) {
-        if (!over || item->type == LS_ITEM_FINAL) {
-            do_barrier(p, recv_ctx, item);
+    while (rc == LS_E_TIMEOUT) {
+        int64_t tell_us = ls_clock_us() + TELL_US;
+        bool last = deadline_us >= 0 && deadline_us <= tell_us;
+        int64_t until_us = last ? deadline_us : tell_us;
+        rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
+                              : ls_monitor_wait(&p->apply, seqno, until_us, ends, p);
+        if (last) {
+            break;
         }
-        ls_queue_unblock(&p->queue);
-    } else if (!over && item->seqno > p->skip_upto) {
-        if (!atomic_load(&p->engines_up)) {
-            wake_server_once(p, recv_ctx);
-        }
-        apply(p, recv_ctx, item, exit_loop);
-    } /* else it is in the database, and passed when the orders were set to its position */
-    ls_apply_item_done(p, item);
-}
-
-static void queue_changed(struct ls_provider *p)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-
-    if (e != NULL) {
-        ls_progress_queue(p, e);
-        ls_node_drop_engine(p);
-    }
-}
-
-static bool enter(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    bool ok = p->connected;
-    if (ok) {
-        p->receivers++;
-    }
-    ls_mutex_unlock(&p->lock);
-    return ok;
-}
-
-/* The last receiver stays: without one nothing would be delivered any more. */
-static bool may_exit(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    bool ok = p->receivers > 1;
-    if (ok) {
-        p->receivers--;
-        ls_cond_broadcast(&p->changed);
-    }
-    ls_mutex_unlock(&p->lock);
-    return ok;
-}
-
-/* The server counts whom it has told to end: one of them has to, no matter which. */
-static bool is_exit_owed(struct ls_provider *p)
-{
-    int owed = atomic_load(&p->exits_owed);
-
-    while (owed > 0 && !atomic_compare_exchange_weak(&p->exits_owed, &owed, owed - 1)) {
-    }
-    return owed > 0;
-}
-
-wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
-{
-    struct ls_provider *p = ls_node_of(self);
-    struct ls_item item;
-    bool final = false;
-
-    if (!enter(p)) {
-        return WSREP_FATAL;
-    }
-    while (ls_queue_take(&p->queue, &item)) {
-        wsrep_bool_t exit_loop = false;
-        final = item.type == LS_ITEM_FINAL;
-        queue_changed(p);
-        do_item(p, recv_ctx, &item, &exit_loop);
-        ls_state_check_sync(p);
-        ls_queue_done(&p->queue);
-        if ((exit_loop || is_exit_owed(p)) && may_exit(p)) {
-            return WSREP_OK;
+        if (rc == LS_E_TIMEOUT) {
+            ls_info(
+                "Write-sets up to %lld are to be applied %s; it has those up to %lld. If that does "
+                "not move, look for a client that holds tables (LOCK TABLES, FLUSH TABLES WITH "
+                "READ LOCK)",
+                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply));
         }
     }
-    ls_mutex_lock(&p->lock);
-    p->receivers--;
-    ls_cond_broadcast(&p->changed);
-    ls_mutex_unlock(&p->lock);
-    return final ? WSREP_OK : WSREP_CONN_FAIL;
 }

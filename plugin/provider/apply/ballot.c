@@ -1,3 +1,4 @@
+/* Encodes votes and counts them. */
 #include "plugin/provider/apply/ballot.h"
 
 #include "wsrep/base/hash.h"

@@ -1,12 +1,10 @@
-/* Votes on errors (design, rule 26), the rules alone: what the members say came of one write-set,
- * and what the group makes of it.
+/* The rules of inconsistency voting (rule 26), without clock or lock.
  *
- * Who could not apply a write-set says so in the log, with a hash of the error; the others answer
- * with theirs. Who waits for the outcome and finds it certain has it ordered as a result. The first
- * result in the log is the one that counts, so nobody has to count alike, and who reads the log
- * later knows it as well. */
-#ifndef LS_PROVIDER_BALLOT_H
-#define LS_PROVIDER_BALLOT_H
+ * A node that fails to apply a write-set logs a vote with a hash of the error, and the other nodes
+ * answer with theirs. A node that finds the outcome certain submits it as a result. The first
+ * result in the log counts, so nodes need not count alike, and a later reader knows it too. */
+#ifndef LS_PROVIDER_APPLY_BALLOT_H
+#define LS_PROVIDER_APPLY_BALLOT_H
 
 #include "gcomm/core/config.h"
 

@@ -1,3 +1,4 @@
+/* Finds the CREATE TABLE among binary log events and rewrites it. */
 #include "plugin/provider/apply/ctas.h"
 
 #include "wsrep/base/assert.h"

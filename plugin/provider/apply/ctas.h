@@ -1,13 +1,11 @@
-/* Write-sets that a database may have had before its server died, and gets once more.
+/* Makes CREATE TABLE ... SELECT safe to re-apply after a crash.
  *
- * CREATE TABLE ... SELECT is ordered like a transaction: the statement that makes the table, as the
- * binary log writes it, and the rows. The storage engine has the table on its disk at once, the
- * rows and the position with its next flush. Of a server that dies in between the table is left,
- * empty, and the statement fails when it comes again. No table of that name was there when the
- * write-set was ordered, else its certification or the client had failed: what is found is that
- * leftover. So the statement is told to replace it. */
-#ifndef LS_PROVIDER_AGAIN_H
-#define LS_PROVIDER_AGAIN_H
+ * The statement is ordered like a transaction: the CREATE TABLE, then the rows. InnoDB persists
+ * the table at once but the rows and the position later, so a crash can leave an empty table on
+ * which the re-applied statement fails. No table of that name existed when the write-set was
+ * ordered, so we rewrite the statement to CREATE OR REPLACE. */
+#ifndef LS_PROVIDER_APPLY_CTAS_H
+#define LS_PROVIDER_APPLY_CTAS_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,7 +1,10 @@
-/* Votes on errors: a write-set or statement that fails on a minority of the members shows that
- * their data are not the others', and they leave; what fails on most of them alike counts nowhere,
- * and who has it all the same leaves. Without a vote the only member whose table differs would make
- * all the others leave. */
+/* Inconsistency voting. If a write-set fails on a minority, those nodes are inconsistent and
+ * leave. If it fails alike on a majority it counts nowhere, and nodes that applied it leave.
+ * Without a vote, one node with a different table could make all other nodes leave. */
+#include "plugin/provider/apply/votes.h"
+
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

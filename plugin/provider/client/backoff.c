@@ -1,3 +1,4 @@
+/* Computes the wait from a decaying count of commits and lost conflicts. */
 #include "plugin/provider/client/backoff.h"
 
 #include <string.h>

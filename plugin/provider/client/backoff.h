@@ -1,11 +1,10 @@
-/* How long a client waits for the word that its transaction has lost a conflict.
+/* How long a client waits before it is told that its transaction has lost a conflict.
  *
- * Clients repeat what met a deadlock at once, and where many write the same rows they meet the next
- * conflict: what they run in vain takes processors and row locks from those who could commit. The
- * more of late were lost on this node, the longer a loser waits; where conflicts are rare it is
- * told at once. */
-#ifndef LS_PROVIDER_BACKOFF_H
-#define LS_PROVIDER_BACKOFF_H
+ * Clients retry a deadlock error at once, and on hot rows they meet the next conflict. The wasted
+ * work takes CPU and row locks from transactions that could commit. The more conflicts this node
+ * has lost recently, the longer a loser waits; where conflicts are rare it does not wait. */
+#ifndef LS_PROVIDER_CLIENT_BACKOFF_H
+#define LS_PROVIDER_CLIENT_BACKOFF_H
 
 #include "wsrep/os/thread.h"
 

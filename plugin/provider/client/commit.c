@@ -1,8 +1,18 @@
-#include "plugin/provider/node/node.h"
+/* Certification, commit order, replay and BF aborts of local transactions (states: order/trx.h).
+ * Appliers pass the commit order here too. */
+#include "plugin/provider/client/commit.h"
 
+#include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/gate.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 
+#include "gcomm/log/segment.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -417,7 +427,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
-            ls_innodb_look_again(p);
+            ls_innodb_look_again(&p->innodb);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
                 WSREP_CB_SUCCESS) {
                 rc = WSREP_OK;

@@ -1,3 +1,4 @@
+/* A small table of counters under one lock. */
 #include "plugin/provider/client/conflicts.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
-/* Counters by name, a bounded number of names: what comes after them is counted as "other". */
-#ifndef LS_PROVIDER_TALLY_H
-#define LS_PROVIDER_TALLY_H
+/* Counts certification failures by table. Tables beyond a fixed number are counted as "other". */
+#ifndef LS_PROVIDER_CLIENT_CONFLICTS_H
+#define LS_PROVIDER_CLIENT_CONFLICTS_H
 
 #include "wsrep/os/thread.h"
 

@@ -1,3 +1,4 @@
+/* Removes the encodings of a space from a row key. */
 #include "plugin/provider/client/pad_space.h"
 
 #include <stdbool.h>

@@ -1,16 +1,15 @@
-/* Text keys that are equal although their bytes are not.
+/* Makes text keys conflict that are equal although their bytes are not.
  *
- * In nearly all collations 'a' and 'a ' are one key (PAD SPACE). The server gives a text as its
- * sorting weights, and those of 'a ' have a space more at the end. Two such write-sets would pass
- * certification, and appliers could take them in any order.
+ * In nearly all collations 'a' and 'a ' are one key (PAD SPACE). The server passes a text as its
+ * sorting weights, and those of 'a ' end in one more space. Two such write-sets would both pass
+ * certification, and appliers could apply them in either order.
  *
- * Where a text ends within a key nobody tells us: a key is the columns' bytes, one after the other.
- * So a key in which there are spaces is entered once more without any, for each way in which a
- * character set writes them. 'ab' and 'a b' conflict with that, and so do a few pairs of numbers of
- * which a byte looks like a space (ids 32 and 8192): only when both are written at the same time,
- * which costs one of them a retry. Numbers with no such byte are left alone. */
-#ifndef LS_PROVIDER_BLANKS_H
-#define LS_PROVIDER_BLANKS_H
+ * A key is the columns' bytes in a row, with no mark where a text ends. So a key with spaces is
+ * added again without any, once for each way in which a character set encodes them. 'ab' and 'a b'
+ * then conflict, as do a few numbers with a byte that looks like a space (ids 32 and 8192), but
+ * only when written at the same time, which costs one retry. Other numbers are left alone. */
+#ifndef LS_PROVIDER_CLIENT_PAD_SPACE_H
+#define LS_PROVIDER_CLIENT_PAD_SPACE_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,8 +1,10 @@
+/* Hands write-sets to the replication engine, and receives its callbacks about them. */
+#include "plugin/provider/client/submit.h"
+
 #include "plugin/provider/client/pad_space.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
-
-#include "wsrep/base/assert.h"
 
 #include <string.h>
 

@@ -1,14 +1,14 @@
-#include "plugin/provider/node/node.h"
+/* Waits until this node has applied a given seqno, or everything that any node has committed. */
+#include "plugin/provider/client/sync_wait.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 
-#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <limits.h>
 #include <string.h>
-
-#define TELL_US 10000000
 
 wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
 {
@@ -24,30 +24,6 @@ wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
         gtid->seqno = WSREP_SEQNO_UNDEFINED;
     }
     return WSREP_OK;
-}
-
-void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
-                    ls_monitor_cancel ends, const char *what_for)
-{
-    enum ls_rc rc = LS_E_TIMEOUT;
-
-    while (rc == LS_E_TIMEOUT) {
-        int64_t tell_us = ls_clock_us() + TELL_US;
-        bool last = deadline_us >= 0 && deadline_us <= tell_us;
-        int64_t until_us = last ? deadline_us : tell_us;
-        rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
-                              : ls_monitor_wait(&p->apply, seqno, until_us, ends, p);
-        if (last) {
-            break;
-        }
-        if (rc == LS_E_TIMEOUT) {
-            ls_info(
-                "Write-sets up to %lld are to be applied %s; it has those up to %lld. If that does "
-                "not move, look for a client that holds tables (LOCK TABLES, FLUSH TABLES WITH "
-                "READ LOCK)",
-                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply));
-        }
-    }
 }
 
 /* Everything that any node had committed before the call (rule 25): the seqno up to which it must

@@ -1,8 +1,13 @@
-#include "plugin/provider/node/node.h"
+/* Orders a local TOI statement, waits for its turn, and puts its error to the vote. */
+#include "plugin/provider/client/toi.h"
 
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 
-#include "wsrep/base/assert.h"
+#include "gcomm/log/segment.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 

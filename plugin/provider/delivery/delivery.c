@@ -1,6 +1,12 @@
-/* The delivery thread: takes the ordered stream, certifies, and hands on. It never waits for an
- * applier; only a pause makes it stand still. */
+/* Takes the ordered stream, certifies write-sets, wakes local transactions and queues the rest
+ * for the appliers. It never waits for an applier; only the gate stops it. */
+#include "plugin/provider/delivery/delivery.h"
+
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/delivery/membership.h"
+#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/requests.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"

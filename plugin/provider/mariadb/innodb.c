@@ -1,12 +1,9 @@
-/* Variables of the storage engine, which does not export them itself; the server exports the list
- * of its built-in plugins, each with a table of its variables in the layout that every plugin is
- * made with. Declared here in our own words, used only when the server says that its layout has
- * this size and version, and when flags and name are those that are looked for. */
+/* Finds InnoDB's variables through the server's exported list of built-in plugins. The plugin
+ * layout is declared here, and used only if the server reports the same size and version and a
+ * variable has the expected name and flags. */
 #include "plugin/provider/mariadb/innodb.h"
 
-#include "plugin/provider/mariadb/innodb_purge.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
 
@@ -24,8 +21,6 @@
 #define VARIABLES_MAX 1000
 
 #define ASSUMED_SECONDS 1 /* the default */
-#define KEEP_TIMES 10
-#define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
 /* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
 #define AT_PREPARE 1
@@ -123,7 +118,7 @@ static const struct server_plugin *find_engine(const char *list_name)
     return NULL;
 }
 
-void ls_innodb_find(struct ls_provider *p)
+void ls_innodb_find(struct ls_innodb *innodb)
 {
     const struct server_plugin *engine = NULL;
 
@@ -134,9 +129,10 @@ void ls_innodb_find(struct ls_provider *p)
         }
     }
     if (engine != NULL) {
-        p->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
-        p->flush_at_commit = find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
-        p->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
+        innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
+        innodb->flush_at_commit =
+            find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
+        innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
     }
 }
 
@@ -152,37 +148,25 @@ static bool has_binary_log(void)
  * engine's log ends before one in between was prepared, and then no replay brings that one back.
  * When each is on the disk before it is in the binary log, none is missing. Without a binary log
  * the server looks for such gaps itself. */
-static void keep_order(const struct ls_provider *p)
+void ls_innodb_keep_order(const struct ls_innodb *innodb)
 {
-    if (!has_binary_log() || p->flush_at_commit == NULL) {
+    if (!has_binary_log() || innodb->flush_at_commit == NULL) {
         return;
     }
-    unsigned long now = *p->flush_at_commit;
+    unsigned long now = *innodb->flush_at_commit;
     if (now == AT_PREPARE || now == AT_BOTH) {
         return;
     }
-    *p->flush_at_commit = AT_PREPARE;
+    *innodb->flush_at_commit = AT_PREPARE;
     ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because this server has a binary "
             "log: after a crash it commits what that log has, and would pass over transactions "
             "that the storage engine had not written yet. Set it to 1, or go without log_bin",
             now);
 }
 
-void ls_node_storage_up(struct ls_provider *p)
+void ls_innodb_look_again(const struct ls_innodb *innodb)
 {
-    keep_order(p);
-    ls_innodb_purge_guard();
-    if (!atomic_exchange(&p->engines_up, true) && has_binary_log() && p->flush_at_commit == NULL) {
-        ls_warn("this server has a binary log, and does not tell its "
-                "innodb_flush_log_at_trx_commit in a way that is known here: set it to 1 yourself, "
-                "or go without log_bin; with any other value a crash may cost this node "
-                "transactions that others have");
-    }
-}
-
-void ls_innodb_look_again(const struct ls_provider *p)
-{
-    const struct ls_server_setting *timeout = p->lock_wait_timeout;
+    const struct ls_server_setting *timeout = innodb->lock_wait_timeout;
     void *connection = ls_server_connection();
 
     if (timeout != NULL && timeout->of != NULL && connection != NULL) {
@@ -190,33 +174,17 @@ void ls_innodb_look_again(const struct ls_provider *p)
     }
 }
 
-unsigned ls_innodb_flush_timeout(const struct ls_provider *p)
+unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
 {
-    return p->flush_timeout != NULL ? *p->flush_timeout : ASSUMED_SECONDS;
+    return innodb->flush_timeout != NULL ? *innodb->flush_timeout : ASSUMED_SECONDS;
 }
 
-void ls_node_storage_watch(struct ls_provider *p)
+void ls_innodb_check_order(const struct ls_innodb *innodb)
 {
-    struct ls_engine *e = ls_node_use_engine(p);
-    unsigned seconds = ls_innodb_flush_timeout(p);
-
-    if (atomic_load(&p->engines_up)) {
-        keep_order(p);
-    }
-    if (e == NULL) {
-        return;
-    }
-    ls_engine_keep(e, KEEP_TIMES * seconds);
-    ls_node_drop_engine(p);
-    if (seconds == p->flush_timeout_s) {
-        return;
-    }
-    p->flush_timeout_s = seconds;
-    if (seconds > USUAL_SECONDS) {
-        ls_warn("innodb_flush_log_at_timeout is %u: the storage engine may be without what was "
-                "written in so many seconds, so the write-set log keeps what was written in %u s, "
-                "also on a disk that has no room for it: new write-sets wait then. Set it to 1; "
-                "the write-set log makes commits durable",
-                seconds, KEEP_TIMES * seconds);
+    if (has_binary_log() && innodb->flush_at_commit == NULL) {
+        ls_warn("this server has a binary log, and does not tell its "
+                "innodb_flush_log_at_trx_commit in a way that is known here: set it to 1 yourself, "
+                "or go without log_bin; with any other value a crash may cost this node "
+                "transactions that others have");
     }
 }

@@ -1,3 +1,4 @@
+/* Hooks the server's error handler to notice a killed purge thread, and revives it. */
 #include "plugin/provider/mariadb/innodb_purge.h"
 
 #include "plugin/provider/mariadb/server.h"

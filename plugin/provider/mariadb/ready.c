@@ -1,3 +1,4 @@
+/* Switches wsrep_ready while the server has left it to the provider. */
 #include "plugin/provider/mariadb/ready.h"
 
 #include "plugin/provider/mariadb/server.h"

@@ -1,14 +1,14 @@
-/* A node that reaches no majority refuses new statements with error 1047 before its view turns
+/* Refuses new statements with error 1047 on a node that has lost quorum, before its view turns
  * non-primary.
  *
- * The interface has only that view for it, which ends all commits under way with an unknown
- * outcome: too much for a network that is back in two seconds. So the server's wsrep_ready is
- * turned off by itself. What is under way waits on, and what is new is told that nothing was done.
+ * That view is the interface's only way to refuse, and it ends all commits in flight with an
+ * unknown outcome: too much for a network that is back in two seconds. So only wsrep_ready is
+ * switched off. Commits in flight keep waiting, and new statements learn that nothing was done.
  *
- * The server sets wsrep_ready, too: on when it is synced, off with a view that is not primary. It
- * is ours between the two only, so it is never turned on against the server. */
-#ifndef LS_PROVIDER_READY_H
-#define LS_PROVIDER_READY_H
+ * The server sets wsrep_ready too: on when synced, off with a non-primary view. It is ours only
+ * between the two, so it is never switched on against the server. */
+#ifndef LS_PROVIDER_MARIADB_READY_H
+#define LS_PROVIDER_MARIADB_READY_H
 
 #include "wsrep/os/thread.h"
 

@@ -1,10 +1,10 @@
-/* Where the database stands, when the server was started without --wsrep_start_position after a
- * death: containers and people do that. systemd and mariadbd-safe ask the storage engine first, by
- * a server that ends when it has said it (galera_recovery); here the provider does the same, before
- * this server opens its storage engine. Without it the node would take a full copy, or, as the only
- * one, lose what only the write-set log has. */
-#include "plugin/provider/node/node.h"
+/* Runs mariadbd --wsrep-recover when the server was started after a crash without
+ * --wsrep_start_position, as in containers. systemd and mariadbd-safe do this themselves
+ * (galera_recovery). Without it the node would need an SST or, as the only node, lose the
+ * commits that only the write-set log has. */
+#include "plugin/provider/mariadb/recover.h"
 
+#include "wsrep/base/error.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
@@ -110,9 +110,8 @@ static bool ask(char **args, size_t count, const char *dir, const char *output)
     return status == 0 || status == LS_PROCESS_KILLED;
 }
 
-bool ls_recover_position(const struct ls_provider *p, struct ls_gtid *out)
+bool ls_recover_position(const char *dir, struct ls_gtid *out)
 {
-    const char *dir = p->server.data_dir;
     char output[PATH_MAX];
     char **args;
     size_t count;

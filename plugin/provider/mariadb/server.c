@@ -1,3 +1,4 @@
+/* Calls private symbols of mariadbd. All are weak, so the provider also loads without them. */
 #include "plugin/provider/mariadb/server.h"
 
 #include "plugin/provider/mariadb/statement.h"

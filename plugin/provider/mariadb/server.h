@@ -1,8 +1,8 @@
-/* The server that has loaded us, through symbols of its own: what the provider's interface has no
- * way to ask or to say. Each of them may be missing, as in other programs that load a provider, and
- * is then left out. */
-#ifndef LS_PROVIDER_HOST_H
-#define LS_PROVIDER_HOST_H
+/* What the wsrep interface cannot ask or tell the server, done through the server's own symbols.
+ * Any of them may be missing, as in other programs that load a provider; the call then does
+ * nothing. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_H
+#define LS_PROVIDER_MARIADB_SERVER_H
 
 #include <stdbool.h>
 

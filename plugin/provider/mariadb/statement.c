@@ -1,3 +1,4 @@
+/* A small SQL scanner that classifies a statement by its leading words. */
 #include "plugin/provider/mariadb/statement.h"
 
 #include <ctype.h>

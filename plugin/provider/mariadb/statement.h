@@ -1,8 +1,7 @@
-/* Statements that a server refuses only after all others have them in their order: there they are
- * executed, here the client gets an error, and the data differ. Or it never gets through with one.
- * Told by their text, which is what the others execute. */
-#ifndef LS_PROVIDER_STATEMENT_H
-#define LS_PROVIDER_STATEMENT_H
+/* Recognises, by their text, TOI statements that the server would refuse or hang in only after
+ * they were ordered. The other nodes would execute them, and this node would diverge. */
+#ifndef LS_PROVIDER_MARIADB_STATEMENT_H
+#define LS_PROVIDER_MARIADB_STATEMENT_H
 
 #include <stdbool.h>
 #include <stddef.h>

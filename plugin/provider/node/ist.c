@@ -1,5 +1,8 @@
-/* What a node missed comes from the group's log: a line when that begins, one every ten seconds
- * with how far it is, one when it is done. */
+/* An IST is the ordered stream itself. This file only logs its start, and its progress every ten
+ * seconds. */
+#include "plugin/provider/node/ist.h"
+
+#include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

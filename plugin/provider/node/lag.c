@@ -1,8 +1,10 @@
-/* A node that cannot keep up (rule 14). Flow control lets a node with a long queue hold the others
- * up, so that it stays close behind them. That must not go on for long: who is stuck or slow (see
- * lag_rule.h) leaves flow control, as if it were desynced, and comes back when its queue is short
- * again. It stays a member and keeps its vote. Members decide by their own watch. */
+/* Flow control lets a node with a long queue throttle the cluster, so that it stays close
+ * behind. A stalled or slow node (lag_rule.h) leaves flow control as if desynced, and returns
+ * when its queue is short. It stays a member and keeps its vote. Each node decides for itself. */
+#include "plugin/provider/node/lag.h"
+
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 
 #include "wsrep/base/logger.h"
 

@@ -1,3 +1,4 @@
+/* Evaluates the samples of a node that triggers flow control. */
 #include "plugin/provider/node/lag_rule.h"
 
 #include <string.h>

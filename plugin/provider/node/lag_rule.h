@@ -1,16 +1,14 @@
-/* When a member that holds the others up leaves flow control: the rules alone, fed with samples.
- * Two kinds, since they ask for different patience.
+/* When a node that throttles the cluster leaves flow control: the rules alone, fed with samples.
  *
- *   stuck   it asks for a pause and has applied nothing for LS_LAG_STUCK_US, while most of the
- *           others have applied what it stands at. Nothing is gained by waiting for it. A statement
- *           in total order or a big transaction that all of them still work at does not count: no
- *           member is behind another there.
- *   slow    it has asked for pauses during half of fc.time_limit. It applies, and an ordinary
- *           overload drains.
+ *   stuck   It triggers flow control and has applied nothing for LS_LAG_STUCK_US, while most other
+ *           nodes are past its seqno. Waiting for it gains nothing. A TOI statement or a large
+ *           transaction that all nodes are still applying does not count: no node is behind.
+ *   slow    It has triggered flow control for half of fc.time_limit. It gets more patience,
+ *           because it does apply, and an ordinary overload drains.
  *
- * Who leaves is behind somebody who stays, so never all leave at once. */
-#ifndef LS_PROVIDER_LAG_RULE_H
-#define LS_PROVIDER_LAG_RULE_H
+ * A node that leaves is behind one that stays, so they never all leave at once. */
+#ifndef LS_PROVIDER_NODE_LAG_RULE_H
+#define LS_PROVIDER_NODE_LAG_RULE_H
 
 #include "gcomm/core/config.h"
 

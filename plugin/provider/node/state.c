@@ -1,19 +1,15 @@
-#include "plugin/provider/node/node.h"
+/* Shifts the node state, submits STATE entries and derives the flow control limit. */
+#include "plugin/provider/node/state.h"
 
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/services.h"
+#include "plugin/provider/node/ist.h"
+#include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
-#include "wsrep/os/clock.h"
-#include "wsrep/os/process.h"
 
+#include <math.h>
 #include <stdio.h>
-
-#define LEAVE_BEFORE_ABORT_US 3000000
-#define FINAL_BEFORE_END_US 10000000 /* the server may be stuck with the disk */
-#define FLUSH_MARGIN_US 2000000
-#define FLUSH_LIMIT_US 30000000 /* what it lacks then comes from the others' logs */
 
 static const char *const names[LS_PHASE_COUNT] = {
     "CLOSED", "OPEN", "PRIMARY", "JOINER", "JOINED", "SYNCED", "DONOR/DESYNCED",
@@ -108,167 +104,23 @@ void ls_state_check_sync(struct ls_provider *p)
     }
 }
 
-/* Several threads report. Who stores an old position last sees that it is old, and stores again. */
-static void report_applied(struct ls_provider *p, struct ls_engine *e)
-{
-    int64_t position;
-
-    do {
-        if (atomic_load(&p->inconsistent)) {
-            return; /* numbers pass, but nothing is applied any more */
-        }
-        position = ls_monitor_position(&p->apply);
-        ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply));
-        ls_engine_applied_to(e, position);
-    } while (position != ls_monitor_position(&p->apply));
-}
-
-void ls_progress_applied(struct ls_provider *p)
+/* gcs.fc_limit grows with the square root of the members that write; a node that donates or is
+ * desynced lets its queue grow. */
+void ls_state_update_flow(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
 
-    if (e != NULL) {
-        report_applied(p, e);
-        ls_node_drop_engine(p);
+    if (e == NULL) {
+        return;
     }
-    ls_votes_applied(p);
-}
-
-void ls_progress_committed(struct ls_provider *p, int64_t seqno)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-
-    if (e != NULL) {
-        report_applied(p, e);
-        ls_votes_applied(p);
-        if (ls_engine_awaits_applied(e, seqno)) {
-            void *connection = ls_server_leave_connection();
-            ls_engine_await_applied(e, seqno);
-            ls_server_enter_connection(connection);
-        }
-        ls_node_drop_engine(p);
-    }
-}
-
-/* As with what is applied: a pause that nobody ends would stop the cluster. */
-void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
-{
-    uint64_t length;
-
-    do {
-        length = ls_queue_length(&p->queue);
-        ls_engine_recv_queue(e, (uint32_t)length);
-    } while (length != ls_queue_length(&p->queue));
-}
-
-static void leave(struct ls_provider *p)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-
     ls_mutex_lock(&p->lock);
-    p->closing = true;
-    ls_cond_broadcast(&p->changed);
+    double limit = p->settings.fc_limit;
+    double factor = p->settings.fc_factor;
+    if (!p->settings.fc_single_primary) {
+        limit *= sqrt((double)(p->config.count > 0 ? p->config.count : 1));
+    }
+    bool part = atomic_load(&p->phase) == LS_PHASE_SYNCED;
     ls_mutex_unlock(&p->lock);
-    if (e != NULL) {
-        ls_engine_leave(e);
-        ls_engine_wake(e);
-        ls_node_drop_engine(p);
-    }
-}
-
-/* text: what people and the server's suites look for. */
-static void leave_different(struct ls_provider *p, const char *text)
-{
-    ls_saved_state_mark_corrupt(p->saved, NULL); /* before anything else can go wrong (trap 40) */
-    ls_exit_position_forget();
-    bool full = ls_engine_disk_is_short(p->server.data_dir);
-    ls_error_log(
-        "%s. The node %s", text,
-        full ? "ends: its disk is full. Make room: started again it waits for that, and gets the "
-               "data anew from another member."
-             : "keeps running alone. Restart the server: it will get the data anew from another "
-               "member.");
-    ls_mutex_lock(&p->lock);
-    p->ends_full = full;
-    ls_mutex_unlock(&p->lock);
-    leave(p);
-}
-
-void ls_fatal_diverge(struct ls_provider *p, const char *why)
-{
-    char text[512];
-
-    if (!atomic_exchange(&p->inconsistent, true)) {
-        snprintf(text, sizeof(text),
-                 "Inconsistency detected: Inconsistent by consensus on %s:%lld: %s. Leaving "
-                 "cluster",
-                 LS_UUID_STR(&p->group), (long long)ls_monitor_position(&p->apply), why);
-        leave_different(p, text);
-    }
-}
-
-void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
-{
-    char text[256];
-
-    if (!atomic_exchange(&p->inconsistent, true)) {
-        snprintf(text, sizeof(text),
-                 "Vote %llx%s on %s:%lld is inconsistent with group. Leaving cluster",
-                 (unsigned long long)vote, vote == LS_VOTE_SUCCESS ? " (success)" : "",
-                 LS_UUID_STR(&p->group), (long long)seqno);
-        if (!atomic_load(&p->engines_up)) {
-            ls_saved_state_mark_corrupt(p->saved, NULL);
-            ls_fatal_abort(p,
-                           text); /* started again it takes a copy, and nobody has to be called */
-        }
-        leave_different(p, text);
-    }
-}
-
-void ls_fatal_abort(struct ls_provider *p, const char *why)
-{
-    if (!p->untouched) {
-        ls_saved_state_mark_corrupt(p->saved, NULL);
-    }
-    /* People and the server's suites look for these words. */
-    ls_logger_write(
-        LS_LOGGER_FATAL,
-        "Will never receive state. Need to abort. %s. The server ends now: look above for the "
-        "cause, then start it again.",
-        why);
-    leave(p);
-    int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;
-    ls_mutex_lock(&p->lock);
-    while (!p->left && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
-    }
-    ls_mutex_unlock(&p->lock);
-    ls_process_abort();
-}
-
-/* How long the storage engine may take to flush what it has. */
-static int64_t flush_us(const struct ls_provider *p)
-{
-    int64_t us = FLUSH_MARGIN_US + ls_innodb_flush_timeout(p) * INT64_C(1000000);
-
-    return us < FLUSH_LIMIT_US ? us : FLUSH_LIMIT_US;
-}
-
-void ls_fatal_end_failed(struct ls_provider *p, const char *why)
-{
-    int64_t deadline_us = ls_clock_us() + FINAL_BEFORE_END_US;
-
-    ls_mutex_lock(&p->lock);
-    while (p->connected && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
-    }
-    deadline_us = ls_clock_us() + flush_us(p);
-    while (ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
-    }
-    ls_mutex_unlock(&p->lock);
-    ls_logger_write(
-        LS_LOGGER_FATAL,
-        "This process cannot be a member any more (%s, see above). The server ends now: systemd "
-        "starts it again, under mariadbd-safe start it by hand; it gets what it missed from the "
-        "others",
-        why);
-    ls_process_abort();
+    ls_engine_set_flow_limit(e, part && limit < UINT32_MAX ? (uint32_t)limit : UINT32_MAX, factor);
+    ls_node_drop_engine(p);
 }

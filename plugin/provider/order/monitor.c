@@ -1,3 +1,4 @@
+/* A ring of bits for the seqnos that passed early, and slots on which waiters sleep. */
 #include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/assert.h"

@@ -1,16 +1,16 @@
 /* An order monitor: which seqnos have passed, and waiting for them.
  *
- * The provider has three of them: commit order (a seqno passes when it left the commit critical
- * section), apply order (a seqno passes when its changes are visible) and the delivered log index.
- * Numbers may pass in any order; the position is the highest number up to which all have passed.
+ * The provider has two: the commit order (a seqno passes when it leaves the commit critical
+ * section) and the apply order (a seqno passes when its changes are visible). Seqnos may pass in
+ * any order; the position is the highest one up to which all have passed.
  *
  *   commit order   enter(n) = wait(n - 1)            leave(n) = pass(n)
  *   apply order    start when depends_on is reached  done     = pass(n)
  *
- * Every number passes exactly once. Wake-ups are targeted: a waiter sleeps on the slot of the
- * number it waits for, and only the slots that the position moved over are woken. */
-#ifndef LS_PROVIDER_ORDER_H
-#define LS_PROVIDER_ORDER_H
+ * Every seqno passes exactly once. A waiter sleeps on the slot of the seqno that it waits for, and
+ * only the slots that the position moved over are woken. */
+#ifndef LS_PROVIDER_ORDER_MONITOR_H
+#define LS_PROVIDER_ORDER_MONITOR_H
 
 #include "wsrep/base/error.h"
 #include "wsrep/os/thread.h"

@@ -1,3 +1,4 @@
+/* A list of the write-sets in flight, oldest first. */
 #include "plugin/provider/order/pending.h"
 
 #include "certification/index/index.h"

@@ -1,9 +1,9 @@
-/* The local submissions that were sent and are not settled, in the order of sending.
+/* The local write-sets in flight, in the order of sending.
  *
- * Their oldest last_seen bounds what this node may report as applied (design, section 4): a commit
- * cut above it would make them fail everywhere. */
-#ifndef LS_PROVIDER_PENDING_H
-#define LS_PROVIDER_PENDING_H
+ * Their oldest last_seen bounds what this node may report as applied: a commit cut above it would
+ * make them fail certification on every node. */
+#ifndef LS_PROVIDER_ORDER_PENDING_H
+#define LS_PROVIDER_ORDER_PENDING_H
 
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/trx.h"

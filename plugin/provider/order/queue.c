@@ -1,3 +1,4 @@
+/* The apply queue's blocks of items, and which applier is woken when. */
 #include "plugin/provider/order/queue.h"
 
 #include "wsrep/base/assert.h"

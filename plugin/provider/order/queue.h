@@ -9,8 +9,8 @@
  * Besides, a statement of this node that its connection has given up after it was ordered: it is
  * handed to the appliers. All of them may be waiting for it already, or for what it stands in the
  * way of: so who waits in the order looks for such ones, too. */
-#ifndef LS_PROVIDER_QUEUE_H
-#define LS_PROVIDER_QUEUE_H
+#ifndef LS_PROVIDER_ORDER_QUEUE_H
+#define LS_PROVIDER_ORDER_QUEUE_H
 
 #include "gcomm/engine/engine.h"
 #include "wsrep/os/thread.h"

@@ -1,3 +1,4 @@
+/* The transition table of local transactions, and the sharded table that holds them. */
 #include "plugin/provider/order/trx.h"
 
 #include "wsrep/base/assert.h"

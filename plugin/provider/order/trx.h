@@ -26,8 +26,8 @@
  * SUBMITTING to SENT happens on the engine's thread, SENT to the verdict or LOST on the delivery
  * thread, aborts on whatever thread needs the locks, all else on the client's thread: each move
  * under the transaction's own lock. */
-#ifndef LS_PROVIDER_TRX_H
-#define LS_PROVIDER_TRX_H
+#ifndef LS_PROVIDER_ORDER_TRX_H
+#define LS_PROVIDER_ORDER_TRX_H
 
 #include "gcomm/engine/engine.h"
 #include "wsrep/base/uuid.h"

@@ -1,8 +1,17 @@
-/* Applier threads: views and the other barrier items. The thread that has the item is alone: it
- * drains the apply order, then nothing runs but what it calls (trap 18). */
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/node/node.h"
+/* The applier that holds a barrier item runs alone: it drains the apply order, and then nothing
+ * runs but what it calls (trap 18). */
+#include "plugin/provider/recv/views.h"
 
+#include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/ist.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
+#include "plugin/provider/transfer/joiner.h"
+
+#include "sst/state/exit_position.h"
 #include "sst/state/gvwstate.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -10,7 +19,6 @@
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define FINAL_DRAIN_US 10000000
 #define TELL_RETRY_US 5000

@@ -1,7 +1,9 @@
-/* Status under our own names, for plugin/status. */
+/* Builds the lockstep_% status variables for plugin/status. */
 #include "plugin/provider/stats/export.h"
+
+#include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/services.h"
+#include "plugin/provider/stats/wsrep.h"
 
 #include "wsrep/os/clock.h"
 

@@ -1,8 +1,8 @@
-/* What Lockstep's own plugins in the same server process (plugin/status) read from the provider: by
- * name, since neither is linked with the other. Status under names of our own: those that begin
- * with wsrep_ are Galera's, and tools compare that list. */
-#ifndef LS_PROVIDER_EXPORT_H
-#define LS_PROVIDER_EXPORT_H
+/* What plugin/status reads from the provider in the same server process. It finds these symbols
+ * by name, since neither library is linked with the other. The variables have names of their
+ * own, because tools compare the wsrep_% list with Galera's. */
+#ifndef LS_PROVIDER_STATS_EXPORT_H
+#define LS_PROVIDER_STATS_EXPORT_H
 
 #include <stddef.h>
 
@@ -28,5 +28,10 @@ typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 #define LOCKSTEP_VARIABLES_SYMBOL "lockstep_variables_v1"
 typedef int (*lockstep_variables_fn)(void (*fn)(void *ctx, const char *name, const char *value),
                                      void *ctx);
+
+/* The provider's side: these symbols answer for `p` from open to close. */
+struct ls_provider;
+void ls_export_open(struct ls_provider *p);
+void ls_export_close(struct ls_provider *p);
 
 #endif

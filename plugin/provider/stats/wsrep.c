@@ -1,5 +1,7 @@
-/* Status variables (contract 4). Called from any client thread at any time: takes short locks only
- * and never waits. */
+/* Builds the status variables (contract 4). Any client thread calls this at any time, so it
+ * takes only short locks and never waits. */
+#include "plugin/provider/stats/wsrep.h"
+
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

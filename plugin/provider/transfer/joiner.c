@@ -1,13 +1,13 @@
-/* State transfer: the joiner waits in an applier thread that holds the barrier item, so that
- * nothing is applied meanwhile; the delivery thread goes on and fills the certification index. The
- * donor only starts the server's script, which reports from a thread of its own. */
-#include "plugin/provider/node/node.h"
+/* Requests an SST and waits for it on the applier that holds the barrier item, so that nothing
+ * is applied meanwhile. The delivery thread goes on and fills the certification index. */
+#include "plugin/provider/transfer/joiner.h"
 
-#include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 
 #include "sst/donor/donor.h"
-#include "sst/donor/request.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -20,8 +20,6 @@
 #define RETRY_US 1000000
 #define PROGRESS_EVERY 10 /* retries per line in the log */
 #define FORMER_DONOR_US 125000000
-
-/* ---- joiner ---- */
 
 /* What the joiner asks with. */
 struct ask {
@@ -137,13 +135,6 @@ static void wait_for_room(struct ls_provider *p)
         }
         go_on = wait_to_begin(p);
     }
-}
-
-/* The joiner wants no data (arbitrators, wsrep_sst_method=skip). */
-static bool is_trivial(const void *request, size_t size)
-{
-    return size == 0 || (size == sizeof(WSREP_STATE_TRANSFER_TRIVIAL) &&
-                         memcmp(request, WSREP_STATE_TRANSFER_TRIVIAL, size) == 0);
 }
 
 static void *ask_server(struct ls_provider *p, size_t *len)
@@ -416,7 +407,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         free(req);
         give_up_running(p, join);
     }
-    if (is_trivial(req, len)) {
+    if (ls_sst_request_is_trivial(req, len)) {
         if (!p->brought) {
             p->untouched = true;
             ls_fatal_abort(
@@ -476,7 +467,7 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     p->untouched = true;
     void *req = ask_server(p, &len);
     struct ask ask = {{join->config.group, *seqno}, req, len};
-    bool asks = !is_trivial(req, len);
+    bool asks = !ls_sst_request_is_trivial(req, len);
     bool ok = !asks || receive(p, join, &ask, &got);
     p->untouched = false;
     free(req);
@@ -509,91 +500,4 @@ wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
         return WSREP_CONN_FAIL;
     }
     return WSREP_OK;
-}
-
-/* ---- donor ---- */
-
-/* What is told while there is no majority is lost. That it went well follows from what the group is
- * told later; that it failed has to be kept until then, or the joiner would wait for ever. False:
- * there is no donation, which is for the server to know. */
-static bool end_donation(struct ls_provider *p, int64_t seqno)
-{
-    ls_mutex_lock(&p->lock);
-    bool donating = p->donations > 0;
-    p->donations -= donating;
-    p->sent_told = donating;
-    if (donating && seqno < 0) {
-        p->untold_failure = seqno;
-    }
-    bool desynced = p->desyncs > 0;
-    ls_mutex_unlock(&p->lock);
-    ls_gate_for_dump(p, false);
-    if (!donating) {
-        return false;
-    }
-    ls_state_announce(p, LS_NODE_JOINED, false, seqno);
-    if (desynced) {
-        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply));
-    }
-    return true;
-}
-
-/* A server that sends by itself (mysqldump), or whose script does not start, may tell a failure
- * twice: by sst_sent, and by what its callback returns. */
-static void end_failed_donation(struct ls_provider *p)
-{
-    ls_error_log("SST failed: the server could not start to send its state, see above.");
-    ls_mutex_lock(&p->lock);
-    bool told = p->sent_told;
-    ls_mutex_unlock(&p->lock);
-    if (!told) {
-        end_donation(p, -ECANCELED);
-    }
-}
-
-void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
-{
-    const struct ls_donation *d = item->donation;
-    wsrep_buf_t req = {.ptr = d->request, .len = d->size};
-    wsrep_buf_t state = {NULL, 0};
-    wsrep_gtid_t at;
-
-    ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL,
-                   "before this node can give its data to another one");
-    if (atomic_load(&p->inconsistent)) {
-        return;
-    }
-    int64_t seqno = ls_monitor_position(&p->apply);
-    if (is_trivial(d->request, d->size)) {
-        end_donation(p, seqno);
-        return;
-    }
-    if (!ls_sst_request_is_plain(d->request, d->size)) {
-        ls_error_log("The request for a state transfer is refused: its method or address has "
-                     "characters that would mean something else to the script here");
-        end_donation(p, -EINVAL);
-        return;
-    }
-    ls_mutex_lock(&p->lock);
-    at.uuid = ls_uuid_to_wsrep(&p->group);
-    p->sent_told = false;
-    ls_mutex_unlock(&p->lock);
-    bool bypass = d->bypass_at != LS_SEQNO_UNDEFINED;
-    at.seqno = bypass ? d->bypass_at : seqno;
-    item->donation->dumps = false; /* from here on end_donation() has the delivery thread go on */
-    if (p->server.sst_donate(p->server.app_ctx, recv_ctx, &req, &at, &state, bypass) !=
-        WSREP_CB_SUCCESS) {
-        end_failed_donation(p);
-    }
-}
-
-wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode)
-{
-    struct ls_provider *p = ls_node_of(self);
-    struct ls_uuid uuid = ls_uuid_from_wsrep(&id->uuid);
-
-    if (rcode >= 0 && ls_uuid_is_zero(&uuid)) {
-        rcode = -EINVAL; /* the script ended without saying what it sent */
-    }
-    return end_donation(p, rcode < 0 ? rcode : id->seqno) ? WSREP_OK : WSREP_CONN_FAIL;
 }

@@ -1,0 +1,39 @@
+/* Applies one remote write-set through the server's callback. */
+#ifndef LS_PROVIDER_APPLY_APPLY_H
+#define LS_PROVIDER_APPLY_APPLY_H
+
+#include "plugin/provider/order/monitor.h"
+#include "plugin/provider/order/queue.h"
+#include "plugin/provider/order/trx.h"
+#include "wsrep/api/wsrep_api.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* A remote event on its way through the server; opaque points to it. */
+struct ls_remote {
+    enum ls_handle_kind kind;
+    int64_t seqno;
+    struct ls_uuid writer;
+    uint64_t incarnation; /* of its process */
+    bool statement;       /* in total order, not rows */
+    bool again;           /* it may have run here before, and fail for that alone */
+    bool marked;          /* grastate.dat has it as a statement that runs */
+    bool left;            /* commit order was left */
+};
+
+/* Releases what the item holds, also of the log. */
+void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
+/* Waits until everything up to seqno is applied, or until deadline_us (-1: none). Meanwhile this
+ * applier applies what was handed over (order/queue.h). */
+enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us);
+void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
+                   wsrep_bool_t *exit_loop);
+/* The same for long waits, which it logs every ten seconds with `what_for`. recv_ctx is NULL on
+ * a thread that is no applier; only then `ends` (may be NULL; it gets p) can end the wait. */
+void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
+                    ls_monitor_cancel ends, const char *what_for);
+
+#endif

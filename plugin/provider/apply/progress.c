@@ -1,0 +1,58 @@
+/* Applied positions feed the commit cut and votes; the queue length feeds flow control. */
+#include "plugin/provider/apply/progress.h"
+
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+/* Several threads report. Who stores an old position last sees that it is old, and stores again. */
+static void report_applied(struct ls_provider *p, struct ls_engine *e)
+{
+    int64_t position;
+
+    do {
+        if (atomic_load(&p->inconsistent)) {
+            return; /* numbers pass, but nothing is applied any more */
+        }
+        position = ls_monitor_position(&p->apply);
+        ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply));
+        ls_engine_applied_to(e, position);
+    } while (position != ls_monitor_position(&p->apply));
+}
+
+void ls_progress_applied(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        report_applied(p, e);
+        ls_node_drop_engine(p);
+    }
+    ls_votes_applied(p);
+}
+
+void ls_progress_committed(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        report_applied(p, e);
+        ls_votes_applied(p);
+        if (ls_engine_awaits_applied(e, seqno)) {
+            void *connection = ls_server_leave_connection();
+            ls_engine_await_applied(e, seqno);
+            ls_server_enter_connection(connection);
+        }
+        ls_node_drop_engine(p);
+    }
+}
+
+/* As with what is applied: a pause that nobody ends would stop the cluster. */
+void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
+{
+    uint64_t length;
+
+    do {
+        length = ls_queue_length(&p->queue);
+        ls_engine_recv_queue(e, (uint32_t)length);
+    } while (length != ls_queue_length(&p->queue));
+}

@@ -1,0 +1,30 @@
+/* The wsrep calls that carry a transaction from its first key to its release. */
+#ifndef LS_PROVIDER_CLIENT_COMMIT_H
+#define LS_PROVIDER_CLIENT_COMMIT_H
+
+#include "wsrep/api/wsrep_api.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                    const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
+                                    wsrep_bool_t copy);
+wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
+                                     const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
+                                     wsrep_bool_t copy);
+wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                 uint32_t flags, wsrep_trx_meta_t *meta);
+wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                    uint32_t flags, wsrep_trx_meta_t *meta,
+                                    const wsrep_seq_cb_t *seq_cb);
+wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta);
+wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                     const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
+wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle);
+wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
+wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
+                                             wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
+
+#endif

@@ -1,0 +1,139 @@
+/* wsrep init and free: copies the server's arguments, loads the options and builds each layer. */
+#include "plugin/provider/init.h"
+
+#include "plugin/provider/connect.h"
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/set_option.h"
+#include "plugin/provider/start_position.h"
+#include "plugin/provider/stats/export.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static _Atomic(wsrep_log_cb_t) server_logger;
+
+static void log_to_server(enum ls_logger_level level, const char *text)
+{
+    wsrep_log_cb_t logger = atomic_load(&server_logger);
+    if (logger != NULL) {
+        logger((wsrep_log_level_t)level, text);
+    }
+}
+
+static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *args)
+{
+    s->app_ctx = args->app_ctx;
+    s->logger = args->logger_cb;
+    s->connected = args->connected_cb;
+    s->view = args->view_cb;
+    s->sst_request = args->sst_request_cb;
+    s->apply = args->apply_cb;
+    s->sst_donate = args->sst_donate_cb;
+    s->synced = args->synced_cb;
+    s->node_name = strdup(args->node_name != NULL ? args->node_name : "");
+    s->incoming = strdup(args->node_incoming != NULL ? args->node_incoming : "");
+    s->data_dir = strdup(args->data_dir != NULL ? args->data_dir : ".");
+    LS_ASSERT(s->node_name != NULL && s->incoming != NULL && s->data_dir != NULL);
+    s->proto_ver = args->proto_ver;
+    s->start_position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
+    if (args->state_id != NULL) {
+        s->start_position.uuid = ls_uuid_from_wsrep(&args->state_id->uuid);
+        s->start_position.seqno = args->state_id->seqno;
+    }
+}
+
+static void init_parts(struct ls_provider *p, int64_t position)
+{
+    ls_mutex_init(&p->lock);
+    ls_cond_init(&p->changed);
+    ls_monitor_init(&p->commit, position);
+    ls_monitor_init(&p->apply, position);
+    ls_queue_init(&p->queue);
+    ls_trx_table_init(&p->trxs);
+    ls_trx_table_init(&p->tois);
+    ls_pending_init(&p->pending);
+    ls_conflicts_init(&p->conflicts);
+    ls_backoff_init(&p->backoff);
+    ls_ready_init(&p->ready);
+    ls_votes_init(&p->votes);
+    atomic_store(&p->delivered_seqno, position);
+    atomic_store(&p->shown_position, -2);
+    atomic_store(&p->counters.reset_ns, ls_clock_ns());
+    p->skip_upto = position;
+}
+
+wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
+{
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_provider_settings settings;
+    struct ls_gtid position = {.seqno = LS_SEQNO_UNDEFINED};
+    struct ls_error err = {0};
+
+    copy_server(&p->server, args);
+    ls_innodb_find(&p->innodb);
+    atomic_store(&server_logger, args->logger_cb);
+    ls_logger_set_sink(log_to_server);
+    ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
+    enum ls_rc rc =
+        ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err);
+    if (rc == LS_OK) {
+        rc = ls_provider_options_load(p->options, args->options != NULL ? args->options : "", &err);
+    }
+    if (rc == LS_OK) {
+        ls_provider_options_get(p->options, &settings);
+        rc = ls_start_position_open(p, &settings, &position, &err);
+    }
+    if (rc != LS_OK) {
+        ls_error_log("The provider cannot start: %s", err.text);
+        return WSREP_NODE_FAIL;
+    }
+    init_parts(p, position.seqno);
+    p->initialized = true;
+    ls_export_open(p);
+    ls_set_option_take_settings(p);
+    ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
+    return WSREP_OK;
+}
+
+void ls_init_free(wsrep_t *self)
+{
+    struct ls_provider *p = ls_node_of(self);
+
+    if (p == NULL) {
+        return; /* it is called twice (trap 1) */
+    }
+    self->ctx = NULL;
+    ls_export_close(p);
+    if (p->initialized) {
+        ls_connect_drop(p);
+        ls_monitor_destroy(&p->commit);
+        ls_monitor_destroy(&p->apply);
+        ls_queue_destroy(&p->queue);
+        ls_trx_table_destroy(&p->trxs);
+        ls_trx_table_destroy(&p->tois);
+        ls_pending_destroy(&p->pending);
+        ls_conflicts_destroy(&p->conflicts);
+        ls_backoff_destroy(&p->backoff);
+        ls_ready_destroy(&p->ready);
+        ls_votes_destroy(&p->votes);
+        ls_cond_destroy(&p->changed);
+        ls_mutex_destroy(&p->lock);
+    }
+    if (p->saved != NULL) {
+        ls_saved_state_close(p->saved);
+    }
+    if (p->options != NULL) {
+        ls_provider_options_destroy(p->options);
+    }
+    free(p->server.node_name);
+    free(p->server.incoming);
+    free(p->server.data_dir);
+    free(p->last_skipped_view);
+    free(p);
+}

@@ -1,0 +1,19 @@
+/* The ways in which a node leaves the cluster after a fault. */
+#ifndef LS_PROVIDER_NODE_FATAL_H
+#define LS_PROVIDER_NODE_FATAL_H
+
+#include <stdint.h>
+
+struct ls_provider;
+
+/* This node is inconsistent: marks grastate.dat and leaves the cluster. */
+void ls_fatal_diverge(struct ls_provider *p, const char *why);
+/* The same after a lost vote. vote: the outcome on this node. */
+void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
+/* The SST cannot succeed and the database cannot be used: aborts the process. */
+_Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
+/* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
+ * flush, then aborts the process so that its service manager restarts it. */
+_Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
+
+#endif

@@ -1,0 +1,68 @@
+/* Stops the delivery thread for a pause or a dump, unless the drain itself needs more entries. */
+#include "plugin/provider/node/gate.h"
+
+#include "plugin/provider/node/node.h"
+
+/* Who was aborted between sending and its verdict still holds the server's locks that the aborter
+ * waits for, and lets go of them when its own entry is delivered. An applier that waits for a vote
+ * needs the votes. `lock` is held. */
+static bool must_go_on(const struct ls_provider *p)
+{
+    return (p->draining || p->dumping) &&
+           (atomic_load(&p->victims) > 0 || atomic_load(&p->votes.awaited) > 0);
+}
+
+/* Standing still means that the delivery thread takes no further entry: then nothing new can start
+ * to apply, and local transactions wait in certify. The group goes on meanwhile: what it orders is
+ * acknowledged by the engine and waits in the log. */
+bool ls_gate_pass(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    while ((p->paused || p->dumping) && !p->closing && !must_go_on(p)) {
+        if (!p->standing) {
+            p->standing = true;
+            ls_cond_broadcast(&p->changed);
+        }
+        ls_cond_wait(&p->changed, &p->lock);
+    }
+    bool again = p->standing && p->draining && p->paused && !p->closing;
+    bool held = p->closing && !p->draining && (p->paused || p->dumping);
+    p->standing = false;
+    if (again) {
+        atomic_store(&p->went_on, true);
+    }
+    ls_mutex_unlock(&p->lock);
+    if (again) { /* pause() waits for what was delivered so far, which is not the last any more */
+        ls_monitor_kick_all(&p->commit);
+        ls_monitor_kick_all(&p->apply);
+    }
+    return !held;
+}
+
+void ls_gate_for_dump(struct ls_provider *p, bool on)
+{
+    ls_mutex_lock(&p->lock);
+    p->dumping = on;
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_gate_go_on(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    if (p->paused || p->dumping) {
+        ls_cond_broadcast(&p->changed);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+/* Without an entry there is nothing that would bring the delivery thread back to its gate. */
+void ls_gate_look_again(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        ls_engine_wake(e);
+        ls_node_drop_engine(p);
+    }
+}

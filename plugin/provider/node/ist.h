@@ -1,0 +1,16 @@
+/* Logs the progress of an IST. */
+#ifndef LS_PROVIDER_NODE_IST_H
+#define LS_PROVIDER_NODE_IST_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last);
+/* `lock` is held. True if an IST was in flight. */
+bool ls_ist_end(struct ls_provider *p);
+/* About once a second. */
+void ls_ist_log_progress(struct ls_provider *p);
+
+#endif

@@ -1,0 +1,26 @@
+/* The node's state (enum ls_phase), and what it announces to the cluster. */
+#ifndef LS_PROVIDER_NODE_STATE_H
+#define LS_PROVIDER_NODE_STATE_H
+
+#include "plugin/provider/node/node.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+const char *ls_phase_name(enum ls_phase phase);
+/* Changes the state and logs it. `lock` is held. */
+void ls_state_shift(struct ls_provider *p, enum ls_phase to);
+bool ls_state_accepts_writes(struct ls_provider *p);
+/* As ls_state_accepts_writes(), but false until the IST is applied. The IST may hold this node's
+ * own write-sets whose answer was lost, and certification assumes that a node has seen its own. */
+bool ls_state_accepts_commits(struct ls_provider *p);
+/* Submits a STATE entry. seqno: the position, or a negative error after a failed donation; that
+ * error is repeated with each end of a donation until it is known to be ordered. */
+enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
+                             int64_t seqno);
+/* Announces SYNCED once the node has caught up. */
+void ls_state_check_sync(struct ls_provider *p);
+/* Recomputes the flow control limit from options, members and state. */
+void ls_state_update_flow(struct ls_provider *p);
+
+#endif

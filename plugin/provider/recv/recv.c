@@ -1,0 +1,148 @@
+/* The applier loop: takes the next item of the apply queue and dispatches it. */
+#include "plugin/provider/recv/recv.h"
+
+#include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/views.h"
+#include "plugin/provider/transfer/donation.h"
+
+#include "wsrep/base/assert.h"
+
+static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+{
+    switch (item->type) {
+    case LS_ITEM_CONNECTED:
+        ls_views_connected(p, recv_ctx, item);
+        break;
+    case LS_ITEM_VIEW:
+        ls_views_primary(p, recv_ctx, item);
+        break;
+    case LS_ITEM_NONPRIMARY:
+        ls_views_nonprimary(p, recv_ctx, item);
+        break;
+    case LS_ITEM_DONATE:
+        ls_donation_begin(p, recv_ctx, item);
+        break;
+    case LS_ITEM_SYNCED:
+        ls_views_synced(p, recv_ctx, item);
+        break;
+    case LS_ITEM_FINAL:
+        ls_views_final(p, recv_ctx, item);
+        break;
+    default:
+        LS_ASSERT(!"an item that the queue knows");
+    }
+}
+
+/* The first view starts the server's engines, and with them the other appliers, while the callback
+ * still runs: they must find neither the server asleep nor wake it a second time. */
+static void wake_server_once(struct ls_provider *p, void *recv_ctx)
+{
+    ls_mutex_lock(&p->lock);
+    while (p->waking) {
+        ls_cond_wait(&p->changed, &p->lock);
+    }
+    bool up = atomic_load(&p->engines_up);
+    p->waking = !up;
+    ls_mutex_unlock(&p->lock);
+    if (up) {
+        return;
+    }
+    ls_views_wake_server(p, recv_ctx);
+    ls_mutex_lock(&p->lock);
+    p->waking = false;
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+}
+
+static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
+                    wsrep_bool_t *exit_loop)
+{
+    bool over = p->no_state || p->parted_at > 0;
+
+    if (ls_item_is_barrier(item)) {
+        if (!over || item->type == LS_ITEM_FINAL) {
+            do_barrier(p, recv_ctx, item);
+        }
+        ls_queue_unblock(&p->queue);
+    } else if (!over && item->seqno > p->skip_upto) {
+        if (!atomic_load(&p->engines_up)) {
+            wake_server_once(p, recv_ctx);
+        }
+        ls_apply_item(p, recv_ctx, item, exit_loop);
+    } /* else it is in the database, and passed when the orders were set to its position */
+    ls_apply_item_done(p, item);
+}
+
+static void queue_changed(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        ls_progress_queue(p, e);
+        ls_node_drop_engine(p);
+    }
+}
+
+static bool enter(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool ok = p->connected;
+    if (ok) {
+        p->receivers++;
+    }
+    ls_mutex_unlock(&p->lock);
+    return ok;
+}
+
+/* The last receiver stays: without one nothing would be delivered any more. */
+static bool may_exit(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool ok = p->receivers > 1;
+    if (ok) {
+        p->receivers--;
+        ls_cond_broadcast(&p->changed);
+    }
+    ls_mutex_unlock(&p->lock);
+    return ok;
+}
+
+/* The server counts whom it has told to end: one of them has to, no matter which. */
+static bool is_exit_owed(struct ls_provider *p)
+{
+    int owed = atomic_load(&p->exits_owed);
+
+    while (owed > 0 && !atomic_compare_exchange_weak(&p->exits_owed, &owed, owed - 1)) {
+    }
+    return owed > 0;
+}
+
+wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
+{
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_item item;
+    bool final = false;
+
+    if (!enter(p)) {
+        return WSREP_FATAL;
+    }
+    while (ls_queue_take(&p->queue, &item)) {
+        wsrep_bool_t exit_loop = false;
+        final = item.type == LS_ITEM_FINAL;
+        queue_changed(p);
+        do_item(p, recv_ctx, &item, &exit_loop);
+        ls_state_check_sync(p);
+        ls_queue_done(&p->queue);
+        if ((exit_loop || is_exit_owed(p)) && may_exit(p)) {
+            return WSREP_OK;
+        }
+    }
+    ls_mutex_lock(&p->lock);
+    p->receivers--;
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+    return final ? WSREP_OK : WSREP_CONN_FAIL;
+}

@@ -1,0 +1,106 @@
+/* The replication engine's timer callbacks, and the checks that belong to no other file. */
+#include "plugin/provider/timers.h"
+
+#include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/ist.h"
+#include "plugin/provider/node/lag.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/set_option.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#define INDEX_KEYS_MANY 8000000 /* some 300 MiB */
+#define CUT_PATIENCE_US 60000000
+#define INDEX_TELL_US 600000000
+
+/* A server that starts takes no connections: `systemctl status` is where its status can be read. */
+static void tell_wait(struct ls_provider *p)
+{
+    struct ls_engine *e = p->was_primary ? NULL : ls_node_use_engine(p);
+    struct ls_engine_stats stats;
+
+    if (e == NULL) {
+        return;
+    }
+    ls_engine_get_stats(e, &stats);
+    ls_node_drop_engine(p);
+    p->was_primary = stats.primary;
+    if (stats.primary) {
+        ls_server_tell_manager("a member of the primary component");
+    } else if (stats.waiting_for[0] != '\0') {
+        ls_server_tell_manager(stats.waiting_for);
+    }
+}
+
+/* The server says so itself only from the moment on in which its script runs. */
+static void extend_start(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool copying = p->sst.active && !atomic_load(&p->engines_up);
+    ls_mutex_unlock(&p->lock);
+    if (copying) {
+        ls_server_extend_start();
+    }
+}
+
+/* A member whose link is slower than the others write lacks part of the log itself, and they keep
+ * all keys above that. Memory is as short as a disk then: who is far behind is not waited for. */
+static void watch_index(struct ls_provider *p)
+{
+    uint64_t keys = atomic_load(&p->counters.cert_index_size);
+    int64_t cut = atomic_load(&p->counters.cert_cut);
+    int64_t now_us = ls_clock_us();
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    /* One huge transaction takes all others some time, too. */
+    bool held_up = keys > INDEX_KEYS_MANY && cut < p->delivered_then;
+    if (now_us - p->delivered_then_us >= CUT_PATIENCE_US) {
+        p->delivered_then_us = now_us;
+        p->delivered_then = p->delivered_now;
+        p->delivered_now = atomic_load(&p->delivered_seqno);
+    }
+    if (e != NULL) {
+        ls_engine_set_short(e, held_up);
+        ls_node_drop_engine(p);
+    }
+    if (held_up && now_us >= p->index_told_us + INDEX_TELL_US) {
+        p->index_told_us = now_us;
+        ls_warn("the index of the group's keys has grown to %llu million entries, because some "
+                "member is far behind (lockstep_member_table has its lag): it is not waited for "
+                "any more, and its own writes get deadlock errors until it has caught up",
+                (unsigned long long)(keys / 1000000));
+    }
+}
+
+void ls_timers_once_a_second(void *ctx)
+{
+    tell_wait(ctx);
+    extend_start(ctx);
+    ls_lag_check(ctx);
+    ls_ist_log_progress(ctx);
+    ls_node_storage_watch(ctx);
+    watch_index(ctx);
+}
+
+void ls_timers_reading(void *ctx)
+{
+    (void)ctx;
+    ls_server_extend_start();
+}
+
+void ls_timers_often(void *ctx)
+{
+    ls_set_option_watch_willing(ctx);
+    ls_lag_watch(ctx);
+    ls_votes_ask_again(ctx);
+}
+
+void ls_timers_tick(void *ctx, bool crowded, bool minority)
+{
+    struct ls_provider *p = ctx;
+
+    ls_queue_look_again(&p->queue, crowded);
+    ls_ready_follow(&p->ready, minority);
+}

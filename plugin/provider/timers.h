@@ -1,0 +1,16 @@
+/* Periodic work, called on the replication engine's thread. ctx is the provider. */
+#ifndef LS_PROVIDER_TIMERS_H
+#define LS_PROVIDER_TIMERS_H
+
+#include <stdbool.h>
+
+void ls_timers_once_a_second(void *ctx);
+/* While the replication engine reads its log at start. */
+void ls_timers_reading(void *ctx);
+/* Five times a second. */
+void ls_timers_often(void *ctx);
+/* Every few milliseconds. crowded: the machine is CPU-saturated. minority: the node has lost
+ * quorum. */
+void ls_timers_tick(void *ctx, bool crowded, bool minority);
+
+#endif

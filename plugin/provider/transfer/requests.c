@@ -1,0 +1,252 @@
+/* Chooses donors and tracks which node donates to which, identically on all members. */
+#include "plugin/provider/transfer/requests.h"
+
+#include "plugin/provider/node/gate.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
+
+#include "sst/donor/donor.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DUMP_METHOD "mysqldump" /* with its NUL: so the server's request begins */
+
+/* The same process as when it was chosen: one that was started again knows nothing of it. */
+static bool is_still_in(const struct ls_config *c, const struct ls_uuid *donor,
+                        uint64_t incarnation)
+{
+    const struct ls_member *m = ls_config_find(c, donor);
+
+    return m != NULL && m->incarnation == incarnation;
+}
+
+/* A joiner whose donor is gone cannot complete. missed: nor can one wait for a donor's word that
+ * may have been ordered while it was away, and is not in the stream; its state does not tell, since
+ * a donor may as well be desynced. `lock` is held. */
+void ls_requests_check_donor(struct ls_provider *p, bool missed)
+{
+    struct ls_sst_wait *s = &p->sst;
+
+    if (!s->active || !s->granted || s->sent || s->received) {
+        return;
+    }
+    if (!is_still_in(&p->config, &s->donor, s->donor_incarnation)) {
+        snprintf(s->failure, sizeof(s->failure),
+                 "the donor has left the group before the state transfer was complete");
+    } else if (missed) {
+        snprintf(s->failure, sizeof(s->failure),
+                 "this node was out of the group for longer than the others keep write-sets "
+                 "(gcache.size), and cannot know whether its donor has failed meanwhile");
+    } else {
+        return;
+    }
+    ls_cond_broadcast(&p->changed);
+}
+
+void ls_requests_forget(struct ls_provider *p, const struct ls_uuid *donor)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < p->transfer_count; i++) {
+        const struct ls_transfer *t = &p->transfers[i];
+        bool gone = donor != NULL ? ls_uuid_equal(&t->donor, donor)
+                                  : !is_still_in(&p->config, &t->donor, t->donor_incarnation);
+        if (!gone) {
+            p->transfers[kept++] = p->transfers[i];
+        }
+    }
+    p->transfer_count = kept;
+}
+
+/* What others have seen end while this node was away is known by the states that they gave it; a
+ * donor that has only been chosen has given none yet. Who was out, too, has still to say how its
+ * donation ended. `lock` is held. */
+void ls_requests_forget_ended(struct ls_provider *p)
+{
+    size_t kept = 0;
+
+    ls_requests_forget(p, NULL);
+    for (size_t i = 0; i < p->transfer_count; i++) {
+        const struct ls_member *donor = ls_config_find(&p->config, &p->transfers[i].donor);
+        bool ended = donor->state == LS_NODE_JOINED || donor->state == LS_NODE_SYNCED;
+        if (!ended || !p->transfers[i].begun) {
+            p->transfers[kept++] = p->transfers[i];
+        }
+    }
+    p->transfer_count = kept;
+}
+
+struct ls_transfer *ls_requests_find(struct ls_provider *p, const struct ls_uuid *donor)
+{
+    for (size_t i = 0; i < p->transfer_count; i++) {
+        if (ls_uuid_equal(&p->transfers[i].donor, donor)) {
+            return &p->transfers[i];
+        }
+    }
+    return NULL;
+}
+
+/* A donor reports the end of its donation. `lock` is held. */
+void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
+                     const struct ls_transfer *t)
+{
+    char donor[LS_MEMBER_TEXT_SIZE], joiner[LS_MEMBER_TEXT_SIZE];
+
+    ls_node_member_text(&p->config, &t->donor, donor);
+    ls_node_member_text(&p->config, &t->joiner, joiner);
+    if (s->seqno >= 0) {
+        ls_info("%s: State transfer to %s complete.", donor, joiner);
+        p->sst.sent = p->sst.sent || (t->begun && ls_uuid_equal(&t->joiner, &p->self));
+    } else {
+        ls_warn("%s: State transfer to %s failed: %lld (%s)", donor, joiner, (long long)s->seqno,
+                strerror((int)-s->seqno));
+    }
+    ls_requests_forget(p, &s->id);
+}
+
+/* A donation has failed: our own, and the others know it now; or that of the donor we wait for,
+ * which counts from our request on, also when it was ordered while we were away. `lock` is held. */
+void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
+                              const struct ls_member_state *s)
+{
+    struct ls_sst_wait *w = &p->sst;
+    char donor[LS_MEMBER_TEXT_SIZE];
+
+    if (ls_uuid_equal(&s->id, &p->self)) {
+        p->untold_failure = 0;
+    } else if (w->active && w->granted && !w->sent && !w->received && index > w->granted_at &&
+               ls_uuid_equal(&s->id, &w->donor) && s->incarnation == w->donor_incarnation) {
+        snprintf(w->failure, sizeof(w->failure),
+                 "the donor %s could not send it (error %lld, see its error log)",
+                 ls_node_member_text(&p->config, &w->donor, donor), (long long)s->seqno);
+        ls_cond_broadcast(&p->changed);
+    }
+}
+
+static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
+                           const struct ls_sst_request *r)
+{
+    struct ls_donation *d = malloc(sizeof(*d) + r->request_size);
+
+    LS_ASSERT(d != NULL);
+    d->joiner = r->joiner;
+    d->bypass_at = r->ist_wanted ? r->position.seqno : LS_SEQNO_UNDEFINED;
+    d->size = r->request_size;
+    if (d->size > 0) {
+        memcpy(d->request, r->request, d->size);
+    }
+    d->dumps = d->bypass_at == LS_SEQNO_UNDEFINED && d->size >= sizeof(DUMP_METHOD) &&
+               memcmp(d->request, DUMP_METHOD, sizeof(DUMP_METHOD)) == 0;
+    if (d->dumps) {
+        ls_gate_for_dump(p, true);
+    }
+    ls_queue_put(&p->queue,
+                 &(struct ls_item){
+                     .type = LS_ITEM_DONATE, .seqno = e->seqno, .index = e->index, .donation = d});
+}
+
+/* `lock` is held. What the choice means for us as the joiner. */
+static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
+                        const struct ls_donor_choice *choice)
+{
+    struct ls_sst_wait *w = &p->sst;
+
+    if (!w->active || w->granted) {
+        return;
+    }
+    w->answered = true;
+    w->granted = rc == LS_OK;
+    w->granted_at = index;
+    if (rc == LS_OK) {
+        w->donor = p->config.members[choice->index].id;
+        w->donor_incarnation = p->config.members[choice->index].incarnation;
+    } else {
+        snprintf(w->why, sizeof(w->why), "%.*s", (int)sizeof(w->why) - 1, choice->line);
+    }
+    ls_cond_broadcast(&p->changed);
+}
+
+/* A joiner that could not tell whether its request was ordered has asked again: the donor that it
+ * has is the answer, another one would write into the same files. `lock` is held. */
+static bool is_served(struct ls_provider *p, const struct ls_sst_request *r,
+                      struct ls_donor_choice *out)
+{
+    const struct ls_member *joiner = ls_config_find(&p->config, &r->joiner);
+    char donor_text[LS_MEMBER_TEXT_SIZE], joiner_text[LS_MEMBER_TEXT_SIZE];
+
+    for (size_t i = 0; joiner != NULL && i < p->transfer_count; i++) {
+        const struct ls_transfer *t = &p->transfers[i];
+        int donor = ls_config_index_of(&p->config, &t->donor);
+        if (donor >= 0 && ls_uuid_equal(&t->joiner, &joiner->id) &&
+            t->joiner_incarnation == joiner->incarnation) {
+            out->index = (uint32_t)donor;
+            snprintf(out->line, sizeof(out->line),
+                     "Member %s requested state transfer again: its donor is %s already.",
+                     ls_node_member_text(&p->config, &joiner->id, joiner_text),
+                     ls_node_member_text(&p->config, &t->donor, donor_text));
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `lock` is held. Whether this node is the donor. */
+static bool begin_transfer(struct ls_provider *p, const struct ls_sst_request *r, uint32_t index)
+{
+    /* Busy from here on for every node, not only when its own STATE entry is ordered. */
+    struct ls_member *donor = &p->config.members[index];
+    const struct ls_member *joiner = ls_config_find(&p->config, &r->joiner);
+
+    LS_ASSERT(joiner != NULL); /* else nobody would have been chosen */
+    donor->state = LS_NODE_DONOR;
+    ls_requests_forget(p, &donor->id);
+    LS_ASSERT(p->transfer_count < LS_MAX_MEMBERS); /* one per donor */
+    p->transfers[p->transfer_count++] =
+        (struct ls_transfer){.donor = donor->id,
+                             .donor_incarnation = donor->incarnation,
+                             .joiner = r->joiner,
+                             .joiner_incarnation = joiner->incarnation};
+    return ls_uuid_equal(&donor->id, &p->self);
+}
+
+void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_sst_request r;
+    struct ls_donor_choice choice;
+    struct ls_error err = {0};
+    bool chosen = false;
+
+    if (ls_node_is_past(p, e)) {
+        return;
+    }
+    if (ls_sst_request_decode(e->payload, e->size, &r, &err) != LS_OK) {
+        ls_error_log("A state transfer request is ignored, on all nodes: %s", err.text);
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    enum ls_rc rc = LS_OK;
+    if (!is_served(p, &r, &choice)) {
+        /* Who leads is known to each node at its own time, so it must not decide here. */
+        rc = ls_donor_choose(&p->config, NULL, &ls_uuid_zero, &r, &choice);
+        chosen = rc == LS_OK && begin_transfer(p, &r, choice.index);
+    }
+    ls_info("%s", choice.line);
+    if (ls_uuid_equal(&r.joiner, &p->self)) {
+        note_answer(p, e->index, rc, &choice);
+    }
+    if (chosen) {
+        p->donations++;
+        ls_state_shift(p, LS_PHASE_DONOR);
+    }
+    ls_mutex_unlock(&p->lock);
+    if (chosen) {
+        /* Before what is ordered so far is applied, which may take minutes: a view that comes
+         * meanwhile shows the state that the log has, and a second joiner must not choose us. */
+        ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply));
+        ls_state_update_flow(p);
+        queue_donation(p, e, &r);
+    }
+}
