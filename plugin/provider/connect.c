@@ -3,15 +3,22 @@
 #include "plugin/provider/connect.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/context.h"
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/timers.h"
+#include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
 
+#include "certification/index/index.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
@@ -20,9 +27,7 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define START_POLL_US 500000
 
@@ -30,16 +35,16 @@
  * safe_to_bootstrap is believed, but not against that mark. */
 static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
 {
-    bool known = ls_monitor_position(&p->apply) >= 0;
+    bool known = ls_monitor_position(&p->apply_order) >= 0;
     struct ls_grastate s;
     const char *why;
 
-    ls_saved_state_get(p->saved, &s);
+    ls_saved_state_get(p->data.saved, &s);
     if (!known && ls_grastate_sst_interrupted(p->server.data_dir)) {
         why = "a state transfer into its data directory has not come to its end, so what is there "
               "may be half a copy. Bootstrap a node that has a position, and start this one as "
               "usual. If you know that its data are whole, remove the file sst_in_progress first";
-    } else if (s.safe_to_bootstrap || p->saved_missing) {
+    } else if (s.safe_to_bootstrap || p->data.saved_missing) {
         return LS_OK;
     } else if (known || !ls_uuid_is_zero(&s.position.uuid)) {
         why = "it was not the last one to leave, so others may have newer data. Bootstrap the node "
@@ -60,7 +65,7 @@ static bool allow_counts(void *ctx)
 {
     struct ls_provider *p = ctx;
 
-    return atomic_load(&p->engines_up);
+    return atomic_load(&p->state.storage_up);
 }
 
 static void fill_engine_options(struct ls_provider *p, const struct ls_provider_settings *s,
@@ -77,13 +82,13 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
             o->data_dir = p->server.data_dir;
         }
     }
-    o->params.unwilling = p->unwilling;
+    o->params.unwilling = p->root->unwilling;
     o->database_dir = p->server.data_dir;
     o->cluster_name = cluster_name;
     o->node_name = p->server.node_name;
     o->incoming = p->server.incoming;
     o->proto_app = (uint8_t)p->server.proto_ver;
-    o->recv_queue_limit = UINT32_MAX; /* until synced, see control.c */
+    o->recv_queue_limit = UINT32_MAX; /* until synced, see node/state.c */
     o->allow = ls_services_allow;
     o->allow_counts = allow_counts;
     o->allow_ctx = p;
@@ -101,16 +106,17 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
 {
     struct ls_engine_options o;
     /* Without a position a bootstrap starts a new history: the log of another one is of no use. */
-    bool anew = bootstrap && ls_monitor_position(&p->apply) < 0;
-    struct ls_engine_state state = {.discard = p->saved_missing || anew, .fresh = p->saved_missing};
+    bool anew = bootstrap && ls_monitor_position(&p->apply_order) < 0;
+    struct ls_engine_state state = {.discard = p->data.saved_missing || anew,
+                                    .fresh = p->data.saved_missing};
     struct ls_grastate saved;
     struct ls_engine *e;
     struct ls_engine_stats stats;
 
-    state.half = atomic_load(&p->half);
-    ls_saved_state_get(p->saved, &saved);
-    state.keep = p->history;
-    state.position.seqno = ls_monitor_position(&p->apply);
+    state.half = atomic_load(&p->data.ddl_interrupted);
+    ls_saved_state_get(p->data.saved, &saved);
+    state.keep = p->data.history;
+    state.position.seqno = ls_monitor_position(&p->apply_order);
     if (state.position.seqno >= 0) {
         state.position.uuid = saved.position.uuid;
     }
@@ -121,13 +127,13 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     }
     ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
-    p->self = stats.id;
+    p->cluster.self = stats.id;
     ls_mutex_unlock(&p->lock);
-    p->half_copy = ls_grastate_sst_interrupted(p->server.data_dir);
-    p->given_upto = ls_engine_given_upto(e);
-    p->lost_epoch = ls_engine_lost_epoch(e);
+    p->data.sst_interrupted = ls_grastate_sst_interrupted(p->server.data_dir);
+    p->data.given_upto = ls_engine_given_upto(e);
+    p->data.lost_epoch = ls_engine_lost_epoch(e);
     ls_votes_start(p, ls_engine_known_index(e));
-    atomic_store(&p->engine, e);
+    atomic_store(&p->link.engine, e);
     ls_services_set_engine(e);
     return LS_OK;
 }
@@ -146,88 +152,67 @@ static void discard_queue(struct ls_provider *p)
 /* Takes the connection of before down: its stream has ended, or is made to. */
 void ls_connect_drop(struct ls_provider *p)
 {
-    struct ls_engine *e = atomic_load(&p->engine);
+    struct ls_engine *e = atomic_load(&p->link.engine);
 
     if (e == NULL) {
         return;
     }
     ls_mutex_lock(&p->lock);
-    p->closing = true;
-    p->dismissed = true;
-    bool started = p->delivery_started;
-    p->delivery_started = false;
+    p->link.closing = true;
+    p->link.disconnect_called = true;
+    bool started = p->delivery->started;
+    p->delivery->started = false;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_engine_leave(e);
     ls_engine_wake(e);
     if (started) {
-        ls_thread_join(p->delivery_thread);
+        ls_thread_join(p->delivery->thread);
     }
     ls_services_set_engine(NULL);
-    atomic_store(&p->engine, NULL);
+    atomic_store(&p->link.engine, NULL);
     ls_mutex_lock(&p->lock);
-    while (atomic_load(&p->engine_users) > 0) {
+    while (atomic_load(&p->link.engine_users) > 0) {
         ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + START_POLL_US);
     }
     ls_mutex_unlock(&p->lock);
     discard_queue(p);
     ls_engine_destroy(e);
-    ls_cert_destroy(p->cert);
-    p->cert = NULL;
+    ls_cert_destroy(p->delivery->cert);
+    p->delivery->cert = NULL;
 }
 
 /* The data here differ from the group's: as for who starts so, they have no position. The server
  * can take a copy while it runs with wsrep_sst_method=mysqldump, and is ended with the others. */
 static void give_up_data(struct ls_provider *p)
 {
-    ls_monitor_reset(&p->commit, LS_SEQNO_UNDEFINED);
-    ls_monitor_reset(&p->apply, LS_SEQNO_UNDEFINED);
-    p->history = ls_uuid_zero;
-    atomic_store(&p->inconsistent, false);
+    ls_monitor_reset(&p->commit_order, LS_SEQNO_UNDEFINED);
+    ls_monitor_reset(&p->apply_order, LS_SEQNO_UNDEFINED);
+    p->data.history = ls_uuid_zero;
+    atomic_store(&p->state.inconsistent, false);
 }
 
 static bool prepare_connect(struct ls_provider *p, const char *state_donor)
 {
-    bool differs = atomic_load(&p->inconsistent);
+    bool differs = atomic_load(&p->state.inconsistent);
 
     ls_mutex_lock(&p->lock);
-    bool busy = p->connected || p->receivers > 0;
+    bool busy = p->link.connected || p->recv->receivers > 0;
     ls_mutex_unlock(&p->lock);
-    if (busy || (differs && ls_trx_count(&p->trxs) + ls_trx_count(&p->tois) > 0)) {
+    if (busy || (differs && ls_trx_count(&p->client->trxs) + ls_trx_count(&p->client->tois) > 0)) {
         return false; /* clients that end later would pass their numbers in the new order */
     }
     ls_connect_drop(p);
     if (differs) {
         give_up_data(p);
     }
-    int64_t position = ls_monitor_position(&p->apply);
+    int64_t position = ls_monitor_position(&p->apply_order);
     ls_mutex_lock(&p->lock);
-    p->closing = false;
-    p->dismissed = false;
-    p->left = false;
-    p->failed = false;
-    p->paused = false;
-    p->dumping = false;
-    p->desyncs = 0;
-    p->donations = 0;
-    p->untold_failure = 0;
-    p->lag.out = false;
-    ls_lag_forget(&p->lag);
-    p->sync_asked = false;
-    p->losses = p->losses_shown = p->losses_met = 0;
-    p->joined_seqno = 0;
-    p->transfer_count = 0;
-    memset(&p->config, 0, sizeof(p->config));
-    snprintf(p->donor_list, sizeof(p->donor_list), "%s", state_donor != NULL ? state_donor : "");
+    ls_node_reset(p, position);
+    ls_transfer_context_reset(p->transfer, state_donor);
+    ls_recv_context_reset(p->recv, position);
+    ls_delivery_context_reset(p->delivery);
     ls_mutex_unlock(&p->lock);
-    p->announced = false;
-    p->no_state = false;
-    p->parted_at = 0;
-    p->rejoin = false;
-    p->skip_upto = position;
-    p->known_upto = 0;
-    p->unneeded_upto = -1;
-    atomic_store(&p->delivered_seqno, position);
     ls_queue_reopen(&p->queue);
     return true;
 }
@@ -236,7 +221,7 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
                                bool bootstrap, struct ls_error *err)
 {
     const char *peers[LS_URL_MAX_PEERS];
-    struct ls_engine *e = atomic_load(&p->engine);
+    struct ls_engine *e = atomic_load(&p->link.engine);
 
     for (size_t i = 0; i < url->count; i++) {
         peers[i] = url->peers[i];
@@ -249,11 +234,11 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
         return rc;
     }
     ls_mutex_lock(&p->lock);
-    p->delivery_running = p->delivery_started =
-        ls_thread_start(&p->delivery_thread, "ls-deliver", ls_delivery_main, p);
+    p->delivery->running = p->delivery->started =
+        ls_thread_start(&p->delivery->thread, "ls-deliver", ls_delivery_main, p);
     ls_mutex_unlock(&p->lock);
-    return p->delivery_started ? LS_OK
-                               : ls_error_set(err, LS_E_NOMEM, "no thread could be started");
+    return p->delivery->started ? LS_OK
+                                : ls_error_set(err, LS_E_NOMEM, "no thread could be started");
 }
 
 static bool told_to_end(void *ctx)
@@ -285,8 +270,9 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         rc = start_stream(p, url, bootstrap, err);
     }
     free(url);
-    return rc == LS_OK ? ls_settings_wait_primary(&s, atomic_load(&p->engine), told_to_end, p, err)
-                       : rc;
+    return rc == LS_OK
+               ? ls_settings_wait_primary(&s, atomic_load(&p->link.engine), told_to_end, p, err)
+               : rc;
 }
 
 wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const char *url,
@@ -309,9 +295,9 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
         return WSREP_NODE_FAIL;
     }
     ls_mutex_lock(&p->lock);
-    p->connected = true;
+    p->link.connected = true;
     ls_mutex_unlock(&p->lock);
-    p->saved_missing = false; /* from here on there is a history to keep */
+    p->data.saved_missing = false; /* from here on there is a history to keep */
     return WSREP_OK;
 }
 
@@ -321,8 +307,8 @@ wsrep_status_t ls_connect_close(wsrep_t *self)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->closing = true;
-    p->dismissed = true;
+    p->link.closing = true;
+    p->link.disconnect_called = true;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {

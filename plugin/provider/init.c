@@ -1,17 +1,21 @@
 /* wsrep init and free: copies the server's arguments, loads the options and builds each layer. */
 #include "plugin/provider/init.h"
 
+#include "plugin/provider/apply/context.h"
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/connect.h"
+#include "plugin/provider/context.h"
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
-#include "wsrep/os/clock.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -50,22 +54,24 @@ static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *
 
 static void init_parts(struct ls_provider *p, int64_t position)
 {
-    ls_mutex_init(&p->lock);
-    ls_cond_init(&p->changed);
-    ls_monitor_init(&p->commit, position);
-    ls_monitor_init(&p->apply, position);
-    ls_queue_init(&p->queue);
-    ls_trx_table_init(&p->trxs);
-    ls_trx_table_init(&p->tois);
-    ls_pending_init(&p->pending);
-    ls_conflicts_init(&p->conflicts);
-    ls_backoff_init(&p->backoff);
-    ls_ready_init(&p->ready);
-    ls_votes_init(&p->votes);
-    atomic_store(&p->delivered_seqno, position);
-    atomic_store(&p->shown_position, -2);
-    atomic_store(&p->counters.reset_ns, ls_clock_ns());
-    p->skip_upto = position;
+    ls_node_init(p, position);
+    p->apply = ls_apply_context_create();
+    p->transfer = ls_transfer_context_create();
+    p->recv = ls_recv_context_create(position);
+    p->delivery = ls_delivery_context_create();
+    p->client = ls_client_context_create();
+    p->root = ls_root_context_create();
+}
+
+static void destroy_parts(struct ls_provider *p)
+{
+    ls_root_context_destroy(p->root);
+    ls_client_context_destroy(p->client);
+    ls_delivery_context_destroy(p->delivery);
+    ls_recv_context_destroy(p->recv);
+    ls_transfer_context_destroy(p->transfer);
+    ls_apply_context_destroy(p->apply);
+    ls_node_destroy(p);
 }
 
 wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
@@ -112,21 +118,10 @@ void ls_init_free(wsrep_t *self)
     ls_export_close(p);
     if (p->initialized) {
         ls_connect_drop(p);
-        ls_monitor_destroy(&p->commit);
-        ls_monitor_destroy(&p->apply);
-        ls_queue_destroy(&p->queue);
-        ls_trx_table_destroy(&p->trxs);
-        ls_trx_table_destroy(&p->tois);
-        ls_pending_destroy(&p->pending);
-        ls_conflicts_destroy(&p->conflicts);
-        ls_backoff_destroy(&p->backoff);
-        ls_ready_destroy(&p->ready);
-        ls_votes_destroy(&p->votes);
-        ls_cond_destroy(&p->changed);
-        ls_mutex_destroy(&p->lock);
+        destroy_parts(p);
     }
-    if (p->saved != NULL) {
-        ls_saved_state_close(p->saved);
+    if (p->data.saved != NULL) {
+        ls_saved_state_close(p->data.saved);
     }
     if (p->options != NULL) {
         ls_provider_options_destroy(p->options);
@@ -134,6 +129,5 @@ void ls_init_free(wsrep_t *self)
     free(p->server.node_name);
     free(p->server.incoming);
     free(p->server.data_dir);
-    free(p->last_skipped_view);
     free(p);
 }

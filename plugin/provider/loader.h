@@ -3,7 +3,6 @@
 #define LS_PROVIDER_LOADER_H
 
 #include "plugin/provider/mariadb/services.h"
-#include "wsrep/api/wsrep_api.h"
 
 extern LS_EXPORT const char *const wsrep_interface_version;
 LS_EXPORT int wsrep_loader(wsrep_t *self);

@@ -3,7 +3,6 @@
 #define LS_PROVIDER_SERVICES_H
 
 #include "plugin/provider/mariadb/services.h"
-#include "wsrep/api/wsrep_api.h"
 
 #include <stdint.h>
 

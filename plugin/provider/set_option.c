@@ -1,6 +1,9 @@
 /* Passes changed options to the replication engine, and runs those that are admin requests. */
 #include "plugin/provider/set_option.h"
 
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/context.h"
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -15,9 +18,9 @@
 
 static bool has_weight(struct ls_provider *p, uint8_t weight)
 {
-    const struct ls_member *m = ls_config_find(&p->config, &p->self);
+    const struct ls_member *m = ls_config_find(&p->cluster.config, &p->cluster.self);
 
-    return m == NULL || m->weight == weight || atomic_load(&p->phase) <= LS_PHASE_OPEN;
+    return m == NULL || m->weight == weight || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
 }
 
 /* The status is to show the weight when the statement has returned. Where the group cannot take it
@@ -79,7 +82,7 @@ static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_e
 void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_params *params)
 {
     ls_settings_fill_params(&p->settings, params);
-    params->unwilling = p->unwilling;
+    params->unwilling = p->root->unwilling;
 }
 
 static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
@@ -132,12 +135,12 @@ void ls_set_option_watch_willing(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     now = (&server_read_only != NULL && server_read_only != 0) ||
           (file[0] != '\0' && ls_file_exists(file));
-    if (now == p->unwilling) {
+    if (now == p->root->unwilling) {
         return;
     }
     e = ls_node_use_engine(p);
     ls_mutex_lock(&p->lock);
-    p->unwilling = now;
+    p->root->unwilling = now;
     if (e != NULL) {
         ls_set_option_fill_params(p, &params);
         ls_engine_set_params(e, &params);
@@ -173,7 +176,7 @@ void ls_set_option_take_settings(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     p->settings = s;
     ls_mutex_unlock(&p->lock);
-    atomic_store(&p->max_ws_size, (uint64_t)s.max_ws_size);
-    atomic_store(&p->optimistic_pa, s.cert_optimistic_pa);
+    atomic_store(&p->client->max_ws_size, (uint64_t)s.max_ws_size);
+    atomic_store(&p->delivery->optimistic_pa, s.cert_optimistic_pa);
     ls_logger_set_level(s.debug ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
 }

@@ -50,17 +50,17 @@ static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
         "database stands at %lld): it takes the data of a member that has the statement whole. If "
         "all died in it, one of them runs it again and the others copy its data",
         (long long)ddl->seqno, (long long)at->seqno);
-    p->half_upto = ddl->seqno;
-    atomic_store(&p->half, true);
-    ls_saved_state_mark_ddl(p->saved, ddl, NULL);
-    ls_saved_state_set(p->saved, &s, NULL);
+    p->data.ddl_seqno = ddl->seqno;
+    atomic_store(&p->data.ddl_interrupted, true);
+    ls_saved_state_mark_ddl(p->data.saved, ddl, NULL);
+    ls_saved_state_set(p->data.saved, &s, NULL);
 }
 
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,
                                   struct ls_gtid *position, struct ls_error *err)
 {
     struct ls_saved_state_found found;
-    enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->saved, &found, err);
+    enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
     bool half;
 
     if (rc != LS_OK) {
@@ -70,8 +70,8 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     if (half) {
         found.state.unnamed = false; /* the storage engine's word is for half of the data then */
     }
-    p->saved_missing = p->brought = found.missing;
-    p->ended_clean = found.state.position.seqno >= 0;
+    p->data.saved_missing = p->data.provisioned = found.missing;
+    p->data.ended_clean = found.state.position.seqno >= 0;
     if (p->server.start_position.seqno < 0 && found.state.position.seqno < 0 && !half &&
         (found.state.unnamed || !ls_uuid_is_zero(ls_uuid_is_zero(&found.state.position.uuid)
                                                      ? &found.state.ddl.uuid
@@ -79,7 +79,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         (void)ls_recover_position(p->server.data_dir, &p->server.start_position);
     }
     *position = ls_grastate_start_position(&found.state, &p->server.start_position);
-    p->history = ls_grastate_history(&found.state, &p->server.start_position);
+    p->data.history = ls_grastate_history(&found.state, &p->server.start_position);
     if (ls_grastate_is_half(&found.state, &p->server.start_position)) {
         *position = p->server.start_position;
         begin_half(p, &found.state, position);
@@ -87,7 +87,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         /* the statement was through when the process died */
         struct ls_grastate now = {.position = {position->uuid, LS_SEQNO_UNDEFINED},
                                   .safe_to_bootstrap = found.state.safe_to_bootstrap};
-        ls_saved_state_set(p->saved, &now, NULL);
+        ls_saved_state_set(p->data.saved, &now, NULL);
     }
     tell_position(&found, &p->server.start_position, position, half);
     return LS_OK;

@@ -1,12 +1,16 @@
 /* The replication engine's timer callbacks, and the checks that belong to no other file. */
 #include "plugin/provider/timers.h"
 
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/context.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -18,7 +22,7 @@
 /* A server that starts takes no connections: `systemctl status` is where its status can be read. */
 static void tell_wait(struct ls_provider *p)
 {
-    struct ls_engine *e = p->was_primary ? NULL : ls_node_use_engine(p);
+    struct ls_engine *e = p->root->was_primary ? NULL : ls_node_use_engine(p);
     struct ls_engine_stats stats;
 
     if (e == NULL) {
@@ -26,7 +30,7 @@ static void tell_wait(struct ls_provider *p)
     }
     ls_engine_get_stats(e, &stats);
     ls_node_drop_engine(p);
-    p->was_primary = stats.primary;
+    p->root->was_primary = stats.primary;
     if (stats.primary) {
         ls_server_tell_manager("a member of the primary component");
     } else if (stats.waiting_for[0] != '\0') {
@@ -38,7 +42,7 @@ static void tell_wait(struct ls_provider *p)
 static void extend_start(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool copying = p->sst.active && !atomic_load(&p->engines_up);
+    bool copying = p->transfer->sst.active && !atomic_load(&p->state.storage_up);
     ls_mutex_unlock(&p->lock);
     if (copying) {
         ls_server_extend_start();
@@ -55,18 +59,18 @@ static void watch_index(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
 
     /* One huge transaction takes all others some time, too. */
-    bool held_up = keys > INDEX_KEYS_MANY && cut < p->delivered_then;
-    if (now_us - p->delivered_then_us >= CUT_PATIENCE_US) {
-        p->delivered_then_us = now_us;
-        p->delivered_then = p->delivered_now;
-        p->delivered_now = atomic_load(&p->delivered_seqno);
+    bool held_up = keys > INDEX_KEYS_MANY && cut < p->root->delivered_then;
+    if (now_us - p->root->delivered_then_us >= CUT_PATIENCE_US) {
+        p->root->delivered_then_us = now_us;
+        p->root->delivered_then = p->root->delivered_now;
+        p->root->delivered_now = atomic_load(&p->delivered_seqno);
     }
     if (e != NULL) {
         ls_engine_set_short(e, held_up);
         ls_node_drop_engine(p);
     }
-    if (held_up && now_us >= p->index_told_us + INDEX_TELL_US) {
-        p->index_told_us = now_us;
+    if (held_up && now_us >= p->root->index_log_us + INDEX_TELL_US) {
+        p->root->index_log_us = now_us;
         ls_warn("the index of the group's keys has grown to %llu million entries, because some "
                 "member is far behind (lockstep_member_table has its lag): it is not waited for "
                 "any more, and its own writes get deadlock errors until it has caught up",
@@ -102,5 +106,5 @@ void ls_timers_tick(void *ctx, bool crowded, bool minority)
     struct ls_provider *p = ctx;
 
     ls_queue_look_again(&p->queue, crowded);
-    ls_ready_follow(&p->ready, minority);
+    ls_ready_follow(&p->recv->ready, minority);
 }

@@ -2,8 +2,10 @@
  * both monitors whatever the outcome. */
 #include "plugin/provider/apply/apply.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/ctas.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
@@ -38,9 +40,9 @@ static void finish(struct ls_provider *p, struct ls_remote *r)
     /* What the server has ordered itself has left already; what it gave up must pass all the same
      * (trap 13). */
     if (!r->left) {
-        ls_monitor_pass(&p->commit, r->seqno);
+        ls_monitor_pass(&p->commit_order, r->seqno);
     }
-    ls_monitor_pass(&p->apply, r->seqno);
+    ls_monitor_pass(&p->apply_order, r->seqno);
     ls_progress_applied(p);
 }
 
@@ -63,7 +65,7 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
 
 static void count_start(struct ls_provider *p, const struct ls_item *item, bool waited)
 {
-    int64_t at = ls_monitor_position(&p->apply);
+    int64_t at = ls_monitor_position(&p->apply_order);
     struct ls_counters *c = &p->counters;
 
     atomic_fetch_add_explicit(&c->applies, 1, memory_order_relaxed);
@@ -92,9 +94,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->writer = item->origin;
     r->incarnation = item->incarnation;
     r->statement = isolated;
-    r->again = isolated && item->seqno <= p->again_upto;
+    r->again = isolated && item->seqno <= p->apply->reapply_upto;
     ls_mutex_lock(&p->lock);
-    meta.gtid.uuid = ls_uuid_to_wsrep(&p->group);
+    meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);
     meta.gtid.seqno = item->seqno;
     meta.stid.node = ls_uuid_to_wsrep(&item->origin);
@@ -103,11 +105,11 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.depends_on = item->depends_on;
     if (isolated) {
         struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta.gtid.uuid), item->seqno};
-        ls_saved_state_mark_ddl(p->saved, &ddl, NULL);
+        ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
         r->marked = true;
     }
     void *replacing = NULL;
-    if (!isolated && item->seqno <= p->again_upto) {
+    if (!isolated && item->seqno <= p->apply->reapply_upto) {
         size_t size;
         replacing = ls_ctas_replacing(data.ptr, data.len, &size);
         data = replacing != NULL ? (wsrep_buf_t){replacing, size} : data;
@@ -116,7 +118,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     bool ok =
         p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
     free(replacing);
-    if (atomic_load(&p->half) && item->seqno >= p->half_upto) {
+    if (atomic_load(&p->data.ddl_interrupted) && item->seqno >= p->data.ddl_seqno) {
         ls_node_settle_ddl(p);
     }
     return ok;
@@ -140,14 +142,14 @@ enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, i
     struct ls_item item;
     enum ls_rc rc;
 
-    while ((rc = ls_monitor_wait(&p->apply, seqno, deadline_us, is_handed, &w)) ==
+    while ((rc = ls_monitor_wait(&p->apply_order, seqno, deadline_us, is_handed, &w)) ==
            LS_E_INTERRUPTED) {
         if (ls_queue_take_handed(&p->queue, seqno, &item)) {
             wsrep_bool_t exit_loop = false;
             ls_apply_item(p, recv_ctx, &item, &exit_loop);
             ls_apply_item_done(p, &item);
             if (exit_loop) { /* not in the middle of something else */
-                atomic_fetch_add(&p->exits_owed, 1);
+                atomic_fetch_add(&p->apply->exits_owed, 1);
             }
         }
     }
@@ -166,7 +168,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop)
 {
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE, .seqno = item->seqno};
-    bool waited = ls_monitor_position(&p->apply) < item->depends_on;
+    bool waited = ls_monitor_position(&p->apply_order) < item->depends_on;
 
     ls_apply_wait(p, recv_ctx, item->depends_on, -1);
     if (is_superseded(p, item)) {
@@ -175,14 +177,14 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
     count_start(p, item, waited);
     item->pass = item->pass && !ls_votes_skip(p, item->seqno);
-    if (!atomic_load(&p->inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
-        !atomic_load(&p->inconsistent)) { /* else a vote was lost, which has been told */
+    if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
+        !atomic_load(&p->state.inconsistent)) { /* else a vote was lost, which has been told */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the others could apply failed here");
     }
     finish(p, &r);
     if (r.marked) { /* a sync that nobody has to wait for */
-        ls_saved_state_mark_safe(p->saved, NULL);
+        ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -196,7 +198,7 @@ void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_
         bool last = deadline_us >= 0 && deadline_us <= tell_us;
         int64_t until_us = last ? deadline_us : tell_us;
         rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
-                              : ls_monitor_wait(&p->apply, seqno, until_us, ends, p);
+                              : ls_monitor_wait(&p->apply_order, seqno, until_us, ends, p);
         if (last) {
             break;
         }
@@ -205,7 +207,7 @@ void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_
                 "Write-sets up to %lld are to be applied %s; it has those up to %lld. If that does "
                 "not move, look for a client that holds tables (LOCK TABLES, FLUSH TABLES WITH "
                 "READ LOCK)",
-                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply));
+                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply_order));
         }
     }
 }

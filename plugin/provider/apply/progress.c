@@ -1,6 +1,7 @@
 /* Applied positions feed the commit cut and votes; the queue length feeds flow control. */
 #include "plugin/provider/apply/progress.h"
 
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
@@ -10,13 +11,13 @@ static void report_applied(struct ls_provider *p, struct ls_engine *e)
     int64_t position;
 
     do {
-        if (atomic_load(&p->inconsistent)) {
+        if (atomic_load(&p->state.inconsistent)) {
             return; /* numbers pass, but nothing is applied any more */
         }
-        position = ls_monitor_position(&p->apply);
-        ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply));
+        position = ls_monitor_position(&p->apply_order);
+        ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply_order));
         ls_engine_applied_to(e, position);
-    } while (position != ls_monitor_position(&p->apply));
+    } while (position != ls_monitor_position(&p->apply_order));
 }
 
 void ls_progress_applied(struct ls_provider *p)

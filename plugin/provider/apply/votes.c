@@ -3,6 +3,8 @@
  * Without a vote, one node with a different table could make all other nodes leave. */
 #include "plugin/provider/apply/votes.h"
 
+#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -22,25 +24,15 @@
 #define ASKED_AT_ONCE 8
 #define LOOKS_TO_ASK 5 /* one in so many asks again */
 
-void ls_votes_init(struct ls_votes *v)
-{
-    atomic_store(&v->next, INT64_MAX);
-}
-
-void ls_votes_destroy(struct ls_votes *v)
-{
-    free(v->held);
-}
-
 void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
 {
     ls_mutex_lock(&p->lock);
-    p->votes.before = ls_monitor_position(&p->apply);
-    p->votes.by = p->self;
-    p->votes.known_upto = known_upto;
-    p->votes.forgotten_upto = 0;
-    p->votes.count = 0; /* what still matters is in the log, and comes again */
-    atomic_store(&p->votes.next, INT64_MAX);
+    p->apply->votes.before = ls_monitor_position(&p->apply_order);
+    p->apply->votes.by = p->cluster.self;
+    p->apply->votes.known_upto = known_upto;
+    p->apply->votes.forgotten_upto = 0;
+    p->apply->votes.count = 0; /* what still matters is in the log, and comes again */
+    atomic_store(&p->apply->votes.next, INT64_MAX);
     ls_mutex_unlock(&p->lock);
 }
 
@@ -48,9 +40,9 @@ void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uu
                      uint64_t index)
 {
     ls_mutex_lock(&p->lock);
-    p->votes.before = position;
-    p->votes.by = *donor;
-    p->votes.known_upto = index;
+    p->apply->votes.before = position;
+    p->apply->votes.by = *donor;
+    p->apply->votes.known_upto = index;
     ls_mutex_unlock(&p->lock);
 }
 
@@ -58,9 +50,9 @@ void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uu
 
 static struct ls_voting *find(struct ls_provider *p, int64_t seqno)
 {
-    for (size_t i = 0; i < p->votes.count; i++) {
-        if (p->votes.held[i].ballot.seqno == seqno) {
-            return &p->votes.held[i];
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        if (p->apply->votes.held[i].ballot.seqno == seqno) {
+            return &p->apply->votes.held[i];
         }
     }
     return NULL;
@@ -74,7 +66,7 @@ static bool is_over(const struct ls_voting *v)
 /* In the place of the oldest one that is over, when there are many; else there is room made. */
 static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_votes *all = &p->votes;
+    struct ls_votes *all = &p->apply->votes;
     struct ls_voting *v = NULL;
 
     for (size_t i = 0; all->count >= KEPT && i < all->count; i++) {
@@ -118,16 +110,16 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     if (v->failed) {
         return v->own;
     }
-    if (v->ballot.seqno <= p->votes.before) {
-        ls_ballot_get(&v->ballot, &p->votes.by, &said);
+    if (v->ballot.seqno <= p->apply->votes.before) {
+        ls_ballot_get(&v->ballot, &p->apply->votes.by, &said);
     }
     return said;
 }
 
 static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
 {
-    bool known =
-        !v->failed && v->ballot.seqno <= p->votes.before && v->result_index <= p->votes.known_upto;
+    bool known = !v->failed && v->ballot.seqno <= p->apply->votes.before &&
+                 v->result_index <= p->apply->votes.known_upto;
 
     return !known && own_value(p, v) != v->result;
 }
@@ -135,21 +127,21 @@ static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
 static bool is_asked(const struct ls_provider *p, const struct ls_voting *v)
 {
     return !v->decided && !v->answered && !v->awaited && v->ballot.count > 0 &&
-           !ls_ballot_get(&v->ballot, &p->self, NULL);
+           !ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
 }
 
 static void note_next(struct ls_provider *p)
 {
     int64_t next = INT64_MAX;
 
-    for (size_t i = 0; i < p->votes.count; i++) {
-        const struct ls_voting *v = &p->votes.held[i];
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        const struct ls_voting *v = &p->apply->votes.held[i];
         if ((is_asked(p, v) || (v->decided && !v->judged && !v->awaited)) &&
             v->ballot.seqno < next) {
             next = v->ballot.seqno;
         }
     }
-    atomic_store(&p->votes.next, next);
+    atomic_store(&p->apply->votes.next, next);
 }
 
 /* ---- */
@@ -175,7 +167,7 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
     bool outvoted = false;
 
     ls_mutex_lock(&p->lock);
-    struct ls_voting *v = find(p, atomic_load(&p->votes.next));
+    struct ls_voting *v = find(p, atomic_load(&p->apply->votes.next));
     if (v != NULL && v->ballot.seqno <= applied) {
         own.seqno = v->ballot.seqno;
         own.value = own_value(p, v);
@@ -198,9 +190,10 @@ void ls_votes_applied(struct ls_provider *p)
 {
     /* The position has moved, or `next` has: of two threads one sees both. */
     atomic_thread_fence(memory_order_seq_cst);
-    while (atomic_load_explicit(&p->votes.next, memory_order_relaxed) <=
-               ls_monitor_position(&p->apply) &&
-           !atomic_load(&p->inconsistent) && look_at_one(p, ls_monitor_position(&p->apply))) {
+    while (atomic_load_explicit(&p->apply->votes.next, memory_order_relaxed) <=
+               ls_monitor_position(&p->apply_order) &&
+           !atomic_load(&p->state.inconsistent) &&
+           look_at_one(p, ls_monitor_position(&p->apply_order))) {
     }
 }
 
@@ -210,14 +203,14 @@ void ls_votes_applied(struct ls_provider *p)
 static void tell(const struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
                  bool first)
 {
-    int at_index = ls_config_index_of(&p->config, &e->sub.origin);
-    struct ls_gtid at = {.uuid = p->group, .seqno = v->seqno};
+    int at_index = ls_config_index_of(&p->cluster.config, &e->sub.origin);
+    struct ls_gtid at = {.uuid = p->cluster.group, .seqno = v->seqno};
     char gtid[LS_GTID_STR_SIZE], value[32] = "success";
 
     if (v->value != LS_VOTE_SUCCESS) {
         snprintf(value, sizeof(value), "error %016llx", (unsigned long long)v->value);
     }
-    if (e->index <= p->votes.known_upto) {
+    if (e->index <= p->apply->votes.known_upto) {
         return; /* an earlier process has told it */
     }
     if (v->is_result) {
@@ -226,7 +219,7 @@ static void tell(const struct ls_provider *p, const struct ls_entry *e, const st
         return;
     }
     ls_info("Member %d(%s) %s vote on %s,%016llx: %s", at_index,
-            at_index >= 0 ? p->config.members[at_index].name : "that has left",
+            at_index >= 0 ? p->cluster.config.members[at_index].name : "that has left",
             first ? "initiates" : "responds to", ls_gtid_format(&at, gtid),
             (unsigned long long)v->value, value);
 }
@@ -236,7 +229,7 @@ static void tell(const struct ls_provider *p, const struct ls_entry *e, const st
  * held. */
 static void count_silent_writer(struct ls_provider *p, struct ls_voting *v)
 {
-    const struct ls_member *m = ls_config_find(&p->config, &v->writer);
+    const struct ls_member *m = ls_config_find(&p->cluster.config, &v->writer);
 
     if (m != NULL && m->state != LS_NODE_SYNCED) {
         ls_ballot_add(&v->ballot, &v->writer, LS_VOTE_SUCCESS);
@@ -246,7 +239,7 @@ static void count_silent_writer(struct ls_provider *p, struct ls_voting *v)
 /* Who wrote the rows has not voted, and will: or it is gone soon, and counts as having them. */
 static bool writer_is_awaited(const struct ls_provider *p, const struct ls_voting *v)
 {
-    const struct ls_member *m = ls_config_find(&p->config, &v->writer);
+    const struct ls_member *m = ls_config_find(&p->cluster.config, &v->writer);
 
     return m != NULL && m->state == LS_NODE_SYNCED && !ls_ballot_get(&v->ballot, &v->writer, NULL);
 }
@@ -257,7 +250,8 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
                       const struct ls_vote *vote, struct ls_vote *result)
 {
     bool again = ls_ballot_get(&v->ballot, &e->sub.origin, NULL);
-    bool past = e->index < p->known_upto; /* it will be asked again, if there is no result */
+    bool past =
+        e->index < p->cluster.known_upto; /* it will be asked again, if there is no result */
 
     if (!again) {
         tell(p, e, vote, v->ballot.count == 0);
@@ -269,7 +263,7 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     v->answered = past || (v->answered && !again);
     *result = (struct ls_vote){.is_result = true, .seqno = vote->seqno, .value = v->result};
     if (past || v->decided) {
-        return !past && again && !ls_uuid_equal(&e->sub.origin, &p->self);
+        return !past && again && !ls_uuid_equal(&e->sub.origin, &p->cluster.self);
     }
     bool late = ls_clock_us() - v->since_us > LATE_US;
     if (late) {
@@ -277,7 +271,7 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     }
     /* Without those who do not answer, an error is for them to find certain who have it: they know
      * whose rows these are. */
-    return ls_ballot_decide(&v->ballot, &p->config, p->settings.vote_policy, late,
+    return ls_ballot_decide(&v->ballot, &p->cluster.config, p->settings.vote_policy, late,
                             &result->value) &&
            (!late || result->value == LS_VOTE_SUCCESS ||
             (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v)));
@@ -315,7 +309,7 @@ void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
 
 bool ls_votes_skip(struct ls_provider *p, int64_t seqno)
 {
-    if (atomic_load(&p->votes.next) > seqno) {
+    if (atomic_load(&p->apply->votes.next) > seqno) {
         return false;
     }
     ls_mutex_lock(&p->lock);
@@ -338,7 +332,8 @@ bool ls_votes_skip(struct ls_provider *p, int64_t seqno)
 /* An error that this node has, or its earlier process had, and that nobody has decided on. */
 static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
 {
-    bool earlier = ls_uuid_equal(&p->votes.by, &p->self) && v->ballot.seqno <= p->votes.before;
+    bool earlier = ls_uuid_equal(&p->apply->votes.by, &p->cluster.self) &&
+                   v->ballot.seqno <= p->apply->votes.before;
 
     return !v->decided && (v->asks || earlier) && own_value(p, v) != LS_VOTE_SUCCESS;
 }
@@ -348,13 +343,13 @@ static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
 void ls_votes_ask_again(struct ls_provider *p)
 {
     struct ls_vote open[ASKED_AT_ONCE];
-    struct ls_engine *e = atomic_load(&p->engine);
+    struct ls_engine *e = atomic_load(&p->link.engine);
     size_t count = 0;
 
     ls_mutex_lock(&p->lock);
-    bool in = atomic_load(&p->phase) >= LS_PHASE_PRIMARY;
-    for (size_t i = 0; in && count < ASKED_AT_ONCE && i < p->votes.count; i++) {
-        struct ls_voting *v = &p->votes.held[i];
+    bool in = atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY;
+    for (size_t i = 0; in && count < ASKED_AT_ONCE && i < p->apply->votes.count; i++) {
+        struct ls_voting *v = &p->apply->votes.held[i];
         if (!needs_result(p, v)) {
             continue;
         }
@@ -376,11 +371,11 @@ bool ls_votes_left_open(struct ls_provider *p)
     bool open = false, unsaid = false;
 
     ls_mutex_lock(&p->lock);
-    for (size_t i = 0; i < p->votes.count; i++) {
-        const struct ls_voting *v = &p->votes.held[i];
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        const struct ls_voting *v = &p->apply->votes.held[i];
         if (needs_result(p, v)) {
             open = true;
-            unsaid = unsaid || !ls_ballot_get(&v->ballot, &p->self, NULL);
+            unsaid = unsaid || !ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
         }
     }
     ls_mutex_unlock(&p->lock);
@@ -397,9 +392,9 @@ static bool await_result(struct ls_provider *p, int64_t seqno)
 
     while (!find(p, seqno)->decided) {
         int64_t now_us = ls_clock_us();
-        bool lost = atomic_load(&p->phase) < LS_PHASE_PRIMARY;
+        bool lost = atomic_load(&p->state.phase) < LS_PHASE_PRIMARY;
         lost_us = !lost ? INT64_MAX : lost_us == INT64_MAX ? now_us : lost_us;
-        if (p->closing || atomic_load(&p->inconsistent) ||
+        if (p->link.closing || atomic_load(&p->state.inconsistent) ||
             (lost && now_us - lost_us > LOST_LIMIT_US)) {
             return false;
         }
@@ -411,7 +406,7 @@ static bool await_result(struct ls_provider *p, int64_t seqno)
 /* One that was started again answers for itself: it may have failed to apply its own. */
 static bool was_restarted(const struct ls_provider *p, const struct ls_failure *f)
 {
-    const struct ls_member *m = ls_config_find(&p->config, &f->writer);
+    const struct ls_member *m = ls_config_find(&p->cluster.config, &f->writer);
 
     return m != NULL && m->incarnation != f->incarnation;
 }
@@ -439,7 +434,7 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     *decided = await_result(p, f->seqno);
     v = find(p, f->seqno);
     /* At a shutdown it stays open: ls_votes_left_open(). */
-    bool accepted = *decided ? v->result == v->own : f->statement || p->closing;
+    bool accepted = *decided ? v->result == v->own : f->statement || p->link.closing;
     v->awaited = false;
     v->judged = *decided;
     note_next(p);
@@ -468,7 +463,7 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     bool decided;
 
     ls_mutex_lock(&p->lock);
-    at.uuid = p->group;
+    at.uuid = p->cluster.group;
     note_error(p, f);
     ls_mutex_unlock(&p->lock);
     if (f->again) { /* which does not speak against what the others have */
@@ -480,10 +475,10 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
         return false;
     }
     ls_info("%s failed here. The members vote on it.", ls_gtid_format(&at, gtid));
-    atomic_fetch_add(&p->votes.awaited, 1);
+    atomic_fetch_add(&p->gate.votes_awaited, 1);
     ls_gate_go_on(p);
     bool accepted = vote_on(p, f, &decided);
-    atomic_fetch_sub(&p->votes.awaited, 1);
+    atomic_fetch_sub(&p->gate.votes_awaited, 1);
     ls_gate_look_again(p);
     if (accepted) {
         ls_info("%s: %s", gtid,

@@ -1,43 +1,13 @@
-/* The votes in flight on this node. ballot.h has the rules. */
+/* Puts failed write-sets to the vote and acts on the result. ballot.h has the rules. */
 #ifndef LS_PROVIDER_APPLY_VOTES_H
 #define LS_PROVIDER_APPLY_VOTES_H
 
-#include "plugin/provider/apply/ballot.h"
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/uuid.h"
 
 #include <stdatomic.h>
-#include <stddef.h>
-
-struct ls_voting {
-    struct ls_ballot ballot;
-    int64_t since_us; /* when it was first heard of */
-    bool failed;      /* `own` is its error here; else it is not applied yet, or had none */
-    uint64_t own;
-    struct ls_uuid writer; /* of what failed here */
-    bool asks;             /* and that needs a result */
-    uint32_t looks;        /* of ls_votes_ask_again() at it */
-    bool awaited;          /* for which a thread waits */
-    bool answered;         /* the log may have our vote soon */
-    bool decided;
-    uint64_t result;
-    uint64_t result_index; /* where the log has it */
-    bool judged;           /* what came of it here was compared with the result */
-};
-
-/* Guarded by the provider's `lock`, but for the atomics. */
-struct ls_votes {
-    _Atomic int64_t next; /* the lowest seqno that is to be looked at once it is applied here:
-                             somebody asks, or there is a result; INT64_MAX: none */
-    _Atomic int awaited;  /* threads that wait for a result */
-    /* What is at or below `before` was applied by an earlier process, or is in a copy. What came of
-     * it is what this member has said, if anything. It knew the results up to this index. */
-    int64_t before;
-    struct ls_uuid by;
-    uint64_t known_upto;
-    int64_t forgotten_upto; /* what came of some of them here is not known any more */
-    struct ls_voting *held; /* in no order */
-    size_t count, room;
-};
+#include <stdbool.h>
+#include <stdint.h>
 
 struct ls_entry;
 struct ls_provider;
@@ -51,8 +21,6 @@ struct ls_failure {
     bool again;            /* it may have run here before, and fail for that alone */
 };
 
-void ls_votes_init(struct ls_votes *v);
-void ls_votes_destroy(struct ls_votes *v);
 /* At each connection: what is applied so far counts as done by an earlier process, which knew the
  * log up to this index. */
 void ls_votes_start(struct ls_provider *p, uint64_t known_upto);

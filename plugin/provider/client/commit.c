@@ -4,6 +4,10 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/client/backoff.h"
+#include "plugin/provider/client/conflicts.h"
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
@@ -37,12 +41,12 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
-        trx = ls_trx_find(&p->trxs, handle->trx_id);
+        trx = ls_trx_find(&p->client->trxs, handle->trx_id);
     }
     if (trx == NULL) {
-        trx = ls_trx_create(&p->trxs, handle->trx_id);
+        trx = ls_trx_create(&p->client->trxs, handle->trx_id);
         if (trx != NULL) {
-            ls_ws_set_max_size(trx->builder, atomic_load(&p->max_ws_size));
+            ls_ws_set_max_size(trx->builder, atomic_load(&p->client->max_ws_size));
         }
     }
     handle->opaque = trx;
@@ -111,7 +115,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         return WSREP_BF_ABORT;
     case LS_TRX_FAILED:
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_conflicts_add(&p->conflicts, ls_trx_conflict_table(trx));
+        ls_conflicts_add(&p->client->conflicts, ls_trx_conflict_table(trx));
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_TRX_FAIL;
     case LS_TRX_LOST:
@@ -137,10 +141,10 @@ static bool is_whole(uint32_t flags)
 static wsrep_status_t refuse_fragment(struct ls_provider *p)
 {
     int64_t now_us = ls_clock_us();
-    int64_t due_us = atomic_load(&p->fragment_told_us);
+    int64_t due_us = atomic_load(&p->client->fragment_log_us);
 
-    if (now_us >= due_us &&
-        atomic_compare_exchange_strong(&p->fragment_told_us, &due_us, now_us + FRAGMENT_TELL_US)) {
+    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
+                                                           now_us + FRAGMENT_TELL_US)) {
         ls_error_log(
             "Streaming replication is not supported by this version: set "
             "wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF. The transaction "
@@ -157,7 +161,7 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
 
     ls_submit_clear_meta(meta);
     if (trx == NULL) {
-        trx = ls_trx_find(&p->trxs, handle->trx_id);
+        trx = ls_trx_find(&p->client->trxs, handle->trx_id);
         handle->opaque = trx;
     }
     if (trx == NULL) {
@@ -172,7 +176,7 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
                                               : ls_rc_name(trx->append_rc));
         return status_of_append(trx->append_rc);
     }
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return WSREP_NODE_FAIL;
     }
     if (!ls_state_accepts_commits(p)) {
@@ -213,7 +217,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     wsrep_status_t rc = WSREP_OK;
 
     ls_server_wait_begin();
-    ls_monitor_wait(&p->commit, trx->seqno - 1, -1, must_replay, trx);
+    ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_replay, trx);
     ls_server_wait_end();
     ls_mutex_lock(&trx->lock);
     switch (trx->state) {
@@ -268,9 +272,9 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
     ls_trx_move(trx, rolled_back ? LS_TRX_ROLLED_BACK : LS_TRX_COMMITTED);
     trx->retired = rolled_back;
     ls_mutex_unlock(&trx->lock);
-    trx->awaited = ls_monitor_pass(&p->commit, trx->seqno);
+    trx->awaited = ls_monitor_pass(&p->commit_order, trx->seqno);
     if (rolled_back) { /* nothing of it will become visible */
-        ls_monitor_pass(&p->apply, trx->seqno);
+        ls_monitor_pass(&p->apply_order, trx->seqno);
         ls_progress_applied(p);
     }
     return failed ? WSREP_NODE_FAIL : WSREP_OK;
@@ -286,7 +290,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         return WSREP_TRX_MISSING;
     }
     int64_t seqno = meta->gtid.seqno;
-    int64_t at = ls_monitor_position(&p->commit);
+    int64_t at = ls_monitor_position(&p->commit_order);
     atomic_fetch_add(&p->counters.commit_enters, 1);
     if (seqno > at) {
         atomic_fetch_add(&p->counters.commit_window_sum, (uint64_t)(seqno - at));
@@ -296,7 +300,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
-    ls_monitor_wait(&p->commit, r->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
     return WSREP_OK;
 }
 
@@ -328,7 +332,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
         rc = ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;
-    ls_monitor_pass(&p->commit, r->seqno);
+    ls_monitor_pass(&p->commit_order, r->seqno);
     return rc;
 }
 
@@ -340,8 +344,8 @@ static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
         trx->state == LS_TRX_REPLAYING || trx->state == LS_TRX_COMMITTING) {
         ls_fatal_diverge(p, "the server gave up a transaction that the others commit");
     }
-    ls_monitor_pass(&p->commit, trx->seqno);
-    ls_monitor_pass(&p->apply, trx->seqno);
+    ls_monitor_pass(&p->commit_order, trx->seqno);
+    ls_monitor_pass(&p->apply_order, trx->seqno);
 }
 
 /* The next one in the order is awake, and all behind it wait for it to commit, which takes some 10
@@ -376,10 +380,11 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     bool committed = trx->state == LS_TRX_COMMITTED;
     bool lost = has_lost(trx);
     ls_mutex_unlock(&trx->lock);
-    int64_t wait_us = committed || lost ? ls_backoff_count(&p->backoff, lost, ls_clock_us()) : 0;
+    int64_t wait_us =
+        committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
-        ls_monitor_pass(&p->apply, trx->seqno);
+        ls_monitor_pass(&p->apply_order, trx->seqno);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
         if (trx->awaited) {
             let_next_commit();
@@ -388,7 +393,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         pass_given_up(p, trx);
         ls_progress_applied(p);
     }
-    ls_trx_remove(&p->trxs, trx);
+    ls_trx_remove(&p->client->trxs, trx);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */
         ls_server_wait_begin();
         ls_thread_sleep(wait_us);
@@ -453,8 +458,8 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         return WSREP_NODE_FAIL;
     }
     atomic_fetch_add(&p->counters.local_replays, 1);
-    ls_monitor_wait(&p->commit, trx->seqno - 1, -1, NULL, NULL);
-    ls_monitor_wait(&p->apply, trx->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->apply_order, trx->seqno - 1, -1, NULL, NULL);
     wsrep_status_t rc = replay_entry(p, trx, trx_ctx);
     if (rc == WSREP_OK && trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
@@ -488,7 +493,7 @@ static void abort_one(struct ls_trx *trx, void *arg)
     call->victim_seqno = trx->seqno;
     call->sent = call->action == LS_ABORT_DONE && trx->state == LS_TRX_SENT;
     if (call->sent) {
-        atomic_fetch_add(&call->p->victims, 1);
+        atomic_fetch_add(&call->p->gate.victims, 1);
     }
     ls_mutex_unlock(&trx->lock);
 }
@@ -502,7 +507,7 @@ wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seq
                               .victim_seqno = WSREP_SEQNO_UNDEFINED,
                               .action = LS_ABORT_DONE};
 
-    ls_trx_with(&p->trxs, victim, abort_one, &call);
+    ls_trx_with(&p->client->trxs, victim, abort_one, &call);
     *victim_seqno = call.victim_seqno;
     if (call.action == LS_ABORT_KICK_SUBMIT) {
         struct ls_engine *e = ls_node_use_engine(p);
@@ -511,7 +516,7 @@ wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seq
             ls_node_drop_engine(p);
         }
     } else if (call.action == LS_ABORT_KICK_COMMIT) {
-        ls_monitor_kick(&p->commit, call.victim_seqno - 1);
+        ls_monitor_kick(&p->commit_order, call.victim_seqno - 1);
     } else if (call.sent) {
         ls_gate_go_on(p);
     }

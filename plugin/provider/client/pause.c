@@ -3,6 +3,7 @@
 #include "plugin/provider/client/pause.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -13,17 +14,18 @@
 static bool ends_wait(void *arg)
 {
     struct ls_provider *p = arg;
-    return atomic_load(&p->went_on) || atomic_load(&p->phase) == LS_PHASE_CLOSED;
+    return atomic_load(&p->gate.went_on) || atomic_load(&p->state.phase) == LS_PHASE_CLOSED;
 }
 
 /* The last seqno that was delivered before the delivery thread stood still. */
 static int64_t wait_standing(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while (p->paused && p->delivery_running && !p->left && !p->closing && !p->standing) {
+    while (p->gate.paused && p->delivery->running && !p->link.left && !p->link.closing &&
+           !p->gate.parked) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    atomic_store(&p->went_on, false);
+    atomic_store(&p->gate.went_on, false);
     ls_mutex_unlock(&p->lock);
     return atomic_load(&p->delivered_seqno);
 }
@@ -33,9 +35,9 @@ static int64_t wait_standing(struct ls_provider *p)
 static bool is_drained(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool drained = !atomic_load(&p->went_on);
+    bool drained = !atomic_load(&p->gate.went_on);
     if (drained) {
-        p->draining = false;
+        p->gate.draining = false;
     }
     ls_mutex_unlock(&p->lock);
     return drained;
@@ -47,8 +49,8 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->paused = true;
-    p->draining = true;
+    p->gate.paused = true;
+    p->gate.draining = true;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
@@ -59,7 +61,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
         int64_t upto = wait_standing(p);
         ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this server can stand still");
     } while (!is_drained(p));
-    int64_t seqno = ls_monitor_position(&p->apply);
+    int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
     /* The server takes exactly -1 for a failure: a node without position has nothing to hold. */
     return seqno < 0 ? 0 : seqno;
@@ -70,8 +72,8 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
     struct ls_provider *p = ls_node_of(self);
 
     ls_mutex_lock(&p->lock);
-    bool was = p->paused;
-    p->paused = false;
+    bool was = p->gate.paused;
+    p->gate.paused = false;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (was) {
@@ -86,14 +88,14 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
 static void give_up_desync(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    if (p->desyncs > 0) { /* the loss of the component has taken it back already */
-        p->desyncs--;
+    if (p->state.desyncs > 0) { /* the loss of the component has taken it back already */
+        p->state.desyncs--;
     }
-    bool back = atomic_load(&p->phase) >= LS_PHASE_JOINED && p->desyncs == 0 && p->donations == 0 &&
-                !p->lag.out;
+    bool back = atomic_load(&p->state.phase) >= LS_PHASE_JOINED && p->state.desyncs == 0 &&
+                p->state.donations == 0 && !p->state.lag.out;
     ls_mutex_unlock(&p->lock);
     if (back) {
-        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply));
+        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
     }
 }
 
@@ -104,11 +106,11 @@ static wsrep_status_t wait_for_donor_phase(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     int64_t deadline_us = ls_clock_us() + p->settings.causal_read_timeout_us;
-    while (in_time && atomic_load(&p->phase) != LS_PHASE_DONOR &&
-           atomic_load(&p->phase) >= LS_PHASE_JOINED && !p->closing) {
+    while (in_time && atomic_load(&p->state.phase) != LS_PHASE_DONOR &&
+           atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !p->link.closing) {
         in_time = ls_cond_wait_until(&p->changed, &p->lock, deadline_us);
     }
-    bool ok = atomic_load(&p->phase) == LS_PHASE_DONOR;
+    bool ok = atomic_load(&p->state.phase) == LS_PHASE_DONOR;
     ls_mutex_unlock(&p->lock);
     if (!ok) {
         give_up_desync(p);
@@ -124,12 +126,12 @@ wsrep_status_t ls_pause_desync(wsrep_t *self)
         return WSREP_CONN_FAIL;
     }
     ls_mutex_lock(&p->lock);
-    bool first = p->desyncs++ == 0;
+    bool first = p->state.desyncs++ == 0;
     ls_mutex_unlock(&p->lock);
     if (first &&
-        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply)) != LS_OK) {
+        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply_order)) != LS_OK) {
         ls_mutex_lock(&p->lock);
-        p->desyncs -= p->desyncs > 0;
+        p->state.desyncs -= p->state.desyncs > 0;
         ls_mutex_unlock(&p->lock);
         return WSREP_CONN_FAIL;
     }
@@ -142,10 +144,10 @@ wsrep_status_t ls_pause_resync(wsrep_t *self)
 
     ls_mutex_lock(&p->lock);
     /* The desync before it may have failed, or the component been lost since (trap 28). */
-    bool last = p->desyncs > 0 && --p->desyncs == 0 && p->donations == 0;
+    bool last = p->state.desyncs > 0 && --p->state.desyncs == 0 && p->state.donations == 0;
     ls_mutex_unlock(&p->lock);
     if (last) {
-        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply));
+        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
     }
     return WSREP_OK;
 }

@@ -11,7 +11,7 @@
 #define KEY_PARTS_MAX 16
 #define ROW_KEY_PARTS 3 /* database, table, row */
 
-/* The row's key without the spaces in it, see blanks.h. */
+/* The row's key without the spaces in it, see pad_space.h. */
 static enum ls_rc add_without_blanks(struct ls_ws_builder *b, struct ls_piece *parts,
                                      enum ls_key_type type)
 {
@@ -68,9 +68,9 @@ static void before_send(struct ls_submission *s)
     struct ls_trx *trx = s->user;
     struct ls_provider *p = trx->provider;
 
-    int64_t seen = ls_pending_add(&p->pending, trx, &p->apply);
-    if (atomic_load(&p->inconsistent)) { /* numbers pass, and nothing is applied any more */
-        seen = LS_WS_NOTHING_SEEN;       /* so it fails on all nodes */
+    int64_t seen = ls_pending_add(&p->pending, trx, &p->apply_order);
+    if (atomic_load(&p->state.inconsistent)) { /* numbers pass, and nothing is applied any more */
+        seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
     ls_ws_patch_last_seen(trx->builder, seen);
     ls_mutex_lock(&trx->lock);
@@ -79,7 +79,7 @@ static void before_send(struct ls_submission *s)
     atomic_fetch_sub(&p->counters.send_now, 1);
     bool victim = trx->aborted; /* too late to be taken back */
     if (victim) {
-        atomic_fetch_add(&p->victims, 1);
+        atomic_fetch_add(&p->gate.victims, 1);
     }
     ls_mutex_unlock(&trx->lock);
     if (victim) {
@@ -103,7 +103,7 @@ static void rejected(struct ls_submission *s, enum ls_rc rc)
     ls_mutex_lock(&trx->lock);
     bool victim = trx->state == LS_TRX_SENT && trx->aborted;
     if (victim) {
-        atomic_fetch_sub(&p->victims, 1);
+        atomic_fetch_sub(&p->gate.victims, 1);
     }
     ls_trx_move(trx, rc == LS_E_UNKNOWN ? LS_TRX_LOST : LS_TRX_ABORTED);
     ls_cond_signal(&trx->cond);
@@ -245,8 +245,8 @@ void ls_submit_fill_meta(struct ls_provider *p, const struct ls_trx *trx, uint64
                          wsrep_trx_meta_t *meta)
 {
     ls_mutex_lock(&p->lock);
-    meta->gtid.uuid = ls_uuid_to_wsrep(&p->group);
-    meta->stid.node = ls_uuid_to_wsrep(&p->self);
+    meta->gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);
+    meta->stid.node = ls_uuid_to_wsrep(&p->cluster.self);
     ls_mutex_unlock(&p->lock);
     meta->gtid.seqno = trx->seqno;
     meta->stid.trx = trx_id;

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/context.h"
 
 #include "wsrep/os/clock.h"
 
@@ -13,12 +14,12 @@
 wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
 {
     struct ls_provider *p = ls_node_of(self);
-    int64_t shown = atomic_load(&p->shown_position);
+    int64_t shown = atomic_load(&p->recv->shown_position);
 
     ls_mutex_lock(&p->lock);
-    gtid->uuid = ls_uuid_to_wsrep(&p->group);
+    gtid->uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);
-    gtid->seqno = shown >= -1 ? shown : ls_monitor_position(&p->apply);
+    gtid->seqno = shown >= -1 ? shown : ls_monitor_position(&p->apply_order);
     if (gtid->seqno < 0) {
         memset(gtid, 0, sizeof(*gtid));
         gtid->seqno = WSREP_SEQNO_UNDEFINED;
@@ -65,9 +66,9 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
     int64_t deadline_us = ls_clock_us() + timeout_us;
     enum ls_rc rc = causal_point(p, deadline_us, &seqno);
     if (rc == LS_OK) {
-        rc = ls_monitor_wait(&p->apply, seqno, deadline_us, NULL, NULL);
+        rc = ls_monitor_wait(&p->apply_order, seqno, deadline_us, NULL, NULL);
     }
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return WSREP_CONN_FAIL; /* numbers pass, but nothing is applied any more */
     }
     return rc == LS_OK ? WSREP_OK : rc == LS_E_TIMEOUT ? WSREP_TRX_MISSING : WSREP_CONN_FAIL;
@@ -80,14 +81,14 @@ static wsrep_status_t wait_upto(struct ls_provider *p, const wsrep_gtid_t *upto,
     struct ls_uuid uuid = ls_uuid_from_wsrep(&upto->uuid);
 
     ls_mutex_lock(&p->lock);
-    bool same = ls_uuid_equal(&uuid, &p->group);
+    bool same = ls_uuid_equal(&uuid, &p->cluster.group);
     ls_mutex_unlock(&p->lock);
     if (!same) {
         return WSREP_TRX_MISSING;
     }
     int64_t deadline_us =
         timeout_s < 0 || timeout_s == INT_MAX ? -1 : ls_clock_us() + (int64_t)timeout_s * 1000000;
-    enum ls_rc rc = ls_monitor_wait(&p->apply, upto->seqno, deadline_us, NULL, NULL);
+    enum ls_rc rc = ls_monitor_wait(&p->apply_order, upto->seqno, deadline_us, NULL, NULL);
     return rc == LS_OK ? WSREP_OK : WSREP_TRX_MISSING;
 }
 

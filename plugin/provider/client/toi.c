@@ -2,6 +2,8 @@
 #include "plugin/provider/client/toi.h"
 
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
@@ -18,7 +20,7 @@
 static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const wsrep_key_t *keys,
                         size_t keys_num, const wsrep_buf_t *action, size_t count)
 {
-    ls_ws_set_max_size(toi->builder, atomic_load(&p->max_ws_size));
+    ls_ws_set_max_size(toi->builder, atomic_load(&p->client->max_ws_size));
     enum ls_rc rc = ls_submit_add_keys(toi->builder, keys, keys_num, LS_KEY_EXCLUSIVE);
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = ls_ws_add_data(toi->builder, action[i].ptr, action[i].len, true);
@@ -33,12 +35,12 @@ static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls
 
     if (toi->state == LS_TRX_FAILED) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_monitor_pass(&p->commit, toi->seqno);
-        ls_monitor_pass(&p->apply, toi->seqno);
+        ls_monitor_pass(&p->commit_order, toi->seqno);
+        ls_monitor_pass(&p->apply_order, toi->seqno);
         ls_progress_applied(p);
         rc = WSREP_TRX_FAIL;
     }
-    ls_trx_remove(&p->tois, toi);
+    ls_trx_remove(&p->client->tois, toi);
     return rc;
 }
 
@@ -62,7 +64,7 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
     }
     ls_node_drop_engine(p);
     if (ok) {
-        ls_monitor_kick_all(&p->apply);
+        ls_monitor_kick_all(&p->apply_order);
     }
     return ok;
 }
@@ -75,8 +77,8 @@ static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
     bool handed = false;
 
     ls_server_wait_begin();
-    while (!handed && ls_monitor_wait(&p->apply, toi->seqno - 1, ls_clock_us() + LOOK_US, NULL,
-                                      NULL) == LS_E_TIMEOUT) {
+    while (!handed && ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LOOK_US,
+                                      NULL, NULL) == LS_E_TIMEOUT) {
         handed = ls_server_is_killed() && hand_over(p, toi);
     }
     ls_server_wait_end();
@@ -89,7 +91,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
         ls_info("A statement that changes the schema was ended while it waited for its turn "
                 "(%lld): an applier executes it, as on all nodes",
                 (long long)toi->seqno);
-        ls_trx_remove(&p->tois, toi);
+        ls_trx_remove(&p->client->tois, toi);
         ls_server_tell_handed();
         return WSREP_NOT_ALLOWED;
     }
@@ -98,7 +100,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_mutex_unlock(&toi->lock);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
     struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta->gtid.uuid), toi->seqno};
-    ls_saved_state_mark_ddl(p->saved, &ddl, NULL);
+    ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
     /* The others execute it, whatever was killed here: the server, which protects a statement from
      * KILL from now on, would end one that was killed before, and take its error for one to ignore
      * (wsrep_ignore_apply_errors). */
@@ -121,19 +123,19 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
         ls_error_log("Non-blocking DDL (wsrep_OSU_method=NBO) is not supported by this version.");
         return WSREP_NOT_IMPLEMENTED;
     }
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return WSREP_NODE_FAIL;
     }
     if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
     }
-    if (ls_trx_find(&p->tois, conn) != NULL) {
+    if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
     if (ls_server_refuse_statement()) {
         return WSREP_NOT_ALLOWED;
     }
-    struct ls_trx *toi = ls_trx_create(&p->tois, conn);
+    struct ls_trx *toi = ls_trx_create(&p->client->tois, conn);
     if (toi == NULL) {
         return WSREP_NODE_FAIL;
     }
@@ -151,7 +153,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
 wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
 {
     struct ls_provider *p = ls_node_of(self);
-    struct ls_trx *toi = ls_trx_find(&p->tois, conn);
+    struct ls_trx *toi = ls_trx_find(&p->client->tois, conn);
 
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
@@ -173,10 +175,10 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
-    ls_monitor_pass(&p->commit, toi->seqno);
-    ls_monitor_pass(&p->apply, toi->seqno);
-    ls_saved_state_mark_safe(p->saved, NULL); /* a sync that nobody else has to wait for */
+    ls_monitor_pass(&p->commit_order, toi->seqno);
+    ls_monitor_pass(&p->apply_order, toi->seqno);
+    ls_saved_state_mark_safe(p->data.saved, NULL); /* a sync that nobody else has to wait for */
     ls_progress_committed(p, toi->seqno);
-    ls_trx_remove(&p->tois, toi);
+    ls_trx_remove(&p->client->tois, toi);
     return WSREP_OK;
 }

@@ -3,11 +3,14 @@
 #include "plugin/provider/delivery/delivery.h"
 
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/requests.h"
 
+#include "certification/index/index.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -31,15 +34,15 @@ static bool look_at(const struct ls_entry *e, struct ls_ws_view *view)
 static void certify(struct ls_provider *p, const struct ls_entry *e, const struct ls_ws_view *view,
                     struct ls_cert_result *out)
 {
-    bool known = e->index <= p->known_upto && e->verdict != LS_VERDICT_UNKNOWN;
+    bool known = e->index <= p->cluster.known_upto && e->verdict != LS_VERDICT_UNKNOWN;
 
-    ls_cert_set_optimistic_pa(p->cert, atomic_load(&p->optimistic_pa));
+    ls_cert_set_optimistic_pa(p->delivery->cert, atomic_load(&p->delivery->optimistic_pa));
     if (known) {
-        ls_cert_preload(p->cert, e->seqno, &e->sub.origin, view, e->verdict == LS_VERDICT_PASS,
-                        out);
+        ls_cert_preload(p->delivery->cert, e->seqno, &e->sub.origin, view,
+                        e->verdict == LS_VERDICT_PASS, out);
         out->pass = e->verdict == LS_VERDICT_PASS;
     } else {
-        ls_cert_test(p->cert, e->seqno, &e->sub.origin, view, out);
+        ls_cert_test(p->delivery->cert, e->seqno, &e->sub.origin, view, out);
     }
 }
 
@@ -49,7 +52,7 @@ static void count_certified(struct ls_provider *p, const struct ls_entry *e,
     struct ls_counters *c = &p->counters;
     struct ls_cert_stats stats;
 
-    ls_cert_get_stats(p->cert, &stats);
+    ls_cert_get_stats(p->delivery->cert, &stats);
     atomic_store_explicit(&c->cert_index_size, stats.keys, memory_order_relaxed);
     if (res->pass) {
         atomic_fetch_add(&c->certified, 1);
@@ -94,10 +97,10 @@ static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
 {
     int64_t now_us = ls_clock_us();
 
-    if (now_us < p->overtaken_due_us) {
+    if (now_us < p->delivery->overtaken_log_us) {
         return;
     }
-    p->overtaken_due_us = now_us + OVERTAKEN_TELL_US;
+    p->delivery->overtaken_log_us = now_us + OVERTAKEN_TELL_US;
     ls_warn("a transaction of this node (%u KiB) is rolled back with a deadlock error, though no "
             "other one has changed its rows: %lld write-sets were ordered while it was on its way, "
             "more than are compared. Write it in smaller parts, or when less is written",
@@ -128,7 +131,7 @@ static void decide_own(struct ls_provider *p, struct ls_stream_event *ev,
         trx->conflict_key = position_of(view, &res->why.key);
     }
     if (trx->aborted) {
-        atomic_fetch_sub(&p->victims, 1);
+        atomic_fetch_sub(&p->gate.victims, 1);
     }
     ls_trx_decide(trx, res->pass, ev->entry.seqno, res->depends_on, ev->entry.index);
     ls_mutex_unlock(&trx->lock);
@@ -170,7 +173,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     atomic_store(&p->delivered_writeset, e->seqno);
     if (ev->own != NULL) {
         decide_own(p, ev, &view, &res);
-    } else if (e->seqno > p->unneeded_upto) {
+    } else if (e->seqno > p->delivery->unneeded_upto) {
         queue_foreign(p, ev, &res);
     }
     /* Behind the word to who waits: a verdict that a crash takes is found again. */
@@ -187,7 +190,7 @@ static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
                      (unsigned long long)e->index, err.text);
         return;
     }
-    ls_cert_cut(p->cert, cut);
+    ls_cert_cut(p->delivery->cert, cut);
     atomic_store_explicit(&p->counters.cert_cut, cut, memory_order_relaxed);
 }
 
@@ -195,7 +198,7 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
 {
     const struct ls_entry *e = &ev->entry;
 
-    LS_ASSERT(p->cert != NULL);
+    LS_ASSERT(p->delivery->cert != NULL);
     switch (e->type) {
     case LS_ENTRY_WRITESET:
         deliver_writeset(p, eng, ev);
@@ -266,7 +269,7 @@ static bool pass_over(struct ls_provider *p, struct ls_engine *eng, struct ls_st
 void *ls_delivery_main(void *arg)
 {
     struct ls_provider *p = arg;
-    struct ls_engine *eng = atomic_load(&p->engine); /* outlives this thread */
+    struct ls_engine *eng = atomic_load(&p->link.engine); /* outlives this thread */
     bool more = true, held = false;
 
     while (more) {
@@ -284,7 +287,7 @@ void *ls_delivery_main(void *arg)
         }
     }
     ls_mutex_lock(&p->lock);
-    p->delivery_running = false;
+    p->delivery->running = false;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     return NULL;

@@ -2,11 +2,14 @@
  * and logs each change in the words that Galera's log analysers read. */
 #include "plugin/provider/delivery/membership.h"
 
+#include "plugin/provider/delivery/context.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/transfer/requests.h"
 
+#include "certification/index/index.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 
@@ -15,12 +18,13 @@
 static void take_config(struct ls_provider *p, const struct ls_config *c)
 {
     ls_mutex_lock(&p->lock);
-    p->config = *c;
-    p->group = c->group;
+    p->cluster.config = *c;
+    p->cluster.group = c->group;
     ls_requests_forget(p, NULL);
     ls_requests_check_donor(p, false);
     ls_cond_broadcast(&p->changed);
-    if (atomic_load(&p->phase) == LS_PHASE_OPEN && ls_config_find(c, &p->self) != NULL) {
+    if (atomic_load(&p->state.phase) == LS_PHASE_OPEN &&
+        ls_config_find(c, &p->cluster.self) != NULL) {
         ls_state_shift(p, LS_PHASE_PRIMARY); /* the component is back, with us in it */
     }
     ls_mutex_unlock(&p->lock);
@@ -33,17 +37,17 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     bool past = ls_node_is_past(p, e);
 
     if (!past) {
-        ls_engine_log_gone(&p->config, ev->config);
+        ls_engine_log_gone(&p->cluster.config, ev->config);
         take_config(p, ev->config);
     }
     if ((e->flags & LS_EF_SEQNO) == 0) {
         return; /* promotions, weights: nothing that the server sees (rule 10) */
     }
     if (!past) {
-        ls_engine_log_view(ev->config, &p->self, true);
+        ls_engine_log_view(ev->config, &p->cluster.self, true);
     }
-    ls_cert_view(p->cert, e->seqno);
-    bool in = ls_config_find(ev->config, &p->self) != NULL;
+    ls_cert_view(p->delivery->cert, e->seqno);
+    bool in = ls_config_find(ev->config, &p->cluster.self) != NULL;
     struct ls_item item = {
         .type = LS_ITEM_VIEW,
         .mine = !past && in,
@@ -62,7 +66,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
  * whether the server has to be told that we are synced. */
 static bool follow_own_state(struct ls_provider *p, const struct ls_member_state *s)
 {
-    enum ls_phase phase = (enum ls_phase)atomic_load(&p->phase);
+    enum ls_phase phase = (enum ls_phase)atomic_load(&p->state.phase);
 
     switch (s->state) {
     case LS_NODE_DONOR:
@@ -71,11 +75,11 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
         }
         return false;
     case LS_NODE_JOINED:
-        if (p->losses_met != p->losses) {
+        if (p->recv->losses_met != p->delivery->losses) {
             return false; /* a word of a resync; what came while we were out is not applied yet */
         }
-        p->sync_asked = false;
-        p->lag.out = false;
+        p->state.sync_asked = false;
+        p->state.lag.out = false;
         ls_state_shift(p, LS_PHASE_JOINED);
         return false;
     case LS_NODE_SYNCED:
@@ -96,7 +100,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
     char text[LS_MEMBER_TEXT_SIZE];
     struct ls_transfer *t = ls_requests_find(p, &s->id);
 
-    ls_node_member_text(&p->config, &s->id, text);
+    ls_node_member_text(&p->cluster.config, &s->id, text);
     if (s->state == LS_NODE_SYNCED && m->state != LS_NODE_SYNCED) {
         ls_info("Member %s synced with group.", text);
     } else if (s->state == LS_NODE_DONOR && s->desynced) {
@@ -129,13 +133,13 @@ void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
     if (s.state == LS_NODE_JOINED && !s.desynced && s.seqno < 0) {
         ls_requests_take_failure(p, e->index, &s);
     }
-    struct ls_member *m = (struct ls_member *)ls_config_find(&p->config, &s.id);
+    struct ls_member *m = (struct ls_member *)ls_config_find(&p->cluster.config, &s.id);
     bool counts = !ls_node_is_past(p, e) && m != NULL && m->incarnation == s.incarnation &&
                   ls_node_state_counts(m->state, s.state);
     if (counts) {
         log_state(p, m, &s);
         m->state = s.state;
-        if (ls_uuid_equal(&s.id, &p->self)) {
+        if (ls_uuid_equal(&s.id, &p->cluster.self)) {
             synced = follow_own_state(p, &s);
         }
     }
@@ -156,13 +160,14 @@ void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
 static void start_index(struct ls_provider *p, const struct ls_stream_event *ev, bool continues)
 {
     if (!continues) {
-        ls_cert_destroy(p->cert);
-        p->cert = ls_cert_create(ev->base.seqno, ev->base_cut);
-        LS_ASSERT(p->cert != NULL);
+        ls_cert_destroy(p->delivery->cert);
+        p->delivery->cert = ls_cert_create(ev->base.seqno, ev->base_cut);
+        LS_ASSERT(p->delivery->cert != NULL);
     }
-    p->known_upto = ev->joined.index;
+    p->cluster.known_upto = ev->joined.index;
     /* Right after a start nothing is under way: the database position is the apply order's. */
-    p->unneeded_upto = !continues && ev->from_log ? ls_monitor_position(&p->apply) : -1;
+    p->delivery->unneeded_upto =
+        !continues && ev->from_log ? ls_monitor_position(&p->apply_order) : -1;
 }
 
 void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
@@ -172,7 +177,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     LS_ASSERT(join != NULL && ev->config != NULL);
     join->bootstrap = ev->bootstrap;
     join->from_log = ev->from_log;
-    join->continues = p->cert != NULL && ev->from_log;
+    join->continues = p->delivery->cert != NULL && ev->from_log;
     /* What was ordered behind the last that we have and up to the base is not in the stream. */
     bool missed = !join->continues && ev->base.seqno > atomic_load(&p->delivered_seqno);
     start_index(p, ev, join->continues);
@@ -180,11 +185,11 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->joined = ev->joined;
     join->config = *ev->config;
     ls_mutex_lock(&p->lock);
-    p->config = *ev->config;
-    p->group = ev->config->group;
-    p->joined_seqno = ev->joined.seqno;
-    p->sync_asked = false;
-    p->components++;
+    p->cluster.config = *ev->config;
+    p->cluster.group = ev->config->group;
+    p->cluster.joined_seqno = ev->joined.seqno;
+    p->state.sync_asked = false;
+    p->cluster.components++;
     ls_requests_forget_ended(p);
     ls_requests_check_donor(p, missed);
     ls_state_shift(p, LS_PHASE_PRIMARY);
@@ -198,10 +203,10 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
 void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 {
     LS_ASSERT(ev->config != NULL);
-    ls_engine_log_view(ev->config, &p->self, false);
+    ls_engine_log_view(ev->config, &p->cluster.self, false);
     ls_mutex_lock(&p->lock);
-    p->components++;
-    p->losses++;
+    p->cluster.components++;
+    p->delivery->losses++;
     ls_state_shift(p, LS_PHASE_OPEN);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
@@ -217,16 +222,17 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
         ls_info("Left the group: %s", ev->text);
     }
     ls_mutex_lock(&p->lock);
-    bool failed = ev->failed && p->connected && !p->closing; /* a start or an end tells by itself */
-    bool ends_full = p->ends_full && p->connected;
-    p->failed = failed;
-    p->left = true;
-    p->closing = true;
+    bool failed =
+        ev->failed && p->link.connected && !p->link.closing; /* a start or an end tells by itself */
+    bool ends_full = p->link.ends_full && p->link.connected;
+    p->link.failed = failed;
+    p->link.left = true;
+    p->link.closing = true;
     ls_state_shift(p, LS_PHASE_CLOSED);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
-    ls_monitor_kick_all(&p->commit);
-    ls_monitor_kick_all(&p->apply);
+    ls_monitor_kick_all(&p->commit_order);
+    ls_monitor_kick_all(&p->apply_order);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_FINAL,
                                               .seqno = atomic_load(&p->delivered_seqno)});
     if (failed || ends_full) {

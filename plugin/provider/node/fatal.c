@@ -2,6 +2,7 @@
  * between cannot hide the fault. */
 #include "plugin/provider/node/fatal.h"
 
+#include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/node.h"
 
@@ -22,7 +23,7 @@ static void leave(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->closing = true;
+    p->link.closing = true;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
@@ -35,7 +36,8 @@ static void leave(struct ls_provider *p)
 /* text: what people and the server's suites look for. */
 static void leave_different(struct ls_provider *p, const char *text)
 {
-    ls_saved_state_mark_corrupt(p->saved, NULL); /* before anything else can go wrong (trap 40) */
+    ls_saved_state_mark_corrupt(p->data.saved,
+                                NULL); /* before anything else can go wrong (trap 40) */
     ls_exit_position_forget();
     bool full = ls_engine_disk_is_short(p->server.data_dir);
     ls_error_log(
@@ -45,7 +47,7 @@ static void leave_different(struct ls_provider *p, const char *text)
              : "keeps running alone. Restart the server: it will get the data anew from another "
                "member.");
     ls_mutex_lock(&p->lock);
-    p->ends_full = full;
+    p->link.ends_full = full;
     ls_mutex_unlock(&p->lock);
     leave(p);
 }
@@ -54,11 +56,12 @@ void ls_fatal_diverge(struct ls_provider *p, const char *why)
 {
     char text[512];
 
-    if (!atomic_exchange(&p->inconsistent, true)) {
+    if (!atomic_exchange(&p->state.inconsistent, true)) {
         snprintf(text, sizeof(text),
                  "Inconsistency detected: Inconsistent by consensus on %s:%lld: %s. Leaving "
                  "cluster",
-                 LS_UUID_STR(&p->group), (long long)ls_monitor_position(&p->apply), why);
+                 LS_UUID_STR(&p->cluster.group), (long long)ls_monitor_position(&p->apply_order),
+                 why);
         leave_different(p, text);
     }
 }
@@ -67,13 +70,13 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
 {
     char text[256];
 
-    if (!atomic_exchange(&p->inconsistent, true)) {
+    if (!atomic_exchange(&p->state.inconsistent, true)) {
         snprintf(text, sizeof(text),
                  "Vote %llx%s on %s:%lld is inconsistent with group. Leaving cluster",
                  (unsigned long long)vote, vote == LS_VOTE_SUCCESS ? " (success)" : "",
-                 LS_UUID_STR(&p->group), (long long)seqno);
-        if (!atomic_load(&p->engines_up)) {
-            ls_saved_state_mark_corrupt(p->saved, NULL);
+                 LS_UUID_STR(&p->cluster.group), (long long)seqno);
+        if (!atomic_load(&p->state.storage_up)) {
+            ls_saved_state_mark_corrupt(p->data.saved, NULL);
             ls_fatal_abort(p,
                            text); /* started again it takes a copy, and nobody has to be called */
         }
@@ -83,8 +86,8 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
 
 void ls_fatal_abort(struct ls_provider *p, const char *why)
 {
-    if (!p->untouched) {
-        ls_saved_state_mark_corrupt(p->saved, NULL);
+    if (!p->data.intact) {
+        ls_saved_state_mark_corrupt(p->data.saved, NULL);
     }
     /* People and the server's suites look for these words. */
     ls_logger_write(
@@ -95,7 +98,7 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
     leave(p);
     int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;
     ls_mutex_lock(&p->lock);
-    while (!p->left && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    while (!p->link.left && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
     ls_mutex_unlock(&p->lock);
     ls_process_abort();
@@ -114,7 +117,7 @@ void ls_fatal_end_failed(struct ls_provider *p, const char *why)
     int64_t deadline_us = ls_clock_us() + FINAL_BEFORE_END_US;
 
     ls_mutex_lock(&p->lock);
-    while (p->connected && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    while (p->link.connected && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
     deadline_us = ls_clock_us() + flush_us(p);
     while (ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {

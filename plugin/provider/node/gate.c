@@ -8,8 +8,8 @@
  * needs the votes. `lock` is held. */
 static bool must_go_on(const struct ls_provider *p)
 {
-    return (p->draining || p->dumping) &&
-           (atomic_load(&p->victims) > 0 || atomic_load(&p->votes.awaited) > 0);
+    return (p->gate.draining || p->gate.dumping) &&
+           (atomic_load(&p->gate.victims) > 0 || atomic_load(&p->gate.votes_awaited) > 0);
 }
 
 /* Standing still means that the delivery thread takes no further entry: then nothing new can start
@@ -18,23 +18,23 @@ static bool must_go_on(const struct ls_provider *p)
 bool ls_gate_pass(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while ((p->paused || p->dumping) && !p->closing && !must_go_on(p)) {
-        if (!p->standing) {
-            p->standing = true;
+    while ((p->gate.paused || p->gate.dumping) && !p->link.closing && !must_go_on(p)) {
+        if (!p->gate.parked) {
+            p->gate.parked = true;
             ls_cond_broadcast(&p->changed);
         }
         ls_cond_wait(&p->changed, &p->lock);
     }
-    bool again = p->standing && p->draining && p->paused && !p->closing;
-    bool held = p->closing && !p->draining && (p->paused || p->dumping);
-    p->standing = false;
+    bool again = p->gate.parked && p->gate.draining && p->gate.paused && !p->link.closing;
+    bool held = p->link.closing && !p->gate.draining && (p->gate.paused || p->gate.dumping);
+    p->gate.parked = false;
     if (again) {
-        atomic_store(&p->went_on, true);
+        atomic_store(&p->gate.went_on, true);
     }
     ls_mutex_unlock(&p->lock);
     if (again) { /* pause() waits for what was delivered so far, which is not the last any more */
-        ls_monitor_kick_all(&p->commit);
-        ls_monitor_kick_all(&p->apply);
+        ls_monitor_kick_all(&p->commit_order);
+        ls_monitor_kick_all(&p->apply_order);
     }
     return !held;
 }
@@ -42,7 +42,7 @@ bool ls_gate_pass(struct ls_provider *p)
 void ls_gate_for_dump(struct ls_provider *p, bool on)
 {
     ls_mutex_lock(&p->lock);
-    p->dumping = on;
+    p->gate.dumping = on;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
 }
@@ -50,7 +50,7 @@ void ls_gate_for_dump(struct ls_provider *p, bool on)
 void ls_gate_go_on(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    if (p->paused || p->dumping) {
+    if (p->gate.paused || p->gate.dumping) {
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);

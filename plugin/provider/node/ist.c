@@ -21,30 +21,30 @@ void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
                 (long long)position + 1, (long long)last);
     }
     ls_mutex_lock(&p->lock);
-    p->ist = (struct ls_ist){
+    p->state.ist = (struct ls_ist){
         .running = true, .base = position, .next_us = ls_clock_us() + TELL_INTERVAL_US};
     ls_mutex_unlock(&p->lock);
 }
 
 bool ls_ist_end(struct ls_provider *p)
 {
-    bool was = p->ist.running;
+    bool was = p->state.ist.running;
 
-    p->ist.running = false;
+    p->state.ist.running = false;
     return was;
 }
 
 void ls_ist_log_progress(struct ls_provider *p)
 {
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
     int64_t now_us = ls_clock_us();
 
     ls_mutex_lock(&p->lock);
-    int64_t all = p->joined_seqno - p->ist.base;
-    int64_t done = applied - p->ist.base;
-    bool due = p->ist.running && now_us >= p->ist.next_us && done >= 0 && done < all;
+    int64_t all = p->cluster.joined_seqno - p->state.ist.base;
+    int64_t done = applied - p->state.ist.base;
+    bool due = p->state.ist.running && now_us >= p->state.ist.next_us && done >= 0 && done < all;
     if (due) {
-        p->ist.next_us = now_us + TELL_INTERVAL_US;
+        p->state.ist.next_us = now_us + TELL_INTERVAL_US;
     }
     ls_mutex_unlock(&p->lock);
     if (due) {

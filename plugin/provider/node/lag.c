@@ -16,8 +16,8 @@
  */
 static bool donates(const struct ls_provider *p, const struct ls_uuid *id)
 {
-    for (size_t i = 0; i < p->transfer_count; i++) {
-        if (ls_uuid_equal(&p->transfers[i].donor, id)) {
+    for (size_t i = 0; i < p->cluster.transfer_count; i++) {
+        if (ls_uuid_equal(&p->cluster.transfers[i].donor, id)) {
             return true;
         }
     }
@@ -30,9 +30,9 @@ static struct ls_lag_others look_at_others(const struct ls_provider *p, struct l
 {
     struct ls_lag_others o = {0};
 
-    for (uint32_t i = 0; i < p->config.count; i++) {
-        const struct ls_member *m = &p->config.members[i];
-        if (m->no_data || ls_uuid_equal(&m->id, &p->self)) {
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+        if (m->no_data || ls_uuid_equal(&m->id, &p->cluster.self)) {
             continue;
         }
         if (m->state == LS_NODE_SYNCED) {
@@ -47,15 +47,15 @@ static struct ls_lag_others look_at_others(const struct ls_provider *p, struct l
 
 static void leave_flow_control(struct ls_provider *p, const char *why)
 {
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
     uint64_t length = ls_queue_length(&p->queue);
 
     if (ls_state_announce(p, LS_NODE_DONOR, true, applied) != LS_OK) {
         return;
     }
     ls_mutex_lock(&p->lock);
-    p->lag.out = true;
-    ls_lag_forget(&p->lag);
+    p->state.lag.out = true;
+    ls_lag_forget(&p->state.lag);
     ls_mutex_unlock(&p->lock);
     ls_info("This node cannot keep up: %s, %llu write-sets wait to be applied. It has held the "
             "others up for longer than is allowed and leaves flow control until its queue is short",
@@ -64,12 +64,12 @@ static void leave_flow_control(struct ls_provider *p, const char *why)
 
 static void come_back(struct ls_provider *p)
 {
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
 
     if (ls_state_announce(p, LS_NODE_JOINED, false, applied) == LS_OK) {
         ls_info("This node has caught up and takes part in flow control again");
         ls_mutex_lock(&p->lock);
-        p->lag.out = false;
+        p->state.lag.out = false;
         ls_mutex_unlock(&p->lock);
     }
 }
@@ -77,13 +77,13 @@ static void come_back(struct ls_provider *p)
 /* `lock` is held. */
 static bool takes_part(const struct ls_provider *p)
 {
-    return atomic_load(&p->phase) == LS_PHASE_SYNCED && !p->lag.out;
+    return atomic_load(&p->state.phase) == LS_PHASE_SYNCED && !p->state.lag.out;
 }
 
 void ls_lag_watch(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
     char why[160];
 
     if (e == NULL) {
@@ -93,7 +93,7 @@ void ls_lag_watch(struct ls_provider *p)
     ls_engine_watch_applied(e, asks);
     ls_mutex_lock(&p->lock);
     struct ls_lag_others others = look_at_others(p, e, applied);
-    bool stuck = ls_lag_is_stuck(&p->lag, asks, applied, &others);
+    bool stuck = ls_lag_is_stuck(&p->state.lag, asks, applied, &others);
     bool leave = stuck && takes_part(p) && p->settings.fc_time_limit_us > 0;
     ls_mutex_unlock(&p->lock);
     ls_node_drop_engine(p);
@@ -111,20 +111,21 @@ void ls_lag_check(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
     struct ls_engine_stats stats;
     uint64_t length = ls_queue_length(&p->queue);
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
 
     if (e == NULL) {
         return;
     }
     ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
-    int index = ls_config_index_of(&p->config, &p->self);
+    int index = ls_config_index_of(&p->cluster.config, &p->cluster.self);
     struct ls_lag_others others = look_at_others(p, e, applied);
-    bool slow = ls_lag_is_slow(&p->lag, stats.fc_asked_ns, p->settings.fc_time_limit_us,
+    bool slow = ls_lag_is_slow(&p->state.lag, stats.fc_asked_ns, p->settings.fc_time_limit_us,
                                index > 0 ? (uint32_t)index : 0);
     bool leave = slow && takes_part(p) && ls_lag_may_leave(&others, stats.log_full);
-    bool back = atomic_load(&p->phase) == LS_PHASE_DONOR && p->lag.out && p->desyncs == 0 &&
-                p->donations == 0 && length <= p->settings.fc_limit / BACK_SHARE && !stats.log_full;
+    bool back = atomic_load(&p->state.phase) == LS_PHASE_DONOR && p->state.lag.out &&
+                p->state.desyncs == 0 && p->state.donations == 0 &&
+                length <= p->settings.fc_limit / BACK_SHARE && !stats.log_full;
     ls_mutex_unlock(&p->lock);
     ls_node_drop_engine(p);
     if (leave) {

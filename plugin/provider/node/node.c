@@ -6,18 +6,20 @@
 #include "plugin/provider/mariadb/innodb_purge.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define KEEP_TIMES 10
 #define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
 struct ls_engine *ls_node_use_engine(struct ls_provider *p)
 {
-    atomic_fetch_add(&p->engine_users, 1);
-    struct ls_engine *e = atomic_load(&p->engine);
+    atomic_fetch_add(&p->link.engine_users, 1);
+    struct ls_engine *e = atomic_load(&p->link.engine);
     if (e == NULL) {
-        atomic_fetch_sub(&p->engine_users, 1);
+        atomic_fetch_sub(&p->link.engine_users, 1);
     }
     return e;
 }
@@ -25,7 +27,7 @@ struct ls_engine *ls_node_use_engine(struct ls_provider *p)
 void ls_node_drop_engine(struct ls_provider *p)
 {
     /* The lock is only needed when somebody waits to take the engine down. */
-    if (atomic_fetch_sub(&p->engine_users, 1) == 1 && atomic_load(&p->engine) == NULL) {
+    if (atomic_fetch_sub(&p->link.engine_users, 1) == 1 && atomic_load(&p->link.engine) == NULL) {
         ls_mutex_lock(&p->lock);
         ls_cond_broadcast(&p->changed);
         ls_mutex_unlock(&p->lock);
@@ -34,8 +36,8 @@ void ls_node_drop_engine(struct ls_provider *p)
 
 void ls_node_settle_ddl(struct ls_provider *p)
 {
-    if (atomic_exchange(&p->half, false)) {
-        ls_saved_state_mark_safe(p->saved, NULL);
+    if (atomic_exchange(&p->data.ddl_interrupted, false)) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -55,14 +57,14 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
 
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e)
 {
-    return e->index < p->known_upto;
+    return e->index < p->cluster.known_upto;
 }
 
 void ls_node_storage_up(struct ls_provider *p)
 {
     ls_innodb_keep_order(&p->innodb);
     ls_innodb_purge_guard();
-    if (!atomic_exchange(&p->engines_up, true)) {
+    if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_innodb_check_order(&p->innodb);
     }
 }
@@ -72,7 +74,7 @@ void ls_node_storage_watch(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
     unsigned seconds = ls_innodb_flush_timeout(&p->innodb);
 
-    if (atomic_load(&p->engines_up)) {
+    if (atomic_load(&p->state.storage_up)) {
         ls_innodb_keep_order(&p->innodb);
     }
     if (e == NULL) {
@@ -91,4 +93,47 @@ void ls_node_storage_watch(struct ls_provider *p)
                 "the write-set log makes commits durable",
                 seconds, KEEP_TIMES * seconds);
     }
+}
+
+void ls_node_init(struct ls_provider *p, int64_t position)
+{
+    ls_mutex_init(&p->lock);
+    ls_cond_init(&p->changed);
+    ls_monitor_init(&p->commit_order, position);
+    ls_monitor_init(&p->apply_order, position);
+    ls_queue_init(&p->queue);
+    ls_pending_init(&p->pending);
+    atomic_store(&p->delivered_seqno, position);
+    atomic_store(&p->counters.reset_ns, ls_clock_ns());
+}
+
+void ls_node_destroy(struct ls_provider *p)
+{
+    ls_monitor_destroy(&p->commit_order);
+    ls_monitor_destroy(&p->apply_order);
+    ls_queue_destroy(&p->queue);
+    ls_pending_destroy(&p->pending);
+    ls_cond_destroy(&p->changed);
+    ls_mutex_destroy(&p->lock);
+}
+
+void ls_node_reset(struct ls_provider *p, int64_t position)
+{
+    p->link.closing = false;
+    p->link.disconnect_called = false;
+    p->link.left = false;
+    p->link.failed = false;
+    p->gate.paused = false;
+    p->gate.dumping = false;
+    p->state.desyncs = 0;
+    p->state.donations = 0;
+    p->state.unreported_sst_error = 0;
+    p->state.lag.out = false;
+    ls_lag_forget(&p->state.lag);
+    p->state.sync_asked = false;
+    p->cluster.joined_seqno = 0;
+    p->cluster.transfer_count = 0;
+    p->cluster.known_upto = 0;
+    memset(&p->cluster.config, 0, sizeof(p->cluster.config));
+    atomic_store(&p->delivered_seqno, position);
 }

@@ -12,19 +12,13 @@
 #ifndef LS_PROVIDER_NODE_NODE_H
 #define LS_PROVIDER_NODE_NODE_H
 
-#include "certification/index/index.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
-#include "plugin/provider/apply/votes.h"
-#include "plugin/provider/client/backoff.h"
-#include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/node/lag_rule.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
-#include "plugin/provider/order/trx.h"
 #include "sst/state/grastate.h"
 #include "wsrep/api/wsrep_api.h"
 
@@ -64,22 +58,6 @@ struct ls_server_args { /* what init gave; constant afterwards */
     struct ls_gtid start_position;
 };
 
-/* The joiner's side of a state transfer. Guarded by `lock`. */
-struct ls_sst_wait {
-    bool active;         /* an applier waits in transfer.c */
-    bool answered;       /* our request came back in the order */
-    bool granted;        /* and there was a donor */
-    uint64_t granted_at; /* index of the request */
-    struct ls_uuid donor;
-    uint64_t donor_incarnation;
-    char why[200]; /* why none */
-    bool sent;     /* the donor has done its part: what becomes of it does not matter any more */
-    bool received; /* the server called sst_received */
-    int rcode;
-    struct ls_gtid position;
-    char failure[200]; /* it cannot succeed any more */
-};
-
 /* Who donates to whom, as every member sees it. Guarded by `lock`. */
 struct ls_transfer {
     struct ls_uuid donor;
@@ -111,120 +89,114 @@ struct ls_counters {
     _Atomic int64_t reset_ns; /* when the averages began */
 };
 
-struct ls_provider {
-    struct ls_server_args server;
-    struct ls_provider_options *options;
-    struct ls_saved_state *saved;
-    bool saved_missing;        /* no grastate.dat at start: a node without history */
-    bool ended_clean;          /* it had a position at start: no statement was cut short */
-    int64_t given_upto;        /* what its process of before may have had; INT64_MAX: not known */
-    struct ls_uuid lost_epoch; /* of the data, when their log was given up; zero: it was not */
-    bool half_copy;            /* at start: a copy of the data had been broken off */
-    bool brought;     /* the same, until it is in the group: its data were put there by somebody */
-    bool was_primary; /* since it started; of the engine's thread */
-    struct ls_uuid history; /* that of the data at start, zero: none, or not known */
-    bool initialized;
-
-    struct ls_monitor commit;
-    struct ls_monitor apply;
-    struct ls_queue queue;
-    struct ls_trx_table trxs; /* by transaction id */
-    struct ls_trx_table tois; /* by connection id */
-    struct ls_pending pending;
-    struct ls_counters counters;
-    struct ls_conflicts conflicts; /* lost in certification here, by table */
-    struct ls_backoff backoff;
-    struct ls_ready ready;
-    struct ls_votes votes;
-
+/* The connection to the cluster. Guarded by `lock`, except the atomics. */
+struct ls_link {
     _Atomic(struct ls_engine *) engine;
     _Atomic int engine_users;
-    _Atomic int64_t delivered_seqno;
-    _Atomic int64_t delivered_writeset; /* the same without views */
-    _Atomic int64_t fragment_told_us;   /* not again before: that streaming is refused */
-    _Atomic uint64_t max_ws_size;
-    _Atomic bool optimistic_pa;
-    _Atomic bool inconsistent;
-    _Atomic int victims;     /* transactions aborted in SENT, see pause.c */
-    _Atomic bool went_on;    /* the delivery thread, while pause() was draining */
-    _Atomic bool engines_up; /* a primary view or a snapshot was shown to the server */
-    _Atomic int phase;       /* enum ls_phase; written under `lock` */
-    struct ls_innodb innodb;
-    unsigned flush_timeout_s; /* engine's thread: as it was last seen */
-    int64_t delivered_then, delivered_now, delivered_then_us, index_told_us; /* the same */
-    _Atomic int64_t shown_position; /* answer of last_committed_id inside a view callback that shows
-                                       an old view; -2: none, the apply order is the answer */
+    bool connected; /* between connect and the final view */
+    bool closing;   /* disconnect was called, or the node leaves by itself */
+    bool disconnect_called;
+    bool left;      /* LEFT was taken from the stream */
+    bool failed;    /* because the log or the disk failed: the process aborts */
+    bool ends_full; /* a full disk made the node inconsistent: the process aborts */
+};
 
-    ls_mutex lock;
-    ls_cond changed; /* anything below */
-    bool waking;     /* a receiver is inside the view callback that starts the engines */
-    struct ls_provider_settings settings;
-    ls_thread delivery_thread;
-    bool delivery_running;  /* has not come to its end */
-    bool delivery_started;  /* and must be joined */
-    bool connected;         /* between connect and the final view */
-    bool closing;           /* disconnect was called, or we leave by ourselves */
-    bool dismissed;         /* disconnect was called */
-    bool left;              /* LEFT was taken from the stream */
-    bool ends_full;         /* a full disk made us diverge: the server is to end */
-    bool failed;            /* because log or disk have failed: the process ends */
-    uint32_t receivers;     /* threads inside recv */
-    _Atomic int exits_owed; /* of them, which the server wants to end */
-    char donor_list[512];   /* connect's state_donor */
+/* The cluster as the log has ordered it. Guarded by `lock`; written by the delivery thread. */
+struct ls_cluster {
     struct ls_uuid self;
-    struct ls_uuid group;    /* zero: none yet */
-    struct ls_config config; /* members with their states, as ordered */
-    int64_t joined_seqno;    /* of the view that admitted us */
-    uint64_t components;     /* how often one was lost or joined */
-    /* Losses of the component: delivered; shown to the server by an applier; of them those after
-     * which the group was told anew that our state is complete. */
-    uint64_t losses, losses_shown, losses_met;
-    bool sync_asked;
-    struct ls_lag lag; /* whether this node holds the others up, see lag.c */
-    bool unwilling;    /* to lead: the server is read-only or taken out of rotation, as last seen */
-    struct ls_ist ist;
-    int desyncs;            /* nested */
-    int donations;          /* running */
-    bool sent_told;         /* the latest of them has ended */
-    int64_t untold_failure; /* of one that has ended, until it is seen in the order; 0: none */
-    bool paused;            /* the delivery thread must stand still */
-    bool draining;          /* pause() waits for it, and for all that it has delivered */
-    bool standing;          /* it does */
-    bool dumping;           /* and so it must while the server sends its tables one by one */
-    /* The database was left in the middle of a statement in total order: it may go on from where it
-     * stands only as the origin of everybody's data (rule 22). The file shows no position
-     * meanwhile. */
-    atomic_bool half;
-    /* The database has what the group never committed. No position in the file until it is
-     * replaced. */
-    atomic_bool foreign;
-    int64_t overtaken_due_us; /* of the delivery thread: when it may be told again */
-    struct ls_sst_wait sst;
+    struct ls_uuid group;    /* the cluster state UUID; zero: none yet */
+    struct ls_config config; /* members with their states */
+    int64_t joined_seqno;    /* of the view that admitted this node */
+    uint64_t components;     /* how often a primary component was lost or joined */
+    uint64_t known_upto;     /* [D] entries up to this index carry their certification result */
     struct ls_transfer transfers[LS_MAX_MEMBERS];
     size_t transfer_count;
-
-    /* [A] of the applier that holds the barrier item */
-    bool announced; /* connected_cb was called since connect */
-    struct ls_uuid announced_group;
-    bool bootstraps;    /* the connection began a new cluster: see ls_views_wake_server() */
-    int64_t skip_upto;  /* the database has everything up to it */
-    int64_t again_upto; /* it may have had a part of what is up to it, before its server died
-                           (again.h) */
-    bool rejoin;        /* the group must be told again that we have our state */
-    int64_t half_upto;  /* half: the statement that it died in */
-    bool no_state;      /* the state transfer was given up: nothing more is applied */
-    int64_t
-        parted_at; /* seqno of the view that we left with: what is behind it is the others'; 0 */
-    struct ls_config *last_skipped_view;
-    uint64_t copied_at; /* index of the request for the last copy of the data; 0: there was none */
-    bool untouched; /* should a transfer end this process now: the data here are what they were */
-    bool shown_out; /* the server has seen a non-primary view, and since then none but known ones */
-
-    /* [D] */
-    struct ls_cert *cert;
-    uint64_t known_upto;   /* entries up to this index carry verdicts that count */
-    int64_t unneeded_upto; /* write-sets up to it are in the database, no need to queue them */
 };
+
+/* This node's state in the cluster. Written under `lock`, except the two flags at the end. */
+struct ls_state {
+    _Atomic int phase; /* enum ls_phase */
+    bool sync_asked;
+    int desyncs;                  /* nested */
+    int donations;                /* in flight */
+    int64_t unreported_sst_error; /* of an ended donation, until it is ordered; 0: none */
+    struct ls_lag lag;
+    struct ls_ist ist;
+    _Atomic bool storage_up; /* the server was shown a primary view or has received an SST */
+    _Atomic bool inconsistent;
+};
+
+/* What is known of the local database. Set at start; then the applier with the barrier item writes
+ * it, and other threads only the atomics. */
+struct ls_data {
+    struct ls_saved_state *saved;
+    bool saved_missing;        /* no grastate.dat at start: a node without history */
+    bool ended_clean;          /* the file had a seqno at start: no statement was interrupted */
+    int64_t given_upto;        /* what the last process may have applied; INT64_MAX: not known */
+    struct ls_uuid lost_epoch; /* of the data, if their log was discarded; else zero */
+    struct ls_uuid history;    /* cluster state UUID of the data at start; zero: none or unknown */
+    bool provisioned;          /* an operator put the data there; until the node has joined */
+    bool sst_interrupted;      /* found so at start */
+    bool intact;               /* if an SST aborts the process now, the data are still unchanged */
+    /* The server crashed in the TOI statement ddl_seqno. The database may go on from there only as
+     * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
+    atomic_bool ddl_interrupted;
+    int64_t ddl_seqno;
+    /* The database has commits that the cluster has not. grastate.dat shows no position until an
+     * SST has replaced it. */
+    atomic_bool diverged;
+};
+
+/* See gate.h. Guarded by `lock`, except the atomics. */
+struct ls_gate {
+    bool paused;               /* the delivery thread must stop */
+    bool draining;             /* pause() waits for that, and for all that was delivered */
+    bool parked;               /* the delivery thread has stopped */
+    bool dumping;              /* it must also stop during a mysqldump SST */
+    _Atomic bool went_on;      /* it continued while pause() was draining */
+    _Atomic int victims;       /* transactions that were BF-aborted in state SENT */
+    _Atomic int votes_awaited; /* threads that wait for the result of a vote */
+};
+
+struct ls_provider {
+    struct ls_server_args server;
+    struct ls_innodb innodb;
+    unsigned flush_timeout_s; /* as last seen by the replication engine's thread */
+    struct ls_provider_options *options;
+    bool initialized;
+
+    struct ls_monitor commit_order;
+    struct ls_monitor apply_order;
+    struct ls_queue queue;
+    struct ls_pending pending;
+    struct ls_counters counters;
+    _Atomic int64_t delivered_seqno;
+    _Atomic int64_t delivered_writeset; /* the same without views */
+
+    /* One lock for all owners, because several waits test fields of different owners together. */
+    ls_mutex lock;
+    ls_cond changed; /* anything that `lock` guards */
+    struct ls_provider_settings settings;
+    struct ls_link link;
+    struct ls_cluster cluster;
+    struct ls_state state;
+    struct ls_data data;
+    struct ls_gate gate;
+
+    /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
+    struct ls_apply_context *apply;
+    struct ls_transfer_context *transfer;
+    struct ls_recv_context *recv;
+    struct ls_delivery_context *delivery;
+    struct ls_client_context *client;
+    struct ls_root_context *root;
+};
+
+/* Set up and tear down the shared state. position: the seqno that the database is at. */
+void ls_node_init(struct ls_provider *p, int64_t position);
+void ls_node_destroy(struct ls_provider *p);
+/* Before each connection. `lock` is held. */
+void ls_node_reset(struct ls_provider *p, int64_t position);
 
 #define LS_MEMBER_TEXT_SIZE (LS_NAME_SIZE + 40)
 

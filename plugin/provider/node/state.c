@@ -23,7 +23,7 @@ const char *ls_phase_name(enum ls_phase phase)
 
 void ls_state_shift(struct ls_provider *p, enum ls_phase to)
 {
-    enum ls_phase from = (enum ls_phase)atomic_load(&p->phase);
+    enum ls_phase from = (enum ls_phase)atomic_load(&p->state.phase);
     int64_t seqno = atomic_load(&p->delivered_seqno);
     char json[128];
 
@@ -32,7 +32,7 @@ void ls_state_shift(struct ls_provider *p, enum ls_phase to)
     }
     ls_info("Shifting %s -> %s (TO: %lld)", ls_phase_name(from), ls_phase_name(to),
             (long long)(seqno > 0 ? seqno : 0));
-    atomic_store(&p->phase, to);
+    atomic_store(&p->state.phase, to);
     ls_cond_broadcast(&p->changed);
     snprintf(json, sizeof(json), "{\"from\": \"%s\", \"to\": \"%s\", \"seqno\": %lld}",
              ls_phase_name(from), ls_phase_name(to), (long long)seqno);
@@ -41,7 +41,7 @@ void ls_state_shift(struct ls_provider *p, enum ls_phase to)
 
 bool ls_state_accepts_writes(struct ls_provider *p)
 {
-    return atomic_load(&p->phase) >= LS_PHASE_JOINED && !atomic_load(&p->inconsistent);
+    return atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !atomic_load(&p->state.inconsistent);
 }
 
 bool ls_state_accepts_commits(struct ls_provider *p)
@@ -49,11 +49,11 @@ bool ls_state_accepts_commits(struct ls_provider *p)
     if (!ls_state_accepts_writes(p)) {
         return false;
     }
-    if (atomic_load(&p->phase) == LS_PHASE_SYNCED) {
+    if (atomic_load(&p->state.phase) == LS_PHASE_SYNCED) {
         return true;
     }
     ls_mutex_lock(&p->lock);
-    bool caught_up = ls_monitor_position(&p->apply) >= p->joined_seqno;
+    bool caught_up = ls_monitor_position(&p->apply_order) >= p->cluster.joined_seqno;
     ls_mutex_unlock(&p->lock);
     return caught_up;
 }
@@ -69,7 +69,7 @@ enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bo
     }
     if (state == LS_NODE_JOINED && !desynced) {
         ls_mutex_lock(&p->lock);
-        seqno = p->untold_failure < 0 ? p->untold_failure : seqno;
+        seqno = p->state.unreported_sst_error < 0 ? p->state.unreported_sst_error : seqno;
         ls_mutex_unlock(&p->lock);
     }
     rc = ls_engine_submit_state(e, state, desynced, seqno);
@@ -79,19 +79,20 @@ enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bo
 
 void ls_state_check_sync(struct ls_provider *p)
 {
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
 
-    if (atomic_load(&p->phase) != LS_PHASE_JOINED) {
+    if (atomic_load(&p->state.phase) != LS_PHASE_JOINED) {
         return;
     }
     uint64_t length = ls_queue_length(&p->queue);
     ls_mutex_lock(&p->lock);
-    bool ask = atomic_load(&p->phase) == LS_PHASE_JOINED && !p->sync_asked && !p->paused &&
-               applied >= p->joined_seqno && length <= p->settings.fc_limit;
+    bool ask = atomic_load(&p->state.phase) == LS_PHASE_JOINED && !p->state.sync_asked &&
+               !p->gate.paused && applied >= p->cluster.joined_seqno &&
+               length <= p->settings.fc_limit;
     bool ist = ask && ls_ist_end(p);
-    struct ls_gtid upto = {.uuid = p->group, .seqno = p->joined_seqno};
+    struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};
     if (ask) {
-        p->sync_asked = true;
+        p->state.sync_asked = true;
     }
     ls_mutex_unlock(&p->lock);
     if (ist) {
@@ -99,7 +100,7 @@ void ls_state_check_sync(struct ls_provider *p)
     }
     if (ask && ls_state_announce(p, LS_NODE_SYNCED, false, applied) != LS_OK) {
         ls_mutex_lock(&p->lock);
-        p->sync_asked = false;
+        p->state.sync_asked = false;
         ls_mutex_unlock(&p->lock);
     }
 }
@@ -117,9 +118,9 @@ void ls_state_update_flow(struct ls_provider *p)
     double limit = p->settings.fc_limit;
     double factor = p->settings.fc_factor;
     if (!p->settings.fc_single_primary) {
-        limit *= sqrt((double)(p->config.count > 0 ? p->config.count : 1));
+        limit *= sqrt((double)(p->cluster.config.count > 0 ? p->cluster.config.count : 1));
     }
-    bool part = atomic_load(&p->phase) == LS_PHASE_SYNCED;
+    bool part = atomic_load(&p->state.phase) == LS_PHASE_SYNCED;
     ls_mutex_unlock(&p->lock);
     ls_engine_set_flow_limit(e, part && limit < UINT32_MAX ? (uint32_t)limit : UINT32_MAX, factor);
     ls_node_drop_engine(p);

@@ -2,9 +2,11 @@
 #include "plugin/provider/recv/recv.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/views.h"
 #include "plugin/provider/transfer/donation.h"
 
@@ -41,18 +43,18 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
 static void wake_server_once(struct ls_provider *p, void *recv_ctx)
 {
     ls_mutex_lock(&p->lock);
-    while (p->waking) {
+    while (p->recv->waking) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    bool up = atomic_load(&p->engines_up);
-    p->waking = !up;
+    bool up = atomic_load(&p->state.storage_up);
+    p->recv->waking = !up;
     ls_mutex_unlock(&p->lock);
     if (up) {
         return;
     }
     ls_views_wake_server(p, recv_ctx);
     ls_mutex_lock(&p->lock);
-    p->waking = false;
+    p->recv->waking = false;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
 }
@@ -60,15 +62,15 @@ static void wake_server_once(struct ls_provider *p, void *recv_ctx)
 static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                     wsrep_bool_t *exit_loop)
 {
-    bool over = p->no_state || p->parted_at > 0;
+    bool over = p->recv->no_state || p->recv->parted_at > 0;
 
     if (ls_item_is_barrier(item)) {
         if (!over || item->type == LS_ITEM_FINAL) {
             do_barrier(p, recv_ctx, item);
         }
         ls_queue_unblock(&p->queue);
-    } else if (!over && item->seqno > p->skip_upto) {
-        if (!atomic_load(&p->engines_up)) {
+    } else if (!over && item->seqno > p->recv->skip_upto) {
+        if (!atomic_load(&p->state.storage_up)) {
             wake_server_once(p, recv_ctx);
         }
         ls_apply_item(p, recv_ctx, item, exit_loop);
@@ -89,9 +91,9 @@ static void queue_changed(struct ls_provider *p)
 static bool enter(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool ok = p->connected;
+    bool ok = p->link.connected;
     if (ok) {
-        p->receivers++;
+        p->recv->receivers++;
     }
     ls_mutex_unlock(&p->lock);
     return ok;
@@ -101,9 +103,9 @@ static bool enter(struct ls_provider *p)
 static bool may_exit(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool ok = p->receivers > 1;
+    bool ok = p->recv->receivers > 1;
     if (ok) {
-        p->receivers--;
+        p->recv->receivers--;
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);
@@ -113,9 +115,9 @@ static bool may_exit(struct ls_provider *p)
 /* The server counts whom it has told to end: one of them has to, no matter which. */
 static bool is_exit_owed(struct ls_provider *p)
 {
-    int owed = atomic_load(&p->exits_owed);
+    int owed = atomic_load(&p->apply->exits_owed);
 
-    while (owed > 0 && !atomic_compare_exchange_weak(&p->exits_owed, &owed, owed - 1)) {
+    while (owed > 0 && !atomic_compare_exchange_weak(&p->apply->exits_owed, &owed, owed - 1)) {
     }
     return owed > 0;
 }
@@ -141,7 +143,7 @@ wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
         }
     }
     ls_mutex_lock(&p->lock);
-    p->receivers--;
+    p->recv->receivers--;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     return final ? WSREP_OK : WSREP_CONN_FAIL;

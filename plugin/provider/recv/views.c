@@ -3,12 +3,16 @@
 #include "plugin/provider/recv/views.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/recv/context.h"
+#include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
 
 #include "sst/state/exit_position.h"
@@ -57,7 +61,7 @@ static wsrep_view_info_t *make_view(struct ls_provider *p, const struct ls_confi
     v->view = status == WSREP_VIEW_PRIMARY ? c->view : -1;
     v->status = status;
     v->capabilities = LS_CAPABILITIES;
-    v->my_idx = mine ? ls_config_index_of(c, &p->self) : -1;
+    v->my_idx = mine ? ls_config_index_of(c, &p->cluster.self) : -1;
     v->memb_num = (int)c->count;
     v->proto_ver = lowest_protocol(c, p->server.proto_ver);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -75,7 +79,7 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
     wsrep_view_info_t *v = make_view(p, c, status, seqno, mine);
 
     if (status != WSREP_VIEW_PRIMARY) {
-        ls_ready_give_back(&p->ready);
+        ls_ready_give_back(&p->recv->ready);
     }
     if (p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) != WSREP_CB_SUCCESS) {
         ls_fatal_diverge(p, "the server could not take a view of the cluster");
@@ -84,7 +88,7 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
     if (status == WSREP_VIEW_PRIMARY) {
         ls_node_storage_up(p);
     } else {
-        p->shown_out = true;
+        p->recv->shown_out = true;
     }
 }
 
@@ -94,9 +98,9 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
 static void show_known_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
                             int64_t seqno, int64_t committed, bool mine)
 {
-    atomic_store(&p->shown_position, committed);
+    atomic_store(&p->recv->shown_position, committed);
     show_view(p, recv_ctx, c, WSREP_VIEW_PRIMARY, seqno, mine);
-    atomic_store(&p->shown_position, -2);
+    atomic_store(&p->recv->shown_position, -2);
 }
 
 static void save_view(struct ls_provider *p, const struct ls_config *c)
@@ -107,8 +111,8 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
     };
     struct ls_error err = {0};
 
-    ls_saved_state_set(p->saved, &s, &err);
-    if (ls_gvwstate_write(p->server.data_dir, c, &p->self, &err) != LS_OK) {
+    ls_saved_state_set(p->data.saved, &s, &err);
+    if (ls_gvwstate_write(p->server.data_dir, c, &p->cluster.self, &err) != LS_OK) {
         ls_warn("%s", err.text);
     }
 }
@@ -118,7 +122,7 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
 {
     const struct ls_config *c = &join->config;
 
-    if (p->announced && ls_uuid_equal(&p->announced_group, &c->group)) {
+    if (p->recv->announced && ls_uuid_equal(&p->recv->announced_group, &c->group)) {
         return;
     }
     wsrep_view_info_t *v = make_view(p, c, WSREP_VIEW_PRIMARY, join->joined.seqno, true);
@@ -126,26 +130,27 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
         ls_fatal_diverge(p, "the server did not accept the connection to the cluster");
     }
     free(v);
-    p->announced = true;
-    p->announced_group = c->group;
+    p->recv->announced = true;
+    p->recv->announced_group = c->group;
 }
 
 /* Where both orders go on. */
 static void set_position(struct ls_provider *p, int64_t seqno)
 {
-    ls_monitor_reset(&p->commit, seqno);
-    ls_monitor_reset(&p->apply, seqno);
-    p->skip_upto = seqno;
+    ls_monitor_reset(&p->commit_order, seqno);
+    ls_monitor_reset(&p->apply_order, seqno);
+    p->recv->skip_upto = seqno;
 }
 
 /* They stand there already, and are left alone: an own statement that failed certification may have
  * passed its number ahead of the others. */
 static void keep_position(struct ls_provider *p, int64_t seqno)
 {
-    if (ls_monitor_position(&p->commit) < seqno || ls_monitor_position(&p->apply) < seqno) {
+    if (ls_monitor_position(&p->commit_order) < seqno ||
+        ls_monitor_position(&p->apply_order) < seqno) {
         set_position(p, seqno);
     }
-    p->skip_upto = seqno;
+    p->recv->skip_upto = seqno;
 }
 
 /* Without a log nothing tells that the group has what is here, but that both are of one epoch: a
@@ -153,8 +158,8 @@ static void keep_position(struct ls_provider *p, int64_t seqno)
  * in the file until there is a copy: by the next start the node has a log again, of the group. */
 static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
 {
-    if (join->from_log || join->bootstrap || ls_uuid_is_zero(&p->lost_epoch) ||
-        ls_uuid_equal(&p->lost_epoch, &join->config.epoch_id)) {
+    if (join->from_log || join->bootstrap || ls_uuid_is_zero(&p->data.lost_epoch) ||
+        ls_uuid_equal(&p->data.lost_epoch, &join->config.epoch_id)) {
         return;
     }
     ls_info("The cluster was bootstrapped since this node was in it, and without its write-set log "
@@ -165,38 +170,39 @@ static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
 /* The stream brings everything that our database lacks: no donor is needed. */
 static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
 {
-    int64_t have = ls_monitor_position(&p->apply);
+    int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate saved;
 
-    ls_saved_state_get(p->saved, &saved);
-    if (have < 0 || atomic_load(&p->foreign) ||
+    ls_saved_state_get(p->data.saved, &saved);
+    if (have < 0 || atomic_load(&p->data.diverged) ||
         !ls_uuid_equal(&saved.position.uuid, &join->config.group)) {
         return false;
     }
-    if (atomic_load(&p->half) && !join->from_log) {
+    if (atomic_load(&p->data.ddl_interrupted) && !join->from_log) {
         return false; /* the origin has the statement whole, or runs it again: its data count */
     }
     /* A copy that was asked for after this return to the group may stand behind it. */
-    return join->continues || (have >= join->base.seqno &&
-                               (have <= join->joined.seqno || p->copied_at > join->joined.index));
+    return join->continues ||
+           (have >= join->base.seqno &&
+            (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
 }
 
 static void forget_skipped(struct ls_provider *p)
 {
-    free(p->last_skipped_view);
-    p->last_skipped_view = NULL;
+    free(p->recv->last_skipped_view);
+    p->recv->last_skipped_view = NULL;
 }
 
 /* The engine takes entries a moment after it has put CONNECTED or the view into the stream; when
  * the component is lost instead, the next one starts this again. */
 static void tell_state(struct ls_provider *p, enum ls_node_state state, bool desynced)
 {
-    enum ls_rc rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply));
+    enum ls_rc rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply_order));
 
     while (rc == LS_E_NOT_PRIMARY) {
         int64_t deadline_us = ls_clock_us() + TELL_RETRY_US;
         ls_mutex_lock(&p->lock);
-        bool over = p->closing || atomic_load(&p->phase) <= LS_PHASE_OPEN;
+        bool over = p->link.closing || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
         if (!over) {
             ls_cond_wait_until(&p->changed, &p->lock, deadline_us);
         }
@@ -204,7 +210,7 @@ static void tell_state(struct ls_provider *p, enum ls_node_state state, bool des
         if (over) {
             return;
         }
-        rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply));
+        rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply_order));
     }
 }
 
@@ -212,11 +218,11 @@ static void tell_state(struct ls_provider *p, enum ls_node_state state, bool des
 static void tell_group(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    p->losses_met = p->losses_shown;
-    bool held = p->donations > 0 || p->desyncs > 0;
-    bool donating = p->donations > 0;
+    p->recv->losses_met = p->recv->losses_shown;
+    bool held = p->state.donations > 0 || p->state.desyncs > 0;
+    bool donating = p->state.donations > 0;
     ls_mutex_unlock(&p->lock);
-    p->rejoin = false;
+    p->recv->rejoin = false;
     tell_state(p, LS_NODE_JOINED, donating); /* which is not the end of the donation */
     if (held) {
         tell_state(p, LS_NODE_DONOR, !donating);
@@ -228,9 +234,9 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
     struct ls_grastate s;
 
     ls_exit_position_forget();
-    ls_saved_state_get(p->saved, &s);
+    ls_saved_state_get(p->data.saved, &s);
     s.position.seqno = seqno;
-    ls_saved_state_set(p->saved, &s, NULL);
+    ls_saved_state_set(p->data.saved, &s, NULL);
 }
 
 void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
@@ -238,10 +244,11 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     const struct ls_join *join = item->join;
 
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return;
     }
-    int64_t position = ls_monitor_position(&p->apply); /* with what the drain has let through */
+    int64_t position =
+        ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     announce(p, join);
     judge_epoch(p, join);
     bool known = stream_suffices(p, join);
@@ -249,24 +256,24 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
      * without a position would apply them twice: the file has none. But a server that bootstraps
      * takes the one of its storage engine away, for a moment: until it is back the file has it. */
     save_seqno(p, join->bootstrap && known ? position : LS_SEQNO_UNDEFINED);
-    if (!atomic_load(&p->engines_up)) {
-        int64_t had = p->given_upto > position ? p->given_upto : position;
+    if (!atomic_load(&p->state.storage_up)) {
+        int64_t had = p->data.given_upto > position ? p->data.given_upto : position;
         had = had < join->joined.seqno ? had : join->joined.seqno;
-        p->again_upto = p->ended_clean ? LS_SEQNO_UNDEFINED : had;
+        p->apply->reapply_upto = p->data.ended_clean ? LS_SEQNO_UNDEFINED : had;
     }
-    p->bootstraps = join->bootstrap;
+    p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
         if (!ls_joiner_greet(p, join, &position)) {
-            p->no_state = true;
+            p->recv->no_state = true;
             return;
         }
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
     } else {
         if (!ls_joiner_fetch(p, join, &position)) {
-            p->no_state = true;
+            p->recv->no_state = true;
             return;
         }
         set_position(p, position);
@@ -274,8 +281,8 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         ls_node_settle_ddl(p);
     }
     forget_skipped(p);
-    p->brought = false;
-    p->lost_epoch = ls_uuid_zero;
+    p->data.provisioned = false;
+    p->data.lost_epoch = ls_uuid_zero;
     tell_group(p);
 }
 
@@ -285,32 +292,33 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
  * outside for good. */
 static void skip_view(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    if (p->shown_out && item->mine) {
+    if (p->recv->shown_out && item->mine) {
         show_known_view(p, recv_ctx, item->config, item->seqno, item->seqno, true);
     }
     forget_skipped(p);
-    p->last_skipped_view = item->config;
+    p->recv->last_skipped_view = item->config;
     item->config = NULL;
 }
 
 void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 {
-    struct ls_config *c = p->last_skipped_view;
+    struct ls_config *c = p->recv->last_skipped_view;
 
-    p->last_skipped_view = NULL;
+    p->recv->last_skipped_view = NULL;
     if (c == NULL) {
         c = malloc(sizeof(*c));
         LS_ASSERT(c != NULL);
         ls_mutex_lock(&p->lock);
-        *c = p->config;
+        *c = p->cluster.config;
         ls_mutex_unlock(&p->lock);
         c->view = c->view > 1 ? c->view - 1 : 1;
     }
     /* A server that bootstraps takes the position out of its storage engine with this view, and
      * puts the view's own in if that one is ahead of last_committed_id: it is where the database
      * stands. What follows is applied now, and who died in it would come back without one. */
-    show_known_view(p, recv_ctx, c, p->skip_upto, p->skip_upto - p->bootstraps, false);
-    if (p->bootstraps) {
+    show_known_view(p, recv_ctx, c, p->recv->skip_upto, p->recv->skip_upto - p->recv->bootstraps,
+                    false);
+    if (p->recv->bootstraps) {
         save_seqno(p, LS_SEQNO_UNDEFINED);
     }
     free(c);
@@ -319,7 +327,7 @@ void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 static bool leaving(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool yes = p->closing;
+    bool yes = p->link.closing;
     ls_mutex_unlock(&p->lock);
     return yes;
 }
@@ -330,9 +338,9 @@ static bool leaving(struct ls_provider *p)
 static bool is_doubted(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    const struct ls_member *me = ls_config_find(&p->config, &p->self);
-    bool yes =
-        me != NULL && !ls_node_is_full(me->state) && atomic_load(&p->phase) >= LS_PHASE_JOINED;
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    bool yes = me != NULL && !ls_node_is_full(me->state) &&
+               atomic_load(&p->state.phase) >= LS_PHASE_JOINED;
     ls_mutex_unlock(&p->lock);
     return yes;
 }
@@ -341,34 +349,34 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 {
     ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
     if (item->parting && leaving(p)) {
-        p->parted_at = item->seqno; /* the final view follows here, this one is the others' */
+        p->recv->parted_at = item->seqno; /* the final view follows here, this one is the others' */
         return;
     }
-    if (!atomic_load(&p->inconsistent)) {
+    if (!atomic_load(&p->state.inconsistent)) {
         /* last_committed_id answers one below the view's seqno inside (trap 17). */
         show_view(p, recv_ctx, item->config, WSREP_VIEW_PRIMARY, item->seqno, item->mine);
-        p->shown_out = false;
+        p->recv->shown_out = false;
         if (item->mine) {
             save_view(p, item->config);
         } else {
             save_seqno(p, LS_SEQNO_UNDEFINED); /* as when the server was woken without a view */
         }
     }
-    ls_monitor_pass(&p->commit, item->seqno);
-    ls_monitor_pass(&p->apply, item->seqno);
+    ls_monitor_pass(&p->commit_order, item->seqno);
+    ls_monitor_pass(&p->apply_order, item->seqno);
     ls_progress_applied(p);
 }
 
 void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    if (item->seqno <= p->skip_upto) {
+    if (item->seqno <= p->recv->skip_upto) {
         skip_view(p, recv_ctx, item);
     } else {
         take_view(p, recv_ctx, item);
     }
     /* Also when the state that came has the view of our return: what the group was told with it did
      * not count then, see losses_met. */
-    if (item->mine && (p->rejoin || is_doubted(p))) {
+    if (item->mine && (p->recv->rejoin || is_doubted(p))) {
         tell_group(p);
     }
 }
@@ -376,30 +384,30 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
-    p->rejoin = true;
+    p->recv->rejoin = true;
     /* Out of the component nobody is desynced: it comes back as Synced, or the server would wait
      * for synced_cb until somebody resyncs it. A donation goes on and ends by itself. */
     ls_mutex_lock(&p->lock);
-    p->desyncs = 0;
-    p->losses_shown++;
+    p->state.desyncs = 0;
+    p->recv->losses_shown++;
     ls_mutex_unlock(&p->lock);
-    if (!atomic_load(&p->inconsistent)) {
-        show_view(p, recv_ctx, item->config, WSREP_VIEW_NON_PRIMARY, ls_monitor_position(&p->apply),
-                  true);
+    if (!atomic_load(&p->state.inconsistent)) {
+        show_view(p, recv_ctx, item->config, WSREP_VIEW_NON_PRIMARY,
+                  ls_monitor_position(&p->apply_order), true);
     }
 }
 
 void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return;
     }
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
         ls_fatal_diverge(p, "the server could not go to the synced state");
     }
-    ls_ready_take(&p->ready);
+    ls_ready_take(&p->recv->ready);
 }
 
 static void save_final(struct ls_provider *p)
@@ -407,15 +415,15 @@ static void save_final(struct ls_provider *p)
     struct ls_grastate s;
     struct ls_error err = {0};
 
-    ls_saved_state_get(p->saved, &s);
+    ls_saved_state_get(p->data.saved, &s);
     ls_mutex_lock(&p->lock);
-    s.position.uuid = p->group;
+    s.position.uuid = p->cluster.group;
     ls_mutex_unlock(&p->lock);
-    s.position.seqno = ls_monitor_position(&p->apply);
+    s.position.seqno = ls_monitor_position(&p->apply_order);
     if (s.position.seqno >= 0 && !ls_uuid_is_zero(&s.position.uuid)) {
-        ls_exit_position_set(ls_saved_state_dir(p->saved), &s);
+        ls_exit_position_set(ls_saved_state_dir(p->data.saved), &s);
         s.position.seqno = LS_SEQNO_UNDEFINED;
-        ls_saved_state_set(p->saved, &s, &err);
+        ls_saved_state_set(p->data.saved, &s, &err);
     }
     ls_gvwstate_remove(p->server.data_dir, &err);
 }
@@ -423,7 +431,7 @@ static void save_final(struct ls_provider *p)
 static bool ends_by_failure(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool failed = p->failed;
+    bool failed = p->link.failed;
     ls_mutex_unlock(&p->lock);
     return failed;
 }
@@ -431,7 +439,7 @@ static bool ends_by_failure(struct ls_provider *p)
 /* Where data differ an applier may be stuck for good: then the wait has an end (trap 39). */
 static void drain_for_final(struct ls_provider *p, void *recv_ctx, int64_t seqno)
 {
-    int64_t deadline_us = atomic_load(&p->inconsistent) ? ls_clock_us() + FINAL_DRAIN_US : -1;
+    int64_t deadline_us = atomic_load(&p->state.inconsistent) ? ls_clock_us() + FINAL_DRAIN_US : -1;
 
     ls_apply_drain(p, recv_ctx, seqno, deadline_us, NULL, "before this server ends");
 }
@@ -442,25 +450,26 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     struct ls_config none = {.count = 0};
     int64_t position = LS_SEQNO_UNDEFINED;
 
-    if (!p->no_state) {
-        drain_for_final(p, recv_ctx, p->parted_at > 0 ? p->parted_at - 1 : item->seqno);
+    if (!p->recv->no_state) {
+        drain_for_final(p, recv_ctx, p->recv->parted_at > 0 ? p->recv->parted_at - 1 : item->seqno);
     }
     forget_skipped(p);
-    if (!p->no_state && !atomic_load(&p->inconsistent)) {
+    if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Else it ends as by a crash: the database knows where it stands. Or the file has no
          * position on purpose, and is to keep none. */
-        bool keeps = atomic_load(&p->foreign) || atomic_load(&p->half);
+        bool keeps = atomic_load(&p->data.diverged) || atomic_load(&p->data.ddl_interrupted);
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             save_final(p);
         }
-        position = ls_monitor_position(&p->apply); /* the server goes on showing where it stands */
+        position =
+            ls_monitor_position(&p->apply_order); /* the server goes on showing where it stands */
         ls_mutex_lock(&p->lock);
-        none.group = p->group;
+        none.group = p->cluster.group;
         ls_mutex_unlock(&p->lock);
     }
     show_view(p, recv_ctx, &none, WSREP_VIEW_NON_PRIMARY, position, false);
     ls_mutex_lock(&p->lock);
-    p->connected = false;
+    p->link.connected = false;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_queue_close(&p->queue);

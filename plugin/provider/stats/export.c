@@ -1,6 +1,8 @@
 /* Builds the lockstep_% status variables for plugin/status. */
 #include "plugin/provider/stats/export.h"
 
+#include "plugin/provider/client/conflicts.h"
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/wsrep.h"
@@ -159,7 +161,7 @@ static json_t *conflict_table(struct ls_provider *p)
 {
     json_t *o = json_object();
 
-    ls_conflicts_each(&p->conflicts, add_count, o);
+    ls_conflicts_each(&p->client->conflicts, add_count, o);
     return o;
 }
 
@@ -188,11 +190,11 @@ static json_t *commit_histogram(const struct ls_engine_stats *s)
 /* What this node is missing and gets from the log; null: nothing. */
 static json_t *transfer_table(struct ls_provider *p)
 {
-    int64_t applied = ls_monitor_position(&p->apply);
+    int64_t applied = ls_monitor_position(&p->apply_order);
 
     ls_mutex_lock(&p->lock);
-    bool running = p->ist.running;
-    int64_t total = p->joined_seqno - p->ist.base, done = applied - p->ist.base;
+    bool running = p->state.ist.running;
+    int64_t total = p->cluster.joined_seqno - p->state.ist.base, done = applied - p->state.ist.base;
     ls_mutex_unlock(&p->lock);
     if (!running || total <= 0 || done < 0) {
         return json_null();
@@ -251,13 +253,13 @@ static void fill(struct ls_provider *p, struct text *t)
         ls_engine_get_stats(e, stats);
     }
     ls_mutex_lock(&p->lock);
-    *config = p->config;
+    *config = p->cluster.config;
     const char *sync = p->settings.log_sync_majority ? "majority" : "none";
     const char *ack = p->settings.ack_all       ? "all"
                       : p->settings.ack_applied ? "applied"
                                                 : "majority";
-    bool lagging = p->lag.out;
-    struct ls_uuid self = p->self;
+    bool lagging = p->state.lag.out;
+    struct ls_uuid self = p->cluster.self;
     ls_mutex_unlock(&p->lock);
 
     const struct ls_member *leader = ls_config_find(config, &stats->leader);

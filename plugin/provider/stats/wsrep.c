@@ -2,7 +2,9 @@
  * takes only short locks and never waits. */
 #include "plugin/provider/stats/wsrep.h"
 
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -80,14 +82,14 @@ static double share(uint64_t part, uint64_t whole)
 
 static void take_orders(struct ls_provider *p, struct snapshot *s)
 {
-    ls_mutex_lock(&p->apply.lock);
-    s->apply_passes = p->apply.passes;
-    s->apply_late = p->apply.out_of_order;
-    ls_mutex_unlock(&p->apply.lock);
-    ls_mutex_lock(&p->commit.lock);
-    s->commit_passes = p->commit.passes;
-    s->commit_late = p->commit.out_of_order;
-    ls_mutex_unlock(&p->commit.lock);
+    ls_mutex_lock(&p->apply_order.lock);
+    s->apply_passes = p->apply_order.passes;
+    s->apply_late = p->apply_order.out_of_order;
+    ls_mutex_unlock(&p->apply_order.lock);
+    ls_mutex_lock(&p->commit_order.lock);
+    s->commit_passes = p->commit_order.passes;
+    s->commit_late = p->commit_order.out_of_order;
+    ls_mutex_unlock(&p->commit_order.lock);
     ls_mutex_lock(&p->queue.lock);
     s->queue_now = p->queue.tail - p->queue.head;
     s->queue_max = p->queue.max;
@@ -108,14 +110,14 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
         ls_node_drop_engine(p);
     }
     ls_mutex_lock(&p->lock);
-    s->config = p->config;
-    s->group = p->group;
-    s->self = p->self;
-    s->phase = (enum ls_phase)atomic_load(&p->phase);
-    s->sst_active = p->sst.active;
-    s->sst_granted = p->sst.granted;
-    s->desyncs = p->desyncs;
-    s->lags = p->lag.out && p->desyncs == 0 && p->donations == 0;
+    s->config = p->cluster.config;
+    s->group = p->cluster.group;
+    s->self = p->cluster.self;
+    s->phase = (enum ls_phase)atomic_load(&p->state.phase);
+    s->sst_active = p->transfer->sst.active;
+    s->sst_granted = p->transfer->sst.granted;
+    s->desyncs = p->state.desyncs;
+    s->lags = p->state.lag.out && p->state.desyncs == 0 && p->state.donations == 0;
     s->segment = p->settings.segment;
     ls_mutex_unlock(&p->lock);
     if (s->engine.stands_still && s->phase > LS_PHASE_OPEN) {
@@ -187,7 +189,7 @@ static void add_orders(struct ls_provider *p, const struct snapshot *s, struct a
  * donor for good that nobody has desynced (wsrep_desync). */
 static int local_state(const struct ls_provider *p, enum ls_phase phase, bool lags)
 {
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return WSREP_MEMBER_ERROR;
     }
     switch (phase) {
@@ -233,8 +235,8 @@ static void add_state(struct ls_provider *p, const struct snapshot *s, struct an
     add_int(a, "causal_reads", (int64_t)atomic_load(&c->causal_reads));
     add_double(a, "cert_interval",
                share(atomic_load(&c->cert_interval_sum), atomic_load(&c->certified)));
-    add_int(a, "open_transactions", ls_trx_count(&p->trxs));
-    add_int(a, "open_connections", ls_trx_count(&p->tois));
+    add_int(a, "open_transactions", ls_trx_count(&p->client->trxs));
+    add_int(a, "open_connections", ls_trx_count(&p->client->tois));
 }
 
 static void add_incoming(const struct snapshot *s, struct answer *a)
@@ -305,7 +307,8 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
         return NULL;
     }
     take_snapshot(p, s);
-    int64_t committed = atomic_load(&p->inconsistent) ? -1 : ls_monitor_position(&p->apply);
+    int64_t committed =
+        atomic_load(&p->state.inconsistent) ? -1 : ls_monitor_position(&p->apply_order);
     add_text(a, "local_state_uuid", "%s", LS_UUID_STR(&s->group));
     add_int(a, "protocol_version", REPL_PROTOCOL);
     add_int(a, "protocol_application", p->server.proto_ver);
@@ -337,8 +340,8 @@ void ls_wsrep_stats_reset(wsrep_t *self)
         ls_engine_reset_stats(e);
         ls_node_drop_engine(p);
     }
-    ls_monitor_reset_stats(&p->apply);
-    ls_monitor_reset_stats(&p->commit);
+    ls_monitor_reset_stats(&p->apply_order);
+    ls_monitor_reset_stats(&p->commit_order);
     ls_queue_reset_stats(&p->queue);
     uint64_t now = atomic_load(&c->send_now);
     atomic_store(&c->send_max, now);

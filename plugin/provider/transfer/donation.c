@@ -6,6 +6,7 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "sst/donor/request.h"
 #include "wsrep/base/logger.h"
@@ -18,13 +19,13 @@
 static bool end_donation(struct ls_provider *p, int64_t seqno)
 {
     ls_mutex_lock(&p->lock);
-    bool donating = p->donations > 0;
-    p->donations -= donating;
-    p->sent_told = donating;
+    bool donating = p->state.donations > 0;
+    p->state.donations -= donating;
+    p->transfer->donation_ended = donating;
     if (donating && seqno < 0) {
-        p->untold_failure = seqno;
+        p->state.unreported_sst_error = seqno;
     }
-    bool desynced = p->desyncs > 0;
+    bool desynced = p->state.desyncs > 0;
     ls_mutex_unlock(&p->lock);
     ls_gate_for_dump(p, false);
     if (!donating) {
@@ -32,7 +33,7 @@ static bool end_donation(struct ls_provider *p, int64_t seqno)
     }
     ls_state_announce(p, LS_NODE_JOINED, false, seqno);
     if (desynced) {
-        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply));
+        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply_order));
     }
     return true;
 }
@@ -43,7 +44,7 @@ static void end_failed_donation(struct ls_provider *p)
 {
     ls_error_log("SST failed: the server could not start to send its state, see above.");
     ls_mutex_lock(&p->lock);
-    bool told = p->sent_told;
+    bool told = p->transfer->donation_ended;
     ls_mutex_unlock(&p->lock);
     if (!told) {
         end_donation(p, -ECANCELED);
@@ -59,10 +60,10 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
 
     ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL,
                    "before this node can give its data to another one");
-    if (atomic_load(&p->inconsistent)) {
+    if (atomic_load(&p->state.inconsistent)) {
         return;
     }
-    int64_t seqno = ls_monitor_position(&p->apply);
+    int64_t seqno = ls_monitor_position(&p->apply_order);
     if (ls_sst_request_is_trivial(d->request, d->size)) {
         end_donation(p, seqno);
         return;
@@ -74,8 +75,8 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         return;
     }
     ls_mutex_lock(&p->lock);
-    at.uuid = ls_uuid_to_wsrep(&p->group);
-    p->sent_told = false;
+    at.uuid = ls_uuid_to_wsrep(&p->cluster.group);
+    p->transfer->donation_ended = false;
     ls_mutex_unlock(&p->lock);
     bool bypass = d->bypass_at != LS_SEQNO_UNDEFINED;
     at.seqno = bypass ? d->bypass_at : seqno;

@@ -2,10 +2,12 @@
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
 
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/logger.h"
@@ -31,7 +33,7 @@ struct ask {
 static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
 {
     struct ls_sst_request r = {
-        .joiner = p->self,
+        .joiner = p->cluster.self,
         .position = ask->have,
         .ist_wanted = ask->have.seqno != LS_SEQNO_UNDEFINED,
         .request = ask->request,
@@ -42,7 +44,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
-    snprintf(r.donors, sizeof(r.donors), "%s", p->donor_list);
+    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
     size_t size;
     void *buf = ls_sst_request_make(&r, &size);
     enum ls_rc rc =
@@ -55,17 +57,17 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
 /* `lock` is held. */
 static bool over(const struct ls_provider *p)
 {
-    return p->sst.received || p->sst.failure[0] != '\0' || p->closing;
+    return p->transfer->sst.received || p->transfer->sst.failure[0] != '\0' || p->link.closing;
 }
 
 /* `lock` is held. Waits for an answer to the request, which may take as long as the slowest disk:
  * it is lost only with its component. True when a donor was found. */
 static bool wait_answer(struct ls_provider *p, uint64_t component)
 {
-    while (!p->sst.answered && !over(p) && p->components == component) {
+    while (!p->transfer->sst.answered && !over(p) && p->cluster.components == component) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    return p->sst.granted;
+    return p->transfer->sst.granted;
 }
 
 /* `lock` is held. */
@@ -83,8 +85,8 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
 
     for (unsigned n = 0; !granted; n++) {
         ls_mutex_lock(&p->lock);
-        p->sst.answered = false;
-        uint64_t component = p->components;
+        p->transfer->sst.answered = false;
+        uint64_t component = p->cluster.components;
         bool stop = over(p);
         ls_mutex_unlock(&p->lock);
         if (stop) {
@@ -96,9 +98,9 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
         if (!granted && !over(p)) {
             if (n % PROGRESS_EVERY == 0) {
                 ls_info("Waiting for a donor: %s. Trying again every second.",
-                        rc != LS_OK       ? "there is no primary component just now"
-                        : p->sst.answered ? p->sst.why
-                                          : "the request was lost with the component");
+                        rc != LS_OK                 ? "there is no primary component just now"
+                        : p->transfer->sst.answered ? p->transfer->sst.why
+                                                    : "the request was lost with the component");
             }
             pause_before_retry(p);
         }
@@ -114,8 +116,8 @@ static bool wait_to_begin(struct ls_provider *p)
     pause_before_retry(p);
     bool stop = over(p);
     ls_mutex_unlock(&p->lock);
-    if (!stop && !atomic_load(&p->engines_up) && ls_server_told_to_end()) {
-        p->untouched = true;
+    if (!stop && !atomic_load(&p->state.storage_up) && ls_server_told_to_end()) {
+        p->data.intact = true;
         ls_fatal_abort(p, "The server was told to end before it had begun to copy the data");
     }
     return !stop;
@@ -175,8 +177,8 @@ static bool wait_received(struct ls_provider *p, struct ls_sst_wait *got)
     while (!over(p)) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    *got = p->sst;
-    p->sst.active = false;
+    *got = p->transfer->sst;
+    p->transfer->sst.active = false;
     ls_mutex_unlock(&p->lock);
     return got->received;
 }
@@ -184,8 +186,9 @@ static bool wait_received(struct ls_provider *p, struct ls_sst_wait *got)
 static void begin_wait(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    memset(&p->sst, 0, sizeof(p->sst));
-    p->sst.active = true; /* sst_received may come before sst_request_cb has returned (trap 33) */
+    memset(&p->transfer->sst, 0, sizeof(p->transfer->sst));
+    p->transfer->sst.active =
+        true; /* sst_received may come before sst_request_cb has returned (trap 33) */
     ls_state_shift(p, LS_PHASE_JOINER);
     ls_mutex_unlock(&p->lock);
 }
@@ -195,7 +198,7 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
 {
     struct ls_grastate own;
 
-    ls_saved_state_get(p->saved, &own);
+    ls_saved_state_get(p->data.saved, &own);
     if (!ls_uuid_is_zero(&own.position.uuid) && !ls_uuid_equal(&own.position.uuid, group)) {
         ls_info(
             "The data of this node belong to another history, %s: they are replaced by those of "
@@ -206,10 +209,10 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
 
 bool ls_joiner_give_up_data(struct ls_provider *p)
 {
-    if (atomic_exchange(&p->foreign, true)) {
+    if (atomic_exchange(&p->data.diverged, true)) {
         return false;
     }
-    ls_saved_state_mark_unsafe(p->saved, NULL);
+    ls_saved_state_mark_unsafe(p->data.saved, NULL);
     return true;
 }
 
@@ -238,7 +241,7 @@ void ls_joiner_distrust(void *ctx)
 static bool thrown_out(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool yes = p->left && !p->dismissed;
+    bool yes = p->link.left && !p->link.disconnect_called;
     ls_mutex_unlock(&p->lock);
     return yes;
 }
@@ -265,15 +268,15 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, const str
 /* The database of this running server does not lead to the group's, and why. */
 static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_join *join)
 {
-    int64_t have = ls_monitor_position(&p->apply);
+    int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate own;
     char why[400];
     const char *how;
 
-    ls_saved_state_get(p->saved, &own);
+    ls_saved_state_get(p->data.saved, &own);
     if (!ls_uuid_equal(&own.position.uuid, &join->config.group)) {
         how = "the data of this node belong to another history than the group's";
-    } else if (atomic_load(&p->foreign) || have > join->joined.seqno) {
+    } else if (atomic_load(&p->data.diverged) || have > join->joined.seqno) {
         how = "this node has write-sets that the group has not: their histories have parted";
     } else {
         how = "this node was away for longer than the others keep write-sets (gcache.size)";
@@ -288,11 +291,11 @@ static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_joi
 /* Who would be the donor now, and why nobody. */
 static enum ls_rc look_for_donor(struct ls_provider *p, struct ls_donor_choice *choice)
 {
-    struct ls_sst_request r = {.joiner = p->self, .ist_wanted = true};
+    struct ls_sst_request r = {.joiner = p->cluster.self, .ist_wanted = true};
 
-    snprintf(r.donors, sizeof(r.donors), "%s", p->donor_list);
+    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
     ls_mutex_lock(&p->lock);
-    enum ls_rc rc = ls_donor_choose(&p->config, NULL, &ls_uuid_zero, &r, choice);
+    enum ls_rc rc = ls_donor_choose(&p->cluster.config, NULL, &ls_uuid_zero, &r, choice);
     ls_mutex_unlock(&p->lock);
     return rc;
 }
@@ -326,10 +329,10 @@ static void take_over(struct ls_provider *p, const struct ls_join *join)
 {
     struct ls_grastate s = {.position = {.uuid = join->config.group, .seqno = LS_SEQNO_UNDEFINED}};
 
-    ls_saved_state_mark_replaced(p->saved);
-    ls_saved_state_set(p->saved, &s, NULL);
-    if (atomic_exchange(&p->foreign, false)) {
-        ls_saved_state_mark_safe(p->saved, NULL);
+    ls_saved_state_mark_replaced(p->data.saved);
+    ls_saved_state_set(p->data.saved, &s, NULL);
+    if (atomic_exchange(&p->data.diverged, false)) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -338,9 +341,9 @@ static bool somebody_gives(struct ls_provider *p)
     bool gives = false;
 
     ls_mutex_lock(&p->lock);
-    for (uint32_t i = 0; i < p->config.count; i++) {
-        const struct ls_member *m = &p->config.members[i];
-        gives |= m->state == LS_NODE_DONOR && !ls_uuid_equal(&m->id, &p->self);
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+        gives |= m->state == LS_NODE_DONOR && !ls_uuid_equal(&m->id, &p->cluster.self);
     }
     ls_mutex_unlock(&p->lock);
     return gives;
@@ -352,9 +355,9 @@ static bool somebody_gives(struct ls_provider *p)
 static void wait_for_former_donor(struct ls_provider *p)
 {
     int64_t due_us = ls_clock_us() + FORMER_DONOR_US;
-    bool go_on = p->half_copy;
+    bool go_on = p->data.sst_interrupted;
 
-    p->half_copy = false;
+    p->data.sst_interrupted = false;
     for (unsigned n = 0; go_on && somebody_gives(p) && ls_clock_us() < due_us; n++) {
         if (n % PROGRESS_EVERY == 0) {
             ls_info("The last copy of the data was broken off, and its donor may still be giving: "
@@ -382,7 +385,7 @@ static void wait_for_donor(struct ls_provider *p)
 static void end_wait(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    p->sst.active = false;
+    p->transfer->sst.active = false;
     ls_mutex_unlock(&p->lock);
 }
 
@@ -394,11 +397,11 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     ls_info("State transfer required: group state %s:%lld, local state %lld, write-sets are to be "
             "had from %lld on",
             LS_UUID_STR(&join->config.group), (long long)join->joined.seqno,
-            (long long)ls_monitor_position(&p->apply), (long long)join->base.seqno + 1);
+            (long long)ls_monitor_position(&p->apply_order), (long long)join->base.seqno + 1);
     tell_if_foreign(p, &join->config.group);
     begin_wait(p);
     wait_for_room(p);
-    if (!atomic_load(&p->engines_up)) { /* else it cannot take one */
+    if (!atomic_load(&p->state.storage_up)) { /* else it cannot take one */
         wait_for_former_donor(p);
         wait_for_donor(p);
     }
@@ -408,8 +411,8 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         give_up_running(p, join);
     }
     if (ls_sst_request_is_trivial(req, len)) {
-        if (!p->brought) {
-            p->untouched = true;
+        if (!p->data.provisioned) {
+            p->data.intact = true;
             ls_fatal_abort(
                 p, "The data of this node lack what the group has, or differ, and with "
                    "wsrep_sst_method=skip nobody is asked for them: set another method. Who "
@@ -424,7 +427,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         ls_votes_copied(p, *seqno, &ls_uuid_zero, join->joined.index);
         return true;
     }
-    ls_saved_state_mark_unsafe(p->saved, NULL);
+    ls_saved_state_mark_unsafe(p->data.saved, NULL);
     struct ask ask = {{join->config.group, LS_SEQNO_UNDEFINED}, req, len};
     bool received = receive(p, join, &ask, &got);
     free(req);
@@ -433,8 +436,8 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     sync_copy(p);
     take_over(p, join);
-    ls_saved_state_mark_safe(p->saved, NULL);
-    p->copied_at = got.granted_at;
+    ls_saved_state_mark_safe(p->data.saved, NULL);
+    p->transfer->copied_at = got.granted_at;
     ls_votes_copied(p, got.position.seqno, &got.donor, got.granted_at);
     ls_info("SST received: %s:%lld", LS_UUID_STR(&got.position.uuid),
             (long long)got.position.seqno);
@@ -451,7 +454,7 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     struct ls_sst_wait got;
     size_t len;
 
-    if (atomic_load(&p->engines_up) || !ls_server_gtid_mode()) {
+    if (atomic_load(&p->state.storage_up) || !ls_server_gtid_mode()) {
         return true;
     }
     /* Once asked, the server does not start without an answer: only where somebody can give it. */
@@ -464,12 +467,12 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     ls_info("wsrep_gtid_mode: asking a donor for the domain of the group's GTIDs");
     begin_wait(p);
-    p->untouched = true;
+    p->data.intact = true;
     void *req = ask_server(p, &len);
     struct ask ask = {{join->config.group, *seqno}, req, len};
     bool asks = !ls_sst_request_is_trivial(req, len);
     bool ok = !asks || receive(p, join, &ask, &got);
-    p->untouched = false;
+    p->data.intact = false;
     free(req);
     if (!asks) {
         end_wait(p);
@@ -487,11 +490,11 @@ wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
     struct ls_uuid uuid = ls_uuid_from_wsrep(&id->uuid);
 
     ls_mutex_lock(&p->lock);
-    bool wanted = p->sst.active && !p->sst.received;
+    bool wanted = p->transfer->sst.active && !p->transfer->sst.received;
     if (wanted) {
-        p->sst.received = true;
-        p->sst.position = (struct ls_gtid){.uuid = uuid, .seqno = id->seqno};
-        p->sst.rcode = rcode < 0 ? rcode : ls_uuid_is_zero(&uuid) ? -EINVAL : 0;
+        p->transfer->sst.received = true;
+        p->transfer->sst.position = (struct ls_gtid){.uuid = uuid, .seqno = id->seqno};
+        p->transfer->sst.rcode = rcode < 0 ? rcode : ls_uuid_is_zero(&uuid) ? -EINVAL : 0;
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);

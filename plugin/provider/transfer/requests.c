@@ -4,6 +4,7 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/transfer/context.h"
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/assert.h"
@@ -29,12 +30,12 @@ static bool is_still_in(const struct ls_config *c, const struct ls_uuid *donor,
  * a donor may as well be desynced. `lock` is held. */
 void ls_requests_check_donor(struct ls_provider *p, bool missed)
 {
-    struct ls_sst_wait *s = &p->sst;
+    struct ls_sst_wait *s = &p->transfer->sst;
 
     if (!s->active || !s->granted || s->sent || s->received) {
         return;
     }
-    if (!is_still_in(&p->config, &s->donor, s->donor_incarnation)) {
+    if (!is_still_in(&p->cluster.config, &s->donor, s->donor_incarnation)) {
         snprintf(s->failure, sizeof(s->failure),
                  "the donor has left the group before the state transfer was complete");
     } else if (missed) {
@@ -50,15 +51,16 @@ void ls_requests_check_donor(struct ls_provider *p, bool missed)
 void ls_requests_forget(struct ls_provider *p, const struct ls_uuid *donor)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < p->transfer_count; i++) {
-        const struct ls_transfer *t = &p->transfers[i];
-        bool gone = donor != NULL ? ls_uuid_equal(&t->donor, donor)
-                                  : !is_still_in(&p->config, &t->donor, t->donor_incarnation);
+    for (size_t i = 0; i < p->cluster.transfer_count; i++) {
+        const struct ls_transfer *t = &p->cluster.transfers[i];
+        bool gone = donor != NULL
+                        ? ls_uuid_equal(&t->donor, donor)
+                        : !is_still_in(&p->cluster.config, &t->donor, t->donor_incarnation);
         if (!gone) {
-            p->transfers[kept++] = p->transfers[i];
+            p->cluster.transfers[kept++] = p->cluster.transfers[i];
         }
     }
-    p->transfer_count = kept;
+    p->cluster.transfer_count = kept;
 }
 
 /* What others have seen end while this node was away is known by the states that they gave it; a
@@ -69,21 +71,22 @@ void ls_requests_forget_ended(struct ls_provider *p)
     size_t kept = 0;
 
     ls_requests_forget(p, NULL);
-    for (size_t i = 0; i < p->transfer_count; i++) {
-        const struct ls_member *donor = ls_config_find(&p->config, &p->transfers[i].donor);
+    for (size_t i = 0; i < p->cluster.transfer_count; i++) {
+        const struct ls_member *donor =
+            ls_config_find(&p->cluster.config, &p->cluster.transfers[i].donor);
         bool ended = donor->state == LS_NODE_JOINED || donor->state == LS_NODE_SYNCED;
-        if (!ended || !p->transfers[i].begun) {
-            p->transfers[kept++] = p->transfers[i];
+        if (!ended || !p->cluster.transfers[i].begun) {
+            p->cluster.transfers[kept++] = p->cluster.transfers[i];
         }
     }
-    p->transfer_count = kept;
+    p->cluster.transfer_count = kept;
 }
 
 struct ls_transfer *ls_requests_find(struct ls_provider *p, const struct ls_uuid *donor)
 {
-    for (size_t i = 0; i < p->transfer_count; i++) {
-        if (ls_uuid_equal(&p->transfers[i].donor, donor)) {
-            return &p->transfers[i];
+    for (size_t i = 0; i < p->cluster.transfer_count; i++) {
+        if (ls_uuid_equal(&p->cluster.transfers[i].donor, donor)) {
+            return &p->cluster.transfers[i];
         }
     }
     return NULL;
@@ -95,11 +98,12 @@ void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
 {
     char donor[LS_MEMBER_TEXT_SIZE], joiner[LS_MEMBER_TEXT_SIZE];
 
-    ls_node_member_text(&p->config, &t->donor, donor);
-    ls_node_member_text(&p->config, &t->joiner, joiner);
+    ls_node_member_text(&p->cluster.config, &t->donor, donor);
+    ls_node_member_text(&p->cluster.config, &t->joiner, joiner);
     if (s->seqno >= 0) {
         ls_info("%s: State transfer to %s complete.", donor, joiner);
-        p->sst.sent = p->sst.sent || (t->begun && ls_uuid_equal(&t->joiner, &p->self));
+        p->transfer->sst.sent =
+            p->transfer->sst.sent || (t->begun && ls_uuid_equal(&t->joiner, &p->cluster.self));
     } else {
         ls_warn("%s: State transfer to %s failed: %lld (%s)", donor, joiner, (long long)s->seqno,
                 strerror((int)-s->seqno));
@@ -112,16 +116,16 @@ void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
 void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
                               const struct ls_member_state *s)
 {
-    struct ls_sst_wait *w = &p->sst;
+    struct ls_sst_wait *w = &p->transfer->sst;
     char donor[LS_MEMBER_TEXT_SIZE];
 
-    if (ls_uuid_equal(&s->id, &p->self)) {
-        p->untold_failure = 0;
+    if (ls_uuid_equal(&s->id, &p->cluster.self)) {
+        p->state.unreported_sst_error = 0;
     } else if (w->active && w->granted && !w->sent && !w->received && index > w->granted_at &&
                ls_uuid_equal(&s->id, &w->donor) && s->incarnation == w->donor_incarnation) {
         snprintf(w->failure, sizeof(w->failure),
                  "the donor %s could not send it (error %lld, see its error log)",
-                 ls_node_member_text(&p->config, &w->donor, donor), (long long)s->seqno);
+                 ls_node_member_text(&p->cluster.config, &w->donor, donor), (long long)s->seqno);
         ls_cond_broadcast(&p->changed);
     }
 }
@@ -152,7 +156,7 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
 static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
                         const struct ls_donor_choice *choice)
 {
-    struct ls_sst_wait *w = &p->sst;
+    struct ls_sst_wait *w = &p->transfer->sst;
 
     if (!w->active || w->granted) {
         return;
@@ -161,8 +165,8 @@ static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
     w->granted = rc == LS_OK;
     w->granted_at = index;
     if (rc == LS_OK) {
-        w->donor = p->config.members[choice->index].id;
-        w->donor_incarnation = p->config.members[choice->index].incarnation;
+        w->donor = p->cluster.config.members[choice->index].id;
+        w->donor_incarnation = p->cluster.config.members[choice->index].incarnation;
     } else {
         snprintf(w->why, sizeof(w->why), "%.*s", (int)sizeof(w->why) - 1, choice->line);
     }
@@ -174,19 +178,19 @@ static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
 static bool is_served(struct ls_provider *p, const struct ls_sst_request *r,
                       struct ls_donor_choice *out)
 {
-    const struct ls_member *joiner = ls_config_find(&p->config, &r->joiner);
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &r->joiner);
     char donor_text[LS_MEMBER_TEXT_SIZE], joiner_text[LS_MEMBER_TEXT_SIZE];
 
-    for (size_t i = 0; joiner != NULL && i < p->transfer_count; i++) {
-        const struct ls_transfer *t = &p->transfers[i];
-        int donor = ls_config_index_of(&p->config, &t->donor);
+    for (size_t i = 0; joiner != NULL && i < p->cluster.transfer_count; i++) {
+        const struct ls_transfer *t = &p->cluster.transfers[i];
+        int donor = ls_config_index_of(&p->cluster.config, &t->donor);
         if (donor >= 0 && ls_uuid_equal(&t->joiner, &joiner->id) &&
             t->joiner_incarnation == joiner->incarnation) {
             out->index = (uint32_t)donor;
             snprintf(out->line, sizeof(out->line),
                      "Member %s requested state transfer again: its donor is %s already.",
-                     ls_node_member_text(&p->config, &joiner->id, joiner_text),
-                     ls_node_member_text(&p->config, &t->donor, donor_text));
+                     ls_node_member_text(&p->cluster.config, &joiner->id, joiner_text),
+                     ls_node_member_text(&p->cluster.config, &t->donor, donor_text));
             return true;
         }
     }
@@ -197,19 +201,19 @@ static bool is_served(struct ls_provider *p, const struct ls_sst_request *r,
 static bool begin_transfer(struct ls_provider *p, const struct ls_sst_request *r, uint32_t index)
 {
     /* Busy from here on for every node, not only when its own STATE entry is ordered. */
-    struct ls_member *donor = &p->config.members[index];
-    const struct ls_member *joiner = ls_config_find(&p->config, &r->joiner);
+    struct ls_member *donor = &p->cluster.config.members[index];
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &r->joiner);
 
     LS_ASSERT(joiner != NULL); /* else nobody would have been chosen */
     donor->state = LS_NODE_DONOR;
     ls_requests_forget(p, &donor->id);
-    LS_ASSERT(p->transfer_count < LS_MAX_MEMBERS); /* one per donor */
-    p->transfers[p->transfer_count++] =
+    LS_ASSERT(p->cluster.transfer_count < LS_MAX_MEMBERS); /* one per donor */
+    p->cluster.transfers[p->cluster.transfer_count++] =
         (struct ls_transfer){.donor = donor->id,
                              .donor_incarnation = donor->incarnation,
                              .joiner = r->joiner,
                              .joiner_incarnation = joiner->incarnation};
-    return ls_uuid_equal(&donor->id, &p->self);
+    return ls_uuid_equal(&donor->id, &p->cluster.self);
 }
 
 void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
@@ -230,22 +234,22 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
     enum ls_rc rc = LS_OK;
     if (!is_served(p, &r, &choice)) {
         /* Who leads is known to each node at its own time, so it must not decide here. */
-        rc = ls_donor_choose(&p->config, NULL, &ls_uuid_zero, &r, &choice);
+        rc = ls_donor_choose(&p->cluster.config, NULL, &ls_uuid_zero, &r, &choice);
         chosen = rc == LS_OK && begin_transfer(p, &r, choice.index);
     }
     ls_info("%s", choice.line);
-    if (ls_uuid_equal(&r.joiner, &p->self)) {
+    if (ls_uuid_equal(&r.joiner, &p->cluster.self)) {
         note_answer(p, e->index, rc, &choice);
     }
     if (chosen) {
-        p->donations++;
+        p->state.donations++;
         ls_state_shift(p, LS_PHASE_DONOR);
     }
     ls_mutex_unlock(&p->lock);
     if (chosen) {
         /* Before what is ordered so far is applied, which may take minutes: a view that comes
          * meanwhile shows the state that the log has, and a second joiner must not choose us. */
-        ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply));
+        ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply_order));
         ls_state_update_flow(p);
         queue_donation(p, e, &r);
     }

@@ -1,0 +1,22 @@
+/* Creates and destroys the state in context.h. */
+#include "plugin/provider/apply/context.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+struct ls_apply_context *ls_apply_context_create(void)
+{
+    struct ls_apply_context *c = calloc(1, sizeof(*c));
+
+    LS_ASSERT(c != NULL);
+    atomic_store(&c->votes.next, INT64_MAX);
+    return c;
+}
+
+void ls_apply_context_destroy(struct ls_apply_context *c)
+{
+    free(c->votes.held);
+    free(c);
+}

@@ -1,0 +1,31 @@
+/* Creates and destroys the state in context.h. */
+#include "plugin/provider/client/context.h"
+
+#include "plugin/provider/client/backoff.h"
+#include "plugin/provider/client/conflicts.h"
+#include "plugin/provider/order/trx.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+
+struct ls_client_context *ls_client_context_create(void)
+{
+    struct ls_client_context *c = calloc(1, sizeof(*c));
+
+    LS_ASSERT(c != NULL);
+    ls_trx_table_init(&c->trxs);
+    ls_trx_table_init(&c->tois);
+    ls_conflicts_init(&c->conflicts);
+    ls_backoff_init(&c->backoff);
+    return c;
+}
+
+void ls_client_context_destroy(struct ls_client_context *c)
+{
+    ls_trx_table_destroy(&c->trxs);
+    ls_trx_table_destroy(&c->tois);
+    ls_conflicts_destroy(&c->conflicts);
+    ls_backoff_destroy(&c->backoff);
+    free(c);
+}

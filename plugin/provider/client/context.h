@@ -1,0 +1,24 @@
+/* The state that the client threads share. */
+#ifndef LS_PROVIDER_CLIENT_CONTEXT_H
+#define LS_PROVIDER_CLIENT_CONTEXT_H
+
+#include "plugin/provider/client/backoff.h"
+#include "plugin/provider/client/conflicts.h"
+#include "plugin/provider/order/trx.h"
+
+#include <stdatomic.h>
+#include <stdint.h>
+
+struct ls_client_context {
+    struct ls_trx_table trxs; /* by transaction id */
+    struct ls_trx_table tois; /* by connection id */
+    struct ls_conflicts conflicts;
+    struct ls_backoff backoff;
+    _Atomic uint64_t max_ws_size;
+    _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */
+};
+
+struct ls_client_context *ls_client_context_create(void);
+void ls_client_context_destroy(struct ls_client_context *c);
+
+#endif

@@ -1,0 +1,19 @@
+/* The state that the timers keep between their calls. */
+#ifndef LS_PROVIDER_CONTEXT_H
+#define LS_PROVIDER_CONTEXT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_root_context {
+    bool was_primary; /* at some time since the start */
+    bool unwilling;   /* to lead: the server is read-only or drained. Written under `lock`. */
+    /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
+    int64_t delivered_then, delivered_now, delivered_then_us;
+    int64_t index_log_us; /* when the index's size was last logged */
+};
+
+struct ls_root_context *ls_root_context_create(void);
+void ls_root_context_destroy(struct ls_root_context *c);
+
+#endif

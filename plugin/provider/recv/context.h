@@ -1,0 +1,43 @@
+/* The state that the appliers keep about the views that the server has seen. */
+#ifndef LS_PROVIDER_RECV_CONTEXT_H
+#define LS_PROVIDER_RECV_CONTEXT_H
+
+#include "plugin/provider/mariadb/ready.h"
+#include "wsrep/base/uuid.h"
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_config;
+
+struct ls_recv_context {
+    struct ls_ready ready;
+    /* What last_committed_id answers inside the callback of an old view; -2: the apply order. */
+    _Atomic int64_t shown_position;
+
+    /* Guarded by `lock`. */
+    uint32_t receivers; /* threads inside recv */
+    bool waking;        /* one is inside the view callback that starts the storage engines */
+    /* Losses of the primary component that the server was shown, and those of them after which the
+     * cluster was told again that this node's state is complete. */
+    uint64_t losses_shown, losses_met;
+
+    /* Written by the applier that holds the barrier item. */
+    bool announced; /* connected_cb was called since connect */
+    struct ls_uuid announced_group;
+    bool bootstraps;   /* this connection bootstrapped the cluster */
+    int64_t skip_upto; /* the database has everything up to it */
+    bool rejoin;       /* the cluster must be told again that this node has its state */
+    bool no_state;     /* the SST was cancelled: nothing more is applied */
+    int64_t parted_at; /* seqno of the view that this node left with; 0: none */
+    struct ls_config *last_skipped_view;
+    bool shown_out; /* the server has seen a non-primary view, and since then only old ones */
+};
+
+struct ls_recv_context *ls_recv_context_create(int64_t position);
+/* Before each connection. `lock` is held. */
+void ls_recv_context_reset(struct ls_recv_context *c, int64_t position);
+void ls_recv_context_destroy(struct ls_recv_context *c);
+
+#endif

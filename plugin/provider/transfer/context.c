@@ -1,0 +1,25 @@
+/* Creates, resets and destroys the state in context.h. */
+#include "plugin/provider/transfer/context.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+struct ls_transfer_context *ls_transfer_context_create(void)
+{
+    struct ls_transfer_context *c = calloc(1, sizeof(*c));
+
+    LS_ASSERT(c != NULL);
+    return c;
+}
+
+void ls_transfer_context_reset(struct ls_transfer_context *c, const char *donors)
+{
+    snprintf(c->donor_list, sizeof(c->donor_list), "%s", donors != NULL ? donors : "");
+}
+
+void ls_transfer_context_destroy(struct ls_transfer_context *c)
+{
+    free(c);
+}
