@@ -2,7 +2,6 @@
  * between cannot hide the fault. */
 #include "plugin/provider/node/fatal.h"
 
-#include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/node.h"
 
@@ -73,7 +72,7 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
     if (!atomic_exchange(&p->state.inconsistent, true)) {
         snprintf(text, sizeof(text),
                  "Vote %llx%s on %s:%lld is inconsistent with group. Leaving cluster",
-                 (unsigned long long)vote, vote == LS_VOTE_SUCCESS ? " (success)" : "",
+                 (unsigned long long)vote, vote == 0 ? " (success)" : "",
                  LS_UUID_STR(&p->cluster.group), (long long)seqno);
         if (!atomic_load(&p->state.storage_up)) {
             ls_saved_state_mark_corrupt(p->data.saved, NULL);

@@ -8,7 +8,7 @@ struct ls_provider;
 
 /* This node is inconsistent: marks grastate.dat and leaves the cluster. */
 void ls_fatal_diverge(struct ls_provider *p, const char *why);
-/* The same after a lost vote. vote: the outcome on this node. */
+/* The same after a lost vote. vote: the hash of this node's error; 0: success. */
 void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
 /* The SST cannot succeed and the database cannot be used: aborts the process. */
 _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
