@@ -27,6 +27,7 @@
 #define JITTER_HALF_LIFE_US 10000000
 #define CONTEST_US 40000 /* between two attempts to stand, at first */
 #define CONTEST_DOUBLINGS 5
+#define CONTEST_BACKED_OFF 3 /* attempts after which the next may be half a second away */
 
 static int64_t below(struct ls_core *c, int64_t n)
 {
@@ -84,6 +85,20 @@ static void plan_next_attempt(struct ls_core *c)
     c->candidate.due_us = c->now_us + base + below(c, 2 * base);
     c->candidate.attempts++;
     c->candidate.asked_us = c->now_us;
+}
+
+/* During a partition the attempts have become seconds apart. A voter that is back may complete a
+ * majority, so the backoff starts over. Not for the first leader after an outage, which uses the
+ * time until its next attempt to wait for answers (awaits_answers()). */
+void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
+{
+    if (c->candidate.attempts < CONTEST_BACKED_OFF || !c->candidate.pre_vote || c->want_join ||
+        c->epoch.reforming || !core_quorum_votes(c, id)) {
+        return;
+    }
+    int64_t soon_us = c->now_us + below(c, 2 * CONTEST_US);
+    c->candidate.due_us = soon_us < c->candidate.due_us ? soon_us : c->candidate.due_us;
+    c->candidate.attempts = 0;
 }
 
 /* An arbitrator votes and hands over what it holds, but never leads (rule 15); the same goes for

@@ -8,6 +8,8 @@ bool core_election_may_campaign(const struct ls_core *c);
 void core_election_reset(struct ls_core *c);
 void core_election_note_leader_heard(struct ls_core *c);
 void core_election_tick(struct ls_core *c);
+/* A candidate has a connection to this peer again. */
+void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id);
 void core_election_campaign(struct ls_core *c, bool transfer);
 void core_election_overtaken(struct ls_core *c, uint64_t term);
 void core_election_campaign_reform(struct ls_core *c);

@@ -111,6 +111,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     core_submit_bulk_resend(c, id, fresh);
     if (c->role == LS_ROLE_CANDIDATE) {
         p->vote.asked = false;
+        core_election_voter_up(c, id);
     }
 }
 
