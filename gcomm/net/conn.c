@@ -376,6 +376,7 @@ static void conn_connected(void *ctx, enum ls_rc rc, const char *why)
         ls_conn_close(c, why);
         return;
     }
+    ls_dial_connected(c);
     ls_handshake_start(c);
 }
 

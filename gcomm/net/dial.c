@@ -2,7 +2,11 @@
  *
  * An endpoint is a numeric address; a name gives endpoints each time it is looked up. An endpoint
  * is tried while somebody stands for it (the user's list, the configuration, a peer's gossip) and
- * the node that is known or expected there is not connected. */
+ * the node that is known or expected there is not connected, or its connection is stalled.
+ *
+ * The end of a partition shows only when a SYN gets through, and the kernel repeats one after a
+ * second or more. So a member that does not answer gets a fresh SYN every MEMBER_PAUSE_US, from a
+ * spare socket: the first attempt keeps its full time-out for links with a long round trip. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/logger.h"
@@ -13,6 +17,7 @@
 #include <string.h>
 
 #define PAUSE_MIN_US 100000
+#define MEMBER_PAUSE_US 200000
 #define ENDPOINTS_MAX 256
 #define NAMES_MAX 64
 #define DIALS_MAX 32              /* under way at once */
@@ -83,6 +88,17 @@ static bool verdict_wanted(struct ls_net *net, const struct endpoint *e)
     return p != NULL && p->verdict_due && strcmp(p->dial, e->addr) == 0;
 }
 
+static bool replacement_wanted(struct ls_net *net, const struct endpoint *e)
+{
+    const struct peer *p = peer_of(net, e);
+    return p != NULL && p->main != NULL && p->main->stall.stalled;
+}
+
+static bool is_urgent(struct ls_net *net, const struct endpoint *e)
+{
+    return (sources_of(e) & SOURCE_MEMBER) != 0 || replacement_wanted(net, e);
+}
+
 /* Its node is connected, and others are told another address of it. */
 static bool has_moved(struct ls_net *net, const struct endpoint *e)
 {
@@ -122,7 +138,7 @@ static void sweep_endpoints(struct ls_net *net, int64_t now_us)
 
 static bool is_wanted(struct ls_net *net, const struct endpoint *e, int64_t now_us)
 {
-    if (e->conn != NULL || is_reached(net, e) || is_kept_out(net, e, now_us)) {
+    if ((is_reached(net, e) && !replacement_wanted(net, e)) || is_kept_out(net, e, now_us)) {
         return false;
     }
     return verdict_wanted(net, e) || sources_of(e) != 0;
@@ -371,6 +387,9 @@ static void attempt_failed(struct ls_net *net, struct endpoint *e, const struct 
     e->refusals = is_refusal(e, c) ? e->refusals + 1 : 0;
     snprintf(e->refusal, sizeof(e->refusal), "%s: %s", e->addr, why);
     e->next_us = ls_clock_us() + e->pause_us;
+    if ((c == NULL || !c->connected) && is_urgent(net, e) && e->pause_us > MEMBER_PAUSE_US) {
+        e->next_us = e->dialled_us + MEMBER_PAUSE_US;
+    }
     e->pause_us = e->pause_us < LS_NET_PAUSE_MAX_US / 2 ? e->pause_us * 2 : LS_NET_PAUSE_MAX_US;
     if (p != NULL) {
         tell_unreachable(net, p, why);
@@ -402,6 +421,7 @@ static void dial(struct ls_net *net, struct endpoint *e)
     struct ls_error err = {0};
     struct conn *c;
 
+    e->dialled_us = ls_clock_us();
     if (!ls_dial_connect(net, e->addr, LS_HELLO_MAIN, &c, &err)) {
         attempt_failed(net, e, NULL, err.text);
         return;
@@ -410,11 +430,62 @@ static void dial(struct ls_net *net, struct endpoint *e)
     e->conn = c;
 }
 
+static void close_spare(struct endpoint *e)
+{
+    if (e->spare != NULL) {
+        ls_conn_close(e->spare, "another attempt takes its place");
+    }
+}
+
+static void dial_spare(struct ls_net *net, struct endpoint *e, int64_t now_us)
+{
+    close_spare(e);
+    e->dialled_us = now_us;
+    if (ls_dial_connect(net, e->addr, LS_HELLO_MAIN, &e->spare, NULL)) {
+        e->spare->endpoint = e;
+    }
+}
+
+void ls_dial_connected(struct conn *c)
+{
+    struct endpoint *e = c->endpoint;
+
+    c->connected = true;
+    if (e == NULL) {
+        return;
+    }
+    if (e->spare == c) {
+        e->spare = e->conn;
+        e->conn = c;
+    }
+    close_spare(e);
+}
+
+void ls_dial_again(struct conn *c)
+{
+    struct endpoint *e = c->endpoint;
+
+    if (e != NULL) {
+        c->endpoint = NULL;
+        e->conn = NULL;
+        e->fails = 0;
+        e->pause_us = PAUSE_MIN_US;
+    }
+    if (c->peer->dial[0] != '\0') {
+        ls_dial_add(c->net, c->peer->dial, SOURCE_GOSSIP, &c->peer->id);
+    }
+}
+
 void ls_dial_ended(struct conn *c, bool was_up, const char *why)
 {
     struct endpoint *e = c->endpoint;
 
     c->endpoint = NULL;
+    if (e->spare == c) {
+        e->spare = NULL; /* the first attempt gives the outcome */
+        return;
+    }
+    close_spare(e);
     e->conn = NULL;
     e->plain = c->net->tls_dynamic && c->tls_failed;
     if (was_up) {
@@ -521,7 +592,7 @@ static size_t dials_under_way(const struct ls_net *net)
     size_t n = 0;
 
     for (const struct conn *c = net->conns; c != NULL; c = c->next) {
-        n += c->dialled &&
+        n += c->dialled && (c->endpoint == NULL || c->endpoint->spare != c) &&
              (c->state == CONN_CONNECTING || c->state == CONN_CHECKING || c->state == CONN_HELLO);
     }
     return n;
@@ -564,10 +635,16 @@ void ls_dial_tick(struct ls_net *net, int64_t now_us)
     sweep_endpoints(net, now_us);
     sweep_names(net);
     look_up(net, now_us);
-    for (struct endpoint *e = net->endpoints; e != NULL && under_way < DIALS_MAX; e = e->next) {
-        if (now_us >= e->next_us && is_wanted(net, e, now_us)) {
+    for (struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
+        if (!is_wanted(net, e, now_us)) {
+            continue;
+        }
+        if (e->conn == NULL && now_us >= e->next_us && under_way < DIALS_MAX) {
             dial(net, e);
             under_way++;
+        } else if (e->conn != NULL && !e->conn->connected && is_urgent(net, e) &&
+                   now_us - e->dialled_us >= MEMBER_PAUSE_US) {
+            dial_spare(net, e, now_us);
         }
     }
 }

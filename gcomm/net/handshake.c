@@ -7,7 +7,8 @@
  *
  * While a connection of a uuid is up, another one of the same uuid is parked and the first is asked
  * for a sign of life (PING). If there is one, the newcomer is refused: a second way to the same
- * process quietly, another process with that uuid loudly. If not, the newcomer takes its place. */
+ * process quietly, another process with that uuid loudly. If not, the newcomer takes its place.
+ * It does so at once if the first is known to be stalled (stall.c). */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
@@ -305,6 +306,9 @@ static void take_up(struct conn *c)
     ls_short_id(&p->id, id);
     ls_info("(%s, '%s') connection established to %s %s://%s", net->short_id, net->listen_text, id,
             ls_tcp_is_secure(c->tcp) ? "ssl" : "tcp", c->shown);
+    if (p->member && p->dial[0] != '\0') {
+        ls_dial_add(net, p->dial, SOURCE_MEMBER, &p->id); /* outlasts its name in a partition */
+    }
     tell_others(c);
     if (net->guard != 0 && !p->member) {
         ls_allow_vet(c); /* the list did not count yet when its handshake began */
@@ -544,6 +548,9 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     note_address(c, &h);
     warn_same_name(c, &h);
     learn(c, &h);
+    if (c->purpose == LS_HELLO_MAIN) {
+        ls_stall_replace(p);
+    }
     if (!c->dialled && c->purpose == LS_HELLO_MAIN && p->main != NULL &&
         p->main->instance != c->instance) {
         /* Our HELLO would let it believe that it is welcome. */

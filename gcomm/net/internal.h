@@ -51,6 +51,16 @@ struct peer;
 struct endpoint;
 struct allow_check;
 
+/* What stall.c has seen of a main connection. */
+struct stall {
+    uint64_t acked_bytes;
+    int64_t progress_us; /* acked_bytes last grew, or no acknowledgement was owed */
+    int64_t transfer_us; /* start of the transfer that was in flight at progress_us */
+    int64_t owed_us;     /* since when an acknowledgement is owed; 0: none is */
+    int64_t active_us;   /* something was last in flight */
+    bool stalled;
+};
+
 struct conn {
     struct ls_net *net;
     struct conn *next;
@@ -59,6 +69,7 @@ struct conn {
     uint8_t purpose; /* enum ls_hello_purpose */
     uint8_t version; /* agreed */
     bool dialled;
+    bool connected;  /* dialled: TCP's handshake has succeeded */
     bool blocked;    /* the socket takes nothing at present */
     bool undecided;  /* refused for a reason of the moment: tells nothing about the peer */
     bool broken;     /* ended by us, the closing event is on its way */
@@ -96,6 +107,7 @@ struct conn {
     uint64_t acked_bytes;  /* by the other machine, see ls_net_reaches(); */
     int64_t acked_us;      /* when that last grew, or nothing was owed */
     int64_t pinged_us;
+    struct stall stall;
     struct ls_outq out;
 };
 
@@ -136,10 +148,12 @@ enum endpoint_source {
 struct endpoint {
     struct endpoint *next;
     char addr[LS_TCP_ADDR_SIZE];
-    unsigned sources;  /* that gave the address itself */
-    unsigned named;    /* those of names that gave it, until named_until_us */
-    struct conn *conn; /* dialling, or up */
-    bool self;         /* we reached ourselves there */
+    unsigned sources;   /* that gave the address itself */
+    unsigned named;     /* those of names that gave it, until named_until_us */
+    struct conn *conn;  /* dialling, or up */
+    struct conn *spare; /* a second attempt while conn's SYN gets no answer */
+    int64_t dialled_us; /* start of the later of the two */
+    bool self;          /* we reached ourselves there */
     bool plain; /* with socket.dynamic: TLS was in vain there, the next attempt goes without */
     enum stranger stranger; /* at the last attempt */
     bool has_peer;
@@ -291,6 +305,10 @@ void ls_dial_add(struct ls_net *net, const char *text, unsigned source,
 struct endpoint *ls_dial_endpoint(struct ls_net *net, const char *numeric);
 /* Try this peer's address now and report whether it was reached. */
 void ls_dial_verdict(struct ls_net *net, struct peer *p);
+/* This main connection is stalled: its peer is dialled as if it were not connected. */
+void ls_dial_again(struct conn *c);
+/* TCP's handshake of a dialled connection has succeeded. */
+void ls_dial_connected(struct conn *c);
 /* Who is at the end of a dialled connection. */
 void ls_dial_found(struct conn *c, const struct ls_uuid *id);
 /* A dialled connection ended before it was up (why), or after (up). */
@@ -301,6 +319,11 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
 void ls_dial_remove(struct ls_net *net, const char *text, unsigned source);
 void ls_dial_forget(struct ls_net *net, unsigned source);
 void ls_dial_free(struct ls_net *net);
+
+/* ---- stall.c: main connections that a partition has left silent ---- */
+void ls_stall_tick(struct ls_net *net, int64_t now_us);
+/* A new main connection has brought this peer's HELLO: closes the old one if it is stalled. */
+void ls_stall_replace(struct peer *p);
 
 /* ---- bulk.c ---- */
 void ls_bulk_up(struct conn *c);

@@ -165,6 +165,7 @@ static void tick(void *ctx)
 
     ls_admit_tick(net);
     ls_handshake_tick(net, now_us);
+    ls_stall_tick(net, now_us);
     ls_bulk_tick(net, now_us);
     ls_dial_tick(net, now_us);
     ls_conn_reap(net);

@@ -34,6 +34,7 @@ target_compile_definitions(test_net_tls PRIVATE NET_TEST_TLS)
 ls_test(test_tls SOURCES net/test_tls.c net/fixture.c net/certs.c LINK ls_net PkgConfig::CMOCKA)
 set_tests_properties(test_tls PROPERTIES ENVIRONMENT OPENSSL_CONF=/dev/null) # what we allow, not the machine
 ls_test(test_strangers SOURCES net/test_strangers.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
+ls_test(test_partition SOURCES net/test_partition.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_allow_list SOURCES net/test_allow_list.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_names SOURCES net/test_names.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo -Wl,--wrap=ls_clock_us)
 ls_test(test_process SOURCES os/test_process.c LINK ls_os PkgConfig::CMOCKA)

@@ -102,6 +102,11 @@ bool ls_tcp_awaits_ack(const struct ls_tcp *t, uint64_t *acked_bytes)
     return ls_tcp_info_awaits_ack(t->fd, acked_bytes);
 }
 
+int64_t ls_tcp_round_trip_us(const struct ls_tcp *t)
+{
+    return ls_tcp_info_round_trip_us(t->fd);
+}
+
 /* ---- connections ---- */
 
 /* A socket that looks for a free port of its own may find the very one that it dials (TCP's
@@ -475,6 +480,13 @@ void ls_tcp_shutdown(struct ls_tcp *t)
 {
     shutdown(t->fd, SHUT_RDWR);
     ls_tcp_want_read(t, true);
+}
+
+void ls_tcp_reset_on_close(struct ls_tcp *t)
+{
+    struct linger none = {.l_onoff = 1, .l_linger = 0};
+
+    (void)setsockopt(t->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
 }
 
 void ls_tcp_close(struct ls_tcp *t)

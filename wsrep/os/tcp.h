@@ -66,6 +66,8 @@ uint32_t ls_tcp_lost_packets(const struct ls_tcp *t);
 /* Whether the other machine owes an acknowledgement, which its kernel gives also for a process that
  * stands still; and how much it has acknowledged so far. False when that is not known. */
 bool ls_tcp_awaits_ack(const struct ls_tcp *t, uint64_t *acked_bytes);
+/* The kernel's smoothed round-trip time; 0 when it is not known. */
+int64_t ls_tcp_round_trip_us(const struct ls_tcp *t);
 /* Looks without taking: LS_OK and the first byte, or as ls_tcp_read(). Before ls_tcp_secure(). */
 enum ls_rc ls_tcp_peek(struct ls_tcp *t, uint8_t *first, struct ls_error *err);
 
@@ -83,6 +85,9 @@ void ls_tcp_want_write(struct ls_tcp *t, bool on);
 /* Ends both directions now; readable() follows, and reading says LS_E_CLOSED. For code that must
  * not be called back at once. */
 void ls_tcp_shutdown(struct ls_tcp *t);
+/* Makes ls_tcp_close() discard unsent data and reset the connection at once. A FIN would wait
+ * behind that data for the retransmission timer. */
+void ls_tcp_reset_on_close(struct ls_tcp *t);
 /* Closes and frees; no callback follows. NULL is allowed. */
 void ls_tcp_close(struct ls_tcp *t);
 

@@ -35,3 +35,12 @@ bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
      * stand for what cannot leave for want of a route. */
     return info.tcpi_snd_wnd > 0 && (info.tcpi_unacked > 0 || info.tcpi_probes > 0);
 }
+
+int64_t ls_tcp_info_round_trip_us(int fd)
+{
+    struct tcp_info info = {0};
+    socklen_t len = sizeof(info);
+
+    (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);
+    return info.tcpi_rtt;
+}

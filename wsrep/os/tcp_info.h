@@ -9,5 +9,7 @@
 uint32_t ls_tcp_info_lost(int fd);
 /* See ls_tcp_awaits_ack(). */
 bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes);
+/* See ls_tcp_round_trip_us(). */
+int64_t ls_tcp_info_round_trip_us(int fd);
 
 #endif
