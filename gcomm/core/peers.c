@@ -79,6 +79,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     core_bulk_peer_up(c, id);
     p->heard_us = c->now_us;
     p->join.welcomed_us = 0;
+    p->refused_us = 0; /* the last refusal may have been lost with the old connection */
     p->join.rebased_us = 0;
     p->epoch_told = false;
     core_epoch_greet(c, id);
