@@ -6,24 +6,58 @@ set -u
 LS_FAULTS=0
 LS_MET=0
 LS_NOW="the start"
+LS_UNREAD= # a log that could not be searched in the current expectation
 
-# expect DESCRIPTION COMMAND...: the command succeeds.
+# expect DESCRIPTION COMMAND...: the command succeeds, and not because a log was unreadable (as `! log_says` would).
 expect() {
     local text=$1
     shift
     LS_NOW=$text
-    if "$@"; then
+    LS_UNREAD=
+    if [ $# -gt 0 ] && "$@" && [ -z "$LS_UNREAD" ]; then
         LS_MET=$((LS_MET + 1))
         say "  ok: $text"
     else
         LS_FAULTS=$((LS_FAULTS + 1))
-        say "  NOT OK: $text"
+        say "  NOT OK: $text${LS_UNREAD:+ (cannot search $LS_UNREAD)}"
     fi
 }
 
-# expect_same DESCRIPTION WANTED FOUND
-expect_same() {
-    expect "$1" [ "$2" = "$3" ] && [ "$2" = "$3" ] || say "    wanted: $2" "found: $3"
+# A query that fails prints nothing, so an empty value is neither equal to nor different from anything.
+is_value() { [[ $1 = *[![:space:]]* ]]; }
+values_are() {
+    is_value "$2" && is_value "$3" && test "$2" "$1" "$3" && return 0
+    say "    wanted: '$2' $1 '$3'"
+    is_value "$2" || say "    an empty value proves nothing; expect_silent checks that a command prints nothing"
+    return 1
+}
+
+# expect_same DESCRIPTION WANTED FOUND, expect_different DESCRIPTION BEFORE FOUND: neither value is empty.
+expect_same() { expect "$1" values_are = "$2" "$3"; }
+expect_different() { expect "$1" values_are != "$2" "$3"; }
+
+is_silent() {
+    local out status=0
+    out=$("$@" 2>&1) || status=$?
+    [ "$status" = 0 ] && [ -z "$out" ] && return 0
+    say "    exit status $status, output: $out"
+    return 1
+}
+
+# expect_silent DESCRIPTION COMMAND...: the command succeeds and prints nothing. It runs in a subshell.
+expect_silent() { expect "$1" is_silent "${@:2}"; }
+
+# only_lines REGEX FILE: the file is readable and every line matches. Shows the lines that do not.
+only_lines() {
+    grep -vE -- "$1" "$2" | sort | uniq -c | head -n 5
+    [ "${PIPESTATUS[0]}" = 1 ]
+}
+
+# A missing command fails the test even where its status is negated or ignored. Bash runs this in a subshell.
+command_not_found_handle() {
+    warn "  NOT OK: command not found: $1"
+    [ -z "$LS_WORK" ] || : >"$LS_WORK/command-not-found"
+    return 127
 }
 
 # must COMMAND...: what the rest of the test cannot do without.
@@ -53,6 +87,7 @@ log_forget() {
     crash_count "$1"
     : >"$(node_log "$1")"
     : >"$(node_dir "$1")/output"
+    [ -z "${LS_MARK[$1]:-}" ] || LS_MARK[$1]=0
 }
 
 # The shell's last act: what the servers say of themselves, then the verdict.
@@ -61,6 +96,7 @@ test_end() {
     for i in 1 2 3 4 5; do
         crash_count "$i"
     done
+    [ ! -e "$LS_WORK/command-not-found" ] || LS_FAULTS=$((LS_FAULTS + 1))
     if grep -hE 'Sanitizer|runtime error:|Assertion' "$LS_WORK"/health*.log 2>/dev/null | head -n 5 | grep .; then
         say "  NOT OK: a health daemon crashed"
         LS_FAULTS=$((LS_FAULTS + 1))
@@ -93,7 +129,23 @@ test_begin() {
 }
 
 # log_says NODE REGEX: the error log has it, in any case of letters.
-log_says() { grep -qiE "$2" "$(node_log "$1")"; }
+log_says() { log_search "$1" "$2" 0; }
+
+# log_search NODE REGEX LINES: searches behind that many lines. A missing log or an invalid pattern is noted for expect.
+log_search() {
+    local log status=2
+    log=$(node_log "$1")
+    if [ -r "$log" ] && [ -n "$3" ]; then
+        tail -n +$(($3 + 1)) "$log" | grep -qiE -e "$2"
+        status=$?
+    fi
+    case $status in
+    0) LS_UNREAD= ;;
+    1) ;;
+    *) LS_UNREAD="$log for '$2'${3:+ from line $3}" ;;
+    esac
+    [ "$status" = 0 ]
+}
 
 # log_mark NODE...: what is in their error logs by now is of no interest any more to log_adds NODE REGEX.
 declare -A LS_MARK=()
@@ -101,7 +153,7 @@ log_mark() {
     local i
     for i in "$@"; do LS_MARK[$i]=$(wc -l <"$(node_log "$i")"); done
 }
-log_adds() { tail -n +$((${LS_MARK[$1]} + 1)) "$(node_log "$1")" | grep -qiE "$2"; }
+log_adds() { log_search "$1" "$2" "${LS_MARK[$1]:-}"; }
 
 # came_back_by_ist NODE...: since log_mark they have taken what they missed from logs, and asked for no copy.
 came_back_by_ist() {
@@ -124,6 +176,9 @@ any_log_says() {
 }
 
 not_primary() { [ "$(status "$1" wsrep_cluster_status)" = non-Primary ]; }
+
+# runs_unsynced NODE: it is not synced, and not because it has exited.
+runs_unsynced() { ! node_is_synced "$1" && node_alive "$1"; }
 
 # ends_within SECONDS NODE: the server ends by itself.
 ends_within() { wait_until "$1" node_is_dead "$2"; }
@@ -200,7 +255,7 @@ load_grows() {
 only_conflicts() {
     local name clean=yes
     for name in "$@"; do
-        grep -v '^ERROR 1213 ' "$LS_WORK/load.$name.errors" | sort | uniq -c | head -n 3 | grep . && clean=
+        only_lines '^ERROR 1213 ' "$LS_WORK/load.$name.errors" || clean=
     done
     [ -n "$clean" ]
 }
@@ -250,9 +305,9 @@ order_kept() {
 keys_table() {
     local node=$1 table
     shift
-    sql "$node" "CREATE DATABASE IF NOT EXISTS t"
+    sql "$node" "CREATE DATABASE IF NOT EXISTS t" || return 1
     for table in "$@"; do
-        sql "$node" "CREATE TABLE $table (k VARCHAR(40) PRIMARY KEY) ENGINE=InnoDB"
+        sql "$node" "CREATE TABLE $table (k VARCHAR(40) PRIMARY KEY) ENGINE=InnoDB" || return 1
     done
 }
 

@@ -132,10 +132,11 @@ for i in 1 2 3; do
         "errors$(grep -oE '(returned error|error:|Error) [0-9]{4}' "$LS_WORK/storm.$i" | grep -oE '[0-9]+$' |
             sort | uniq -c | awk '{ printf " %s (%d times)", $2, $1 }')"
 done
-expect_same "clients of sysbench saw no other errors" "" \
-    "$(cat "$LS_WORK"/storm.[123] | grep -iE 'FATAL|error [0-9]' |
-        grep -vE "error:? ($lost_connection)|Error ($lost_connection)|err/s|(thread_run|thread_init|event)' function failed" |
-        sort | uniq -c | sort -rn | head -n 5)"
+cat "$LS_WORK"/storm.{1,2,3} >"$LS_WORK/loads"
+grep -iE 'FATAL|error [0-9]' "$LS_WORK/loads" >"$LS_WORK/errors"
+expect "sysbench has run" grep -q 'thds:' "$LS_WORK/loads"
+expect "clients of sysbench saw no other errors" only_lines \
+    "error:? ($lost_connection)|Error ($lost_connection)|err/s|(thread_run|thread_init|event)' function failed" "$LS_WORK/errors"
 expect "no restart needed a copy of the data" [ "$restarts_without_copy" -gt 0 ]
 expect "the writers found every acknowledged row, and met no other errors" wait "$keeper"
 sed 's/^/    /' "$LS_WORK/keeper"

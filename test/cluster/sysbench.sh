@@ -25,5 +25,5 @@ bench_prepare() {
 memory_stands_still() { [ $(($2 - $1)) -lt $((48 * 1024 + $3 * 1024)) ]; }
 
 error_log_is_clean() {
-    ! grep -E '\[ERROR\]' "$(node_log "$1")" | head -n 5 | sed "s/^/    node$1| /" | grep .
+    [ -s "$(node_log "$1")" ] && ! grep -E '\[ERROR\]' "$(node_log "$1")" | head -n 5 | sed "s/^/    node$1| /" | grep .
 }

@@ -17,7 +17,7 @@ must sql 2 "SET SESSION wsrep_sync_wait=15; INSERT INTO t.k VALUES ('one')"
 
 refusal="Connection not allowed, IP 10.77.0.3 not found in allowlist"
 stays_out() { ! wait_until "$1" eval "[ \"\$(status 3 wsrep_cluster_status 2>/dev/null)\" = Primary ] ||
-    [ \"\$(status 1 wsrep_cluster_size 2>/dev/null)\" = 3 ]"; }
+    [ \"\$(status 1 wsrep_cluster_size 2>/dev/null)\" = 3 ]" && cluster_wait_size 2 1; }
 node_launch 3
 expect "a node whose address was taken out does not get in" stays_out 20
 expect_same "the members go on as two" "2 2" "$(status 1 wsrep_cluster_size) $(status 2 wsrep_cluster_size)"

@@ -30,7 +30,7 @@ done
 rm "$LS_WORK/go"
 wait "${workers[@]}"
 for i in 1 2 3; do load_stop "l$i"; done
-expect_same "no error other than 1213 and a duplicate key was seen" "" \
-    "$(grep -vE '^ERROR (1213|1062) ' "$LS_WORK/hot.errors" | sort | uniq -c)"
+expect "no error other than 1213 and a duplicate key was seen" only_lines '^ERROR (1213|1062) ' "$LS_WORK/hot.errors"
+expect "the hot rows were written" [ "$(sql 1 "SELECT SUM(n) FROM t.hot")" -gt 0 ]
 expect "the same rows everywhere" tables_equal "1 2 3" t.k t.hot
 for i in 1 2 3; do expect "nothing of node$i is lost" nothing_lost "l$i" $((i % 3 + 1)) t.k; done

@@ -10,7 +10,6 @@ must keys_table 1 t.k
 must arbitrator_launch 3
 expect "it votes" wait_until 30 arbitrator_counts 3 1
 is_primary() { [ "$(status "$1" wsrep_cluster_status)" = Primary ]; }
-not_primary() { ! is_primary "$1"; }
 all_back() { cluster_wait_size 3 1 2 && wait_until 30 arbitrator_counts 3 1 && node_wait 1 && node_wait 2; }
 
 for alone in 1 2; do

@@ -26,8 +26,8 @@ start_fails "a wrong address" "127.0.0.1:$nobody" \
 start_fails "another cluster's name" "(cluster|group).*(name|other_cluster|$CLUSTER)" \
     --wsrep-cluster-name=other_cluster --wsrep-provider-options="$options;pc.announce_timeout=PT1S"
 start_fails "an unknown option" "gcs.no_such_option" --wsrep-provider-options="$options;gcs.no_such_option=1"
-start_fails "a bad value" "gcache.size.*|twelve" --wsrep-provider-options="$options;gcache.size=twelve"
-start_fails "a bad address" "gcomm|address" --wsrep-cluster-address="http://127.0.0.1:1"
+start_fails "a bad value" "gcache.size.*'twelve'" --wsrep-provider-options="$options;gcache.size=twelve"
+start_fails "a bad address" "does not begin with gcomm://" --wsrep-cluster-address="http://127.0.0.1:1"
 start_fails "a port that is taken" "$(node_group_port 1)" \
     --wsrep-provider-options="$options;gmcast.listen_addr=tcp://127.0.0.1:$(node_group_port 1)"
 

@@ -50,6 +50,7 @@ all_go() {
     expect "$how: the same rows everywhere" tables_equal "1 2 3" t.k
     expect "$how: in the same history, and not behind" order_kept "1 2 3"
     sql 1 "SELECT k FROM t.k" >"$LS_WORK/rows"
+    must test -s "$LS_WORK/rows"
     for n in 1 2 3; do
         logged $n >"$LS_WORK/logged$n"
         for i in 1 2 3; do

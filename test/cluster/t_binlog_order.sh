@@ -10,7 +10,7 @@ must cluster_start 3
 must keys_table 1 t.k
 flushes() { sql 2 "SELECT @@innodb_flush_log_at_trx_commit"; }
 expect_same "the storage engine writes its log at commit" 1 "$(flushes)"
-sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
+must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 expect "also when somebody sets that back" wait_until 10 eval '[ "$(flushes)" = 1 ]'
 for round in 1 2 3 4 5; do
     for i in 1 2 3 4 5 6 7 8; do

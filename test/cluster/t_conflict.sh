@@ -15,12 +15,12 @@ session a "BEGIN"
 session b "BEGIN"
 session a "UPDATE t.c SET n = n + 1 WHERE id = 1"
 session b "UPDATE t.c SET n = n + 100 WHERE id = 1"
-expect_same "the first to commit commits" "" "$(session a "COMMIT")"
+expect_silent "the first to commit commits" session a "COMMIT"
 answer=$(session b "COMMIT")
 expect "the second gets error 1213" grep -q '^ERROR 1213 (40001).*Deadlock found' <<<"$answer"
 session b "BEGIN"
 session b "UPDATE t.c SET n = n + 100 WHERE id = 1"
-expect_same "and succeeds when it tries again" "" "$(session b "COMMIT")"
+expect_silent "and succeeds when it tries again" session b "COMMIT"
 expect_same "both changes are there" 101 "$(sql 3 "SET SESSION wsrep_sync_wait=1; SELECT n FROM t.c WHERE id = 1")"
 
 # Different rows never conflict.
@@ -28,8 +28,8 @@ session a "BEGIN"
 session b "BEGIN"
 session a "UPDATE t.c SET n = n + 1 WHERE id = 1"
 session b "UPDATE t.c SET n = n + 1 WHERE id = 2"
-expect_same "different rows: the first commits" "" "$(session a "COMMIT")"
-expect_same "different rows: the second as well" "" "$(session b "COMMIT")"
+expect_silent "different rows: the first commits" session a "COMMIT"
+expect_silent "different rows: the second as well" session b "COMMIT"
 session_close a
 session_close b
 
@@ -53,7 +53,7 @@ done
 for worker in "${workers[@]}"; do
     expect "every increment is acknowledged in the end" wait "$worker"
 done
-expect_same "no error other than 1213 was seen" "" "$(grep '^ERROR' "$LS_WORK/errors" | grep -v '^ERROR 1213 ')"
+expect_silent "no error other than 1213 was seen" awk '/^ERROR/ && $2 != 1213' "$LS_WORK/errors"
 expect_same "180 acknowledged increments make 180" 180 "$(sql 2 "SET SESSION wsrep_sync_wait=1; SELECT n FROM t.c WHERE id = 3")"
 expect "the same rows everywhere" tables_equal "1 2 3" t.c
 failures=$(($(status 1 wsrep_local_cert_failures) + $(status 2 wsrep_local_cert_failures) + $(status 3 wsrep_local_cert_failures)))

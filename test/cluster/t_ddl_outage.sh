@@ -47,7 +47,7 @@ for i in 1 2 3; do must node_wait $i 90; done
 expect "what happened is told" any_log_says "died in the middle of a statement that runs on all nodes"
 expect "and who runs it again" any_log_says "recovery source: it executes the statement again"
 expect_same "the table is whole" 60000 "$(sql 3 'SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM d.big')"
-expect "nothing is lost" sql 1 "SELECT k FROM t.k WHERE k='before'"
+expect_same "nothing is lost" before "$(sql 1 "SELECT k FROM t.k WHERE k='before'")"
 expect "the cluster takes writes" sql 2 "INSERT INTO t.k VALUES ('after')"
 expect "and statements" sql 3 "ALTER TABLE d.big ADD COLUMN n INT"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k

@@ -46,8 +46,6 @@ must node_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, n INT, b LONGBLOB) ENGINE=InnoDB;
     INSERT INTO t.b VALUES (1, 0, '')"
 
-primary() { [ "$(status "$1" wsrep_cluster_status)" = Primary ]; }
-nonprimary() { ! primary "$1"; }
 begin() {
     rm -f "$sst/donating" "$sst/fail"
     log_forget 1
@@ -68,7 +66,7 @@ ends() {
 
 begin
 must kill -STOP "$(node_pid 2)"
-expect "the donor loses the majority" wait_until 30 nonprimary 1
+expect "the donor loses the majority" wait_until 30 not_primary 1
 fail
 must kill -CONT "$(node_pid 2)"
 ends "failed without a majority" "the donor .*node1.* could not send it"

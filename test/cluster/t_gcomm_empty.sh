@@ -35,7 +35,7 @@ printf '# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000
     >"$(node_dir 1)/data/grastate.dat"
 server_owns "$(node_dir 1)/data/grastate.dat"
 must node_start 1
-expect "with safe_to_bootstrap: 1 it founds one" [ "$(status 1 wsrep_cluster_state_uuid)" != "$uuid" ]
+expect_different "with safe_to_bootstrap: 1 it founds one" "$uuid" "$(status 1 wsrep_cluster_state_uuid)"
 
 # What the message says is the way in, and where nobody lives gcomm:// founds a cluster as ever.
 log_forget 1
@@ -61,7 +61,7 @@ log_forget 1
 must node_wipe 1
 empty_address
 must node_start 1
-expect "where nobody lives it founds a cluster" [ "$(status 1 wsrep_cluster_state_uuid)" != "$uuid" ]
+expect_different "where nobody lives it founds a cluster" "$uuid" "$(status 1 wsrep_cluster_state_uuid)"
 must sql 1 "CREATE DATABASE u; CREATE TABLE u.k (k VARCHAR(40) PRIMARY KEY)"
 node_launch 2
 expect "the first of the others waits" wait_until 60 log_says 2 "Not joining node .* would be lost.* remove grastate.dat"

@@ -36,11 +36,10 @@ expect_same "another path" 404 "$(health_code 1 /nothing)"
 expect_same "the agent" "up 100%" "$(health_agent 1)"
 expect "one writer" within one_writer
 expect "the report is JSON" eval 'health_get 1 /health | /usr/bin/python3 -c "import json, sys; r = json.load(sys.stdin); assert r[\"up\"] and r[\"cluster_size\"] == 3 and r[\"node\"] == \"node1\""'
-if command -v promtool >/dev/null; then
-    expect "promtool takes the metrics" eval 'health_get 1 /metrics | promtool check metrics'
-    expect "and those from inside" eval 'curl --silent "http://127.0.0.1:$(port_of 1 6)/metrics" | promtool check metrics'
-    expect "and the alert rules" promtool test rules "$LS_ROOT/scripts/examples/prometheus-alerts-test.yml"
-fi
+need promtool
+expect "promtool takes the metrics" eval 'health_get 1 /metrics | promtool check metrics'
+expect "and those from inside" eval 'curl --silent "http://127.0.0.1:$(port_of 1 6)/metrics" | promtool check metrics'
+expect "and the alert rules" promtool test rules "$LS_ROOT/scripts/examples/prometheus-alerts-test.yml"
 # Names that rules and dashboard use are served; a conflict, a pause and a transfer bring the rest.
 must sql 1 "INSERT INTO t.k VALUES ('a')"
 quarrel() { # both at once, which a loaded machine does not promise
@@ -64,10 +63,11 @@ used = set(re.findall(r"\blockstep_\w+", " ".join(re.findall(r"expr: (.*)", open
 used = {re.sub(r"_bucket$", "", name) for name in used}
 late = {"lockstep_transfer_done", "lockstep_transfer_total", "lockstep_flow_control_asked_seconds_total",
         "lockstep_certificate_days"} # with TLS
+assert used and served
 print(" ".join(sorted(used - served - late)))
 PY
-expect_same "what the rules and the dashboard ask for is served" "" "$(/usr/bin/python3 "$LS_WORK/names.py" \
-    "$LS_ROOT/scripts/examples/prometheus-alerts.yml" "$LS_ROOT/scripts/examples/grafana-dashboard.json" "$LS_WORK"/metrics?)"
+expect_silent "what the rules and the dashboard ask for is served" /usr/bin/python3 "$LS_WORK/names.py" \
+    "$LS_ROOT/scripts/examples/prometheus-alerts.yml" "$LS_ROOT/scripts/examples/grafana-dashboard.json" "$LS_WORK"/metrics?
 
 # States.
 must sql 2 "SET GLOBAL wsrep_desync=ON"
@@ -143,7 +143,7 @@ for round in 1 2 3; do
     must node_wait "$victim"
     expect "node$victim is up again" within both_are "$victim" / 200
 done
-expect_same "never two writers" "" "$two"
+expect "never two writers${two:+ (round $two)}" [ -z "$two" ]
 
 # Strangers: connections that say nothing or little, garbage, headers without end.
 cat >"$LS_WORK/stranger.py" <<'PY'
@@ -168,7 +168,7 @@ for n in range(40):
 PY
 for port in "$(node_health_port 1)" "$(port_of 1 6)"; do
     coproc STRANGER { exec /usr/bin/python3 "$LS_WORK/stranger.py" "$port"; }
-    read -r -t 20 ready <&"${STRANGER[0]}"
+    must read -r -t 20 ready <&"${STRANGER[0]}"
     answered=0
     for n in $(seq 20); do
         [ "$(curl --silent --max-time 10 --output /dev/null --write-out '%{http_code}' "http://127.0.0.1:$port/")" = 200 ] && answered=$((answered + 1))

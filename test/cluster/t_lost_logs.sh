@@ -24,7 +24,7 @@ done
 expect "node1 says who has lost its log, and what to do" \
     wait_until 30 log_says 1 "returned as new members.*node3.*safe_to_bootstrap: 1.*--wsrep-new-cluster"
 for i in 1 2 3; do
-    expect "node$i does not serve by itself" eval "! node_is_synced $i"
+    expect "node$i does not serve by itself" runs_unsynced "$i"
 done
 node_kill 1
 sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir 1)/data/grastate.dat"

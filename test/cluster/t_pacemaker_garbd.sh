@@ -42,6 +42,6 @@ expect "with it one server goes on" load_grows a
 expect "and the other is brought back" wait_until 120 cluster_has_size 1 3
 load_stop a
 must role Stopped
-expect "the agent stops it" wait_until 60 eval '! on_node 3 pgrep -x garbd >/dev/null'
+expect "the agent stops it" wait_until 60 on_node 3 sh -c 'pgrep -x garbd >/dev/null; [ $? = 1 ]'
 expect "having left" cluster_wait_size 2 1 2
 expect "nothing acknowledged is lost" nothing_lost a 2 t.k

@@ -131,7 +131,7 @@ for i in 1 2 3; do
 done
 for i in 1 2 3; do
     expect "all bare: node$i says what to do" wait_until 30 log_says "$i" "cannot be the recovery source.*restart them with"
-    expect "all bare: node$i does not serve" eval "! node_is_synced $i"
+    expect "all bare: node$i does not serve" runs_unsynced "$i"
 done
 for i in 1 2 3; do node_kill "$i"; done
 asked

@@ -6,7 +6,7 @@ test_begin
 must cluster_start 3
 must keys_table 1 t.k
 row() { must sql "$1" "INSERT INTO t.k VALUES ('$2')"; }
-has() { [ "$(sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM t.k WHERE k = '$2'")" = 1 ]; }
+has() { [ "$(sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM t.k WHERE k = '$2'")" = "${3:-1}" ]; }
 data_of() { echo "$(node_dir "$1")/data"; }
 
 # A disk as it is at one moment, under a server that does not know of it: the process stands still meanwhile.
@@ -62,6 +62,6 @@ must node_start 1 --wsrep-new-cluster
 for i in 2 3; do must node_start $i; done
 expect "a backup: one cluster" cluster_wait_size 3 1 2 3
 expect "with what is in it" has 3 "before 3"
-expect "and nothing else" eval "! has 3 'after the backup'"
+expect "and nothing else" has 3 "after the backup" 0
 row 2 "after all"
 expect "the same rows everywhere at last" tables_equal "1 2 3" t.k

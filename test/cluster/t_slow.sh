@@ -18,6 +18,7 @@ expect_same "nobody has asked it to desync" 0 "$(status 3 wsrep_desync_count)"
 must sql 3 "SET GLOBAL wsrep_desync=ON"
 must load_grows a
 shifts=$(grep -c 'Shifting SYNCED -> DONOR/DESYNCED' "$(node_log 3)") # more than one where the others are slow, too
+must [ "$shifts" -gt 0 ]
 expect_same "that it stands aside is logged once" "$shifts" "$(grep -c 'node3) desyncs itself' "$(node_log 1)")"
 must sql 3 "SET GLOBAL wsrep_desync=OFF"
 kill "$holder"

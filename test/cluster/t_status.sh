@@ -18,8 +18,8 @@ must sql 2 "SET GLOBAL wsrep_provider_options='log.sync=majority'"
 expect "a member leads" own_says 1 leader '^node[123]$'
 expect_same "the same one, asked elsewhere" "$(own 1 leader)" "$(own 3 leader)"
 for i in 1 2 3; do expect "node$i is a member" own_says 1 members "(^|; )node$i: Synced, weight 1(;|\$)"; done
-expect_same "nothing is waited for" "" "$(own 1 waiting_for)"
-expect_same "nobody holds anybody up" "" "$(own 1 flow_control_by)"
+expect_same "nothing is waited for" $'lockstep_waiting_for\t' "$(sql 1 "SHOW STATUS LIKE 'lockstep_waiting_for'" | tr L l)"
+expect_same "nobody holds anybody up" $'lockstep_flow_control_by\t' "$(sql 1 "SHOW STATUS LIKE 'lockstep_flow_control_by'" | tr L l)"
 
 load_start a 1 t.k
 must load_grows a

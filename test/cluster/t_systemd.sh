@@ -84,8 +84,8 @@ if ! wait_until 20 runs; then
 fi
 
 for unit in garb lockstep-health; do
-    expect_same "$unit.service is as systemd wants it" "" \
-        "$(inside env "SYSTEMD_UNIT_PATH=$dir/units" systemd-analyze verify --recursive-errors=no $unit.service 2>&1)"
+    expect_silent "$unit.service is as systemd wants it" \
+        inside env "SYSTEMD_UNIT_PATH=$dir/units" systemd-analyze verify --recursive-errors=no $unit.service
 done
 
 say "  the arbitrator"
@@ -161,8 +161,9 @@ killed alone
 expect "killed, it is started again" wait_until 60 is_back
 expect "a member again" cluster_wait_size 2 1 2
 expect "with its position: no copy is taken" eval "log_says 1 'IST received' && ! log_says 1 'SST received'"
-was_told() { inside cat "/proc/$(shows mariadb MainPID)/cmdline" | tr '\0' ' ' | grep -q "wsrep.start.position"; }
-expect "which it has asked for by itself, since galera_recovery may never end" eval "! was_told"
+command_has() { inside cat "/proc/$(shows mariadb MainPID)/cmdline" | tr '\0' ' ' | grep -q "$1"; }
+was_told() { command_has "wsrep.start.position"; }
+expect "which it has asked for by itself, since galera_recovery may never end" eval "command_has mariadbd && ! was_told"
 expect "nothing is lost" nothing_lost alone 1 t.k
 must inside systemctl stop mariadb
 log_forget 1

@@ -18,7 +18,7 @@ must cluster_start 3
 must keys_table 1 t.k
 expect "three servers, all connections under TLS" cluster_wait_size 3 1 2 3
 expect "the log says so" log_says 1 "connection established to .* ssl://"
-expect "and nothing in the clear" eval '! grep -q "connection established to .* tcp://" "$(node_log 1)"'
+expect "and nothing in the clear" eval '! log_says 1 "connection established to .* tcp://"'
 expect "the options show it" grep -q 'socket.ssl = YES' <<<"$(sql 1 "SHOW VARIABLES LIKE 'wsrep_provider_options'")"
 must sql 1 "CREATE TABLE t.big (id INT PRIMARY KEY, b LONGBLOB) ENGINE=InnoDB"
 expect "a large write-set" sql 2 "INSERT INTO t.big VALUES (1, REPEAT('x', 12000000))"

@@ -38,4 +38,4 @@ must node_kill 1
 must rm "$(node_dir 1)/data/grastate.dat"
 must node_start 1
 expect "it joins" cluster_wait_size 3 1 2 3
-expect "with the data of the others" sql 1 "SELECT 1 FROM u.k LIMIT 1"
+expect_same "with the data of the others" two "$(sql 1 "SELECT k FROM u.k")"

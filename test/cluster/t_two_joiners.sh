@@ -8,6 +8,7 @@ must keys_table 1 t.k
 must sql 2 "SET GLOBAL wsrep_desync=ON"
 given() { grep -c "Running: .*--role .donor" "$(node_log 1)"; }
 before=$(given)
+must [ "$before" -gt 0 ] # the SST of node2
 # An applier of the donor has to wait for a client that holds a lock for as long as its input is open.
 locked() { sql 1 "SHOW OPEN TABLES WHERE In_use > 0" | grep -qw k; }
 exec 7> >(client 1 --batch)

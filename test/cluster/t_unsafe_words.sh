@@ -33,7 +33,7 @@ guest() {
 expect "a guest who wants nothing is welcome" guest 'x;touch named;' trivial $'node1,\nhis own line in your log'
 expect "and told of" wait_until 10 grep -q "members .*,.*x.touch.named./" "$LS_WORK/notified"
 expect "his name is no command" [ ! -e "$data/named" ]
-expect "nor are his words a line in the log" eval '! grep -q "^his own line" "$(node_log 1)"'
+expect "nor are his words a line in the log" eval '! log_says 1 "^his own line"'
 
 # The name that the donor is to look for in a certificate goes to socat, where this is a second address: a file.
 at=127.0.0.1:$(node_sst_port 2)/xtrabackup_sst//1

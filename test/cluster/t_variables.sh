@@ -11,7 +11,9 @@ NODE_CNF=loose-plugin-wsrep-provider=ON
 must cluster_start 1
 expect "FLUSH SSL reads the certificate again" sql 1 "FLUSH SSL"
 expect "and the log says so" log_says 1 "certificates and key were read again"
-if [ -n "$(sql 1 "SHOW VARIABLES LIKE 'wsrep_provider_pc_weight'")" ]; then
+version=$(sql 1 "SELECT @@version")
+must [ -n "$version" ]
+if [ "${version%%.*}" -ge 11 ]; then
     # becomes VARIABLE VALUE OPTION: and is shown among the options
     becomes() {
         expect "$1=$2" sql 1 "SET GLOBAL wsrep_provider_$1=$2"

@@ -44,7 +44,7 @@ class Phrases(unittest.TestCase):
                        'expect "x" wait_until 5 \\\n    log_adds "$(leader)" "old words"',
                        'n=$(grep -c -e "old words" "$(node_log 1)")',
                        "n=$(sed -n 's/.*old words\\(.*\\)/\\1/p' log)",
-                       'OLD="old words"\nnever() { log_lacks "$1" "$OLD"; }',
+                       'OLD="old words"\nnever() { ! log_adds "$1" "$OLD"; }',
                        'f() {\n    local what=$1 why=$2\n    log_says 3 "$why"\n}\ng() { f x "$1"; }\ng "old words"',
                        "cat <<PY\nit's no shell\nPY\nlog_says 1 'old words'"):
             self.assertEqual(missing(script), ["old words"], script)

@@ -26,7 +26,7 @@ class Pattern:
 # Function name -> position of the argument (from 1) -> its use.
 Searchers = dict[str, dict[int, Search]]
 LOG = Search("E", ignore_case=True, in_log=True)
-LOG_SEARCHERS: Searchers = {"log_says": {2: LOG}, "log_adds": {2: LOG}, "log_lacks": {2: LOG}, "log_adds_no": {2: LOG}}
+LOG_SEARCHERS: Searchers = {"log_says": {2: LOG}, "log_adds": {2: LOG}}
 REFERENCE = re.compile(f"{VARIABLE}(\\w*){VARIABLE}")
 
 
