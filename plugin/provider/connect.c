@@ -227,7 +227,7 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
         peers[i] = url->peers[i];
     }
     ls_mutex_lock(&p->lock);
-    ls_state_shift(p, LS_PHASE_OPEN);
+    ls_state_shift(p, LS_PHASE_ON_CONNECT);
     ls_mutex_unlock(&p->lock);
     enum ls_rc rc = ls_engine_connect(e, peers, url->count, bootstrap, false, err);
     if (rc != LS_OK) {
@@ -289,7 +289,7 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
         ls_error_log("Failed to open channel '%s' at '%s': %s", cluster_name, url, err.text);
         ls_connect_drop(p);
         ls_mutex_lock(&p->lock);
-        ls_state_shift(p, LS_PHASE_CLOSED);
+        ls_state_shift(p, LS_PHASE_ON_LEFT);
         ls_mutex_unlock(&p->lock);
         ls_queue_close(&p->queue);
         return WSREP_NODE_FAIL;

@@ -23,9 +23,8 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     ls_requests_forget(p, NULL);
     ls_requests_check_donor(p, false);
     ls_cond_broadcast(&p->changed);
-    if (atomic_load(&p->state.phase) == LS_PHASE_OPEN &&
-        ls_config_find(c, &p->cluster.self) != NULL) {
-        ls_state_shift(p, LS_PHASE_PRIMARY); /* the component is back, with us in it */
+    if (ls_config_find(c, &p->cluster.self) != NULL) {
+        ls_state_shift(p, LS_PHASE_ON_CONFIG);
     }
     ls_mutex_unlock(&p->lock);
     ls_state_update_flow(p);
@@ -66,13 +65,9 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
  * whether the server has to be told that we are synced. */
 static bool follow_own_state(struct ls_provider *p, const struct ls_member_state *s)
 {
-    enum ls_phase phase = (enum ls_phase)atomic_load(&p->state.phase);
-
     switch (s->state) {
     case LS_NODE_DONOR:
-        if (phase >= LS_PHASE_JOINED) {
-            ls_state_shift(p, LS_PHASE_DONOR);
-        }
+        ls_state_shift(p, LS_PHASE_ON_DONOR);
         return false;
     case LS_NODE_JOINED:
         if (p->recv->losses_met != p->delivery->losses) {
@@ -80,14 +75,10 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
         }
         p->state.sync_asked = false;
         p->state.lag.out = false;
-        ls_state_shift(p, LS_PHASE_JOINED);
+        ls_state_shift(p, LS_PHASE_ON_JOINED);
         return false;
     case LS_NODE_SYNCED:
-        if (phase != LS_PHASE_JOINED) {
-            return false;
-        }
-        ls_state_shift(p, LS_PHASE_SYNCED);
-        return true;
+        return ls_state_shift(p, LS_PHASE_ON_SYNCED);
     default:
         return false;
     }
@@ -192,7 +183,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     p->cluster.components++;
     ls_requests_forget_ended(p);
     ls_requests_check_donor(p, missed);
-    ls_state_shift(p, LS_PHASE_PRIMARY);
+    ls_state_shift(p, LS_PHASE_ON_ADMITTED);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
@@ -207,7 +198,7 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
     ls_mutex_lock(&p->lock);
     p->cluster.components++;
     p->delivery->losses++;
-    ls_state_shift(p, LS_PHASE_OPEN);
+    ls_state_shift(p, LS_PHASE_ON_NONPRIMARY);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_NONPRIMARY,
@@ -228,7 +219,7 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     p->link.failed = failed;
     p->link.left = true;
     p->link.closing = true;
-    ls_state_shift(p, LS_PHASE_CLOSED);
+    ls_state_shift(p, LS_PHASE_ON_LEFT);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_monitor_kick_all(&p->commit_order);

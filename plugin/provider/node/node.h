@@ -16,6 +16,7 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/lag_rule.h"
+#include "plugin/provider/node/phase.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
@@ -29,18 +30,6 @@
     (WSREP_CAP_MULTI_MASTER | WSREP_CAP_CERTIFICATION | WSREP_CAP_PARALLEL_APPLYING |              \
      WSREP_CAP_TRX_REPLAY | WSREP_CAP_ISOLATION | WSREP_CAP_PAUSE | WSREP_CAP_CAUSAL_READS |       \
      WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED)
-
-/* Where this node stands in the cluster. The names are those of Galera's log lines. */
-enum ls_phase {
-    LS_PHASE_CLOSED = 0,
-    LS_PHASE_OPEN,    /* transport up, no primary component */
-    LS_PHASE_PRIMARY, /* member, state not looked at yet */
-    LS_PHASE_JOINER,  /* state transfer running */
-    LS_PHASE_JOINED,  /* state complete, catching up */
-    LS_PHASE_SYNCED,
-    LS_PHASE_DONOR, /* donating or desynced */
-    LS_PHASE_COUNT,
-};
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;

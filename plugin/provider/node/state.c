@@ -5,30 +5,20 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 
 #include <math.h>
 #include <stdio.h>
 
-static const char *const names[LS_PHASE_COUNT] = {
-    "CLOSED", "OPEN", "PRIMARY", "JOINER", "JOINED", "SYNCED", "DONOR/DESYNCED",
-};
-
-const char *ls_phase_name(enum ls_phase phase)
-{
-    LS_ASSERT(phase < LS_PHASE_COUNT);
-    return names[phase];
-}
-
-void ls_state_shift(struct ls_provider *p, enum ls_phase to)
+bool ls_state_shift(struct ls_provider *p, enum ls_phase_event event)
 {
     enum ls_phase from = (enum ls_phase)atomic_load(&p->state.phase);
+    enum ls_phase to = ls_phase_next(from, event);
     int64_t seqno = atomic_load(&p->delivered_seqno);
     char json[128];
 
     if (from == to) {
-        return;
+        return false;
     }
     ls_info("Shifting %s -> %s (TO: %lld)", ls_phase_name(from), ls_phase_name(to),
             (long long)(seqno > 0 ? seqno : 0));
@@ -37,6 +27,7 @@ void ls_state_shift(struct ls_provider *p, enum ls_phase to)
     snprintf(json, sizeof(json), "{\"from\": \"%s\", \"to\": \"%s\", \"seqno\": %lld}",
              ls_phase_name(from), ls_phase_name(to), (long long)seqno);
     ls_services_event("state", json);
+    return true;
 }
 
 bool ls_state_accepts_writes(struct ls_provider *p)

@@ -7,9 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-const char *ls_phase_name(enum ls_phase phase);
-/* Changes the state and logs it. `lock` is held. */
-void ls_state_shift(struct ls_provider *p, enum ls_phase to);
+/* Moves the state as the event demands, and logs that. False: it stays. `lock` is held. */
+bool ls_state_shift(struct ls_provider *p, enum ls_phase_event event);
 bool ls_state_accepts_writes(struct ls_provider *p);
 /* As ls_state_accepts_writes(), but false until the IST is applied. The IST may hold this node's
  * own write-sets whose answer was lost, and certification assumes that a node has seen its own. */

@@ -189,7 +189,7 @@ static void begin_wait(struct ls_provider *p)
     memset(&p->transfer->sst, 0, sizeof(p->transfer->sst));
     p->transfer->sst.active =
         true; /* sst_received may come before sst_request_cb has returned (trap 33) */
-    ls_state_shift(p, LS_PHASE_JOINER);
+    ls_state_shift(p, LS_PHASE_ON_SST);
     ls_mutex_unlock(&p->lock);
 }
 

@@ -243,7 +243,7 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
     }
     if (chosen) {
         p->state.donations++;
-        ls_state_shift(p, LS_PHASE_DONOR);
+        ls_state_shift(p, LS_PHASE_ON_CHOSEN);
     }
     ls_mutex_unlock(&p->lock);
     if (chosen) {
