@@ -158,8 +158,7 @@ void ls_connect_drop(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
-    p->link.closing = true;
-    p->link.disconnect_called = true;
+    p->link.state = ls_link_next(p->link.state, LS_LINK_ON_DISCONNECT);
     bool started = p->delivery->started;
     p->delivery->started = false;
     ls_cond_broadcast(&p->changed);
@@ -307,8 +306,7 @@ wsrep_status_t ls_connect_close(wsrep_t *self)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->link.closing = true;
-    p->link.disconnect_called = true;
+    p->link.state = ls_link_next(p->link.state, LS_LINK_ON_DISCONNECT);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {

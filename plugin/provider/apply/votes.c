@@ -394,7 +394,7 @@ static bool await_result(struct ls_provider *p, int64_t seqno)
         int64_t now_us = ls_clock_us();
         bool lost = atomic_load(&p->state.phase) < LS_PHASE_PRIMARY;
         lost_us = !lost ? INT64_MAX : lost_us == INT64_MAX ? now_us : lost_us;
-        if (p->link.closing || atomic_load(&p->state.inconsistent) ||
+        if (ls_link_is_closing(p->link.state) || atomic_load(&p->state.inconsistent) ||
             (lost && now_us - lost_us > LOST_LIMIT_US)) {
             return false;
         }
@@ -434,7 +434,8 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     *decided = await_result(p, f->seqno);
     v = find(p, f->seqno);
     /* At a shutdown it stays open: ls_votes_left_open(). */
-    bool accepted = *decided ? v->result == v->own : f->statement || p->link.closing;
+    bool accepted =
+        *decided ? v->result == v->own : f->statement || ls_link_is_closing(p->link.state);
     v->awaited = false;
     v->judged = *decided;
     note_next(p);

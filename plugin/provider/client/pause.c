@@ -21,7 +21,7 @@ static bool ends_wait(void *arg)
 static int64_t wait_standing(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while (p->gate.paused && p->delivery->running && !p->link.left && !p->link.closing &&
+    while (p->gate.paused && p->delivery->running && !ls_link_is_closing(p->link.state) &&
            !p->gate.parked) {
         ls_cond_wait(&p->changed, &p->lock);
     }
@@ -107,7 +107,7 @@ static wsrep_status_t wait_for_donor_phase(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     int64_t deadline_us = ls_clock_us() + p->settings.causal_read_timeout_us;
     while (in_time && atomic_load(&p->state.phase) != LS_PHASE_DONOR &&
-           atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !p->link.closing) {
+           atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !ls_link_is_closing(p->link.state)) {
         in_time = ls_cond_wait_until(&p->changed, &p->lock, deadline_us);
     }
     bool ok = atomic_load(&p->state.phase) == LS_PHASE_DONOR;

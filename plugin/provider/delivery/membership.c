@@ -213,12 +213,10 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
         ls_info("Left the group: %s", ev->text);
     }
     ls_mutex_lock(&p->lock);
-    bool failed =
-        ev->failed && p->link.connected && !p->link.closing; /* a start or an end tells by itself */
+    bool fault = ev->failed && p->link.connected; /* a start that fails reports it itself */
+    p->link.state = ls_link_next(p->link.state, fault ? LS_LINK_ON_FAULT : LS_LINK_ON_LEFT);
+    bool failed = p->link.state == LS_LINK_FAILED;
     bool ends_full = p->link.ends_full && p->link.connected;
-    p->link.failed = failed;
-    p->link.left = true;
-    p->link.closing = true;
     ls_state_shift(p, LS_PHASE_ON_LEFT);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);

@@ -22,7 +22,7 @@ static void leave(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->link.closing = true;
+    p->link.state = ls_link_next(p->link.state, LS_LINK_ON_LEAVE);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
@@ -97,7 +97,8 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
     leave(p);
     int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;
     ls_mutex_lock(&p->lock);
-    while (!p->link.left && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    while (!ls_link_has_left(p->link.state) &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
     ls_mutex_unlock(&p->lock);
     ls_process_abort();

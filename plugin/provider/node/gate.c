@@ -18,15 +18,18 @@ static bool must_go_on(const struct ls_provider *p)
 bool ls_gate_pass(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while ((p->gate.paused || p->gate.dumping) && !p->link.closing && !must_go_on(p)) {
+    while ((p->gate.paused || p->gate.dumping) && !ls_link_is_closing(p->link.state) &&
+           !must_go_on(p)) {
         if (!p->gate.parked) {
             p->gate.parked = true;
             ls_cond_broadcast(&p->changed);
         }
         ls_cond_wait(&p->changed, &p->lock);
     }
-    bool again = p->gate.parked && p->gate.draining && p->gate.paused && !p->link.closing;
-    bool held = p->link.closing && !p->gate.draining && (p->gate.paused || p->gate.dumping);
+    bool again =
+        p->gate.parked && p->gate.draining && p->gate.paused && !ls_link_is_closing(p->link.state);
+    bool held = ls_link_is_closing(p->link.state) && !p->gate.draining &&
+                (p->gate.paused || p->gate.dumping);
     p->gate.parked = false;
     if (again) {
         atomic_store(&p->gate.went_on, true);

@@ -119,10 +119,7 @@ void ls_node_destroy(struct ls_provider *p)
 
 void ls_node_reset(struct ls_provider *p, int64_t position)
 {
-    p->link.closing = false;
-    p->link.disconnect_called = false;
-    p->link.left = false;
-    p->link.failed = false;
+    p->link.state = ls_link_next(p->link.state, LS_LINK_ON_CONNECT);
     p->gate.paused = false;
     p->gate.dumping = false;
     p->state.desyncs = 0;

@@ -16,6 +16,7 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/lag_rule.h"
+#include "plugin/provider/node/link.h"
 #include "plugin/provider/node/phase.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
@@ -82,11 +83,8 @@ struct ls_counters {
 struct ls_link {
     _Atomic(struct ls_engine *) engine;
     _Atomic int engine_users;
-    bool connected; /* between connect and the final view */
-    bool closing;   /* disconnect was called, or the node leaves by itself */
-    bool disconnect_called;
-    bool left;      /* LEFT was taken from the stream */
-    bool failed;    /* because the log or the disk failed: the process aborts */
+    enum ls_link_state state;
+    bool connected; /* as the server sees it: from the end of connect to the final view */
     bool ends_full; /* a full disk made the node inconsistent: the process aborts */
 };
 

@@ -202,7 +202,8 @@ static void tell_state(struct ls_provider *p, enum ls_node_state state, bool des
     while (rc == LS_E_NOT_PRIMARY) {
         int64_t deadline_us = ls_clock_us() + TELL_RETRY_US;
         ls_mutex_lock(&p->lock);
-        bool over = p->link.closing || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
+        bool over =
+            ls_link_is_closing(p->link.state) || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
         if (!over) {
             ls_cond_wait_until(&p->changed, &p->lock, deadline_us);
         }
@@ -327,7 +328,7 @@ void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 static bool leaving(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool yes = p->link.closing;
+    bool yes = ls_link_is_closing(p->link.state);
     ls_mutex_unlock(&p->lock);
     return yes;
 }
@@ -431,7 +432,7 @@ static void save_final(struct ls_provider *p)
 static bool ends_by_failure(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool failed = p->link.failed;
+    bool failed = p->link.state == LS_LINK_FAILED;
     ls_mutex_unlock(&p->lock);
     return failed;
 }

@@ -57,7 +57,8 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
 /* `lock` is held. */
 static bool over(const struct ls_provider *p)
 {
-    return p->transfer->sst.received || p->transfer->sst.failure[0] != '\0' || p->link.closing;
+    return p->transfer->sst.received || p->transfer->sst.failure[0] != '\0' ||
+           ls_link_is_closing(p->link.state);
 }
 
 /* `lock` is held. Waits for an answer to the request, which may take as long as the slowest disk:
@@ -241,7 +242,7 @@ void ls_joiner_distrust(void *ctx)
 static bool thrown_out(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool yes = p->link.left && !p->link.disconnect_called;
+    bool yes = ls_link_was_lost(p->link.state);
     ls_mutex_unlock(&p->lock);
     return yes;
 }
