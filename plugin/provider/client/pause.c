@@ -21,8 +21,8 @@ static bool ends_wait(void *arg)
 static int64_t wait_standing(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while (p->gate.paused && p->delivery->running && !ls_link_is_closing(p->link.state) &&
-           !p->gate.parked) {
+    while (p->gate.pause != LS_PAUSE_OFF && p->delivery->running &&
+           !ls_link_is_closing(p->link.state) && !p->gate.parked) {
         ls_cond_wait(&p->changed, &p->lock);
     }
     atomic_store(&p->gate.went_on, false);
@@ -37,7 +37,7 @@ static bool is_drained(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     bool drained = !atomic_load(&p->gate.went_on);
     if (drained) {
-        p->gate.draining = false;
+        p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_DRAINED);
     }
     ls_mutex_unlock(&p->lock);
     return drained;
@@ -49,8 +49,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     struct ls_engine *e = ls_node_use_engine(p);
 
     ls_mutex_lock(&p->lock);
-    p->gate.paused = true;
-    p->gate.draining = true;
+    p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_PAUSE);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {
@@ -72,8 +71,8 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
     struct ls_provider *p = ls_node_of(self);
 
     ls_mutex_lock(&p->lock);
-    bool was = p->gate.paused;
-    p->gate.paused = false;
+    bool was = p->gate.pause != LS_PAUSE_OFF;
+    p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_RESUME);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (was) {

@@ -3,23 +3,28 @@
 
 #include "plugin/provider/node/node.h"
 
-/* Who was aborted between sending and its verdict still holds the server's locks that the aborter
- * waits for, and lets go of them when its own entry is delivered. An applier that waits for a vote
- * needs the votes. `lock` is held. */
+/* `lock` is held. */
+static bool is_closed(const struct ls_provider *p)
+{
+    return p->gate.pause != LS_PAUSE_OFF || p->gate.dumping;
+}
+
+/* A transaction that is BF-aborted after it was sent keeps its locks until it is certified.
+ * Delivery must therefore continue while a pause drains, or the applier that aborted it would
+ * wait forever. Likewise an applier that waits for a vote needs the votes. `lock` is held. */
 static bool must_go_on(const struct ls_provider *p)
 {
-    return (p->gate.draining || p->gate.dumping) &&
+    return (p->gate.pause == LS_PAUSE_DRAINING || p->gate.dumping) &&
            (atomic_load(&p->gate.victims) > 0 || atomic_load(&p->gate.votes_awaited) > 0);
 }
 
-/* Standing still means that the delivery thread takes no further entry: then nothing new can start
- * to apply, and local transactions wait in certify. The group goes on meanwhile: what it orders is
- * acknowledged by the engine and waits in the log. */
+/* While the delivery thread is parked nothing new starts to apply, and local transactions wait
+ * in certify. The cluster goes on: the replication engine acknowledges new entries, and they
+ * wait in the log. */
 bool ls_gate_pass(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while ((p->gate.paused || p->gate.dumping) && !ls_link_is_closing(p->link.state) &&
-           !must_go_on(p)) {
+    while (is_closed(p) && !ls_link_is_closing(p->link.state) && !must_go_on(p)) {
         if (!p->gate.parked) {
             p->gate.parked = true;
             ls_cond_broadcast(&p->changed);
@@ -27,9 +32,9 @@ bool ls_gate_pass(struct ls_provider *p)
         ls_cond_wait(&p->changed, &p->lock);
     }
     bool again =
-        p->gate.parked && p->gate.draining && p->gate.paused && !ls_link_is_closing(p->link.state);
-    bool held = ls_link_is_closing(p->link.state) && !p->gate.draining &&
-                (p->gate.paused || p->gate.dumping);
+        p->gate.parked && p->gate.pause == LS_PAUSE_DRAINING && !ls_link_is_closing(p->link.state);
+    bool held =
+        ls_link_is_closing(p->link.state) && p->gate.pause != LS_PAUSE_DRAINING && is_closed(p);
     p->gate.parked = false;
     if (again) {
         atomic_store(&p->gate.went_on, true);
@@ -53,7 +58,7 @@ void ls_gate_for_dump(struct ls_provider *p, bool on)
 void ls_gate_go_on(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    if (p->gate.paused || p->gate.dumping) {
+    if (is_closed(p)) {
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);

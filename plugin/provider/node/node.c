@@ -120,7 +120,7 @@ void ls_node_destroy(struct ls_provider *p)
 void ls_node_reset(struct ls_provider *p, int64_t position)
 {
     p->link.state = ls_link_next(p->link.state, LS_LINK_ON_CONNECT);
-    p->gate.paused = false;
+    p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_RESUME);
     p->gate.dumping = false;
     p->state.desyncs = 0;
     p->state.donations = 0;

@@ -17,6 +17,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/lag_rule.h"
 #include "plugin/provider/node/link.h"
+#include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
@@ -136,8 +137,7 @@ struct ls_data {
 
 /* See gate.h. Guarded by `lock`, except the atomics. */
 struct ls_gate {
-    bool paused;               /* the delivery thread must stop */
-    bool draining;             /* pause() waits for that, and for all that was delivered */
+    enum ls_pause_state pause; /* unless it is off, the delivery thread must stop */
     bool parked;               /* the delivery thread has stopped */
     bool dumping;              /* it must also stop during a mysqldump SST */
     _Atomic bool went_on;      /* it continued while pause() was draining */

@@ -78,7 +78,7 @@ void ls_state_check_sync(struct ls_provider *p)
     uint64_t length = ls_queue_length(&p->queue);
     ls_mutex_lock(&p->lock);
     bool ask = atomic_load(&p->state.phase) == LS_PHASE_JOINED && !p->state.sync_asked &&
-               !p->gate.paused && applied >= p->cluster.joined_seqno &&
+               p->gate.pause == LS_PAUSE_OFF && applied >= p->cluster.joined_seqno &&
                length <= p->settings.fc_limit;
     bool ist = ask && ls_ist_end(p);
     struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};
