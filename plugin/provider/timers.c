@@ -42,7 +42,7 @@ static void tell_wait(struct ls_provider *p)
 static void extend_start(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    bool copying = p->transfer->sst.active && !atomic_load(&p->state.storage_up);
+    bool copying = p->transfer->sst.state != LS_SST_IDLE && !atomic_load(&p->state.storage_up);
     ls_mutex_unlock(&p->lock);
     if (copying) {
         ls_server_extend_start();

@@ -34,7 +34,7 @@ struct snapshot {
     struct ls_config config;
     struct ls_uuid group, self;
     enum ls_phase phase;
-    bool sst_active, sst_granted;
+    bool sst_granted;
     int desyncs;
     bool lags;
     uint8_t segment;
@@ -114,8 +114,7 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
     s->group = p->cluster.group;
     s->self = p->cluster.self;
     s->phase = (enum ls_phase)atomic_load(&p->state.phase);
-    s->sst_active = p->transfer->sst.active;
-    s->sst_granted = p->transfer->sst.granted;
+    s->sst_granted = !ls_uuid_is_zero(&p->transfer->sst.donor);
     s->desyncs = p->state.desyncs;
     s->lags = p->state.lag.out && p->state.desyncs == 0 && p->state.donations == 0;
     s->segment = p->settings.segment;

@@ -2,25 +2,22 @@
 #ifndef LS_PROVIDER_TRANSFER_CONTEXT_H
 #define LS_PROVIDER_TRANSFER_CONTEXT_H
 
+#include "plugin/provider/transfer/sst_state.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The joiner's side of a state transfer. Guarded by `lock`. */
+/* The joiner's wait for an SST. Guarded by `lock`. */
 struct ls_sst_wait {
-    bool active;         /* an applier waits in joiner.c */
-    bool answered;       /* our request came back in the order */
-    bool granted;        /* and there was a donor */
-    uint64_t granted_at; /* index of the request */
-    struct ls_uuid donor;
+    enum ls_sst_state state;
+    uint64_t granted_at;  /* index of the request */
+    struct ls_uuid donor; /* zero until it is granted */
     uint64_t donor_incarnation;
-    char why[200]; /* why none */
-    bool sent;     /* the donor has done its part: what becomes of it does not matter any more */
-    bool received; /* the server called sst_received */
-    int rcode;
+    char why[200]; /* REFUSED: why there is no donor */
+    int rcode;     /* RECEIVED: the script's result, and what it received */
     struct ls_gtid position;
-    char failure[200]; /* it cannot succeed any more */
+    char failure[200]; /* not empty: why the SST can no longer succeed */
 };
 
 struct ls_transfer_context {

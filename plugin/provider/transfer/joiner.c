@@ -57,7 +57,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
 /* `lock` is held. */
 static bool over(const struct ls_provider *p)
 {
-    return p->transfer->sst.received || p->transfer->sst.failure[0] != '\0' ||
+    return p->transfer->sst.state == LS_SST_RECEIVED || p->transfer->sst.failure[0] != '\0' ||
            ls_link_is_closing(p->link.state);
 }
 
@@ -65,10 +65,11 @@ static bool over(const struct ls_provider *p)
  * it is lost only with its component. True when a donor was found. */
 static bool wait_answer(struct ls_provider *p, uint64_t component)
 {
-    while (!p->transfer->sst.answered && !over(p) && p->cluster.components == component) {
+    while (p->transfer->sst.state == LS_SST_ASKING && !over(p) &&
+           p->cluster.components == component) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    return p->transfer->sst.granted;
+    return !ls_sst_state_needs_donor(p->transfer->sst.state);
 }
 
 /* `lock` is held. */
@@ -86,7 +87,7 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
 
     for (unsigned n = 0; !granted; n++) {
         ls_mutex_lock(&p->lock);
-        p->transfer->sst.answered = false;
+        ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_ASK);
         uint64_t component = p->cluster.components;
         bool stop = over(p);
         ls_mutex_unlock(&p->lock);
@@ -99,9 +100,10 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
         if (!granted && !over(p)) {
             if (n % PROGRESS_EVERY == 0) {
                 ls_info("Waiting for a donor: %s. Trying again every second.",
-                        rc != LS_OK                 ? "there is no primary component just now"
-                        : p->transfer->sst.answered ? p->transfer->sst.why
-                                                    : "the request was lost with the component");
+                        rc != LS_OK ? "there is no primary component just now"
+                        : p->transfer->sst.state == LS_SST_REFUSED
+                            ? p->transfer->sst.why
+                            : "the request was lost with the component");
             }
             pause_before_retry(p);
         }
@@ -179,17 +181,17 @@ static bool wait_received(struct ls_provider *p, struct ls_sst_wait *got)
         ls_cond_wait(&p->changed, &p->lock);
     }
     *got = p->transfer->sst;
-    p->transfer->sst.active = false;
+    ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
     ls_mutex_unlock(&p->lock);
-    return got->received;
+    return got->state == LS_SST_RECEIVED;
 }
 
 static void begin_wait(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     memset(&p->transfer->sst, 0, sizeof(p->transfer->sst));
-    p->transfer->sst.active =
-        true; /* sst_received may come before sst_request_cb has returned (trap 33) */
+    /* Before the server is asked: sst_received may come before that has returned (trap 33). */
+    ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_BEGIN);
     ls_state_shift(p, LS_PHASE_ON_SST);
     ls_mutex_unlock(&p->lock);
 }
@@ -386,7 +388,7 @@ static void wait_for_donor(struct ls_provider *p)
 static void end_wait(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    p->transfer->sst.active = false;
+    ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
     ls_mutex_unlock(&p->lock);
 }
 
@@ -491,9 +493,8 @@ wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
     struct ls_uuid uuid = ls_uuid_from_wsrep(&id->uuid);
 
     ls_mutex_lock(&p->lock);
-    bool wanted = p->transfer->sst.active && !p->transfer->sst.received;
+    bool wanted = ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_RECEIVED);
     if (wanted) {
-        p->transfer->sst.received = true;
         p->transfer->sst.position = (struct ls_gtid){.uuid = uuid, .seqno = id->seqno};
         p->transfer->sst.rcode = rcode < 0 ? rcode : ls_uuid_is_zero(&uuid) ? -EINVAL : 0;
         ls_cond_broadcast(&p->changed);

@@ -32,7 +32,7 @@ void ls_requests_check_donor(struct ls_provider *p, bool missed)
 {
     struct ls_sst_wait *s = &p->transfer->sst;
 
-    if (!s->active || !s->granted || s->sent || s->received) {
+    if (s->state != LS_SST_GRANTED) {
         return;
     }
     if (!is_still_in(&p->cluster.config, &s->donor, s->donor_incarnation)) {
@@ -102,8 +102,9 @@ void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
     ls_node_member_text(&p->cluster.config, &t->joiner, joiner);
     if (s->seqno >= 0) {
         ls_info("%s: State transfer to %s complete.", donor, joiner);
-        p->transfer->sst.sent =
-            p->transfer->sst.sent || (t->begun && ls_uuid_equal(&t->joiner, &p->cluster.self));
+        if (t->begun && ls_uuid_equal(&t->joiner, &p->cluster.self)) {
+            ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_SENT);
+        }
     } else {
         ls_warn("%s: State transfer to %s failed: %lld (%s)", donor, joiner, (long long)s->seqno,
                 strerror((int)-s->seqno));
@@ -121,7 +122,7 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
 
     if (ls_uuid_equal(&s->id, &p->cluster.self)) {
         p->state.unreported_sst_error = 0;
-    } else if (w->active && w->granted && !w->sent && !w->received && index > w->granted_at &&
+    } else if (w->state == LS_SST_GRANTED && index > w->granted_at &&
                ls_uuid_equal(&s->id, &w->donor) && s->incarnation == w->donor_incarnation) {
         snprintf(w->failure, sizeof(w->failure),
                  "the donor %s could not send it (error %lld, see its error log)",
@@ -158,11 +159,10 @@ static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
 {
     struct ls_sst_wait *w = &p->transfer->sst;
 
-    if (!w->active || w->granted) {
+    if (!ls_sst_state_needs_donor(w->state)) {
         return;
     }
-    w->answered = true;
-    w->granted = rc == LS_OK;
+    ls_sst_state_move(&w->state, rc == LS_OK ? LS_SST_ON_GRANTED : LS_SST_ON_REFUSED);
     w->granted_at = index;
     if (rc == LS_OK) {
         w->donor = p->cluster.config.members[choice->index].id;
