@@ -10,7 +10,7 @@ expect "one that fails everywhere is no difference" refused 1050 1 "CREATE TABLE
 must sql 3 "SET SESSION wsrep_on=OFF; CREATE TABLE d.t (other INT)"
 must sql 1 "CREATE TABLE d.t (i INT PRIMARY KEY)"
 expect "who has another table of that name leaves" wait_until 20 out 3
-expect "and says why" log_says 3 'failed here, and not with most of the others'
+expect "and says why" log_says 3 'failed on this node, but not on a majority'
 expect "the others go on" sql 2 "INSERT INTO d.t VALUES (1)"
 must node_stop 3
 must node_start 3
@@ -22,7 +22,7 @@ must node_kill 3
 must sql 1 "CREATE TABLE d.u (i INT PRIMARY KEY)"
 log_mark 3
 node_launch 3
-expect "neither does one that was killed keep its own" wait_until 60 log_adds 3 'failed here, and not with most of the others'
+expect "neither does one that was killed keep its own" wait_until 60 log_adds 3 'failed on this node, but not on a majority'
 must node_stop 3
 must node_start 3
 expect "but gets a copy" tables_equal "1 2 3" d.u

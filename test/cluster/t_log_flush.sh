@@ -17,7 +17,7 @@ for n in 1 2 3; do
     NODE_OPTIONS="gcache.size=16M;gcache.dir=$(logs $n)" must node_prepare $n
 done
 must cluster_launch
-must wait_until 10 log_says 1 'innodb_flush_log_at_timeout is 100: .* keeps what was written in 1000 s'
+must wait_until 10 log_says 1 'innodb_flush_log_at_timeout is 100: .* keeps the last 1000 s'
 must keys_table 1 t.k
 must sql 1 "CREATE TABLE t.b (id INT PRIMARY KEY, n INT, b LONGBLOB) ENGINE=InnoDB; INSERT INTO t.b VALUES (1, 0, REPEAT('x', 4000000))"
 # As in an idle cluster everything is on disk soon: from here on it is not idle.

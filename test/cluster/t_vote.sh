@@ -49,7 +49,7 @@ done
 must sql 3 "SET GLOBAL innodb_flush_log_at_trx_commit=1; INSERT INTO t.r VALUES (4, 4)"
 must node_kill 3
 for i in 1 2; do session_close s$i; done
-expect "both that it fails on stay" wait_until 20 log_says 1 'most members have the same error'
+expect "both that it fails on stay" wait_until 20 log_says 1 'a majority has the same error'
 expect "and go on" load_grows a
 load_stop a
 come_back 3

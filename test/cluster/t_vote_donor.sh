@@ -22,7 +22,7 @@ log_mark 2
 session_close held
 out() { [ "$(status 2 wsrep_cluster_status)" = Disconnected ]; }
 expect "who cannot apply it leaves" wait_until 20 out
-expect "and says why" log_adds 2 'failed here, and not with most of the others'
+expect "and says why" log_adds 2 'failed on this node, but not on a majority'
 session_close backup
 expect "the other one goes on" wait_until 20 node_is_synced 1
 expect_same "with the change" "1 7,2 0" "$(sql 1 "SELECT GROUP_CONCAT(id, ' ', v ORDER BY id) FROM t.r")"

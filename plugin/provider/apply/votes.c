@@ -284,7 +284,8 @@ void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
     bool certain = false;
 
     if (ls_vote_decode(e->payload, e->size, &vote, &err) != LS_OK) {
-        ls_error_log("Entry %llu of the log is ignored, on all nodes: %s",
+        ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
+                     "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
                      (unsigned long long)e->index, err.text);
         return;
     }
@@ -380,7 +381,8 @@ bool ls_votes_left_open(struct ls_provider *p)
     }
     ls_mutex_unlock(&p->lock);
     if (unsaid) {
-        ls_fatal_diverge(p, "a statement failed here, and the group has not heard of it");
+        ls_fatal_diverge(p, "a DDL statement failed on this node, which disconnected before the "
+                            "cluster could vote on it");
     }
     return open;
 }
@@ -472,10 +474,12 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     }
     /* A statement has freed what it took, and is as well off failed everywhere. */
     if (!f->statement && is_want_of_room(p, f->error)) {
-        ls_fatal_diverge(p, "a write-set could not be applied here for want of room");
+        ls_fatal_diverge(
+            p, "a write-set could not be applied because this node's disk or table is full");
         return false;
     }
-    ls_info("%s failed here. The members vote on it.", ls_gtid_format(&at, gtid));
+    ls_info("Write-set %s failed on this node. Starting an inconsistency vote.",
+            ls_gtid_format(&at, gtid));
     atomic_fetch_add(&p->gate.votes_awaited, 1);
     ls_gate_go_on(p);
     bool accepted = vote_on(p, f, &decided);
@@ -483,12 +487,13 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     ls_gate_look_again(p);
     if (accepted) {
         ls_info("%s: %s", gtid,
-                decided ? "most members have the same error, it counts nowhere"
-                        : "without the group there is no vote, and it stays open");
+                decided ? "a majority has the same error, so no node applies it"
+                        : "no vote is possible without a primary component, so it stays open");
     } else {
-        char why[LS_GTID_STR_SIZE + 64];
-        snprintf(why, sizeof(why), "%s failed here, and %s", gtid,
-                 decided ? "not with most of the others" : "there is no group to vote on it");
+        char why[LS_GTID_STR_SIZE + 96];
+        snprintf(why, sizeof(why), "%s failed on this node, %s", gtid,
+                 decided ? "but not on a majority of the nodes"
+                         : "and there is no primary component to vote on it");
         ls_fatal_diverge(p, why);
     }
     return accepted;

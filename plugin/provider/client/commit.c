@@ -145,10 +145,9 @@ static wsrep_status_t refuse_fragment(struct ls_provider *p)
 
     if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
                                                            now_us + FRAGMENT_TELL_US)) {
-        ls_error_log(
-            "Streaming replication is not supported by this version: set "
-            "wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF. The transaction "
-            "is rolled back, its client gets error 1105 (Maximum writeset size exceeded).");
+        ls_error_log("Streaming replication is not supported by this version. The transaction is "
+                     "rolled back with error 1105 (Maximum writeset size exceeded). Set "
+                     "wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF.");
     }
     return WSREP_SIZE_EXCEEDED;
 }
@@ -171,9 +170,10 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
         return refuse_fragment(p);
     }
     if (trx->append_rc != LS_OK) {
-        ls_info("A write-set is not complete (%s): its transaction is rolled back.",
-                trx->append_rc == LS_E_TOOBIG ? "it is larger than repl.max_ws_size"
-                                              : ls_rc_name(trx->append_rc));
+        ls_info("Transaction rolled back: its write-set could not be built (%s).",
+                trx->append_rc == LS_E_TOOBIG
+                    ? "it exceeds repl.max_ws_size; split the transaction or raise that limit"
+                    : ls_rc_name(trx->append_rc));
         return status_of_append(trx->append_rc);
     }
     if (atomic_load(&p->state.inconsistent)) {
@@ -342,7 +342,8 @@ static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
 {
     if (trx->state == LS_TRX_CERTIFIED || trx->state == LS_TRX_MUST_REPLAY ||
         trx->state == LS_TRX_REPLAYING || trx->state == LS_TRX_COMMITTING) {
-        ls_fatal_diverge(p, "the server gave up a transaction that the others commit");
+        ls_fatal_diverge(
+            p, "the server rolled back a certified transaction that the other nodes commit");
     }
     ls_monitor_pass(&p->commit_order, trx->seqno);
     ls_monitor_pass(&p->apply_order, trx->seqno);
@@ -453,7 +454,8 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         return WSREP_TRX_FAIL;
     }
     if (!begin_replay(trx)) {
-        ls_error_log("A transaction was to be replayed in state '%s', which cannot be.",
+        ls_error_log("The server asked to replay a transaction in state '%s', in which that is "
+                     "impossible. The replay fails. Report this as a bug, with this log.",
                      ls_trx_state_name(trx->state));
         return WSREP_NODE_FAIL;
     }
@@ -472,7 +474,7 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         leave_local(p, trx, &no_error);
     }
     if (rc != WSREP_OK) {
-        ls_fatal_diverge(p, "an own transaction that the others commit could not be replayed");
+        ls_fatal_diverge(p, "replaying a local transaction failed, and the other nodes commit it");
     }
     return rc;
 }

@@ -26,7 +26,8 @@ static bool look_at(const struct ls_entry *e, struct ls_ws_view *view)
     if (ls_ws_view_init(view, e->payload, e->size, &err) == LS_OK) {
         return true;
     }
-    ls_error_log("Write-set %lld of member %s cannot be read and is not applied, on no node: %s",
+    ls_error_log("Write-set %lld from node %s is malformed. Every node skips it, and its client "
+                 "gets an error. Check that node's error log and hardware. Cause: %s",
                  (long long)e->seqno, LS_UUID_STR(&e->sub.origin), err.text);
     return false;
 }
@@ -75,15 +76,15 @@ static void tell_conflict(struct ls_provider *p, const struct ls_entry *e,
         return;
     }
     if (res->conflict) {
-        ls_info(
-            "Conflict: write-set %lld (member %s, connection %llu, transaction %llu) came after "
-            "%lld with the same key, without having seen it",
-            (long long)e->seqno, LS_UUID_STR(&e->sub.origin),
-            (unsigned long long)view->header.conn_id, (unsigned long long)view->header.trx_id,
-            (long long)res->why.seqno);
+        ls_info("Conflict: write-set %lld (member %s, connection %llu, transaction %llu) failed "
+                "certification: it changes a row that the concurrent write-set %lld changed first",
+                (long long)e->seqno, LS_UUID_STR(&e->sub.origin),
+                (unsigned long long)view->header.conn_id, (unsigned long long)view->header.trx_id,
+                (long long)res->why.seqno);
     } else {
-        ls_info("Conflict: write-set %lld (member %s, connection %llu, transaction %llu) had seen "
-                "nothing above %lld, which is too old to be compared",
+        ls_info("Conflict: write-set %lld (member %s, connection %llu, transaction %llu) failed "
+                "certification: its node had applied only up to seqno %lld, which is outside the "
+                "certification window",
                 (long long)e->seqno, LS_UUID_STR(&e->sub.origin),
                 (unsigned long long)view->header.conn_id, (unsigned long long)view->header.trx_id,
                 (long long)view->header.last_seen);
@@ -101,9 +102,9 @@ static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
         return;
     }
     p->delivery->overtaken_log_us = now_us + OVERTAKEN_TELL_US;
-    ls_warn("a transaction of this node (%u KiB) is rolled back with a deadlock error, though no "
-            "other one has changed its rows: %lld write-sets were ordered while it was on its way, "
-            "more than are compared. Write it in smaller parts, or when less is written",
+    ls_warn("Transaction (%u KiB) rolled back with a deadlock error, without a row conflict: %lld "
+            "write-sets were ordered during its replication, which exceeds the certification "
+            "window. Split it, or retry under lower write load.",
             e->size >> 10, (long long)(e->seqno - view->header.last_seen));
 }
 
@@ -186,7 +187,8 @@ static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
     int64_t cut;
 
     if (ls_cut_decode(e->payload, e->size, &cut, &err) != LS_OK) {
-        ls_error_log("Entry %llu of the log is ignored, on all nodes: %s",
+        ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
+                     "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
                      (unsigned long long)e->index, err.text);
         return;
     }

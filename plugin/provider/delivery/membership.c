@@ -105,7 +105,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
     } else if (s->state == LS_NODE_JOINED && m->state == LS_NODE_DONOR) {
         ls_info("Member %s resyncs itself to group.", text);
     } else if (s->state == LS_NODE_JOINED && m->state != LS_NODE_JOINED && s->seqno >= 0) {
-        ls_info("Member %s has its state complete at %lld.", text, (long long)s->seqno);
+        ls_info("Member %s has joined at seqno %lld.", text, (long long)s->seqno);
     }
 }
 
@@ -116,7 +116,8 @@ void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
     bool synced = false;
 
     if (ls_member_state_decode(e->payload, e->size, &s, &err) != LS_OK) {
-        ls_error_log("Entry %llu of the log is ignored, on all nodes: %s",
+        ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
+                     "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
                      (unsigned long long)e->index, err.text);
         return;
     }
@@ -210,7 +211,7 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
 {
     if (ev->text[0] != '\0') {
-        ls_info("Left the group: %s", ev->text);
+        ls_info("Left the cluster: %s", ev->text);
     }
     ls_mutex_lock(&p->lock);
     bool fault = ev->failed && p->link.connected; /* a start that fails reports it itself */
@@ -225,6 +226,6 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_FINAL,
                                               .seqno = atomic_load(&p->delivered_seqno)});
     if (failed || ends_full) {
-        ls_fatal_end_failed(p, failed ? ev->text : "the disk of the database is full");
+        ls_fatal_end_failed(p, failed ? ev->text : "the data disk is full");
     }
 }

@@ -14,8 +14,9 @@
 
 void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
 {
-    ls_info("State at %lld is good: the missing write-sets up to %lld come from the log (IST).",
-            (long long)position, (long long)last);
+    ls_info(
+        "This node is at seqno %lld. It receives the missing write-sets up to seqno %lld by IST.",
+        (long long)position, (long long)last);
     if (last > position) {
         ls_info("Receiving IST: %lld write-sets, seqnos %lld-%lld", (long long)(last - position),
                 (long long)position + 1, (long long)last);

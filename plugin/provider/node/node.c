@@ -87,10 +87,9 @@ void ls_node_storage_watch(struct ls_provider *p)
     }
     p->flush_timeout_s = seconds;
     if (seconds > USUAL_SECONDS) {
-        ls_warn("innodb_flush_log_at_timeout is %u: the storage engine may be without what was "
-                "written in so many seconds, so the write-set log keeps what was written in %u s, "
-                "also on a disk that has no room for it: new write-sets wait then. Set it to 1; "
-                "the write-set log makes commits durable",
+        ls_warn("innodb_flush_log_at_timeout is %u: a crash can take that many seconds of commits "
+                "from InnoDB, so the write-set log keeps the last %u s. If its disk fills up, "
+                "commits wait. Set innodb_flush_log_at_timeout=1.",
                 seconds, KEEP_TIMES * seconds);
     }
 }
