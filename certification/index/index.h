@@ -2,7 +2,7 @@
  * applied before it?
  *
  * Deterministic, single-threaded, in total order; no lock, no clock, no thread of its own. The same
- * sequence of calls gives the same verdicts on every node (design, section 4). A flat
+ * sequence of calls gives the same verdicts on every node (protocol, section 4). A flat
  * open-addressing index over 128-bit key hashes keeps, per key, the last write-set of each of the
  * four types. */
 #ifndef LS_CERT_INDEX_H

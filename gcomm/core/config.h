@@ -12,8 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Version of what the log's entries are and mean: the highest that this code knows (rule 27). Who
- * raises it reads gcomm/wire/README.md first. */
+/* Version of what the log's entries are and mean: the highest that this code knows (rule 27). Read
+ * docs/internals/formats.md before you raise it. */
 #define LS_RECORD_FORMAT 2
 
 #define LS_MAX_MEMBERS 32

@@ -3,7 +3,7 @@
  * A replicated log held by a majority: Raft (Ongaro, "Consensus: Bridging Theory and Practice",
  * 2014) for the normal case, Viewstamped Replication Revisited (Liskov, Cowling, 2012, section 4.2)
  * for the change of leader: a candidate needs a majority, not the best log, and adopts the best log
- * among its voters. Rules are those of the design, section 3, cited by number in the code.
+ * among its voters. The code cites the rules of docs/internals/protocol.md by number.
  *
  * No I/O, clock, thread, or global. Time is the field `now_us` of a step and never goes back.
  * Randomness comes from the seeded generator. The same events give the same actions.
@@ -61,7 +61,7 @@ struct ls_core_params {
     int64_t quiet_us;        /* a peer silent for longer counts for no majority of the leader's,
                                 default 1.5 s */
     int64_t suspect_us;      /* evs.suspect_timeout: silence until a view turns non-primary */
-    int64_t inactive_us;     /* evs.inactive_timeout: silence until the leader removes a member */
+    int64_t inactive_us;     /* evs.inactive_timeout: only an upper bound of suspect_us */
     uint64_t big_bytes;      /* write-sets above go apart (rule 1), default 64 KiB */
     uint64_t window_bytes;   /* entries in flight to one peer, default 8 MiB */
     uint32_t window_entries; /* default 8192 */

@@ -404,7 +404,7 @@ static void sample_applied(struct ls_core *c)
     c->leader.lag_floor = anybody_is_short(c) ? c->leader.lag_then : -1;
 }
 
-/* The commit cut (design, section 4): what every member that may originate has applied. */
+/* The commit cut (protocol, section 4): what every member that may originate has applied. */
 static void propose_cut(struct ls_core *c, bool any)
 {
     int64_t cut = c->applied;

@@ -22,8 +22,7 @@
  *     84      4   zero
  *     88      8   durable mark (below)
  *     96      8   log key (below)
- *    104      -   context: what the core needs to start from this position; zeros to the first
- * entry
+ *    104      -   context: what the core needs to start here; zeros up to the first entry
  *
  * then entries without gaps, each rounded up to 8 with zeros:
  *
@@ -38,10 +37,12 @@
  *     80     16   chain: ls_entry_chain() of the chain before and this entry
  *     96      8   durable mark
  *    104      4   size of the payload
- *    108      1   type; 0 is the end mark, which has no payload and the chain of the entry before
- * it 109      1   flags 110      1   zero 111      1   verdict: 0x5a pass, 0xa5 fail, anything else
- * unknown. Written in place after certification, hence outside of the checksum and coded against
- * flipped bits 112      -   payload
+ *    108      1   type; 0 is the end mark: no payload, and the chain of the entry before it
+ *    109      1   flags
+ *    110      1   zero
+ *    111      1   verdict: 0x5a pass, 0xa5 fail, anything else unknown. Written in place after
+ *                 certification, hence outside of the checksum and coded against flipped bits
+ *    112      -   payload
  *
  * What makes an entry valid: checksum, index, chain, payload checksum, and a generation not below
  * that of the entry (or header) before it. The generation rises at every truncation and at every

@@ -2,7 +2,7 @@
  *
  * Runs on one loop thread (wsrep/os/loop.h) and calls back on it. Between two nodes there is one
  * main connection (control messages and small entries, in order) and, while needed, a bulk
- * connection per direction (chunks of big payloads, design rule 1). Addresses learned from the
+ * connection per direction (chunks of big payloads, rule 1). Addresses learned from the
  * configured list, from DNS (a name may give many), from handshakes (gossip) and from the members
  * are tried again and again with growing pauses (100 ms to 1 s) while they are wanted; a connection
  * to ourselves is recognised and dropped. When both sides dial at once, the node with the smaller

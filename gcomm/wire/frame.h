@@ -21,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* What this build speaks; README.md has the rules for whoever changes it. */
+/* What this build speaks; docs/internals/formats.md says how to change it. */
 #define LS_WIRE_VERSION_MIN 2
 #define LS_WIRE_VERSION_MAX 2
 #define LS_FRAME_VERSION 1 /* of greetings, refusals and signals, for ever */

@@ -1,4 +1,4 @@
-/* Planted bugs: known ways to be wrong, each of which the oracles must find (design, section 6).
+/* Planted bugs: known ways to be wrong, each of which the oracles must find (protocol, section 6).
  *
  * They live in the host and the server, the parts of the simulator that stand where the engine and
  * the provider stand; the core is never touched. */
