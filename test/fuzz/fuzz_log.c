@@ -152,8 +152,9 @@ static struct ls_log *open_log(void)
     bool damaged;
 
     if (ls_log_open(&opt, &log, &damaged, &err) != LS_OK) {
-        LS_ASSERT(err.code == LS_E_VERSION ||
-                  (err.code == LS_E_CORRUPT && strstr(err.text, "claim to have been truncated") != NULL));
+        LS_ASSERT(
+            err.code == LS_E_VERSION ||
+            (err.code == LS_E_CORRUPT && strstr(err.text, "claim to have been truncated") != NULL));
         return NULL;
     }
     return log;

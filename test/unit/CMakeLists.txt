@@ -6,6 +6,7 @@ endif()
 add_test(NAME hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-hardening ${no_fortify}
          $<TARGET_FILE:lockstep> $<TARGET_FILE:lockstep_status> $<TARGET_FILE:lockstep-health>
          $<TARGET_FILE:lockstep-arbitrator>)
+add_test(NAME check_citations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_citations.py)
 add_test(NAME check_phrases COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_phrases.py)
 add_test(NAME expect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_expect.sh)
 ls_test(test_writeset SOURCES writeset/test_writeset.c LINK ls_writeset PkgConfig::CMOCKA)
