@@ -42,7 +42,7 @@ comes_back() {
     log_forget 3
     must node_start 3
     expect "$what: it is told ($regex)" log_says 3 "$regex"
-    grep -hE 'WSREP: .*(drops its|older copy|State at|SST received:|grastate.dat)' "$(node_log 3)" |
+    grep -hE 'WSREP: .*(drops its|older copy|This node is at seqno|SST received:|grastate.dat)' "$(node_log 3)" |
         sed 's/.*WSREP: /    /' | cut -c1-150
     expect "$what: members are three" cluster_wait_size 3 1 2 3
     expect "$what: it takes writes" sql 3 "INSERT INTO t.still VALUES (UUID())"

@@ -36,7 +36,7 @@ for i in $(seq 20000); do echo "INSERT INTO t.n VALUES ($i);"; done | client 1
 log_forget 2
 launch_bare 2
 must wait_until 30 log_says 2 "Receiving IST"
-expect "from its position" log_says 2 "State at [0-9]+ is good"
+expect "from its position" log_says 2 "This node is at seqno [0-9]+\. It receives"
 expect_same "in the increment its file has none" -1 "$(saved 2)"
 node_kill 2
 must start_bare 2
