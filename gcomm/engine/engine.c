@@ -495,6 +495,7 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .id = e->identity.id,
         .incarnation = e->identity.incarnation,
         .listen_addr = e->opt.listen_addr,
+        .listen_default = e->opt.listen_default,
         .advertise = e->opt.advertise,
         .segment = e->opt.segment,
         .connect_timeout_us = e->opt.time_wait_us,

@@ -27,6 +27,7 @@ struct ls_engine_options {
     const char *node_name;
     const char *incoming;    /* client address shown to others */
     const char *listen_addr; /* "tcp://0.0.0.0:4567"; port 0: any free one */
+    bool listen_default;     /* as in struct ls_net_options */
     const char *advertise;   /* host[:port] others reach us by; NULL: as seen by them */
     uint8_t segment;
     uint8_t weight;

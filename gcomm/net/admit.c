@@ -102,6 +102,9 @@ static void close_oldest(struct ls_net *net, const char *share)
     if (oldest != NULL) {
         ls_conn_close(oldest, "others came that have not said who they are either");
         ls_tcp_listener_pause(net->listener, PAUSE_MS);
+        if (net->listener_ipv6 != NULL) {
+            ls_tcp_listener_pause(net->listener_ipv6, PAUSE_MS);
+        }
     }
 }
 

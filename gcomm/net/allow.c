@@ -83,10 +83,18 @@ static void let_in(struct conn *c, uint32_t guard)
     }
 }
 
+/* The server compares text, and an address has a second spelling: Galera listening at [::] asks for
+ * IPv4 peers as "::ffff:a.b.c.d", and a link-local address may be listed without its zone. */
 static void check_run(void *arg)
 {
     struct allow_check *check = arg;
-    check->allowed = check->allow(check->ctx, check->host);
+    const char *host = check->host;
+    char other[LS_TCP_ADDR_SIZE + 8];
+
+    snprintf(other, sizeof(other), "%s%.*s", strchr(host, ':') == NULL ? "::ffff:" : "",
+             (int)strcspn(host, "%"), host);
+    check->allowed = check->allow(check->ctx, host) ||
+                     (strcmp(other, host) != 0 && check->allow(check->ctx, other));
 }
 
 static void check_done(void *arg)

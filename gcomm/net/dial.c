@@ -180,6 +180,9 @@ static void name_resolved(void *ctx, enum ls_rc rc, const struct ls_dns_result *
                     why);
         return;
     }
+    if ((n->sources & (SOURCE_USER | SOURCE_MEMBER)) != 0 && ls_ipv6_only(result)) {
+        ls_ipv6_needed(net, n->host);
+    }
     for (size_t i = 0; i < result->count; i++) {
         struct endpoint *e = ls_dial_endpoint(net, result->addr[i]);
         if (e == NULL) {
@@ -422,6 +425,9 @@ static void dial(struct ls_net *net, struct endpoint *e)
     struct conn *c;
 
     e->dialled_us = ls_clock_us();
+    if (e->addr[0] == '[' && (e->sources & SOURCE_USER) != 0) {
+        ls_ipv6_needed(net, e->addr);
+    }
     if (!ls_dial_connect(net, e->addr, LS_HELLO_MAIN, &c, &err)) {
         attempt_failed(net, e, NULL, err.text);
         return;

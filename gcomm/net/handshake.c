@@ -475,11 +475,14 @@ static void warn_same_name(struct conn *c, const struct ls_hello *h)
  * that others are told. */
 static void note_address(struct conn *c, const struct ls_hello *h)
 {
+    /* A zone ("%eth0") names an interface of the peer's machine, not of ours. */
+    bool usable = ls_address_is_numeric(h->host) && strchr(h->host, '%') == NULL &&
+                  strchr(c->host, '%') == NULL;
+
     if (c->dialled) {
         snprintf(c->dial, sizeof(c->dial), "%s", c->addr);
     } else if (h->port == 0 ||
-               !ls_address_format(ls_address_is_numeric(h->host) ? h->host : c->host, h->port,
-                                  c->dial, sizeof(c->dial))) {
+               !ls_address_format(usable ? h->host : c->host, h->port, c->dial, sizeof(c->dial))) {
         c->dial[0] = '\0';
     }
     if (h->host[0] == '\0' || !ls_address_format(h->host, h->port, c->shown, sizeof(c->shown))) {

@@ -199,6 +199,7 @@ struct ls_net {
     uint8_t segment;
     char listen_text[LS_ADDR_SIZE];
     struct ls_address listen;
+    bool listen_default;
     char advertise_host[LS_ADDR_SIZE];
     uint16_t advertise_port; /* 0: the one we listen at */
     int64_t connect_timeout_us;
@@ -214,6 +215,9 @@ struct ls_net {
     const char *scheme; /* of addresses as they are shown, "tcp" or "ssl" */
     struct ls_timer *tick;
     struct ls_tcp_listener *listener;
+    struct ls_tcp_listener *listener_ipv6; /* beside one at 0.0.0.0, see ipv6.c */
+    struct ls_dns_query *own_query;        /* of advertise_host */
+    int64_t own_lookup_us;                 /* when that is due */
     uint16_t port;
     bool isolated;
     struct conn *conns;
@@ -319,6 +323,13 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
 void ls_dial_remove(struct ls_net *net, const char *text, unsigned source);
 void ls_dial_forget(struct ls_net *net, unsigned source);
 void ls_dial_free(struct ls_net *net);
+
+/* ---- ipv6.c: the port for IPv6 ---- */
+bool ls_ipv6_only(const struct ls_dns_result *result);
+/* This configured host has only IPv6 addresses. */
+void ls_ipv6_needed(struct ls_net *net, const char *host);
+void ls_ipv6_tick(struct ls_net *net, int64_t now_us);
+void ls_ipv6_destroy(struct ls_net *net);
 
 /* ---- stall.c: main connections that a partition has left silent ---- */
 void ls_stall_tick(struct ls_net *net, int64_t now_us);

@@ -167,6 +167,7 @@ static void tick(void *ctx)
     ls_handshake_tick(net, now_us);
     ls_stall_tick(net, now_us);
     ls_bulk_tick(net, now_us);
+    ls_ipv6_tick(net, now_us);
     ls_dial_tick(net, now_us);
     ls_conn_reap(net);
 }
@@ -213,6 +214,7 @@ static enum ls_rc take_options(struct ls_net *net, const struct ls_net_options *
     }
     strcpy(net->cluster, opt->cluster_name);
     snprintf(net->name, sizeof(net->name), "%s", opt->node_name);
+    net->listen_default = opt->listen_default;
     net->tls = opt->tls;
     net->tls_dynamic = opt->tls_dynamic;
     net->scheme = opt->tls != NULL ? "ssl" : "tcp";
@@ -267,6 +269,7 @@ void ls_net_destroy(struct ls_net *net)
     }
     ls_timer_destroy(net->tick);
     ls_tcp_listener_close(net->listener);
+    ls_ipv6_destroy(net);
     while (net->conns != NULL) {
         struct conn *c = net->conns;
         net->conns = c->next;

@@ -36,6 +36,7 @@ struct ls_net_options {
     struct ls_uuid id;
     uint64_t incarnation;
     const char *listen_addr; /* "tcp://host:port", port 0: any */
+    bool listen_default;     /* not the user's choice: IPv6 is added where it is needed */
     const char *advertise;   /* host[:port] given to others; NULL: they use what they see */
     uint8_t segment;
     int64_t connect_timeout_us;                    /* gmcast.peer_timeout, default 3 s */

@@ -2,6 +2,7 @@
 #ifndef LS_OPTIONS_CLUSTER_URL_H
 #define LS_OPTIONS_CLUSTER_URL_H
 
+#include "gcomm/options/provider_options.h"
 #include "wsrep/base/error.h"
 
 #include <stddef.h>
@@ -17,8 +18,15 @@ struct ls_cluster_url {
     char options[LS_URL_OPTIONS_SIZE];              /* "name=value;name=value", "" when none */
 };
 
-/* Blank items (a trailing comma) are skipped, a host named twice counts once, a path and a fragment
- * are not looked at. LS_E_INVAL with a text that says what is wrong and what would be right. */
+/* Commas or blanks separate the hosts, a host named twice counts once, a path and a fragment are
+ * ignored. Empty entries and 0.0.0.0 name no host. Another entry that cannot be a node is skipped
+ * if a usable one is left. LS_E_INVAL with a text that says what is wrong and what would be right.
+ * A host without a port gets LS_URL_DEFAULT_PORT. */
 enum ls_rc ls_cluster_url_parse(const char *url, struct ls_cluster_url *out, struct ls_error *err);
+
+/* For connecting: parses the address, loads its options into `options`, and warns of a skipped
+ * entry. A host without a port gets base_port, as in Galera. */
+enum ls_rc ls_cluster_url_load(const char *url, struct ls_provider_options *options,
+                               struct ls_cluster_url *out, struct ls_error *err);
 
 #endif

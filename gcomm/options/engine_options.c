@@ -43,6 +43,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     memset(o, 0, sizeof(*o));
     o->data_dir = s->gcache_dir[0] != '\0' ? s->gcache_dir : s->base_dir;
     o->listen_addr = s->listen_addr;
+    o->listen_default = s->listen_default;
     o->advertise = s->advertise[0] != '\0' ? s->advertise : NULL;
     o->segment = s->segment;
     o->weight = s->weight;

@@ -5,6 +5,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/uuid.h"
 #include "wsrep/os/address.h"
+#include "wsrep/os/listen.h"
 #include "wsrep/os/thread.h"
 
 #include <stdio.h>
@@ -18,6 +19,11 @@ struct ls_provider_options {
     struct ls_options *options;
     ls_option_hook hook;
     void *hook_ctx;
+    /* Under lock. The option base_port shows the listening port once the defaults are derived. */
+    uint16_t given_port;     /* base_port as given, by the option or by wsrep_node_address */
+    uint16_t node_port;      /* of wsrep_node_address; 0: none */
+    uint16_t published_port; /* node_port, where it is forwarded to the listening port; 0: none */
+    bool listen_default;
 };
 
 /* ---- checks that need more than a type and a range ---- */
@@ -74,7 +80,7 @@ static enum ls_rc check_addr(const char *name, const char *value, struct ls_erro
     if (value[0] == '\0') {
         return LS_OK;
     }
-    if (ls_address_parse(value, 4567, &addr, err) != LS_OK) {
+    if (ls_address_parse_setting(value, 4567, &addr, err) != LS_OK) {
         return ls_error_wrap(err, LS_E_INVAL, "option %s", name);
     }
     return LS_OK;
@@ -91,8 +97,14 @@ static enum ls_rc check_host(const char *name, const char *value, struct ls_erro
                              strcmp(addr.host, value) == 0)) {
         return LS_OK;
     }
-    return ls_error_set(err, LS_E_INVAL, "option %s: '%.100s' is no host name and no address", name,
-                        value);
+    if (value[0] == '[' && ls_address_parse(value, 1, &addr, NULL) == LS_OK && !addr.has_port &&
+        ls_address_is_numeric(addr.host)) {
+        return LS_OK; /* as Galera shows it */
+    }
+    return ls_error_set(
+        err, LS_E_INVAL,
+        "option %s: '%.100s' is not a host name or an IP address; give one without a port", name,
+        value);
 }
 
 static enum ls_rc check_value(const char *name, const char *value, struct ls_error *err)
@@ -152,8 +164,9 @@ static enum ls_rc derive_tls(struct ls_options *o, struct ls_error *err)
 
 /* ---- defaults that depend on other options ---- */
 
-static enum ls_rc derive_listen_addr(struct ls_options *o, struct ls_error *err)
+static enum ls_rc derive_listen_addr(struct ls_provider_options *po, struct ls_error *err)
 {
+    struct ls_options *o = po->options;
     char host_port[LS_SETTING_ADDR_SIZE], text[LS_SETTING_ADDR_SIZE + 8];
     const char *base_host = ls_options_get_text(o, "base_host");
     const char *given = ls_options_is_set(o, "gmcast.listen_addr")
@@ -162,9 +175,7 @@ static enum ls_rc derive_listen_addr(struct ls_options *o, struct ls_error *err)
     uint16_t base_port = (uint16_t)ls_options_get_int(o, "base_port");
     struct ls_address addr = {.port = base_port};
 
-    if (given[0] == '\0') {
-        strcpy(addr.host, strchr(base_host, ':') != NULL ? "::" : "0.0.0.0");
-    } else if (ls_address_parse(given, base_port, &addr, err) != LS_OK) {
+    if (ls_address_parse_setting(given, base_port, &addr, err) != LS_OK) {
         return ls_error_wrap(err, LS_E_INVAL, "option gmcast.listen_addr");
     }
     if (addr.ssl && !wants_tls(o)) {
@@ -175,7 +186,10 @@ static enum ls_rc derive_listen_addr(struct ls_options *o, struct ls_error *err)
             given);
     }
     if (addr.host[0] == '\0') {
-        strcpy(addr.host, "0.0.0.0");
+        strcpy(addr.host, strchr(base_host, ':') != NULL ? "::" : "0.0.0.0");
+        po->listen_default = true;
+    } else if (strcmp(addr.host, "0.0.0.0") != 0) {
+        po->listen_default = false;
     }
     if (!ls_address_format(addr.host, addr.port, host_port, sizeof(host_port))) {
         return ls_error_set(err, LS_E_INVAL, "option gmcast.listen_addr is too long");
@@ -191,12 +205,40 @@ static enum ls_rc derive_listen_addr(struct ls_options *o, struct ls_error *err)
     return ls_options_set_default(o, "base_port", text, err);
 }
 
-static enum ls_rc derive_defaults(struct ls_options *o, struct ls_error *err)
+static void read_base_host(const struct ls_options *o, struct ls_address *out)
 {
+    if (ls_address_parse_setting(ls_options_get_text(o, "base_host"), 0, out, NULL) != LS_OK) {
+        out->host[0] = '\0';
+    }
+}
+
+/* A port in wsrep_node_address that is not the listening port is a published one, as of a
+ * container. Galera ignores it, so it may also be a leftover that leads nowhere: that shows when
+ * the address is this machine's own and nothing listens there. */
+static void derive_published_port(struct ls_provider_options *po)
+{
+    uint16_t port = po->node_port;
+    struct ls_address base;
+
+    read_base_host(po->options, &base);
+    po->published_port = 0;
+    if (port != 0 && port != ls_options_get_int(po->options, "base_port") &&
+        !ls_options_is_set(po->options, "base_host") && base.host[0] != '\0' &&
+        !ls_listen_is_unused(base.host, port)) {
+        po->published_port = port;
+    }
+}
+
+static enum ls_rc derive_defaults(struct ls_provider_options *po, struct ls_error *err)
+{
+    struct ls_options *o = po->options;
     enum ls_rc rc = derive_tls(o, err);
 
     if (rc == LS_OK) {
-        rc = derive_listen_addr(o, err);
+        rc = derive_listen_addr(po, err);
+    }
+    if (rc == LS_OK) {
+        derive_published_port(po);
     }
     if (rc == LS_OK && !ls_options_has_value(o, "ist.recv_addr") &&
         ls_options_has_value(o, "base_host")) {
@@ -208,9 +250,10 @@ static enum ls_rc derive_defaults(struct ls_options *o, struct ls_error *err)
     return rc;
 }
 
-static enum ls_rc take_node_address(struct ls_options *o, const char *node_address,
+static enum ls_rc take_node_address(struct ls_provider_options *po, const char *node_address,
                                     struct ls_error *err)
 {
+    struct ls_options *o = po->options;
     struct ls_address addr;
     char port[8];
     enum ls_rc rc;
@@ -218,17 +261,19 @@ static enum ls_rc take_node_address(struct ls_options *o, const char *node_addre
     if (node_address == NULL || node_address[0] == '\0') {
         return LS_OK;
     }
-    if (ls_address_parse(node_address, 0, &addr, err) != LS_OK) {
+    if (ls_address_parse_setting(node_address, 0, &addr, err) != LS_OK) {
         return ls_error_wrap(err, LS_E_INVAL, "wsrep_node_address");
     }
-    if (ls_address_is_any(addr.host)) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "wsrep_node_address '%.100s' means any address: give the one by which "
-                            "other nodes reach this one",
-                            node_address);
+    if (addr.host[0] != '\0' && ls_address_is_any(addr.host)) {
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "wsrep_node_address '%.100s' is a wildcard address: give the address at which "
+            "the other nodes reach this node",
+            node_address);
     }
-    rc = ls_options_set_default(o, "base_host", addr.host, err);
+    rc = addr.host[0] != '\0' ? ls_options_set_default(o, "base_host", addr.host, err) : LS_OK;
     if (rc == LS_OK && addr.has_port && addr.port != 0) {
+        po->node_port = addr.port;
         snprintf(port, sizeof(port), "%u", (unsigned)addr.port);
         rc = ls_options_set_default(o, "base_port", port, err);
     }
@@ -257,7 +302,8 @@ enum ls_rc ls_provider_options_create(const char *data_dir, const char *node_add
         rc = ls_options_set_default(po->options, "gcache.dir", data_dir, err);
     }
     if (rc == LS_OK) {
-        rc = take_node_address(po->options, node_address, err);
+        rc = take_node_address(po, node_address, err);
+        po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
     }
     if (rc != LS_OK) {
         ls_provider_options_destroy(po);
@@ -328,9 +374,12 @@ static enum ls_rc load(struct ls_provider_options *po, const char *text, bool un
         if (rc != LS_OK) {
             break;
         }
+        if (strcmp(pair.name, "base_port") == 0) {
+            po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
+        }
     }
     if (rc == LS_E_NOTFOUND) {
-        rc = unknown.code == LS_OK ? derive_defaults(po->options, err)
+        rc = unknown.code == LS_OK ? derive_defaults(po, err)
                                    : ls_error_set(err, unknown.code, "%s", unknown.text);
     }
     ls_mutex_unlock(&po->lock);
@@ -450,16 +499,24 @@ static void copy_text(char *out, size_t size, const struct ls_options *o, const 
     snprintf(out, size, "%s", ls_options_get_text(o, name));
 }
 
-static void read_addresses(const struct ls_options *o, struct ls_provider_settings *s)
+static void read_addresses(const struct ls_provider_options *po, struct ls_provider_settings *s)
 {
+    const struct ls_options *o = po->options;
+    struct ls_address base;
+
+    read_base_host(o, &base);
     copy_text(s->base_dir, sizeof(s->base_dir), o, "base_dir");
     copy_text(s->gcache_dir, sizeof(s->gcache_dir), o, "gcache.dir");
     copy_text(s->disabled_file, sizeof(s->disabled_file), o, "writer.disabled_file");
-    copy_text(s->base_host, sizeof(s->base_host), o, "base_host");
+    snprintf(s->base_host, sizeof(s->base_host), "%s", base.host);
     copy_text(s->listen_addr, sizeof(s->listen_addr), o, "gmcast.listen_addr");
     s->base_port = (uint16_t)ls_options_get_int(o, "base_port");
+    s->peer_port = po->given_port;
+    s->listen_default = po->listen_default;
     if (s->base_host[0] == '\0' ||
-        !ls_address_format(s->base_host, s->base_port, s->advertise, sizeof(s->advertise))) {
+        !ls_address_format(s->base_host,
+                           po->published_port != 0 ? po->published_port : s->base_port,
+                           s->advertise, sizeof(s->advertise))) {
         s->advertise[0] = '\0';
     }
 }
@@ -480,7 +537,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     const struct ls_options *o = po->options;
 
     ls_mutex_lock(&po->lock);
-    read_addresses(o, out);
+    read_addresses(po, out);
     read_tls(o, out);
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");

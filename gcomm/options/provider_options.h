@@ -21,6 +21,8 @@ struct ls_provider_settings {
     char gcache_dir[LS_SETTING_PATH_SIZE]; /* where the log lives */
     char base_host[LS_SETTING_HOST_SIZE];  /* "" when unknown */
     uint16_t base_port;
+    uint16_t peer_port;  /* of the hosts that the cluster address names without one */
+    bool listen_default; /* gmcast.listen_addr names no host */
     char listen_addr[LS_SETTING_ADDR_SIZE]; /* "tcp://host:port" or "ssl://host:port" */
     char advertise[LS_SETTING_ADDR_SIZE];   /* "host:port" others reach us by, "" when unknown */
     bool tls;                               /* wanted; the files may still be of no use */

@@ -141,7 +141,7 @@ static enum ls_rc read_options(struct arbitrator *a, struct ls_error *err)
         rc = ls_provider_options_load(a->options, a->command.options, err);
     }
     if (rc == LS_OK) {
-        rc = ls_provider_options_load_url(a->options, a->url.options, err);
+        rc = ls_cluster_url_load(a->command.address, a->options, &a->url, err);
     }
     if (rc == LS_OK) {
         ls_provider_options_get(a->options, &a->settings);

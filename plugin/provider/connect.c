@@ -252,10 +252,7 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
     struct ls_provider_settings s;
 
     LS_ASSERT(url != NULL);
-    enum ls_rc rc = ls_cluster_url_parse(address, url, err);
-    if (rc == LS_OK) {
-        rc = ls_provider_options_load_url(p->options, url->options, err);
-    }
+    enum ls_rc rc = ls_cluster_url_load(address, p->options, url, err);
     if (rc == LS_OK && (bootstrap || url->count == 0)) {
         bootstrap = true;
         rc = check_bootstrap(p, err);

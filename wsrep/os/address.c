@@ -7,11 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 static enum ls_rc bad(const char *text, const char *why, struct ls_error *err)
 {
-    return ls_error_set(err, LS_E_INVAL, "'%.200s' is not an address (%s): use host:port", text,
-                        why);
+    return ls_error_set(
+        err, LS_E_INVAL,
+        "'%.200s' is not a valid address (%s): write host:port, or [address]:port for IPv6", text,
+        why);
 }
 
 static bool parse_port(const char *s, size_t len, uint16_t *port)
@@ -103,16 +106,68 @@ enum ls_rc ls_address_parse(const char *text, uint16_t default_port, struct ls_a
         return bad(text, why, err);
     }
     if (host_len >= sizeof(out->host) || !host_chars_valid(host, host_len)) {
-        return bad(text, "the host has characters that no host name has, or too many", err);
+        return bad(text, "the host is too long or contains an invalid character", err);
     }
     if (port != NULL) {
         if (!parse_port(port, (size_t)(s + len - port), &out->port)) {
-            return bad(text, "the port is no number from 0 to 65535", err);
+            return bad(text, "the port is not a number from 0 to 65535", err);
         }
         out->has_port = true;
     }
     memcpy(out->host, host, host_len);
     return LS_OK;
+}
+
+static void canonicalize(char host[LS_HOST_SIZE])
+{
+    char text[LS_HOST_SIZE];
+    char zone[LS_HOST_SIZE];
+    struct in6_addr v6;
+    size_t n = strcspn(host, "%");
+
+    snprintf(text, sizeof(text), "%.*s", (int)n, host);
+    snprintf(zone, sizeof(zone), "%s", host + n);
+    if (inet_pton(AF_INET6, text, &v6) != 1) {
+        return;
+    }
+    if (IN6_IS_ADDR_V4MAPPED(&v6)) {
+        inet_ntop(AF_INET, &v6.s6_addr[12], host, LS_HOST_SIZE);
+        return;
+    }
+    inet_ntop(AF_INET6, &v6, host, LS_HOST_SIZE);
+    n = strlen(host);
+    ls_text_copy(host + n, LS_HOST_SIZE - n, zone);
+}
+
+enum ls_rc ls_address_parse_setting(const char *text, uint16_t default_port, struct ls_address *out,
+                                    struct ls_error *err)
+{
+    char copy[2 * LS_HOST_SIZE];
+
+    if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy)) {
+        return bad(text, "it is too long", err);
+    }
+    char *s = ls_text_trim(ls_text_unquote(ls_text_trim(copy)));
+    bool ssl = strncasecmp(s, "ssl://", 6) == 0;
+    if (ssl || strncasecmp(s, "tcp://", 6) == 0) {
+        s += 6;
+    }
+    if (strstr(s, "://") != NULL) {
+        return bad(text, "the scheme is neither tcp:// nor ssl://", err);
+    }
+    s[strcspn(s, "/?#")] = '\0';
+    char *at = strchr(s, '@');
+    s = at != NULL ? at + 1 : s;
+    size_t len = strlen(s);
+    if (len > 1 && s[len - 1] == ':' && s[len - 2] != ':') {
+        s[len - 1] = '\0'; /* an empty port is no port (RFC 3986, 3.2.3) */
+    }
+    enum ls_rc rc = ls_address_parse(s, default_port, out, err);
+    if (rc == LS_OK) {
+        out->ssl = ssl;
+        canonicalize(out->host);
+    }
+    return rc;
 }
 
 bool ls_address_format(const char *host, uint16_t port, char *out, size_t size)

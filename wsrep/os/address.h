@@ -22,6 +22,12 @@ struct ls_address {
 enum ls_rc ls_address_parse(const char *text, uint16_t default_port, struct ls_address *out,
                             struct ls_error *err);
 
+/* The same for an address in a setting, with all that Galera's URI parser lets pass: blanks around
+ * it, a scheme in any case, "user@", an empty port, a path or a query. An IPv6 literal gets its
+ * canonical spelling, and an IPv4-mapped one becomes IPv4. */
+enum ls_rc ls_address_parse_setting(const char *text, uint16_t default_port, struct ls_address *out,
+                                    struct ls_error *err);
+
 /* "host:port" or "[host]:port" into out; false when it does not fit. */
 bool ls_address_format(const char *host, uint16_t port, char *out, size_t size);
 

@@ -17,17 +17,17 @@ union address {
 };
 
 /* A bound and listening descriptor, or -1 with errno. */
-static int open_listener(const struct addrinfo *a, int backlog)
+static int open_listener(const struct addrinfo *a, int backlog, int v6_only)
 {
     int fd = socket(a->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int on = 1, off = 0;
+    int on = 1;
 
     if (fd < 0) {
         return -1;
     }
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
     if (a->ai_family == AF_INET6) {
-        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &v6_only, sizeof(v6_only));
     }
     if (bind(fd, a->ai_addr, a->ai_addrlen) != 0 || listen(fd, backlog) != 0) {
         int saved = errno;
@@ -45,7 +45,7 @@ static int open_first(const struct addrinfo *list, int family, int backlog)
 
     for (const struct addrinfo *a = list; a != NULL && fd < 0; a = a->ai_next) {
         if (family == AF_UNSPEC || a->ai_family == family) {
-            fd = open_listener(a, backlog);
+            fd = open_listener(a, backlog, 0);
         }
     }
     return fd;
@@ -105,6 +105,35 @@ enum ls_rc ls_listen_open(const char *host, uint16_t port, int backlog, int *fd,
 
     *bound = rc == LS_OK ? bound_port(*fd) : 0;
     return rc;
+}
+
+enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_error *err)
+{
+    union address any = {.v6 = {.sin6_family = AF_INET6, .sin6_port = htons(port)}};
+    struct addrinfo a = {.ai_family = AF_INET6, .ai_addr = &any.any, .ai_addrlen = sizeof(any.v6)};
+
+    *fd = open_listener(&a, backlog, 1);
+    return *fd >= 0 ? LS_OK
+                    : ls_error_errno(err, errno, "cannot listen on '[::]:%u'", (unsigned)port);
+}
+
+bool ls_listen_is_unused(const char *host, uint16_t port)
+{
+    struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *list = NULL;
+    char port_text[8];
+    int on = 1;
+
+    snprintf(port_text, sizeof(port_text), "%u", (unsigned)port);
+    if (getaddrinfo(host, port_text, &hints, &list) != 0) {
+        return false;
+    }
+    int fd = socket(list->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    bool unused = fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+                  bind(fd, list->ai_addr, list->ai_addrlen) == 0;
+    ls_listen_close(fd);
+    freeaddrinfo(list);
+    return unused;
 }
 
 void ls_listen_close(int fd)

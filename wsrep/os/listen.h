@@ -5,6 +5,7 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,6 +14,11 @@
  * is taken. */
 enum ls_rc ls_listen_open(const char *host, uint16_t port, int backlog, int *fd, uint16_t *bound,
                           struct ls_error *err);
+/* The same for all IPv6 addresses and no IPv4 one, beside a socket that has this port for IPv4. */
+enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_error *err);
+/* host is an address of this machine, and no process listens at that port of it. Nothing is sent.
+ */
+bool ls_listen_is_unused(const char *host, uint16_t port);
 void ls_listen_close(int fd); /* -1 is allowed */
 
 /* A connection, non-blocking, or -1: none within timeout_ms (or it went away). */

@@ -584,21 +584,13 @@ static void listener_event(uv_poll_t *handle, int status, int events)
     }
 }
 
-enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
-                         void (*accepted)(void *ctx, struct ls_tcp *tcp), void *ctx,
-                         struct ls_tcp_listener **out, struct ls_error *err)
+/* Takes the descriptor over, also on failure. */
+static enum ls_rc listener_create(struct ls_loop *loop, int fd, uint16_t port,
+                                  void (*accepted)(void *ctx, struct ls_tcp *tcp), void *ctx,
+                                  struct ls_tcp_listener **out, struct ls_error *err)
 {
-    struct ls_tcp_listener *l;
-    uint16_t bound;
-    enum ls_rc rc;
-    int fd;
+    struct ls_tcp_listener *l = calloc(1, sizeof(*l));
 
-    *out = NULL;
-    rc = ls_listen_open(host, port, BACKLOG, &fd, &bound, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
-    l = calloc(1, sizeof(*l));
     if (l != NULL) {
         l->pause = calloc(1, sizeof(*l->pause));
     }
@@ -608,7 +600,7 @@ enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
             free(l->pause);
         }
         free(l);
-        return ls_error_set(err, LS_E_NOMEM, "no memory to listen on '%s'", host);
+        return ls_error_set(err, LS_E_NOMEM, "out of memory while opening port %u", (unsigned)port);
     }
     uv_timer_init(ls_loop_uv(loop), l->pause);
     l->pause->data = l;
@@ -616,10 +608,34 @@ enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
     l->loop = loop;
     l->accepted = accepted;
     l->ctx = ctx;
-    l->port = bound;
+    l->port = port;
     uv_poll_start(&l->poll, UV_READABLE, listener_event);
     *out = l;
     return LS_OK;
+}
+
+enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
+                         void (*accepted)(void *ctx, struct ls_tcp *tcp), void *ctx,
+                         struct ls_tcp_listener **out, struct ls_error *err)
+{
+    uint16_t bound;
+    int fd;
+    enum ls_rc rc = ls_listen_open(host, port, BACKLOG, &fd, &bound, err);
+
+    *out = NULL;
+    return rc == LS_OK ? listener_create(loop, fd, bound, accepted, ctx, out, err) : rc;
+}
+
+enum ls_rc ls_tcp_listen_ipv6(const struct ls_tcp_listener *ipv4, struct ls_tcp_listener **out,
+                              struct ls_error *err)
+{
+    int fd;
+    enum ls_rc rc = ls_listen_open_ipv6(ipv4->port, BACKLOG, &fd, err);
+
+    *out = NULL;
+    return rc == LS_OK
+               ? listener_create(ipv4->loop, fd, ipv4->port, ipv4->accepted, ipv4->ctx, out, err)
+               : rc;
 }
 
 uint16_t ls_tcp_listener_port(const struct ls_tcp_listener *l)

@@ -41,6 +41,9 @@ struct ls_tcp_callbacks {
 enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
                          void (*accepted)(void *ctx, struct ls_tcp *tcp), void *ctx,
                          struct ls_tcp_listener **out, struct ls_error *err);
+/* For a listener at 0.0.0.0: a second one, for IPv6, with the same port and callback. */
+enum ls_rc ls_tcp_listen_ipv6(const struct ls_tcp_listener *ipv4, struct ls_tcp_listener **out,
+                              struct ls_error *err);
 /* From accepted(): no more are taken for so long; they wait in the kernel. */
 void ls_tcp_listener_pause(struct ls_tcp_listener *l, unsigned ms);
 uint16_t ls_tcp_listener_port(const struct ls_tcp_listener *l);

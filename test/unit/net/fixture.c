@@ -248,6 +248,7 @@ struct node *node_start(const struct node_options *opt)
                                .node_name = opt->name != NULL ? opt->name : name,
                                .incarnation = opt->incarnation,
                                .listen_addr = listen,
+                               .listen_default = opt->listen_default,
                                .advertise = opt->advertise,
                                .connect_timeout_us = 1000000,
                                .handshake_timeout_us = 1000000,

@@ -55,6 +55,7 @@ struct node_options {
     uint64_t incarnation;
     uint16_t port;      /* 0: any */
     const char *listen; /* default tcp://127.0.0.1 */
+    bool listen_default;
     const char *advertise;
     bool (*allow)(void *ctx, const char *address);
     size_t queue_limit_bytes;

@@ -11,7 +11,7 @@
 
 static bool allow_none(void *ctx, const char *address)
 {
-    assert_string_equal(address, "127.0.0.1");
+    assert_true(strcmp(address, "127.0.0.1") == 0 || strcmp(address, "::ffff:127.0.0.1") == 0);
     usleep(20000);
     return false;
 }
@@ -48,7 +48,9 @@ static _Atomic int asked;
 
 static bool allow_listed(void *ctx, const char *address)
 {
-    assert_string_equal(address, "127.0.0.1");
+    if (strcmp(address, "127.0.0.1") != 0) {
+        return false;
+    }
     asked++;
     usleep(20000);
     return listed;

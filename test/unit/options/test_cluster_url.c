@@ -51,10 +51,6 @@ static void test_errors(void **state)
                                       "gcomm://a:0",
                                       "gcomm://[::1",
                                       "gcomm://[::1]x",
-                                      "gcomm://u@a",
-                                      "gcomm://0.0.0.0",
-                                      "gcomm://:4567",
-                                      "gcomm://a b",
                                       "gcomm://tcp://a:4567",
                                       "gcomm://a/,b/",
                                       "gcomm:///a"};
