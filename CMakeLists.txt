@@ -13,6 +13,7 @@ endif()
 # Assertions stay on in every build: a replica that has lost an invariant must not go on.
 string(REPLACE "-DNDEBUG" "" CMAKE_C_FLAGS_RELWITHDEBINFO "${CMAKE_C_FLAGS_RELWITHDEBINFO}")
 
+option(BUILD_TESTING "build the tests and benchmarks, which need cmocka" ON)
 option(LS_WERROR "treat warnings as errors" ON)
 set(LS_SANITIZE "" CACHE STRING "address, thread, fuzzer or empty")
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
@@ -41,9 +42,7 @@ find_package(Threads REQUIRED)
 pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
 pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
-pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
-find_path(MARIADB_SERVER_INCLUDE mysql/plugin.h PATHS /usr/include/mariadb/server NO_DEFAULT_PATH
-          REQUIRED) # libmariadbd-dev
+include(scripts/mariadb.cmake)
 
 include_directories(${CMAKE_SOURCE_DIR})
 
@@ -63,11 +62,16 @@ function(ls_test name)
   add_test(NAME ${name} COMMAND ${name})
 endfunction()
 
-enable_testing()
 foreach(dir wsrep/base wsrep/os wsrep/service wsrep/writeset
             gcomm/core gcomm/log gcomm/wire gcomm/net gcomm/engine gcomm/options
-            certification/index sst/state sst/donor plugin/provider plugin/arbitrator plugin/health plugin/status
-            test/unit test/trace test/sim test/fuzz test/node test/bench)
+            certification/index sst/state sst/donor plugin/provider plugin/arbitrator plugin/health plugin/status)
   add_subdirectory(${dir})
 endforeach()
+if(BUILD_TESTING)
+  pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
+  enable_testing()
+  foreach(dir unit trace sim fuzz node bench)
+    add_subdirectory(test/${dir})
+  endforeach()
+endif()
 include(scripts/package.cmake)

@@ -24,8 +24,17 @@ foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health
          FILES \"${CMAKE_SOURCE_DIR}/scripts/service/${from}\")
   endif()")
 endforeach()
-install(FILES README.md LICENSE DESTINATION share/doc/lockstep)
+install(FILES README.md CONTRIBUTING.md LICENSE DESTINATION share/doc/lockstep)
 install(DIRECTORY docs scripts/examples DESTINATION share/doc/lockstep)
+# Paths that release 0.1.0 installed stay valid, as links to the pages that have their subjects.
+foreach(link configuration.md=reference/options.md failures.md=operating/failures.md
+             installation.md=operating/install.md operations.md=operating/troubleshooting.md
+             status.md=reference/status.md)
+  string(REPLACE "=" ";" link ${link})
+  list(GET link 0 name)
+  list(GET link 1 page)
+  install(CODE "file(CREATE_LINK ${page} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/lockstep/docs/${name}\" SYMBOLIC)")
+endforeach()
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_CONTACT "The Lockstep authors <lockstep@localhost>")
