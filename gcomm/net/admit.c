@@ -100,7 +100,7 @@ static void close_oldest(struct ls_net *net, const char *share)
         }
     }
     if (oldest != NULL) {
-        ls_conn_close(oldest, "others came that have not said who they are either");
+        ls_conn_close(oldest, "too many unidentified connections");
         ls_tcp_listener_pause(net->listener, PAUSE_MS);
         if (net->listener_ipv6 != NULL) {
             ls_tcp_listener_pause(net->listener_ipv6, PAUSE_MS);
@@ -122,8 +122,8 @@ void ls_admit(struct conn *c)
     }
     if (count_of(net, c->share) >= HOST_MAX) {
         ls_net_warn(net, c->share,
-                    "more than %d connections from %s have not said who they are: those that came "
-                    "first are closed",
+                    "more than %d unidentified connections from %s: the oldest are closed. Nodes "
+                    "can still connect. If that host is not a node, block it at the firewall",
                     HOST_MAX, c->share);
         close_oldest(net, c->share);
         return;
@@ -131,8 +131,9 @@ void ls_admit(struct conn *c)
     busiest = c->known ? NULL : busiest_stranger(net, &strangers);
     if (busiest != NULL && strangers >= STRANGERS_MAX) {
         ls_net_warn(net, "strangers",
-                    "more than %d connections from hosts of no node have not said who they are: "
-                    "some are closed, first those from %s",
+                    "more than %d unidentified connections from unknown hosts: some are closed, "
+                    "first those from %s. Nodes can still connect. Restrict the port to the nodes "
+                    "with a firewall",
                     STRANGERS_MAX, busiest);
         close_oldest(net, busiest);
     }
@@ -184,9 +185,11 @@ bool ls_admit_first_bytes(struct conn *c)
     c->waits = true;
     ls_tcp_want_read(c->tcp, false);
     ls_net_warn(net, "turns of TLS",
-                "%s has to wait: more than %d connections a second begin TLS's handshake from "
-                "hosts %s",
-                c->addr, 1000000 / TLS_INTERVAL_US, c->known ? "of nodes" : "of no node");
+                "the TLS handshake of %s is delayed: more than %d a second come from %s. "
+                "Established connections are not affected. If this lasts, restrict the port to the "
+                "nodes with a firewall",
+                c->addr, 1000000 / TLS_INTERVAL_US,
+                c->known ? "the hosts of nodes" : "unknown hosts");
     return false;
 }
 

@@ -51,10 +51,10 @@ static void warn_refused(struct ls_net *net, const char *host)
         return;
     }
     if (held_back > 0) {
-        snprintf(more, sizeof(more), " (%u more attempts since this was last said)",
+        snprintf(more, sizeof(more), " (%u more attempts since the last warning)",
                  (unsigned)held_back);
     }
-    ls_warn("Connection not allowed, IP %s not found in allowlist. To let that node in, add its "
+    ls_warn("Connection not allowed, IP %s not found in allowlist. To admit that node, add its "
             "address to the table mysql.wsrep_allowlist%s",
             host, more);
 }
@@ -165,7 +165,7 @@ void ls_allow_check(struct conn *c)
     c->deadline_us = ls_clock_us() + c->net->handshake_timeout_us;
     ls_tcp_want_read(c->tcp, false);
     if (!ask(c)) {
-        ls_conn_close(c, "no memory to check the allow list");
+        ls_conn_close(c, "out of memory while checking the allow list");
     }
 }
 

@@ -227,14 +227,13 @@ void ls_bulk_closed(struct conn *c, const char *why)
 
 static void go_by_main(struct ls_net *net, struct peer *p)
 {
-    ls_net_warn(
-        net, p->dial,
-        "no second connection to %s at %s://%s can be made: large write-sets go over the one "
-        "that it has dialled itself, where other messages wait for them. Look for a firewall, "
-        "or for an address (gmcast.listen_addr, wsrep_node_address) that leads elsewhere",
-        p->name, net->scheme, p->dial);
+    ls_net_warn(net, p->dial,
+                "no second connection to %s at %s://%s can be opened. Large write-sets use the "
+                "main connection instead and delay other messages. Check the firewall, and that "
+                "node's wsrep_node_address and gmcast.listen_addr",
+                p->name, net->scheme, p->dial);
     if (p->bulk != NULL) {
-        ls_conn_close(p->bulk, "it takes too long");
+        ls_conn_close(p->bulk, "connecting timed out");
     }
     p->bulk_by_main = true;
     p->bulk_retry_us = ls_clock_us() + BY_MAIN_US;

@@ -143,8 +143,11 @@ static void protocol_error(struct conn *c, const char *why)
 {
     if (!c->quiet) {
         ls_net_warn(c->net, ls_conn_blamed(c),
-                    "%s %s sent what a node does not send, the connection is closed: %s",
-                    c->state == CONN_UP ? "peer" : "a stranger at", c->addr, why);
+                    "%s %s sent invalid data (%s). The connection is closed. %s",
+                    c->state == CONN_UP ? "peer" : "an unidentified host at", c->addr, why,
+                    c->state == CONN_UP ? "It is reopened automatically; if this repeats, check "
+                                          "the network and the memory of both machines"
+                                        : "Check that only Lockstep nodes use this port");
     }
     c->quiet = true;
     ls_conn_close(c, why);
@@ -204,7 +207,7 @@ static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t
     } else if (!bulk && f->type >= 1 && f->type <= LS_MSG_MAX && f->version == c->version) {
         handle_message(c, f, body);
     } else {
-        protocol_error(c, "a message that has no place on this connection");
+        protocol_error(c, "unexpected message type");
     }
 }
 
@@ -229,7 +232,7 @@ void ls_conn_parse(struct conn *c)
             return;
         }
         if (!fits_state(c, &f)) {
-            protocol_error(c, "a message before the handshake was through");
+            protocol_error(c, "a message before the end of the handshake");
             return;
         }
         if (c->in_len - c->in_pos < ls_frame_total(&f)) {
@@ -292,7 +295,7 @@ static bool read_some(struct conn *c, size_t max, size_t *got)
     enum ls_rc rc;
 
     if (!make_room(c)) {
-        ls_conn_close(c, "no memory for what it sends");
+        ls_conn_close(c, "out of memory for the receive buffer");
         return false;
     }
     room = c->in_capacity - c->in_len;
@@ -440,7 +443,7 @@ void ls_conn_send(struct conn *c, const void *data, size_t len)
         return;
     }
     if (!ls_outq_put(&c->out, data, len)) {
-        ls_conn_break(c, "no memory for what it is sent");
+        ls_conn_break(c, "out of memory for the send queue");
         return;
     }
     ls_conn_flush(c);
@@ -550,7 +553,7 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
     }
     room = ls_outq_reserve(&c->out, bound);
     if (room == NULL) {
-        ls_conn_break(c, "no memory for what it is sent");
+        ls_conn_break(c, "out of memory for the send queue");
         return LS_E_CLOSED;
     }
     used = ls_wire_message_encode(msg, entries, count, c->version, room, bound, &payload_size);
@@ -563,7 +566,7 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
         direct = write_direct(c, msg, payload);
     }
     if (!c->broken && payload_size > 0 && !queue_payload(c, msg, payload, direct)) {
-        ls_conn_break(c, "no memory for what it is sent");
+        ls_conn_break(c, "out of memory for the send queue");
     }
     if (c->broken) {
         return LS_E_CLOSED;

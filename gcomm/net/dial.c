@@ -176,8 +176,10 @@ static void name_resolved(void *ctx, enum ls_rc rc, const struct ls_dns_result *
         n->sources &= ~(unsigned)SOURCE_GOSSIP; /* swept with the next tick */
     }
     if (rc != LS_OK) {
-        ls_net_warn(net, n->host, "the name '%s' gives no address (%s), trying again", n->host,
-                    why);
+        ls_net_warn(net, n->host,
+                    "cannot resolve the host name '%s' (%s), trying again. If this lasts, check "
+                    "DNS and wsrep_cluster_address",
+                    n->host, why);
         return;
     }
     if ((n->sources & (SOURCE_USER | SOURCE_MEMBER)) != 0 && ls_ipv6_only(result)) {
@@ -229,7 +231,7 @@ void ls_dial_add(struct ls_net *net, const char *text, unsigned source,
     if (ls_address_parse(text, LS_NET_DEFAULT_PORT, &a, &err) != LS_OK || a.port == 0 ||
         a.host[0] == '\0') {
         if (source == SOURCE_USER) {
-            ls_warn("'%s' is left out of the nodes to contact: %s", text,
+            ls_warn("the peer address '%s' is skipped: %s", text,
                     err.text[0] != '\0' ? err.text : "it needs a host and a port");
         }
         return;
@@ -336,7 +338,7 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
     }
     c = ls_conn_create(net, tcp);
     if (c == NULL) {
-        ls_error_set(err, LS_E_NOMEM, "no memory");
+        ls_error_set(err, LS_E_NOMEM, "out of memory");
         return false;
     }
     ls_tcp_set_callbacks(tcp, &ls_conn_callbacks, c);
@@ -415,7 +417,7 @@ void ls_dial_found(struct conn *c, const struct ls_uuid *id)
     e->peer = *id;
     e->stranger = STRANGER_NONE;
     if (missed != NULL) {
-        tell_unreachable(c->net, missed, "another node is there now");
+        tell_unreachable(c->net, missed, "a different node now has that address");
     }
 }
 

@@ -136,8 +136,8 @@ const char *ls_handshake_blame(struct conn *c, const char *why)
     }
     b = c->in + c->in_pos;
     if (len >= 2 && b[1] == 3 && (b[0] == TLS_ALERT || b[0] == TLS_HANDSHAKE)) {
-        return "it speaks TLS, and this node does not: give all nodes socket.ssl_key, "
-               "socket.ssl_cert and socket.ssl_ca, or none";
+        return "it uses TLS, and this node does not: set socket.ssl_key, socket.ssl_cert and "
+               "socket.ssl_ca on all nodes or on none";
     }
     if (is_galera(b, len)) {
         c->stranger = STRANGER_GALERA;
@@ -157,7 +157,7 @@ static void warn_no_tls(struct conn *c, const char *why)
     const char *kind = strrchr(why, ':');
 
     snprintf(key, sizeof(key), "%s %s", ls_conn_blamed(c), kind != NULL ? kind : why);
-    ls_net_warn(c->net, key, "no TLS with %s: %s", c->addr, why);
+    ls_net_warn(c->net, key, "TLS handshake with %s failed: %s", c->addr, why);
 }
 
 /* A look whether the port is open, or a node that has no place for us in its allow list. */
@@ -168,7 +168,8 @@ static void tell_silent(const struct conn *c)
 
     snprintf(key, sizeof(key), "silent %s", ls_conn_blamed(c));
     if (ls_net_may_warn(c->net, key, &held_back)) {
-        ls_info("(%s, '%s') %s connected and went away without a handshake: it said nothing",
+        ls_info("(%s, '%s') %s connected and disconnected without sending anything (a port check, "
+                "or a node whose allow list lacks this one)",
                 c->net->short_id, c->net->listen_text, c->addr);
     }
 }
@@ -183,7 +184,9 @@ const char *ls_handshake_lost(struct conn *c, enum ls_rc rc, const char *why)
         tell_silent(c);
     } else if (!c->dialled && !c->quiet) {
         ls_net_warn(c->net, ls_conn_blamed(c),
-                    "%s connected and went away without a handshake (%s)", c->addr, why);
+                    "%s disconnected before the end of the handshake (%s). If it is a node, see "
+                    "its error log",
+                    c->addr, why);
     }
     return why;
 }
@@ -270,9 +273,11 @@ void ls_handshake_gossip(struct conn *c, const uint8_t *body, size_t size)
     struct ls_error err = {0};
 
     if (ls_hello_decode(body, size, &h, &err) != LS_OK || !ls_uuid_equal(&h.id, &c->peer->id)) {
-        ls_net_warn(c->net, ls_conn_blamed(c), "%s broke the handshake, the connection is closed",
+        ls_net_warn(c->net, ls_conn_blamed(c),
+                    "%s sent an invalid handshake. The connection is closed. Check that only "
+                    "Lockstep nodes use this port",
                     c->addr);
-        ls_conn_close(c, "it broke the handshake");
+        ls_conn_close(c, "invalid handshake");
         return;
     }
     learn(c, &h);
@@ -363,7 +368,7 @@ static void park(struct conn *c)
     struct peer *p = c->peer;
 
     if (p->parked != NULL) {
-        refuse(c, LS_REFUSED_BUSY, "another connection of this node is being looked at");
+        refuse(c, LS_REFUSED_BUSY, "another connection from this node is being checked");
         return;
     }
     p->parked = c;
@@ -379,10 +384,11 @@ static void refuse_copy(struct conn *c)
 {
     char text[LS_REFUSED_TEXT_SIZE];
 
-    snprintf(text, sizeof(text),
-             "a living node has the same uuid %s: this one was started from a copy of its data "
-             "directory; stop it and remove its grastate.dat and lockstep-identity.log",
-             LS_UUID_STR(&c->peer->id));
+    snprintf(
+        text, sizeof(text),
+        "a running node has the same UUID %s: the new node was started from a copy of its data "
+        "directory. Stop the new node and remove its grastate.dat and lockstep-identity.log",
+        LS_UUID_STR(&c->peer->id));
     ls_net_warn(c->net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", c->name, c->addr,
                 text);
     refuse(c, LS_REFUSED_OTHER, text);
@@ -417,16 +423,17 @@ static bool greet(struct conn *c, const struct ls_hello *h)
 
     if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < LS_WIRE_VERSION_MIN) {
         snprintf(text, sizeof(text),
-                 "no common protocol version: one side speaks %u to %u, the other %u to %u; "
-                 "upgrade the older one",
+                 "no common protocol version: one node supports %u to %u, the other %u to %u. "
+                 "Upgrade the older node",
                  (unsigned)h->version_min, (unsigned)h->version_max, LS_WIRE_VERSION_MIN,
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
         /* Whoever knows ours is let in where there are no certificates: a stranger is not told. */
-        snprintf(text, sizeof(text),
-                 "the cluster names differ, '%.80s' is another one: check wsrep_cluster_name and "
-                 "wsrep_cluster_address",
-                 h->cluster);
+        snprintf(
+            text, sizeof(text),
+            "the cluster names differ, '%.80s' is another cluster: check wsrep_cluster_name and "
+            "wsrep_cluster_address",
+            h->cluster);
     } else if (!ls_uuid_equal(&h->id, &net->id)) {
         return true;
     } else if (h->instance == net->instance) {
@@ -437,8 +444,8 @@ static bool greet(struct conn *c, const struct ls_hello *h)
         return false;
     } else {
         snprintf(text, sizeof(text),
-                 "both have the uuid %s: one was started from a copy of the other's data "
-                 "directory; stop it and remove its grastate.dat and lockstep-identity.log",
+                 "both nodes have the UUID %s: one was started from a copy of the other's data "
+                 "directory. Stop the copy and remove its grastate.dat and lockstep-identity.log",
                  LS_UUID_STR(&net->id));
     }
     ls_net_warn(net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", h->name, c->addr, text);
@@ -465,8 +472,8 @@ static void warn_same_name(struct conn *c, const struct ls_hello *h)
     }
     if (same && h->name[0] != '\0' && !unnamed_neighbour(c, h->name)) {
         ls_net_warn(net, h->name,
-                    "two nodes have the name '%s', one of them at %s: give each its own "
-                    "wsrep_node_name",
+                    "two nodes have the name '%s', one of them at %s. Logs and wsrep_sst_donor "
+                    "cannot tell them apart: give each its own wsrep_node_name",
                     h->name, c->addr);
     }
 }
@@ -534,11 +541,12 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     p = ls_peer_get(c->net, &h.id);
     if (p == NULL ||
         (c->dialled && (c->purpose != h.purpose || (c->peer != NULL && c->peer != p)))) {
-        refuse(c, LS_REFUSED_OTHER, p == NULL ? "too many nodes" : "this is another node by now");
+        refuse(c, LS_REFUSED_OTHER,
+               p == NULL ? "too many nodes" : "a different node now has that address");
         return;
     }
     if (ls_clock_us() < p->kept_out_us) {
-        refuse(c, LS_REFUSED_BUSY, "this node was dropped a moment ago");
+        refuse(c, LS_REFUSED_BUSY, "the previous connection was closed a moment ago");
         return;
     }
     c->peer = p;
@@ -600,14 +608,14 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
     uint8_t code;
 
     if (ls_refused_decode(body, size, &code, text, &err) != LS_OK) {
-        strcpy(text, "it gives no reason that can be read");
+        strcpy(text, "its reason is unreadable");
         code = LS_REFUSED_OTHER;
     }
     if (code == LS_REFUSED_SELF && c->endpoint != NULL) {
         c->endpoint->self = true;
     } else if (code == LS_REFUSED_OTHER) {
         ls_net_warn(c->net, c->dialled ? c->addr : ls_conn_blamed(c),
-                    "the node at %s refuses us: %s", c->addr, text);
+                    "the node at %s refuses this node: %s", c->addr, text);
         if (c->endpoint != NULL) {
             c->endpoint->pause_us = LS_NET_PAUSE_REFUSED_US;
         }
@@ -627,9 +635,11 @@ void ls_handshake_frame(struct conn *c, const struct ls_frame *f, const uint8_t 
     } else if (f->type == LS_FRAME_START && c->state == CONN_WAIT_START) {
         handle_start(c);
     } else {
-        ls_net_warn(c->net, ls_conn_blamed(c), "%s broke the handshake, the connection is closed",
+        ls_net_warn(c->net, ls_conn_blamed(c),
+                    "%s sent an invalid handshake. The connection is closed. Check that only "
+                    "Lockstep nodes use this port",
                     c->addr);
-        ls_conn_close(c, "it broke the handshake");
+        ls_conn_close(c, "invalid handshake");
     }
 }
 
@@ -640,7 +650,7 @@ static void probe_expired(struct ls_net *net, struct peer *p)
     p->probe = 0;
     if (p->main != NULL && p->parked != NULL) {
         /* main_closed() lets the parked one go on. */
-        ls_conn_close(p->main, "no sign of life, and the peer has a new connection");
+        ls_conn_close(p->main, "it does not answer, and a new connection replaces it");
     }
 }
 
@@ -651,12 +661,14 @@ static void expire(struct conn *c)
         ls_conn_close(c, "connecting timed out");
         break;
     case CONN_CHECKING:
-        ls_conn_close(c, "the allow list was not answered in time");
+        ls_conn_close(c, "the server did not check the allow list in time");
         break;
     case CONN_HELLO:
         if (!c->quiet && !c->dialled && !c->waits) {
             ls_net_warn(c->net, ls_conn_blamed(c),
-                        "%s connected, but did not say who it is in time", c->addr);
+                        "%s connected but sent no handshake in time. The connection is closed. If "
+                        "it is a node, check its load and the network",
+                        c->addr);
         }
         ls_conn_close(c, ls_handshake_blame(c, "the handshake timed out"));
         break;

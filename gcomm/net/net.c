@@ -149,7 +149,7 @@ void ls_net_warn(struct ls_net *net, const char *key, const char *fmt, ...)
     vsnprintf(text, sizeof(text), fmt, ap);
     va_end(ap);
     if (held_back > 0) {
-        ls_warn("(%s, '%s') %s (%u more warnings about it were held back)", net->short_id,
+        ls_warn("(%s, '%s') %s (%u similar warnings were suppressed)", net->short_id,
                 net->listen_text, text, (unsigned)held_back);
     } else {
         ls_warn("(%s, '%s') %s", net->short_id, net->listen_text, text);
@@ -192,13 +192,16 @@ static enum ls_rc parse_addresses(struct ls_net *net, const struct ls_net_option
     }
     rc = ls_address_parse(opt->advertise, 0, &a, err);
     if (rc != LS_OK) {
-        return ls_error_wrap(err, rc, "the address that other nodes are to use");
+        return ls_error_wrap(err, rc, "this node's address (wsrep_node_address or base_host)");
     }
     if (ls_address_is_any(a.host)) {
         return LS_OK; /* says nothing: they use what they see */
     }
     if (strlen(a.host) >= sizeof(net->advertise_host) - 8) {
-        return ls_error_set(err, LS_E_INVAL, "the address '%s' is too long", opt->advertise);
+        return ls_error_set(err, LS_E_INVAL,
+                            "this node's address '%s' is too long: use a shorter name or an IP "
+                            "address in wsrep_node_address",
+                            opt->advertise);
     }
     strcpy(net->advertise_host, a.host);
     net->advertise_port = a.port;
@@ -209,8 +212,10 @@ static enum ls_rc take_options(struct ls_net *net, const struct ls_net_options *
                                struct ls_error *err)
 {
     if (strlen(opt->cluster_name) >= sizeof(net->cluster)) {
-        return ls_error_set(err, LS_E_INVAL, "wsrep_cluster_name has more than %zu characters",
-                            sizeof(net->cluster) - 1);
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "wsrep_cluster_name is longer than %zu bytes: use a shorter name on all nodes",
+            sizeof(net->cluster) - 1);
     }
     strcpy(net->cluster, opt->cluster_name);
     snprintf(net->name, sizeof(net->name), "%s", opt->node_name);
@@ -245,7 +250,7 @@ enum ls_rc ls_net_create(struct ls_loop *loop, const struct ls_net_options *opt,
 
     *out = NULL;
     if (net == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for the network");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory while setting up the network");
     }
     LS_ASSERT(cb->message != NULL);
     net->loop = loop;
@@ -472,7 +477,8 @@ void ls_net_isolate(struct ls_net *net, bool on)
     }
     net->isolated = on;
     ls_info("(%s, '%s') %s", net->short_id, net->listen_text,
-            on ? "isolated: all connections are cut, none is accepted" : "isolation is over");
+            on ? "isolated: all connections are closed, and none is accepted"
+               : "isolation has ended");
     for (struct conn *c = net->conns; c != NULL && on; c = c->next) {
         cut(c, "this node was isolated");
     }

@@ -127,8 +127,10 @@ static enum ls_rc parse_query(const char *p, size_t len, struct ls_cluster_url *
                               struct ls_error *err)
 {
     if (!copy_trimmed(p, len, out->options, sizeof(out->options))) {
-        return ls_error_set(err, LS_E_TOOBIG, "cluster address: more than %d bytes of options",
-                            LS_URL_OPTIONS_SIZE - 1);
+        return ls_error_set(
+            err, LS_E_TOOBIG,
+            "cluster address: more than %d bytes of options; move them to wsrep_provider_options",
+            LS_URL_OPTIONS_SIZE - 1);
     }
     for (char *q = out->options; *q != '\0'; q++) {
         if (*q == '&') {

@@ -74,8 +74,8 @@ static bool is_limited(const struct ls_provider_settings *s)
     if (!ls_process_started_by("pacemaker")) {
         return false;
     }
-    ls_info("Started by Pacemaker, which starts no other member meanwhile: without a primary "
-            "component this start ends after %lld s (pc.wait_prim_timeout)",
+    ls_info("Started by Pacemaker, which starts no other node until this one is up. Without a "
+            "primary component this start fails after %lld s (pc.wait_prim_timeout)",
             (long long)(s->wait_prim_timeout_us / 1000000));
     return true;
 }
@@ -102,7 +102,8 @@ enum ls_rc ls_settings_wait_primary(const struct ls_provider_settings *s, struct
         }
         rc = ls_engine_wait_primary(e, left_us > 0 && left_us < POLL_US ? left_us : POLL_US, err);
         if (rc == LS_E_TIMEOUT && ended(ctx)) {
-            return ls_error_set(err, LS_E_CLOSED, "told to end while it waited for the others");
+            return ls_error_set(err, LS_E_CLOSED,
+                                "shutdown was requested while waiting for a primary component");
         }
     }
     if (rc == LS_E_TIMEOUT) {

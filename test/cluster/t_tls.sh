@@ -37,17 +37,17 @@ refused_with() {
     node_kill 3
 }
 refused_with "$(tls stranger)" "a certificate of another authority" \
-    "refuses our certificate: its socket.ssl_ca has not signed" "no TLS with .*CN=stranger"
+    "refuses this node.*certificate: the CA in its socket.ssl_ca has not signed" "TLS handshake with .*CN=stranger"
 refused_with "$(tls expired)" "an expired certificate" \
-    "certificate .*expired.pem.* has expired" "no TLS with .*CN=expired.* has expired"
+    "certificate .*expired.pem.* has expired" "TLS handshake with .*CN=expired.* has expired"
 refused_with "$(tls now foreign)" "it believes another authority" \
-    "its certificate \(/CN=node\) is refused" "no TLS with .* refuses our certificate"
+    "its certificate \(/CN=node\) is refused" "TLS handshake with .* refuses this node.*certificate"
 refused_with "socket.ssl=no" "no TLS at all" \
-    "it speaks TLS, and this node does not" "no TLS with .* does not speak TLS"
+    "it uses TLS, and this node does not" "TLS handshake with .* does not use TLS"
 refused_with "$(tls nowhere)" "no such file" "socket.ssl_cert.*nowhere.pem.*No such file"
 expect "a stranger who shows no certificate is refused" eval \
     "openssl s_client -connect 127.0.0.1:$(node_group_port 1) -quiet </dev/null >/dev/null 2>&1;
-     wait_until 10 log_says 1 'it has shown no certificate'"
+     wait_until 10 log_says 1 'it presented no certificate'"
 expect "the others have worked all the time" load_grows a
 NODE_OPTIONS=$(tls now) node_configure 3
 must node_start 3
@@ -80,7 +80,7 @@ NODES=3
 ARBITRATOR_OPTIONS=$(tls stranger foreign)
 must arbitrator_launch 4
 expect "an arbitrator of another authority is refused" wait_until 10 \
-    log_says 4 "its certificate \(/CN=[^)]+\) is refused|refuses our certificate"
+    log_says 4 "its certificate \(/CN=[^)]+\) is refused|refuses this node.*certificate"
 expect_same "and is no member" 3 "$(status 1 wsrep_cluster_size)"
 node_kill 4
 ARBITRATOR_OPTIONS=$(tls now)

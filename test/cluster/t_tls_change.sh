@@ -44,7 +44,7 @@ log_mark 1 2
 NODE_OPTIONS="socket.ssl=no;pc.wait_prim_timeout=PT5S;pc.announce_timeout=PT1S" node_configure 3
 node_launch 3
 expect "who comes in the clear is refused" ends_within 60 3
-expect "and is told why" log_says 3 "it speaks TLS, and this node does not"
+expect "and is told why" log_says 3 "it uses TLS, and this node does not"
 NODE_OPTIONS=$(tls now believed) node_configure 3
 must node_start 3
 must cluster_wait_size 3 1 2 3
@@ -76,7 +76,7 @@ NODE_OPTIONS="$(tls node);pc.wait_prim_timeout=PT5S;pc.announce_timeout=PT1S" no
 log_forget 3
 node_launch 3
 expect "one with the old one's is refused" ends_within 60 3
-expect "and is told why" log_says 3 "refuses our certificate|its certificate \(/CN=later\) is refused"
+expect "and is told why" log_says 3 "refuses this node's certificate|its certificate \(/CN=later\) is refused"
 NODE_OPTIONS=$(tls now believed) node_configure 3
 must node_start 3
 must cluster_wait_size 3 1 2 3

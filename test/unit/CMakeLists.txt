@@ -38,6 +38,7 @@ ls_test(test_tls SOURCES net/test_tls.c net/fixture.c net/certs.c LINK ls_net Pk
 set_tests_properties(test_tls PROPERTIES ENVIRONMENT OPENSSL_CONF=/dev/null) # what we allow, not the machine
 ls_test(test_strangers SOURCES net/test_strangers.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_families SOURCES net/test_families.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo)
+ls_test(test_key_password SOURCES net/test_key_password.c net/certs.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_partition SOURCES net/test_partition.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_allow_list SOURCES net/test_allow_list.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_names SOURCES net/test_names.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo -Wl,--wrap=ls_clock_us)

@@ -201,7 +201,7 @@ enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error 
 
     *bytes = 0;
     if (statvfs(dir, &fs) != 0) {
-        return ls_error_errno(err, errno, "cannot ask for the free space of %s", dir);
+        return ls_error_errno(err, errno, "cannot get the free space of %s", dir);
     }
     *bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
     return LS_OK;
@@ -235,7 +235,7 @@ enum ls_rc ls_file_reread(int fd, const char *what, struct ls_error *err)
     enum ls_rc rc = ls_file_sync_data(fd, what, err);
     int failed = rc == LS_OK ? posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED) : 0;
 
-    return failed == 0 ? rc : ls_error_errno(err, failed, "cannot read %s anew", what);
+    return failed == 0 ? rc : ls_error_errno(err, failed, "cannot reread %s", what);
 }
 
 enum ls_rc ls_file_open_dir(const char *dir, int *fd, struct ls_error *err)
@@ -438,8 +438,10 @@ enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *
     }
     rc = ls_file_size(fd, &length, path, err);
     if (rc == LS_OK && length > cap) {
-        rc = ls_error_set(err, LS_E_TOOBIG, "%s has %llu bytes, at most %zu make sense", path,
-                          (unsigned long long)length, cap);
+        rc = ls_error_set(
+            err, LS_E_TOOBIG,
+            "%s is too large (%llu bytes, at most %zu expected): check that it is the right file",
+            path, (unsigned long long)length, cap);
     }
     if (rc != LS_OK) {
         ls_file_close(fd);
@@ -450,7 +452,7 @@ enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *
     room = length > 0 ? (size_t)length : cap;
     buf = malloc(room + 1);
     if (buf == NULL) {
-        rc = ls_error_set(err, LS_E_NOMEM, "no memory to read %s", path);
+        rc = ls_error_set(err, LS_E_NOMEM, "out of memory while reading %s", path);
     } else {
         rc = ls_file_read_at(fd, buf, room, 0, size, path, err);
     }
@@ -496,7 +498,7 @@ static enum ls_rc list_add(struct ls_file_list *list, size_t *room, const char *
         }
     }
     if (copy == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a list of files");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for a list of files");
     }
     list->names[list->count++] = copy;
     return LS_OK;
@@ -560,7 +562,7 @@ enum ls_rc ls_file_read_boot_id(char out[LS_BOOT_ID_SIZE], struct ls_error *err)
     }
     n = strcspn(text, "\n");
     if (n == 0 || n >= LS_BOOT_ID_SIZE) {
-        rc = ls_error_set(err, LS_E_IO, "%s holds no boot id", path);
+        rc = ls_error_set(err, LS_E_IO, "%s contains no boot ID", path);
     } else {
         memcpy(out, text, n);
         memset(out + n, 0, LS_BOOT_ID_SIZE - n);

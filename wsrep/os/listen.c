@@ -82,8 +82,8 @@ static enum ls_rc bind_any(const char *host, uint16_t port, int backlog, int *ou
     return ls_error_set(err, error == EADDRINUSE ? LS_E_EXISTS : LS_E_IO,
                         "cannot listen on '%s:%u': %s. %s", host, (unsigned)port, strerror(error),
                         error == EADDRINUSE
-                            ? "Another process has the port: stop it or choose another port"
-                            : "Give an address of this machine and a port that we may open");
+                            ? "Another process uses the port: stop it or choose another port"
+                            : "Give an address of this machine and a port that this user may open");
 }
 
 static uint16_t bound_port(int fd)

@@ -177,7 +177,7 @@ enum ls_rc ls_loop_create(struct ls_loop **out, struct ls_error *err)
 
     *out = NULL;
     if (loop == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for an event loop");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for an event loop");
     }
     uv_rc = uv_loop_init(&loop->uv);
     if (uv_rc != 0) {

@@ -299,7 +299,7 @@ enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *fr
 
     *out = NULL;
     if (!parse_numeric(addr, &ss, &len)) {
-        return ls_error_set(err, LS_E_INVAL, "'%s' is no numeric address with a port", addr);
+        return ls_error_set(err, LS_E_INVAL, "'%s' is not an IP address with a port", addr);
     }
     fd = socket(ss.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0) {
@@ -307,7 +307,7 @@ enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *fr
     }
     t = tcp_create(loop, fd);
     if (t == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a connection to %s", addr);
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for a connection to %s", addr);
     }
     ls_tcp_set_callbacks(t, cb, ctx);
     ls_sockaddr_format((struct sockaddr *)&ss, len, t->peer_host, sizeof(t->peer_host), t->peer,
@@ -339,7 +339,7 @@ enum ls_rc ls_tcp_secure(struct ls_tcp *t, struct ls_tls *tls, bool accepted, st
     if (t->tls == NULL) {
         free(t->more);
         t->more = NULL;
-        return ls_error_set(err, LS_E_NOMEM, "no memory for TLS with %s", t->peer);
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for TLS with %s", t->peer);
     }
     uv_idle_init(t->poll.loop, t->more);
     t->more->data = t;

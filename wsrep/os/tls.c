@@ -1,11 +1,13 @@
 #include "wsrep/os/tls.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/os/tls_internal.h"
 
+#include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
@@ -38,26 +40,63 @@ static const char *openssl_reason(void)
     return text != NULL ? text : "unknown error";
 }
 
+/* What happened while a key was read. */
+struct password_request {
+    const char *file; /* NULL: none is configured */
+    bool asked;       /* the key is encrypted */
+    int open_errno;
+};
+
 static int give_password(char *buf, int size, int writing, void *arg)
 {
-    const struct ls_tls_files *files = arg;
-    FILE *f = files->password_file != NULL ? fopen(files->password_file, "re") : NULL;
-    char line[PASSWORD_MAX];
-    size_t len = 0;
+    struct password_request *request = arg;
+    char text[PASSWORD_MAX] = "";
+    char *cursor = text;
 
     (void)writing;
-    if (f != NULL && fgets(line, sizeof(line), f) != NULL) {
-        len = strcspn(line, "\r\n");
+    if (request == NULL) {
+        return 0;
     }
-    if (f != NULL) {
-        fclose(f);
+    request->asked = true;
+    if (request->file == NULL) {
+        return 0;
     }
-    if (len > (size_t)size) {
-        len = 0;
+    FILE *f = fopen(request->file, "re");
+    if (f == NULL) {
+        request->open_errno = errno;
+        return 0;
     }
-    memcpy(buf, line, len);
-    OPENSSL_cleanse(line, sizeof(line));
+    const char *line = fgets(text, sizeof(text), f) != NULL ? ls_text_next_line(&cursor) : NULL;
+    fclose(f);
+    size_t len = line != NULL && strlen(line) <= (size_t)size ? strlen(line) : 0;
+    if (len > 0) {
+        memcpy(buf, line, len);
+    }
+    OPENSSL_cleanse(text, sizeof(text));
     return (int)len;
+}
+
+static enum ls_rc explain_password(const char *key, const struct password_request *request,
+                                   struct ls_error *err)
+{
+    ERR_clear_error();
+    if (request->file == NULL) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "socket.ssl_key '%s' needs a password. Put it in the first line of a "
+                            "file, and set socket.ssl_password_file to that file",
+                            key);
+    }
+    if (request->open_errno != 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "socket.ssl_key '%s' needs a password, but socket.ssl_password_file "
+                            "'%s' cannot be read (%s). Give a file that the server's user may read",
+                            key, request->file, strerror(request->open_errno));
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "socket.ssl_key '%s' needs a password, and the first line of "
+                        "socket.ssl_password_file '%s' does not decrypt it. Correct that line; "
+                        "blanks in it count",
+                        key, request->file);
 }
 
 /* OpenSSL's own list has finite fields of up to 8192 bits: a stranger may ask for one, and each
@@ -85,16 +124,15 @@ static enum ls_rc take_cipher(SSL_CTX *ctx, const char *cipher, struct ls_error 
     }
     ERR_clear_error();
     if (SSL_CTX_set_cipher_list(ctx, cipher) == 1) {
-        ls_info(
-            "socket.ssl_cipher '%s' is about TLS 1.2 and older: nodes speak TLS 1.3 with its own "
-            "suites, the option has no effect",
-            cipher);
+        ls_info("socket.ssl_cipher '%s' lists ciphers of TLS 1.2 and older. Nodes use TLS 1.3 with "
+                "its default suites, so the option has no effect",
+                cipher);
         return LS_OK;
     }
     ERR_clear_error();
     return ls_error_set(err, LS_E_INVAL,
-                        "socket.ssl_cipher: '%.100s' names no cipher that OpenSSL has; leave the "
-                        "option out or name suites of TLS 1.3, like TLS_AES_256_GCM_SHA384",
+                        "socket.ssl_cipher: '%.100s' names no cipher that OpenSSL knows. Remove "
+                        "the option, or name TLS 1.3 suites such as TLS_AES_256_GCM_SHA384",
                         cipher);
 }
 
@@ -107,27 +145,29 @@ static enum ls_rc take_key_pair(SSL_CTX *ctx, const struct ls_tls_files *files,
                             "PEM file that the server's user may read",
                             files->cert, openssl_reason());
     }
+    struct password_request request = {.file = files->password_file};
     SSL_CTX_set_default_passwd_cb(ctx, give_password);
-    SSL_CTX_set_default_passwd_cb_userdata(ctx, (void *)(uintptr_t)files);
+    SSL_CTX_set_default_passwd_cb_userdata(ctx, &request);
     bool taken = SSL_CTX_use_PrivateKey_file(ctx, files->key, SSL_FILETYPE_PEM) == 1;
+    SSL_CTX_set_default_passwd_cb_userdata(ctx, NULL);
     int reason = taken ? 0 : ERR_GET_REASON(ERR_peek_last_error());
     bool mismatch = reason == X509_R_KEY_VALUES_MISMATCH || reason == X509_R_KEY_TYPE_MISMATCH;
     /* A key of another kind than the certificate's is taken, and then there is no certificate. */
     if (mismatch || (taken && SSL_CTX_check_private_key(ctx) != 1)) {
         ERR_clear_error();
         return ls_error_set(err, LS_E_INVAL,
-                            "socket.ssl_key '%s' is not the key of the certificate in '%s'",
+                            "socket.ssl_key '%s' is not the key of the certificate in '%s'. Give "
+                            "the key and the certificate of one pair",
                             files->key, files->cert);
+    }
+    if (!taken && request.asked) {
+        return explain_password(files->key, &request, err);
     }
     if (!taken) {
         return ls_error_set(err, LS_E_INVAL,
                             "socket.ssl_key: no key can be read from '%s' (%s); give a PEM file "
-                            "that the server's user may read%s",
-                            files->key, openssl_reason(),
-                            files->password_file != NULL
-                                ? ", and its password in the first line of "
-                                  "socket.ssl_password_file"
-                                : "");
+                            "that the server's user may read",
+                            files->key, openssl_reason());
     }
     return LS_OK;
 }
@@ -138,11 +178,11 @@ static enum ls_rc take_ca(SSL_CTX *ctx, const struct ls_tls_files *files, struct
 {
     if (files->ca == NULL) {
         if (X509_STORE_add_cert(SSL_CTX_get_cert_store(ctx), SSL_CTX_get0_certificate(ctx)) != 1) {
-            return ls_error_set(err, LS_E_NOMEM, "TLS: no memory");
+            return ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
         }
     } else if (SSL_CTX_load_verify_file(ctx, files->ca) != 1) {
         return ls_error_set(err, LS_E_INVAL,
-                            "socket.ssl_ca: no certificate of an authority can be read from '%s' "
+                            "socket.ssl_ca: no CA certificate can be read from '%s' "
                             "(%s); give a PEM file that the server's user may read",
                             files->ca, openssl_reason());
     }
@@ -155,18 +195,19 @@ static enum ls_rc take_ca(SSL_CTX *ctx, const struct ls_tls_files *files, struct
 static void tell_end(const struct ls_tls_files *files, const struct ls_tls_end *end)
 {
     int64_t left_s = end->at_s - ls_clock_wall_ms() / 1000;
-    const char *what = end->authority ? "authority" : "certificate";
+    const char *what = end->authority ? "CA certificate" : "certificate";
     const char *file = end->authority && files->ca != NULL ? files->ca : files->cert;
 
     if (left_s < 0) {
-        ls_logger_write(
-            LS_LOGGER_ERROR,
-            "the %s %s ('%s') has expired: other nodes refuse this one. Replace the file and "
-            "FLUSH SSL (restart an arbitrator, or a server that is starting)",
-            what, end->whose, file);
+        ls_logger_write(LS_LOGGER_ERROR,
+                        "the %s %s ('%s') has expired: other nodes refuse this one. Replace the "
+                        "file and run FLUSH SSL (restart instead if this is an arbitrator, or a "
+                        "server that is still starting)",
+                        what, end->whose, file);
     } else if (left_s < EXPIRY_WARN_DAYS * DAY_S) {
-        ls_warn("the %s %s ('%s') expires in %d days, and no connection is made then: replace the "
-                "file and FLUSH SSL (restart an arbitrator)",
+        ls_warn("the %s %s ('%s') expires in %d days. After that this node cannot open new "
+                "connections. Replace the file and run FLUSH SSL (restart instead if this is an "
+                "arbitrator)",
                 what, end->whose, file, (int)(left_s / DAY_S));
     }
 }
@@ -179,7 +220,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
 
     ERR_clear_error();
     if (ctx == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "TLS: no memory");
+        return ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
     }
     SSL_CTX_set_min_proto_version(ctx, TLS1_3_VERSION);
     /* Frames know their length, so a cut is seen without TLS's own goodbye. */
@@ -192,10 +233,11 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
     SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_num_tickets(ctx, 0);
     SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, ls_tls_note_verdict);
-    rc = take_groups(ctx) ? take_cipher(ctx, files->cipher, err)
-                          : ls_error_set(err, LS_E_INVAL,
-                                         "TLS: this OpenSSL has none of the curves X25519, P-256 "
-                                         "and P-384");
+    rc = take_groups(ctx)
+             ? take_cipher(ctx, files->cipher, err)
+             : ls_error_set(err, LS_E_INVAL,
+                            "TLS: this OpenSSL has none of the curves X25519, P-256 "
+                            "and P-384. Enable one of them in the OpenSSL configuration");
     if (rc == LS_OK) {
         rc = take_key_pair(ctx, files, err);
     }
@@ -207,8 +249,8 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
         return rc;
     }
     if (ls_file_is_public(files->key)) {
-        ls_info("every user of this machine can read socket.ssl_key '%s', and be a node with it: "
-                "chmod o= it",
+        ls_info("every user of this machine can read socket.ssl_key '%s', and join the cluster "
+                "with it. Run chmod o= on the file",
                 files->key);
     }
     ls_tls_find_end(ctx, end);
@@ -240,13 +282,13 @@ enum ls_rc ls_tls_create(const struct ls_tls_files *files, struct ls_tls **out,
 
     *out = NULL;
     if (tls == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "TLS: no memory");
+        return ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
     }
     ls_mutex_init(&tls->lock);
     if (!copy_path(&tls->files.key, files->key) || !copy_path(&tls->files.cert, files->cert) ||
         !copy_path(&tls->files.ca, files->ca) || !copy_path(&tls->files.cipher, files->cipher) ||
         !copy_path(&tls->files.password_file, files->password_file)) {
-        ls_error_set(err, LS_E_NOMEM, "TLS: no memory");
+        ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
     } else if (tls->files.key == NULL || tls->files.cert == NULL) {
         rc = ls_error_set(err, LS_E_INVAL,
                           "TLS needs %s: give a PEM file, or set socket.ssl=no for plain "

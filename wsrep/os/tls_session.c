@@ -144,13 +144,13 @@ static const char *refusal_of_ours(int reason)
 {
     switch (reason) {
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-        return "its socket.ssl_ca has not signed our certificate";
+        return "the CA in its socket.ssl_ca has not signed it";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-        return "our certificate has expired, or its authority";
+        return "the certificate or its CA has expired; replace it and run FLUSH SSL";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
-        return "our certificate was revoked";
+        return "the certificate was revoked";
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-        return "we have shown none";
+        return "none was presented";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
@@ -198,25 +198,25 @@ static enum ls_rc explain(struct ls_tls_session *s, struct ls_error *err)
     ERR_clear_error();
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED) {
         return ls_error_set(err, LS_E_PROTO, "its certificate (%s%s%s) is refused: %s", s->refused,
-                            s->authority[0] != '\0' ? "; that is about its authority " : "",
+                            s->authority[0] != '\0' ? "; the problem is in its CA " : "",
                             s->authority, X509_verify_cert_error_string(verdict));
     }
     if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
-        return ls_error_set(err, LS_E_PROTO, "it has shown no certificate");
+        return ls_error_set(err, LS_E_PROTO, "it presented no certificate");
     }
     if (refusal != NULL) {
-        return ls_error_set(err, LS_E_PROTO, "it refuses our certificate: %s", refusal);
+        return ls_error_set(err, LS_E_PROTO, "it refuses this node's certificate: %s", refusal);
     }
     if (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_HTTP_REQUEST ||
         reason == SSL_R_HTTPS_PROXY_REQUEST || reason == SSL_R_PACKET_LENGTH_TOO_LONG ||
         reason == SSL_R_BAD_RECORD_TYPE) {
         send_alert(s);
         return ls_error_set(err, LS_E_PROTO,
-                            "it does not speak TLS, and this node does (socket.ssl_key); set the "
-                            "same on all nodes");
+                            "it does not use TLS, and this node does (socket.ssl_key); set the TLS "
+                            "options on all nodes or on none");
     }
     if (reason == SSL_R_UNSUPPORTED_PROTOCOL || reason == SSL_R_TLSV1_ALERT_PROTOCOL_VERSION) {
-        return ls_error_set(err, LS_E_PROTO, "it does not speak TLS 1.3");
+        return ls_error_set(err, LS_E_PROTO, "it does not support TLS 1.3");
     }
     return ls_error_set(err, LS_E_PROTO, "TLS failed: %s", text != NULL ? text : "no reason given");
 }
@@ -253,9 +253,9 @@ static enum ls_rc failed(struct ls_tls_session *s, int n, bool *needs_write, str
         return tell_lost(s, err);
     }
     ls_error_set(&s->lost, LS_E_CLOSED, "the other side closed the connection%s",
-                 SSL_is_init_finished(s->ssl) ? ""
-                                              : " during TLS's handshake: does it speak TLS "
-                                                "(socket.ssl_key)?");
+                 SSL_is_init_finished(s->ssl)
+                     ? ""
+                     : " during the TLS handshake; check that it uses TLS (socket.ssl_key)");
     return tell_lost(s, err);
 }
 

@@ -166,7 +166,7 @@ static void test_garbage(void **state)
         assert_true(wait_closed(fd));
         close(fd);
     }
-    assert_true(log_wait("a stranger at 127.0.0.1", 1));
+    assert_true(log_wait("an unidentified host at 127.0.0.1", 1));
     assert_int_equal(log_count("2 ("), 1); /* one warning in all */
     pair_stop_unharmed(&p);
 }
@@ -184,7 +184,7 @@ static void test_garbage_from_everywhere(void **state)
         assert_true(wait_closed(fd));
         close(fd);
     }
-    assert_int_equal(log_count("a stranger at 127.0.0."), 200);
+    assert_int_equal(log_count("an unidentified host at 127.0.0."), 200);
     pair_stop_unharmed(&p);
 }
 
@@ -292,7 +292,7 @@ static void test_bad_after_handshake(void **state)
     send(fd, frame, sizeof(frame), MSG_NOSIGNAL);
     assert_true(wait_closed(fd));
     close(fd);
-    assert_true(log_wait("sent what a node does not send", 1));
+    assert_true(log_wait("sent invalid data", 1));
     pair_stop_unharmed(&p);
 }
 
@@ -328,7 +328,7 @@ static void test_refused_by_strangers(void **state)
         assert_true(wait_closed(fd));
         close(fd);
     }
-    assert_int_equal(log_count("refuses us: nonsense"), 1);
+    assert_int_equal(log_count("refuses this node: nonsense"), 1);
     pair_stop_unharmed(&p);
 }
 
@@ -414,8 +414,8 @@ static void test_duplicate_uuid(void **state)
     (void)state;
     node_know(copy, p.a);
     node_know(copy, p.b);
-    assert_true(log_wait("a living node has the same uuid", 2)); /* said on both sides */
-    assert_true(log_wait("both have the uuid", 2));
+    assert_true(log_wait("a running node has the same UUID", 2)); /* said on both sides */
+    assert_true(log_wait("both nodes have the UUID", 2));
     assert_false(node_seen(copy, p.a).up);
     node_stop(copy);
     pair_stop_unharmed(&p);
@@ -430,7 +430,7 @@ static void test_duplicate_smaller_uuid(void **state)
 
     (void)state;
     node_know(copy, p.b);
-    assert_true(log_wait("a living node has the same uuid", 1));
+    assert_true(log_wait("a running node has the same UUID", 1));
     usleep(500000);
     assert_false(node_seen(copy, p.b).up);
     node_stop(copy);
@@ -603,7 +603,7 @@ static void test_silent_keep_nobody_out(void **state)
             close(fds[i]);
         }
     }
-    assert_int_equal(log_count("have not said who they are"), 2);
+    assert_int_equal(log_count("unidentified connections from"), 2);
     node_stop(n);
 }
 
@@ -631,7 +631,7 @@ static void test_bad_listen_addresses(void **state)
     assert_int_equal(ls_loop_create(&loop, &err), LS_OK);
     assert_int_equal(ls_net_create(loop, &opt, &cb, &net, &err), LS_OK);
     assert_int_equal(ls_net_listen(net, NULL, &err), LS_E_EXISTS);
-    assert_non_null(strstr(err.text, "Another process has the port"));
+    assert_non_null(strstr(err.text, "Another process uses the port"));
     ls_net_destroy(net);
     ls_loop_destroy(loop);
     node_stop(a);

@@ -117,18 +117,20 @@ static void test_one_certificate_with_its_chain(void **state)
     node_know(p.a, p.b);
     assert_up(&p);
     stop(&p);
-    assert_refused(cert_load(*state, "chained", NULL), cert_load(*state, "sibling", "inter"),
-                   "its certificate (/CN=sibling; that is about its authority /CN=",
-                   "it refuses our certificate: its socket.ssl_ca has not signed our certificate");
+    assert_refused(
+        cert_load(*state, "chained", NULL), cert_load(*state, "sibling", "inter"),
+        "its certificate (/CN=sibling; the problem is in its CA /CN=",
+        "it refuses this node's certificate: the CA in its socket.ssl_ca has not signed it");
 }
 
 static void test_foreign_authority(void **state)
 {
-    assert_refused(cert_load(*state, "one", "ca"), cert_load(*state, "stranger", "ca"),
-                   "no TLS with 127.0.0.1",
-                   "it refuses our certificate: its socket.ssl_ca has not signed our certificate");
+    assert_refused(
+        cert_load(*state, "one", "ca"), cert_load(*state, "stranger", "ca"),
+        "TLS handshake with 127.0.0.1",
+        "it refuses this node's certificate: the CA in its socket.ssl_ca has not signed it");
     assert_refused(cert_load(*state, "one", "ca"), cert_load(*state, "two", "foreign"), "127.0.0.1",
-                   "its certificate (/CN=one; that is about its authority /CN=");
+                   "its certificate (/CN=one; the problem is in its CA /CN=");
 }
 
 /* A client with the certificate of this name, and those behind it in its file. */
@@ -210,7 +212,7 @@ static void test_many_authorities(void **state)
         cert_remove(*state, "leaf");
         cert_remove(*state, name);
     }
-    wait_line("its authority /CN=own:0");
+    wait_line("its CA /CN=own:0");
     node_call(n, nothing, NULL);
     assert_int_equal(log_count("is refused"), 1);
     node_stop(n);
@@ -222,7 +224,7 @@ static void test_expired(void **state)
     log_reset();
     assert_refused(cert_load(*state, "one", "ca"), cert_load(*state, "old", "ca"),
                    "its certificate (/CN=old) is refused: certificate has expired",
-                   "it refuses our certificate: our certificate has expired, or its authority");
+                   "it refuses this node's certificate: the certificate or its CA has expired");
 }
 
 /* Not the nodes' certificates are to be renewed then. */
@@ -231,13 +233,13 @@ static void test_expired_authority(void **state)
     struct ls_tls *tls;
 
     assert_refused(cert_load(*state, "late", "past"), cert_load(*state, "late", "past"),
-                   "it refuses our certificate: our certificate has expired, or its authority",
-                   "its certificate (/CN=late; that is about its authority /CN=past) is refused: "
+                   "it refuses this node's certificate: the certificate or its CA has expired",
+                   "its certificate (/CN=late; the problem is in its CA /CN=past) is refused: "
                    "certificate has expired");
     log_reset();
     tls = cert_load(*state, "late", "past");
     assert_true(ls_tls_end_s(tls) < ls_clock_wall_ms() / 1000);
-    assert_int_equal(log_count("the authority /CN=past ('"), 1);
+    assert_int_equal(log_count("the CA certificate /CN=past ('"), 1);
     assert_int_equal(log_count("has expired: other nodes refuse this one"), 1);
     ls_tls_tell_end(tls);
     assert_int_equal(log_count("has expired: other nodes refuse this one"), 2);
@@ -261,11 +263,10 @@ static void test_key_for_everybody(void **state)
 
 static void test_plain_and_tls(void **state)
 {
-    assert_refused(cert_load(*state, "one", "ca"), NULL,
-                   "it does not speak TLS, and this node does",
-                   "it speaks TLS, and this node does not");
-    assert_refused(NULL, cert_load(*state, "one", "ca"), "it speaks TLS, and this node does not",
-                   "does it speak TLS");
+    assert_refused(cert_load(*state, "one", "ca"), NULL, "it does not use TLS, and this node does",
+                   "it uses TLS, and this node does not");
+    assert_refused(NULL, cert_load(*state, "one", "ca"), "it uses TLS, and this node does not",
+                   "check that it uses TLS");
 }
 
 /* A client that speaks TLS and shows no certificate; garbage where a handshake should be. */
@@ -289,7 +290,7 @@ static void test_strangers(void **state)
         }
         close(fd);
     }
-    wait_line("it does not speak TLS");
+    wait_line("it does not use TLS");
     assert_int_equal(node_seen(p.a, p.b).downs, 0);
     stop(&p);
 }
@@ -312,7 +313,7 @@ static void test_forged_record(void **state)
     assert_int_equal(send(fd, forged, sizeof(forged), MSG_NOSIGNAL), sizeof(forged));
     cork = 0;
     setsockopt(fd, IPPROTO_TCP, TCP_CORK, &cork, sizeof(cork));
-    wait_line("no TLS with 127.0.0.1");
+    wait_line("TLS handshake with 127.0.0.1");
     assert_int_equal(log_count("in time"), 0);
     hang_up(ssl);
     node_stop(n);
