@@ -1,6 +1,5 @@
 # A cluster address as Galera takes it: hosts without a port beside base_port, an entry 0.0.0.0, and blanks between
 # the hosts. The same for the arbitrator.
-# shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
 must spaces_make 3

@@ -1,6 +1,5 @@
 # A node in a container: it listens at 4567 and is reached only at the published port in wsrep_node_address. The other
 # nodes dial it there, and it stays a member when the leader changes.
-# shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
 LS_OWN_PORTS=yes

@@ -1,6 +1,5 @@
 # After a partition the nodes do not wait for their old connections: here a firewall drops the packets of those for
 # ever, as one does that has lost its state, and lets new connections through.
-# shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S;"
@@ -17,7 +16,7 @@ drop_connections() {
     done < <(nsenter "--net=/run/netns/${LS_SPACE[$1]}" ss -Htn state established)
     [ "$count" -ge 3 ]
 }
-no_connection_timed_out() { ! log_adds "$1" 'is closed: (Connection timed out|No route to host)'; }
+no_connection_timed_out() { ! log_adds "$1" 'is closed: .*timed out'; }
 
 log_mark 1 2 3 4
 must spaces_split 3 4
@@ -30,5 +29,6 @@ for i in 1 2 3 4; do
     expect "node$i takes writes" sql "$i" "INSERT INTO t.k VALUES ('$i')"
     expect "and has not waited for TCP to give a connection up" no_connection_timed_out "$i"
 done
+expect "new connections have replaced the stalled ones" any_log_says "it is stalled, and a new connection replaces it"
 expect "without an SST" came_back_by_ist 1 2 3 4
 expect "the same rows everywhere" tables_equal "1 2 3 4" t.k
