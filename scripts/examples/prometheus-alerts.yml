@@ -2,8 +2,8 @@
 groups:
   - name: lockstep
     rules:
-      # The cluster of each instance, also while its server does not answer and names none: the one that it named
-      # most in the last day. An instance without one, or with two, would end the expressions below.
+      # The cluster of each instance, even while its server is down and reports none: the name that it
+      # reported most in the last day. An instance with no name, or with two, would break the joins below.
       - record: lockstep:cluster
         expr: max by (instance, cluster) (lockstep_info) or on (instance) topk by (instance) (1, max by (instance, cluster) (count_over_time(lockstep_info[1d]))) ^ 0
       - alert: LockstepNoPrimary
@@ -11,66 +11,66 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has no primary component: nothing can be written"
-          description: "The nodes' logs and lockstep_waiting_for name who is missing."
+          summary: "Cluster {{ $labels.cluster }} has lost quorum: there is no primary component, and statements get error 1047"
+          description: "lockstep_waiting_for and the error logs name the missing nodes. Start them; see docs/operating/disaster-recovery.md if they are gone for good."
       - alert: LockstepTwoComponents
         expr: lockstep_other_component == 1
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "Two primary components have the name of the cluster of {{ $labels.instance }}: what one of them writes is lost"
-          description: "Its error log says what to do. Keep clients from one of the two at once."
+          summary: "Split brain in the cluster of {{ $labels.instance }}: it has two primary components, and the writes of one will be lost"
+          description: "Stop client traffic to one side now, then follow docs/operating/disaster-recovery.md."
       - alert: LockstepNothingSeen
         expr: absent(lockstep_up)
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No health endpoint of Lockstep answers at all"
-      - alert: LockstepTargetDown # the job that scrapes port 9200 is called lockstep here
+          summary: "No Lockstep health endpoint responds, so the cluster is not monitored"
+      - alert: LockstepTargetDown # assumes that the job that scrapes port 9200 is named lockstep
         expr: up{job="lockstep"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The health endpoint at {{ $labels.instance }} does not answer: is its machine up?"
+          summary: "The health endpoint at {{ $labels.instance }} does not respond: check the machine and lockstep-health"
       - alert: LockstepNodeDown
         expr: lockstep_server_answers == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The MariaDB server at {{ $labels.instance }} does not answer"
+          summary: "The MariaDB server at {{ $labels.instance }} does not respond: it is down, hung, receiving an SST or waiting for quorum"
       - alert: LockstepNodeNotServing
         expr: lockstep_server_answers == 1 and lockstep_up == 0 and lockstep_disabled == 0 and lockstep_donor == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is out of rotation"
-          description: "http://{{ $labels.instance }}/health has the reasons."
+          description: "http://{{ $labels.instance }}/health lists the reasons."
       - alert: LockstepOneFailureFromTheEdge
         expr: count by (cluster) ((lockstep_up == 1) * on (instance) group_left (cluster) lockstep:cluster) <= 2 and count by (cluster) (max by (instance, cluster) (last_over_time(lockstep_info[1h]))) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "One more failure and the cluster may lose its majority"
-      - alert: LockstepMemberMissing # also an arbitrator, which no endpoint speaks for; a guest that takes a backup never votes
+          summary: "At most two nodes are serving: one more failure may cost the cluster its quorum"
+      - alert: LockstepMemberMissing # covers arbitrators, which have no endpoint; garbd --sst never votes and is not reported
         expr: max by (cluster, member) (max_over_time(lockstep_member_votes[1d]) * on (instance) group_left (cluster) lockstep:cluster) == 1 unless on (cluster, member) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) and on (cluster) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.member }} has voted in cluster {{ $labels.cluster }} in the last day and is no member any more"
-          description: "Start it again. If it was taken away for good, this ends by itself after a day."
+          summary: "{{ $labels.member }} was a voting member of cluster {{ $labels.cluster }} within the last day and has left"
+          description: "Restart it. If it was removed on purpose, this alert ends after a day."
       - alert: LockstepPaused
         expr: rate(lockstep_flow_control_paused_seconds_total[1m]) > 0.2
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Writes on {{ $labels.instance }} wait for a slow member {{ $value | humanizePercentage }} of the time"
-          description: "lockstep_flow_control_asked_seconds_total has the member."
+          summary: "Flow control pauses commits on {{ $labels.instance }} for {{ $value | humanizePercentage }} of the time"
+          description: "lockstep_flow_control_asked_seconds_total names the slow node."
       - alert: LockstepLeftFlowControl
         expr: lockstep_flow_control_left == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is too slow, out of rotation, and does not catch up"
+          summary: "{{ $labels.instance }} applies too slowly: it has left flow control, is out of rotation and is not catching up"
       - alert: LockstepNodeLags
         expr: lockstep_ordered_seqno - lockstep_last_committed_seqno > 10000
         for: 1m
@@ -82,17 +82,17 @@ groups:
         for: 5m
         labels: {severity: info}
         annotations:
-          summary: "More than one in twenty transactions on {{ $labels.instance }} loses in certification"
-          description: "lockstep_conflicts_total has the tables."
+          summary: "More than one in twenty transactions on {{ $labels.instance }} fails certification (error 1213)"
+          description: "lockstep_conflicts_total names the tables."
       - alert: LockstepLogDiskFull
         expr: lockstep_log_disk_full == 1
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "The disk of the write-set log of {{ $labels.instance }} is nearly full: writes wait"
+          summary: "The disk of the write-set log of {{ $labels.instance }} is nearly full: commits wait until you free space"
       - alert: LockstepCertificateExpires
         expr: lockstep_certificate_days < 14
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }}, or one that signed for it, expires in {{ printf \"%.0f\" $value }} days"
-          description: "Then no node can connect to it again. Replace the files and FLUSH SSL there."
+          summary: "The certificate of {{ $labels.instance }}, or of one of its issuers, expires in {{ printf \"%.0f\" $value }} days"
+          description: "After that, other nodes cannot reconnect to it. Replace the files and run FLUSH SSL there."
