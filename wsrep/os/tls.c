@@ -68,9 +68,9 @@ static int give_password(char *buf, int size, int writing, void *arg)
     }
     const char *line = fgets(text, sizeof(text), f) != NULL ? ls_text_next_line(&cursor) : NULL;
     fclose(f);
-    size_t len = line != NULL && strlen(line) <= (size_t)size ? strlen(line) : 0;
+    size_t len = line != NULL && strlen(line) < (size_t)size ? strlen(line) : 0;
     if (len > 0) {
-        memcpy(buf, line, len);
+        memcpy(buf, line, len + 1);
     }
     OPENSSL_cleanse(text, sizeof(text));
     return (int)len;
