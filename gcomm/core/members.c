@@ -254,6 +254,7 @@ void core_members_set_primary(struct ls_core *c, bool primary)
 {
     c->primary = primary;
     if (primary) {
+        c->lease.backed_us = c->now_us; /* a majority has just committed the view */
         c->epoch.highest =
             (struct epoch){.number = 0}; /* of no concern to a component that lives */
     }
