@@ -7,6 +7,9 @@
 #include <string.h>
 
 #define POLL_US 200000
+/* Galera bootstraps or joins even with pc.wait_prim_timeout=PT0S: it first announces itself for up
+ * to 3 s, and checks the limit only every 0.5 s. */
+#define WAIT_PRIM_MIN_US 3500000
 #define SUSPECT_MIN_US 300000 /* three heartbeats of whoever leads, with its own options */
 #define MAX_PENDING 1024
 #define MAX_PENDING_BYTES (64u << 20)
@@ -92,7 +95,7 @@ enum ls_rc ls_settings_wait_primary(const struct ls_provider_settings *s, struct
                                     bool (*ended)(void *ctx), void *ctx, struct ls_error *err)
 {
     bool limited = !s->wait_prim || is_limited(s);
-    int64_t due_us = ls_clock_us() + s->wait_prim_timeout_us;
+    int64_t due_us = ls_clock_us() + at_least(s->wait_prim_timeout_us, WAIT_PRIM_MIN_US);
     enum ls_rc rc = s->wait_prim ? LS_E_TIMEOUT : LS_OK;
 
     while (rc == LS_E_TIMEOUT) {

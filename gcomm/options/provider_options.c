@@ -1,5 +1,7 @@
+/* Loads, changes and shows the provider options, and derives the defaults that depend on others. */
 #include "gcomm/options/provider_options.h"
 
+#include "gcomm/options/mistakes.h"
 #include "gcomm/options/option_table.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -34,7 +36,7 @@ static enum ls_rc check_peer_addr(const char *value, struct ls_error *err)
 
     if (strncmp(value, "add:", 4) != 0 && strncmp(value, "del:", 4) != 0) {
         return ls_error_set(err, LS_E_INVAL,
-                            "option gmcast.peer_addr: '%.100s' will not do, give "
+                            "option gmcast.peer_addr: '%.100s' is invalid, expected "
                             "add:tcp://host:port or del:tcp://host:port",
                             value);
     }
@@ -57,7 +59,8 @@ static enum ls_rc check_evict(const char *value, struct ls_error *err)
     if (value[0] == '\0' || (strlen(value) == 36 && ls_uuid_parse(value, &id))) {
         return LS_OK;
     }
-    return ls_error_set(err, LS_E_INVAL, "option evs.evict: '%.100s' is not the uuid of a member",
+    return ls_error_set(err, LS_E_INVAL,
+                        "option evs.evict: '%.100s' is not a node UUID (see wsrep_gcomm_uuid)",
                         value);
 }
 
@@ -69,7 +72,7 @@ static enum ls_rc check_buf_size(const char *name, const char *value, struct ls_
         return LS_OK;
     }
     return ls_error_set(err, LS_E_INVAL,
-                        "option %s: '%.100s' will not do, give auto or a size up to 2G", name,
+                        "option %s: '%.100s' is invalid, expected auto or a size below 2G", name,
                         value);
 }
 
@@ -111,6 +114,9 @@ static enum ls_rc check_value(const char *name, const char *value, struct ls_err
 {
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return check_peer_addr(value, err);
+    }
+    if (strcmp(name, "base_dir") == 0 && value[0] == '\0') {
+        return ls_error_set(err, LS_E_INVAL, "option base_dir is empty, expected a directory");
     }
     if (strcmp(name, "evs.evict") == 0) {
         return check_evict(value, err);
@@ -292,7 +298,7 @@ enum ls_rc ls_provider_options_create(const char *data_dir, const char *node_add
     }
     if (po == NULL || po->options == NULL) {
         free(po);
-        return ls_error_set(err, LS_E_NOMEM, "options: no memory");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for the provider options");
     }
     ls_mutex_init(&po->lock);
     ls_mutex_init(&po->change_lock);
@@ -339,24 +345,32 @@ static void note_unused(const struct ls_options *o, const char *name, const char
 static enum ls_rc load_pair(struct ls_options *o, const struct ls_option_pair *pair,
                             bool unknown_ok, struct ls_error *unknown, struct ls_error *err)
 {
-    enum ls_rc rc = check_value(pair->name, pair->value, err);
+    const struct ls_option_def *def = ls_options_find(o, pair->name);
+    struct ls_error why = {0};
+    enum ls_rc rc;
 
-    if (rc == LS_OK) {
-        rc = ls_options_set(o, pair->name, pair->value, LS_OPT_START, NULL, err);
-    }
-    if (rc == LS_E_NOTFOUND) {
-        ls_logger_write(unknown_ok ? LS_LOGGER_WARN : LS_LOGGER_ERROR,
-                        "there is no option '%.100s'%s", pair->name,
-                        unknown_ok ? ": ignored" : ", please correct wsrep_provider_options");
-        if (!unknown_ok && unknown->code == LS_OK) {
-            ls_error_set(unknown, LS_E_NOTFOUND, "there is no option '%.100s'", pair->name);
+    if (def == NULL) {
+        ls_option_describe_unknown(o, pair->name, &why);
+        if (unknown_ok) {
+            ls_warn("Ignoring an option of the cluster address: %s", why.text);
+        } else {
+            ls_error_log("Invalid provider options: %s", why.text);
+            *unknown = unknown->code == LS_OK ? why : *unknown;
         }
         return LS_OK;
     }
+    rc = check_value(pair->name, pair->value, &why);
+    if (rc == LS_OK) {
+        rc = ls_options_set(o, pair->name, pair->value, LS_OPT_START, NULL, &why);
+    }
     if (rc == LS_OK) {
         note_unused(o, pair->name, pair->value);
+    } else if (rc == LS_E_INVAL && ls_option_is_forgiven(def, pair->value)) {
+        ls_warn("%s. The setting is ignored; correct or remove it", why.text);
+    } else {
+        return ls_error_set(err, rc, "%s", why.text);
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc load(struct ls_provider_options *po, const char *text, bool unknown_ok,
@@ -370,11 +384,12 @@ static enum ls_rc load(struct ls_provider_options *po, const char *text, bool un
     ls_mutex_lock(&po->change_lock);
     ls_mutex_lock(&po->lock);
     while ((rc = ls_options_next_pair(&text, &pair, err)) == LS_OK) {
+        ls_option_warn_if_repeated(po->options, &pair, text);
         rc = load_pair(po->options, &pair, unknown_ok, &unknown, err);
         if (rc != LS_OK) {
             break;
         }
-        if (strcmp(pair.name, "base_port") == 0) {
+        if (strcmp(pair.name, "base_port") == 0 && ls_options_is_set(po->options, "base_port")) {
             po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
         }
     }
@@ -429,7 +444,7 @@ static enum ls_rc set_pair(struct ls_provider_options *po, const struct ls_optio
     char *before = strdup(ls_options_get_text(po->options, pair->name));
     rc = before != NULL
              ? ls_options_set(po->options, pair->name, pair->value, LS_OPT_RUN, &changed, err)
-             : ls_error_set(err, LS_E_NOMEM, "option %s: no memory", pair->name);
+             : ls_error_set(err, LS_E_NOMEM, "option %s: out of memory", pair->name);
     ls_mutex_unlock(&po->lock);
 
     if (rc == LS_OK && changed) {
@@ -450,7 +465,7 @@ static enum ls_rc set_pair(struct ls_provider_options *po, const struct ls_optio
     return rc;
 }
 
-/* Before the first is set: one that will not do leaves all as they were. */
+/* Before the first is set: an invalid one leaves all as they were. */
 static enum ls_rc check_all(struct ls_provider_options *po, const char *text, struct ls_error *err)
 {
     struct ls_option_pair pair;
@@ -476,6 +491,7 @@ enum ls_rc ls_provider_options_set(struct ls_provider_options *po, const char *t
     ls_mutex_lock(&po->change_lock);
     rc = check_all(po, text, err);
     while (rc == LS_OK && ls_options_next_pair(&text, &pair, err) == LS_OK) {
+        ls_option_warn_if_repeated(po->options, &pair, text);
         rc = set_pair(po, &pair, err);
     }
     ls_mutex_unlock(&po->change_lock);
@@ -497,6 +513,14 @@ char *ls_provider_options_format(struct ls_provider_options *po)
 static void copy_text(char *out, size_t size, const struct ls_options *o, const char *name)
 {
     snprintf(out, size, "%s", ls_options_get_text(o, name));
+}
+
+/* For a count that Galera takes at any size, and where more than the limit changes nothing. */
+static uint32_t get_at_most(const struct ls_options *o, const char *name, uint32_t limit)
+{
+    int64_t value = ls_options_get_int(o, name);
+
+    return value < limit ? (uint32_t)value : limit;
 }
 
 static void read_addresses(const struct ls_provider_options *po, struct ls_provider_settings *s)
@@ -546,7 +570,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->log_sync_majority = strcasecmp(ls_options_get_text(o, "log.sync"), "majority") == 0;
     out->ack_all = strcasecmp(ls_options_get_text(o, "ack.level"), "all") == 0;
     out->ack_applied = strcasecmp(ls_options_get_text(o, "ack.level"), "applied") == 0;
-    out->fc_limit = (uint32_t)ls_options_get_int(o, "gcs.fc_limit");
+    out->fc_limit = get_at_most(o, "gcs.fc_limit", INT32_MAX);
     out->fc_time_limit_us = ls_options_get_period_us(o, "fc.time_limit");
     out->fc_factor = ls_options_get_double(o, "gcs.fc_factor");
     out->fc_single_primary = ls_options_get_bool(o, "gcs.fc_single_primary") ||
@@ -562,7 +586,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->ignore_sb = ls_options_get_bool(o, "pc.ignore_sb");
     out->max_ws_size = ls_options_get_int(o, "repl.max_ws_size");
     out->causal_read_timeout_us = ls_options_get_period_us(o, "repl.causal_read_timeout");
-    out->vote_policy = (uint32_t)ls_options_get_int(o, "gcs.vote_policy");
+    out->vote_policy = get_at_most(o, "gcs.vote_policy", UINT8_MAX);
     out->cert_log_conflicts = ls_options_get_bool(o, "cert.log_conflicts");
     out->cert_optimistic_pa = ls_options_get_bool(o, "cert.optimistic_pa");
     out->debug = ls_options_get_bool(o, "debug");

@@ -16,6 +16,8 @@ ls_test(test_grastate SOURCES sst/test_grastate.c LINK ls_state PkgConfig::CMOCK
 ls_test(test_donor SOURCES sst/test_donor.c LINK ls_donor PkgConfig::CMOCKA)
 ls_test(test_provider_options SOURCES options/test_provider_options.c LINK ls_options PkgConfig::CMOCKA)
 ls_test(test_address_forms SOURCES options/test_address_forms.c LINK ls_options PkgConfig::CMOCKA)
+ls_test(test_typed_options SOURCES options/test_typed_options.c LINK ls_options PkgConfig::CMOCKA)
+target_compile_definitions(test_typed_options PRIVATE GALERA_STARTS_WITH="${CMAKE_CURRENT_SOURCE_DIR}/options/galera_starts_with.txt")
 ls_test(test_cluster_url SOURCES options/test_cluster_url.c LINK ls_options PkgConfig::CMOCKA)
 ls_test(test_cert_rules SOURCES certification/test_cert_rules.c certification/stream.c LINK ls_index PkgConfig::CMOCKA)
 ls_test(test_log SOURCES log/test_log.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)

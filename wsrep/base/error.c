@@ -1,3 +1,4 @@
+/* Error codes, and error texts that callers extend with context. */
 #include "wsrep/base/error.h"
 
 #include <errno.h>

@@ -1,3 +1,4 @@
+/* Checksums and hashes over xxHash. */
 #define XXH_INLINE_ALL
 #include "wsrep/base/hash.h"
 

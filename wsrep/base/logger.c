@@ -1,3 +1,4 @@
+/* Formats log lines and passes them to the sink; handles failed assertions. */
 #include "wsrep/base/logger.h"
 
 #include "wsrep/base/assert.h"

@@ -8,74 +8,69 @@
 #include <string.h>
 #include <strings.h>
 
-bool ls_option_parse_bool(const char *text, bool *out)
+static bool is_one_of(const char *text, const char *const *words)
 {
-    static const struct {
-        const char *word;
-        bool value;
-    } words[] = {{"yes", true}, {"no", false},  {"true", true}, {"false", false},
-                 {"on", true},  {"off", false}, {"1", true},    {"0", false}};
-
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcasecmp(text, words[i].word) == 0) {
-            *out = words[i].value;
+    for (; *words != NULL; words++) {
+        if (strcasecmp(text, *words) == 0) {
             return true;
         }
     }
     return false;
 }
 
+bool ls_option_parse_bool(const char *text, bool *out)
+{
+    /* The words that Galera takes. */
+    static const char *const yes[] = {"yes", "true", "on", "1", "y", "yep", "yeah", "sure", NULL};
+    static const char *const no[] = {"no", "false", "off", "0", "n", "nope", "none", NULL};
+
+    if (!is_one_of(text, yes) && !is_one_of(text, no)) {
+        return false;
+    }
+    *out = is_one_of(text, yes);
+    return true;
+}
+
+/* A leading zero does not mean octal, as it does for some options of Galera. */
 bool ls_option_parse_int(const char *text, int64_t *out)
 {
+    static const char units[] = "KMGT";
     const char *digits = text + (text[0] == '-' || text[0] == '+');
-    int base = 10;
+    bool hex = digits[0] == '0' && (digits[1] == 'x' || digits[1] == 'X');
+    int64_t factor = 1;
     char *end = NULL;
     long long v;
 
-    if (digits[0] == '0' && (digits[1] == 'x' || digits[1] == 'X')) {
-        base = 16;
-        if (!isxdigit((unsigned char)digits[2])) {
-            return false;
-        }
-    } else if (!isdigit((unsigned char)digits[0])) {
+    if (hex ? !isxdigit((unsigned char)digits[2]) : !isdigit((unsigned char)digits[0])) {
         return false;
     }
     errno = 0;
-    v = strtoll(text, &end, base);
-    if (errno != 0 || *end != '\0') {
+    v = strtoll(text, &end, hex ? 16 : 10);
+    if (errno != 0) {
         return false;
     }
-    *out = v;
+    if (*end != '\0') {
+        const char *unit = strchr(units, toupper((unsigned char)*end));
+        if (unit == NULL || end[1] != '\0') {
+            return false;
+        }
+        factor <<= 10 * (unit - units + 1);
+    }
+    if (v > INT64_MAX / factor || v < INT64_MIN / factor) {
+        return false;
+    }
+    *out = v * factor;
     return true;
 }
 
 bool ls_option_parse_size(const char *text, int64_t *out)
 {
-    static const char units[] = "KMGT";
-    const char *unit;
-    char *end = NULL;
-    long long v;
-    int shift = 0;
+    int64_t v;
 
-    if (!isdigit((unsigned char)text[0])) {
+    if (!ls_option_parse_int(text, &v) || v < 0) {
         return false;
     }
-    errno = 0;
-    v = strtoll(text, &end, 10);
-    if (errno != 0) {
-        return false;
-    }
-    if (*end != '\0') {
-        unit = strchr(units, toupper((unsigned char)*end));
-        if (unit == NULL || end[1] != '\0') {
-            return false;
-        }
-        shift = 10 * (int)(unit - units + 1);
-    }
-    if (v > INT64_MAX >> shift) {
-        return false;
-    }
-    *out = v << shift;
+    *out = v;
     return true;
 }
 
@@ -84,11 +79,8 @@ bool ls_option_parse_double(const char *text, double *out)
     const char *digits = text + (text[0] == '-' || text[0] == '+');
     char *end = NULL;
 
-    /* strtod would also take blanks, hexadecimal, nan and infinity */
+    /* strtod would also take blanks, nan and infinity */
     if (!isdigit((unsigned char)digits[0]) && digits[0] != '.') {
-        return false;
-    }
-    if (digits[0] == '0' && (digits[1] == 'x' || digits[1] == 'X')) {
         return false;
     }
     *out = strtod(text, &end);
@@ -113,8 +105,9 @@ static bool add_component(const char *number, size_t len, double unit_s, double 
     return true;
 }
 
-/* P [nY] [nM] [nW] [nD] [T [nH] [nM] [nS]], each unit at most once and in this order. A year is 365
- * days, a month 30. */
+/* P [nY] [nM] [nW] [nD] [T] [nH] [nM] [nS], each unit at most once and in this order. A year is 365
+ * days, a month 30. As in Galera the T may be missing (P30S), and so may all units (zero). An M is
+ * months wherever it can be. */
 static bool parse_iso_period(const char *p, double *us)
 {
     static const struct {
@@ -130,18 +123,18 @@ static bool parse_iso_period(const char *p, double *us)
                  {'S', true, 1.0}};
     const size_t count = sizeof(parts) / sizeof(parts[0]);
     size_t next = 0;
-    bool time = false, any = false;
+    bool time = false;
 
     while (*p != '\0') {
         size_t len = strspn(p, "0123456789."), i = next;
 
-        if (*p == 'T' && !time) {
+        if (toupper((unsigned char)*p) == 'T' && !time) {
             time = true;
-            any = false; /* "P1DT" lacks what the T announces */
             p++;
             continue;
         }
-        while (i < count && (parts[i].time != time || parts[i].unit != p[len])) {
+        while (i < count &&
+               ((time && !parts[i].time) || parts[i].unit != toupper((unsigned char)p[len]))) {
             i++;
         }
         if (i == count || !add_component(p, len, parts[i].seconds, us)) {
@@ -149,23 +142,23 @@ static bool parse_iso_period(const char *p, double *us)
         }
         next = i + 1;
         p += len + 1;
-        any = true;
+        time = parts[i].time;
     }
-    return any;
+    return true;
 }
 
 bool ls_option_parse_period_us(const char *text, int64_t *out)
 {
     double us = 0;
 
-    if (text[0] == 'P') {
+    if (toupper((unsigned char)text[0]) == 'P') {
         if (!parse_iso_period(text + 1, &us)) {
             return false;
         }
     } else if (!add_component(text, strlen(text), 1.0, &us)) {
         return false;
     }
-    if (us > 9e15) { /* three centuries; also keeps the conversion defined */
+    if (us > 1e16) { /* beyond Galera's three centuries; also keeps the conversion defined */
         return false;
     }
     *out = (int64_t)(us + 0.5);

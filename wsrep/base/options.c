@@ -1,12 +1,17 @@
+/* A set of options: parses "name=value; ..." strings, checks and stores values, and shows them. */
 #include "wsrep/base/options.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
 
 #include <ctype.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#define PERIOD_MAX_US INT64_C(1000000000000000)
 
 struct option {
     const struct ls_option_def *def;
@@ -64,6 +69,8 @@ static const char *describe_expectation(const struct ls_option_def *def, char *b
 
     if (def->type == LS_OPT_ENUM) {
         snprintf(buf, size, "%s%s", kinds[def->type], def->choices);
+    } else if (def->max == INFINITY) {
+        snprintf(buf, size, "%s, at least %.16g", kinds[def->type], def->min);
     } else if (def->min != 0 || def->max != 0) {
         snprintf(buf, size, "%s from %.16g to %.16g%s", kinds[def->type], def->min, def->max,
                  def->type == LS_OPT_PERIOD ? " seconds" : "");
@@ -137,15 +144,19 @@ static bool same_value(const struct option *a, const struct option *b)
     return false;
 }
 
-/* A period given in plain seconds is shown in the ISO form, as its readers expect. */
+/* A period is shown in the ISO form and in upper case, as its readers expect. */
 static char *copy_text(const struct ls_option_def *def, const char *text)
 {
     size_t size = strlen(text) + sizeof("PTS");
     char *copy = malloc(size);
 
     if (copy != NULL) {
-        bool plain = def->type == LS_OPT_PERIOD && text[0] != 'P' && text[0] != '\0';
+        bool period = def->type == LS_OPT_PERIOD;
+        bool plain = period && (isdigit((unsigned char)text[0]) || text[0] == '.');
         snprintf(copy, size, plain ? "PT%sS" : "%s", text);
+        for (char *p = copy; period && *p != '\0'; p++) {
+            *p = (char)toupper((unsigned char)*p);
+        }
     }
     return copy;
 }
@@ -167,8 +178,8 @@ static enum ls_rc check_option(const struct option *opt, const char *text,
         return LS_OK; /* it has no value, and is given none */
     }
     if (!parse_value(def, text, next)) {
-        return ls_error_set(err, LS_E_INVAL, "option %s: '%.100s' will not do, give %s", def->name,
-                            text, describe_expectation(def, expected, sizeof(expected)));
+        return ls_error_set(err, LS_E_INVAL, "option %s: '%.100s' is invalid, expected %s",
+                            def->name, text, describe_expectation(def, expected, sizeof(expected)));
     }
     next->set = true;
     if (opt->text != NULL && same_value(opt, next)) {
@@ -204,7 +215,7 @@ static enum ls_rc set_option(struct option *opt, const char *text, enum ls_optio
     next.text = copy_text(opt->def, text);
     if (next.text == NULL) {
         *changed = false;
-        return ls_error_set(err, LS_E_NOMEM, "option %s: no memory", opt->def->name);
+        return ls_error_set(err, LS_E_NOMEM, "option %s: out of memory", opt->def->name);
     }
     free(opt->text);
     *opt = next;
@@ -257,8 +268,46 @@ const struct ls_option_def *ls_options_find(const struct ls_options *o, const ch
     return opt == NULL ? NULL : opt->def;
 }
 
-static enum ls_rc tell_unknown(const char *name, struct ls_error *err)
+/* "gcache.size" for "size" or "evs.size": the right last part, in the wrong group or in none. */
+static const char *find_by_last_part(const struct ls_options *o, const char *name)
 {
+    const char *dot = strrchr(name, '.');
+    const char *last = dot != NULL ? dot + 1 : name, *found = NULL;
+
+    for (size_t i = 0; i < o->count; i++) {
+        dot = strrchr(o->options[i].def->name, '.');
+        if (dot != NULL && strcasecmp(dot + 1, last) == 0) {
+            if (found != NULL) {
+                return NULL; /* ambiguous */
+            }
+            found = o->options[i].def->name;
+        }
+    }
+    return found;
+}
+
+const char *ls_options_nearest(const struct ls_options *o, const char *name)
+{
+    const char *best = NULL, *same_end = find_by_last_part(o, name);
+
+    for (size_t i = 0; i < o->count; i++) {
+        best = ls_text_nearer(name, best, o->options[i].def->name);
+    }
+    if (best != NULL && (same_end == NULL || ls_text_distance(name, best) == 1)) {
+        return best;
+    }
+    return same_end;
+}
+
+/* MariaDB's suites expect the words up to the colon. */
+static enum ls_rc report_unknown(const struct ls_options *o, const char *name, struct ls_error *err)
+{
+    const char *nearest = ls_options_nearest(o, name);
+
+    if (nearest != NULL) {
+        return ls_error_set(err, LS_E_NOTFOUND, "Unknown parameter '%.100s': did you mean '%s'?",
+                            name, nearest);
+    }
     return ls_error_set(err, LS_E_NOTFOUND, "Unknown parameter '%.100s': there is no such option",
                         name);
 }
@@ -273,7 +322,7 @@ enum ls_rc ls_options_set(struct ls_options *o, const char *name, const char *va
         if (changed != NULL) {
             *changed = false;
         }
-        return tell_unknown(name, err);
+        return report_unknown(o, name, err);
     }
     return set_option(opt, value, phase, changed != NULL ? changed : &ignored, err);
 }
@@ -286,7 +335,7 @@ enum ls_rc ls_options_check(const struct ls_options *o, const char *name, const 
     bool changed;
 
     return opt != NULL ? check_option(opt, value, phase, &next, &changed, err)
-                       : tell_unknown(name, err);
+                       : report_unknown(o, name, err);
 }
 
 enum ls_rc ls_options_set_default(struct ls_options *o, const char *name, const char *value,
@@ -303,40 +352,52 @@ enum ls_rc ls_options_set_default(struct ls_options *o, const char *name, const 
     return rc;
 }
 
+/* Moves the part of buf that starts at text to its front. */
+static void move_to_front(char *buf, const char *text)
+{
+    memmove(buf, text, strlen(text) + 1);
+}
+
 /* Copies up to a character of `stops` (not escaped) or the end, trimmed; returns where it stopped,
  * NULL when it does not fit. */
 static const char *take_token(const char *p, const char *stops, char *out, size_t size)
 {
-    size_t n = 0, keep = 0; /* keep: end of the last character that trimming must not remove */
+    size_t n = 0;
 
     p += strspn(p, " \t\r\n");
     while (*p != '\0' && strchr(stops, *p) == NULL) {
-        bool escaped = *p == '\\' && p[1] != '\0' && strchr(";=\\", p[1]) != NULL;
-        p += escaped;
+        p += *p == '\\' && p[1] != '\0' && strchr(";=\\", p[1]) != NULL;
         if (n + 1 >= size) {
             return NULL;
         }
-        out[n++] = *p;
-        if (escaped || !isspace((unsigned char)*p)) {
-            keep = n;
-        }
-        p++;
+        out[n++] = *p++;
     }
-    out[keep] = '\0';
+    out[n] = '\0';
+    move_to_front(out, ls_text_trim(out));
     return p;
+}
+
+/* Removes every layer, so that the value that is shown reads the same when it is set again. */
+static void strip_quotes(char *value)
+{
+    for (char *inner; (inner = ls_text_unquote(value)) != value;) {
+        move_to_front(value, ls_text_trim(inner));
+    }
 }
 
 enum ls_rc ls_options_next_pair(const char **text, struct ls_option_pair *out, struct ls_error *err)
 {
-    const char *p = *text + strspn(*text, "; \t\r\n");
+    const char *p = *text;
 
-    *text = p;
-    if (*p == '\0') {
-        return LS_E_NOTFOUND;
-    }
-    p = take_token(p, "=;", out->name, sizeof(out->name));
+    do { /* skips empty items */
+        *text = p + strspn(p, "; \t\r\n");
+        if (**text == '\0') {
+            return LS_E_NOTFOUND;
+        }
+        p = take_token(*text, "=;", out->name, sizeof(out->name));
+    } while (p != NULL && *p != '=' && out->name[0] == '\0');
     if (p == NULL) {
-        return ls_error_set(err, LS_E_INVAL, "an option name of more than %d bytes: '%.40s…'",
+        return ls_error_set(err, LS_E_INVAL, "an option name is longer than %d bytes: '%.40s…'",
                             LS_OPTION_MAX_BYTES - 1, *text);
     }
     if (*p != '=') {
@@ -349,15 +410,16 @@ enum ls_rc ls_options_next_pair(const char **text, struct ls_option_pair *out, s
     }
     p = take_token(p + 1, "=;", out->value, sizeof(out->value));
     if (p == NULL) {
-        return ls_error_set(err, LS_E_INVAL, "option %.100s: a value of more than %d bytes",
+        return ls_error_set(err, LS_E_INVAL, "option %.100s: the value is longer than %d bytes",
                             out->name, LS_OPTION_MAX_BYTES - 1);
     }
     if (*p == '=') {
         return ls_error_set(err, LS_E_INVAL,
-                            "option %.100s has two values: separate options by ';', and write a "
+                            "option %.100s has a second '=': separate options by ';', and write a "
                             "'=' inside a value as '\\='",
                             out->name);
     }
+    strip_quotes(out->value);
     *text = p;
     return LS_OK;
 }
@@ -445,7 +507,10 @@ int64_t ls_options_get_period_us(const struct ls_options *o, const char *name)
 {
     const struct option *opt = must_find(o, name);
     LS_ASSERT(opt->def->type == LS_OPT_PERIOD);
-    return opt->text != NULL ? opt->value.i : 0;
+    if (opt->text == NULL) {
+        return 0;
+    }
+    return opt->value.i < PERIOD_MAX_US ? opt->value.i : PERIOD_MAX_US;
 }
 
 double ls_options_get_double(const struct ls_options *o, const char *name)

@@ -3,8 +3,9 @@
  * A set is made from a table of definitions. Values are kept as text, close to what was written,
  * and parsed once. No lock: the owner guards it (gcomm/options/provider_options.c does).
  *
- * Text form: pairs are separated by ';', blanks around names and values do not count, empty items
- * are skipped, a backslash takes the next separator as an ordinary character. */
+ * Text form: pairs are separated by ';', blanks around names and values and quotes around
+ * values do not count, empty items are skipped, a backslash takes the next separator as an ordinary
+ * character. */
 #ifndef LS_BASE_OPTIONS_H
 #define LS_BASE_OPTIONS_H
 
@@ -15,9 +16,9 @@
 #include <stdint.h>
 
 enum ls_option_type {
-    LS_OPT_BOOL,   /* yes no true false on off 1 0, in any case */
-    LS_OPT_INT,    /* decimal, or hexadecimal with 0x */
-    LS_OPT_SIZE,   /* not negative, K M G T for powers of 1024 */
+    LS_OPT_BOOL,   /* yes no true false on off 1 0 y n and Galera's other words, in any case */
+    LS_OPT_INT,    /* decimal, or hexadecimal with 0x; K M G T for powers of 1024 */
+    LS_OPT_SIZE,   /* the same, not negative */
     LS_OPT_PERIOD, /* ISO 8601 (PT0.5S, P1DT2H), or seconds as a plain number */
     LS_OPT_DOUBLE,
     LS_OPT_STRING,
@@ -30,6 +31,9 @@ enum ls_option_flag {
     LS_OPT_QUIET = 4,   /* shown only once somebody set it */
     LS_OPT_TRIGGER = 8, /* setting it does something; no value is kept */
     LS_OPT_UNUSED = 16, /* known and checked, without effect in Lockstep */
+    /* For the owner of the set: which invalid values it forgives at start. */
+    LS_OPT_LAX = 32,        /* any */
+    LS_OPT_UNSETTABLE = 64, /* empty, zero, negative or nan */
 };
 
 struct ls_option_def {
@@ -55,6 +59,9 @@ void ls_options_destroy(struct ls_options *o);
 
 /* NULL when there is no such option. */
 const struct ls_option_def *ls_options_find(const struct ls_options *o, const char *name);
+
+/* The name that a misspelt one probably means; NULL: none is close. */
+const char *ls_options_nearest(const struct ls_options *o, const char *name);
 
 /* Sets one option. To the value that it has: always succeeds. *changed (may be NULL) tells whether
  * the value is another one now (always true for a trigger). Errors: LS_E_NOTFOUND no such option,
@@ -93,6 +100,7 @@ char *ls_options_format(const struct ls_options *o);
  * string stays valid until the option is set again. */
 bool ls_options_get_bool(const struct ls_options *o, const char *name);
 int64_t ls_options_get_int(const struct ls_options *o, const char *name); /* INT and SIZE */
+/* At most 31 years, so that callers can add periods and convert them to nanoseconds. */
 int64_t ls_options_get_period_us(const struct ls_options *o, const char *name);
 double ls_options_get_double(const struct ls_options *o, const char *name);
 const char *ls_options_get_text(const struct ls_options *o, const char *name); /* any type */

@@ -1,3 +1,4 @@
+/* The seeded pseudo-random generator of the deterministic code. */
 #include "wsrep/base/prng.h"
 
 #include "wsrep/base/assert.h"

@@ -87,14 +87,19 @@ char *ls_text_trim(char *text)
 
 char *ls_text_unquote(char *text)
 {
-    size_t len = strlen(text);
+    static const char *const pairs[][2] = {
+        {"\"", "\""}, {"'", "'"}, {"\u201c", "\u201d"}, {"\u2018", "\u2019"}};
 
-    if (len < 2 || (text[0] != '"' && text[0] != '\'') ||
-        strchr(text + 1, text[0]) != text + len - 1) {
-        return text;
+    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+        size_t n = strlen(pairs[i][0]);
+        char *end = strncmp(text, pairs[i][0], n) == 0 ? strstr(text + n, pairs[i][1]) : NULL;
+
+        if (end != NULL && end[strlen(pairs[i][1])] == '\0') {
+            *end = '\0';
+            return text + n;
+        }
     }
-    text[len - 1] = '\0';
-    return text + 1;
+    return text;
 }
 
 bool ls_text_is_utf16(const void *bytes, size_t len)

@@ -23,7 +23,8 @@ char *ls_text_next_line(char **cursor);
  * no-break space (U+00A0) of text copied from a web page, and byte-order marks. */
 char *ls_text_trim(char *text);
 
-/* Removes one pair of '...' or "..." that encloses all of text, in place; returns the new start. */
+/* Removes one pair of quotes that encloses all of text, in place, and returns the new start: single
+ * or double, straight or typographic. */
 char *ls_text_unquote(char *text);
 
 /* Whether a file that begins with these bytes was saved as UTF-16, which no reader of ours takes.

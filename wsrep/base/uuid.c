@@ -1,3 +1,4 @@
+/* UUIDs and GTIDs: comparison, parsing and formatting. */
 #include "wsrep/base/uuid.h"
 
 #include <errno.h>
