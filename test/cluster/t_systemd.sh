@@ -93,7 +93,7 @@ expect "without settings it does not start" eval '! inside systemctl start garb 
 expect_same "which is no success" failed "$(shows garb ActiveState)"
 expect_same "but says: not configured" 6 "$(shows garb ExecMainStatus)"
 expect_same "and is not tried again" 0 "$(shows garb NRestarts)"
-expect "it says what to do" grep -q "set GALERA_NODES and GALERA_GROUP" "$dir/said"
+expect "it says what to do" grep -q "Set GALERA_NODES and GALERA_GROUP" "$dir/said"
 inside sh -c "cat >/etc/default/garb" <<CONF
 GALERA_NODES="127.0.0.1:$(node_group_port 1) 127.0.0.1:$(node_group_port 2)"
 GALERA_GROUP="$CLUSTER"
