@@ -1,3 +1,4 @@
+/* The segmented hash table that holds the keys of the certification index. */
 #include "certification/index/table.h"
 
 #include "wsrep/base/assert.h"

@@ -1,3 +1,4 @@
+/* Hashes the keys of a write-set and keeps each of them once. */
 #include "wsrep/writeset/keyset.h"
 
 #include "wsrep/base/assert.h"

@@ -225,8 +225,8 @@ static enum ls_rc check_keys(const struct ls_ws_view *v, struct ls_error *err)
     for (uint32_t i = 0; i < v->key_count; i++, key += LS_WS_KEY_SIZE) {
         if (key[16] > LS_KEY_EXCLUSIVE || key[18] != 0 || key[19] != 0) {
             return ls_error_set(err, LS_E_PROTO,
-                                "key %u of the write-set is malformed (type %u): the sender is "
-                                "faulty or of another version",
+                                "key %u of the write-set is malformed (type %u): its origin node "
+                                "is faulty or runs an incompatible version",
                                 i, key[16]);
         }
     }
@@ -239,19 +239,22 @@ static enum ls_rc check_header(const struct ls_ws_view *v, struct ls_error *err)
     const uint32_t ddl_rollback = LS_WS_ISOLATION | LS_WS_ROLLBACK;
 
     if ((h->flags & ~(uint32_t)LS_WS_FLAGS_ALL) != 0) {
-        return ls_error_set(err, LS_E_VERSION,
-                            "write-set has unknown flags 0x%x: bring all nodes to one version",
-                            h->flags);
+        return ls_error_set(
+            err, LS_E_VERSION,
+            "write-set has unknown flags 0x%x: run the same Lockstep version on all nodes",
+            h->flags);
     }
     if ((h->flags & ddl_rollback) == ddl_rollback) {
         /* The server would look at the first flag only and execute the statement. */
-        return ls_error_set(
-            err, LS_E_PROTO,
-            "write-set is a statement and a rollback at once: the sender is faulty");
+        return ls_error_set(err, LS_E_PROTO,
+                            "write-set is marked as both a TOI statement and a rollback: its "
+                            "origin node is faulty");
     }
     if (h->last_seen < LS_WS_NOTHING_SEEN) {
-        return ls_error_set(err, LS_E_PROTO, "write-set has last seen %lld: the sender is faulty",
-                            (long long)h->last_seen);
+        return ls_error_set(
+            err, LS_E_PROTO,
+            "write-set has an invalid last-seen seqno %lld: its origin node is faulty",
+            (long long)h->last_seen);
     }
     return LS_OK;
 }
@@ -268,7 +271,8 @@ enum ls_rc ls_ws_view_init(struct ls_ws_view *out, const void *data, size_t size
     *out = (struct ls_ws_view){0};
     if (!r.failed && (version != LS_WS_VERSION || extensions != 0)) {
         return ls_error_set(err, LS_E_VERSION,
-                            "write-set has version %u.%u, known is %u.0: bring all nodes to one "
+                            "write-set has format version %u.%u, but this node reads only %u.0: "
+                            "bring all nodes to one "
                             "version",
                             version, extensions, LS_WS_VERSION);
     }
@@ -285,8 +289,8 @@ enum ls_rc ls_ws_view_init(struct ls_ws_view *out, const void *data, size_t size
         (uint64_t)out->key_count * LS_WS_KEY_SIZE + out->data_size + out->unordered_size !=
             ls_reader_left(&r)) {
         return ls_error_set(err, LS_E_PROTO,
-                            "write-set of %zu bytes does not hold what its header says: the sender "
-                            "is faulty or the bytes are damaged",
+                            "write-set of %zu bytes does not match the sizes in its header: it is "
+                            "corrupt, or its origin node is faulty",
                             size);
     }
     out->keys = ls_get_view(&r, (size_t)out->key_count * LS_WS_KEY_SIZE);
