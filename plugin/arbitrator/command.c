@@ -1,6 +1,11 @@
+/* Reads and checks the arbitrator's command line and configuration file. */
 #include "plugin/arbitrator/command.h"
 
+#include "gcomm/core/config.h"
+#include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/service/config.h"
 
 #include <argp.h>
@@ -11,25 +16,32 @@
 
 #define DEFAULT_GROUP "my_test_cluster"
 #define DEFAULT_NAME "garb"
+#define GROUP_MAX_BYTES 255
+#define SST_MAX_BYTES 4096
 
 const char *argp_program_version = "Lockstep arbitrator " LS_VERSION;
 
 static const struct argp_option options[] = {
-    {"address", 'a', "URL", 0, "The cluster: gcomm://host[:port],... (required)", 0},
-    {"group", 'g', "NAME", 0, "Name of the cluster, as wsrep_cluster_name; " DEFAULT_GROUP, 0},
-    {"name", 'n', "NAME", 0, "Name of this member; " DEFAULT_NAME, 0},
-    {"options", 'o', "LIST", 0, "Options as in wsrep_provider_options", 0},
-    {"log", 'l', "FILE", 0, "Log file, opened anew on SIGHUP; else stderr, as a daemon syslog", 0},
-    {"workdir", 'w', "DIR", 0,
-     "Where the vote and the log are kept; $STATE_DIRECTORY/<group> or /var/lib/lockstep/<group>",
+    {"address", 'a', "URL", 0, "Cluster address, gcomm://host[:port],... (required)", 0},
+    {"group", 'g', "NAME", 0, "Cluster name, as in wsrep_cluster_name (default: " DEFAULT_GROUP ")",
      0},
-    {"daemon", 'd', NULL, 0, "Go to the background once it runs", 0},
-    {"cfg", 'c', "FILE", 0, "File with lines \"option = value\"; the command line wins", 0},
+    {"name", 'n', "NAME", 0, "Node name of the arbitrator (default: " DEFAULT_NAME ")", 0},
+    {"options", 'o', "LIST", 0, "Provider options, as in wsrep_provider_options; may be repeated",
+     0},
+    {"log", 'l', "FILE", 0, "Log file, reopened on SIGHUP (default: stderr; syslog with --daemon)",
+     0},
+    {"workdir", 'w', "DIR", 0,
+     "Directory for the vote and the write-set log (default: $STATE_DIRECTORY/<group>, else "
+     "/var/lib/lockstep/<group>)",
+     0},
+    {"daemon", 'd', NULL, 0, "Run in the background", 0},
+    {"cfg", 'c', "FILE", 0,
+     "Configuration file with \"option = value\" lines; the command line overrides it", 0},
     {"sst", 's', "REQUEST", 0,
-     "Ask a donor to run wsrep_sst_<method> for method:address, wait for its end and leave", 0},
-    {"donor", 'D', "NAMES", 0, "Who is to do that, in this order", 0},
-    {"version", 'v', NULL, 0, "Print the version", 0},
-    {"help", 'h', NULL, 0, "Print this", 0},
+     "Request an SST (method:address), for example a backup; wait for it to finish, then exit", 0},
+    {"donor", 'D', "NAMES", 0, "Donors for --sst in order of preference, separated by commas", 0},
+    {"version", 'v', NULL, 0, "Print the version and exit", 0},
+    {"help", 'h', NULL, 0, "Print this help and exit", 0},
     {0},
 };
 
@@ -66,13 +78,48 @@ static void keep(char **at, const char *value)
     LS_ASSERT(*at != NULL);
 }
 
+/* Every list of provider options counts: a dropped one could hold the TLS keys. */
+static void append_options(char **at, const char *more)
+{
+    char *joined = NULL;
+    int len = asprintf(&joined, "%s;%s", *at, more);
+
+    LS_ASSERT(len >= 0);
+    free(*at);
+    *at = joined;
+}
+
+static void take_argument(struct ls_arbitrator_command *c, int key, const char *arg)
+{
+    const struct argp_option *option = options;
+    char **at = text_of(c, key);
+    char *copy = NULL;
+    const char *value;
+
+    while (option->key != key) {
+        option++;
+    }
+    /* garbd removes double quotes here, too: unit files and agents pass them on. */
+    keep(&copy, arg);
+    value = copy[0] == '"' ? ls_text_unquote(copy) : copy;
+    if (*at != NULL && key == 'o') {
+        append_options(at, value);
+    } else {
+        if (*at != NULL && strcmp(*at, value) != 0) {
+            ls_warn("--%s is given more than once: '%.200s' overrides '%.200s'. Remove one of them",
+                    option->name, value, *at);
+        }
+        keep(at, value);
+    }
+    free(copy);
+}
+
 static error_t parse(int key, char *arg, struct argp_state *state)
 {
     struct ls_arbitrator_command *c = state->input;
-    char **at = text_of(c, key);
 
-    if (at != NULL) {
-        keep(at, arg);
+    if (text_of(c, key) != NULL) {
+        take_argument(c, key, arg);
         return 0;
     }
     switch (key) {
@@ -87,9 +134,10 @@ static error_t parse(int key, char *arg, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (c->address != NULL) {
-            argp_error(state, "'%s' is too much: the address of the cluster was given", arg);
+            argp_error(state, "unexpected argument '%s': the cluster address is already given",
+                       arg);
         }
-        keep(&c->address, arg);
+        take_argument(c, 'a', arg);
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -102,8 +150,8 @@ void ls_arbitrator_command_line(struct ls_arbitrator_command *c, int argc, char 
         options,
         parse,
         "[URL]",
-        "A member of a Lockstep cluster that votes and holds no data: the third one for two "
-        "servers.",
+        "Lockstep arbitrator: a node that counts for quorum but has no database. It lets a cluster "
+        "of two data nodes survive the loss of either.",
         NULL,
         NULL,
         NULL};
@@ -114,66 +162,106 @@ void ls_arbitrator_command_line(struct ls_arbitrator_command *c, int argc, char 
 
 /* ---- configuration file ---- */
 
-static int key_of(const char *name)
+/* The file is read into a command of its own, which then fills the gaps of the command line. */
+static enum ls_rc take_setting(void *ctx, const struct ls_service_setting *s, struct ls_error *err)
 {
-    for (size_t i = 0; options[i].name != NULL; i++) {
-        if (strcmp(options[i].name, name) == 0) {
-            return options[i].key;
+    struct ls_arbitrator_command *file = ctx;
+    char **at = text_of(file, s->option->key);
+    bool on = true; /* "daemon =" is garbd's way to write it */
+
+    if (s->option->key == 'd') {
+        if (s->value[0] != '\0' &&
+            ls_service_config_flag(s->option->name, s->value, &on, err) != LS_OK) {
+            return LS_E_INVAL;
         }
+        if (s->earlier_line != 0 && on != file->daemon) {
+            ls_warn("Lines %u and %u of the configuration file disagree on 'daemon': running in "
+                    "the background. Remove one of them",
+                    s->earlier_line, s->line);
+        }
+        file->daemon |= on;
+        return LS_OK;
     }
-    return 0;
-}
-
-static enum ls_rc take_option(void *ctx, const char *name, const char *value, struct ls_error *err)
-{
-    struct ls_arbitrator_command *c = ctx;
-    int key = key_of(name);
-    char **at = key == 'c' ? NULL : text_of(c, key);
-    bool on = false;
-
-    if (key == 'd') {
-        enum ls_rc rc = ls_service_config_flag(name, value, &on, err);
-        c->daemon |= on;
-        return rc;
-    }
-    if (at == NULL) {
-        return ls_error_set(err, LS_E_INVAL, "there is no option '%.80s' for this file", name);
-    }
+    LS_ASSERT(at != NULL); /* the other options without a text are not for the file */
     if (*at == NULL) {
-        keep(at, value);
+        keep(at, s->value);
+    } else if (s->option->key == 'o') {
+        append_options(at, s->value);
+    } else if (strcmp(*at, s->value) != 0) {
+        ls_warn("Line %u of the configuration file sets '%s' again and is ignored: the value "
+                "remains '%.200s'. Remove one of the lines",
+                s->line, s->option->name, *at);
     }
     return LS_OK;
+}
+
+static void merge_file(struct ls_arbitrator_command *c, struct ls_arbitrator_command *file)
+{
+    c->daemon |= file->daemon;
+    /* garbd's default, which its sample files spell out: no SST, a permanent arbitrator. */
+    if (file->sst != NULL && strcmp(file->sst, WSREP_STATE_TRANSFER_TRIVIAL) == 0) {
+        file->sst[0] = '\0';
+    }
+    for (const struct argp_option *o = options; o->name != NULL; o++) {
+        char **from = text_of(file, o->key), **to = text_of(c, o->key);
+
+        if (from == NULL || to == NULL || *from == NULL) {
+            continue;
+        }
+        if (*to == NULL) {
+            keep(to, *from);
+        } else if ((*from)[0] != '\0' && strcmp(*to, *from) != 0) {
+            ls_logger_write(o->key == 'o' ? LS_LOGGER_WARN : LS_LOGGER_INFO,
+                            "--%s overrides the configuration file: '%.300s' is ignored", o->name,
+                            *from);
+        }
+    }
+}
+
+/* Reads text, or without one the file c->cfg. */
+static enum ls_rc read_config(struct ls_arbitrator_command *c, char *text, struct ls_error *err)
+{
+    struct ls_arbitrator_command file = {0};
+    const struct ls_service_config config = {
+        .options = options, .not_in_file = "cvh", .take = take_setting, .ctx = &file};
+    enum ls_rc rc = text != NULL ? ls_service_config_text(text, &config, err)
+                                 : ls_service_config_file(c->cfg, &config, err);
+
+    if (rc == LS_OK) {
+        merge_file(c, &file);
+    }
+    ls_arbitrator_command_free(&file);
+    return rc;
 }
 
 enum ls_rc ls_arbitrator_config_text(struct ls_arbitrator_command *c, char *text,
                                      struct ls_error *err)
 {
-    return ls_service_config_text(text, take_option, c, err);
+    return read_config(c, text, err);
 }
 
 enum ls_rc ls_arbitrator_config_file(struct ls_arbitrator_command *c, struct ls_error *err)
 {
-    return c->cfg == NULL ? LS_OK : ls_service_config_file(c->cfg, take_option, c, err);
+    return c->cfg == NULL ? LS_OK : read_config(c, NULL, err);
 }
 
 /* ---- the whole ---- */
 
-static enum ls_rc check_name(const char *what, const char *value, size_t limit,
-                             struct ls_error *err)
+static void drop(char **at)
 {
-    if (value[0] == '\0' || strlen(value) > limit) {
-        return ls_error_set(err, LS_E_INVAL, "%s must have 1 to %zu bytes", what, limit);
-    }
-    return LS_OK;
+    free(*at);
+    *at = NULL;
 }
 
-enum ls_rc ls_arbitrator_command_check(struct ls_arbitrator_command *c, struct ls_error *err)
+/* An empty value, as a template leaves it, means the default. */
+static void fill_defaults(struct ls_arbitrator_command *c)
 {
-    enum ls_rc rc;
+    char **optional[] = {&c->name, &c->log, &c->workdir, &c->sst, &c->donor};
 
-    if (c->address == NULL || c->address[0] == '\0') {
-        return ls_error_set(err, LS_E_INVAL,
-                            "no address of the cluster: give --address gcomm://host1,host2");
+    for (size_t i = 0; i < sizeof(optional) / sizeof(optional[0]); i++) {
+        if (*optional[i] != NULL && (*optional[i])[0] == '\0') {
+            drop(optional[i]);
+        }
     }
     if (c->group == NULL) {
         keep(&c->group, DEFAULT_GROUP);
@@ -184,17 +272,48 @@ enum ls_rc ls_arbitrator_command_check(struct ls_arbitrator_command *c, struct l
     if (c->options == NULL) {
         keep(&c->options, "");
     }
-    rc = check_name("the group", c->group, 255, err);
-    if (rc == LS_OK) {
-        rc = check_name("the name", c->name, 31, err);
+}
+
+static void shorten_name(struct ls_arbitrator_command *c)
+{
+    char name[LS_NAME_SIZE];
+
+    ls_text_copy(name, sizeof(name), c->name);
+    if (strcmp(name, c->name) != 0) {
+        ls_warn("The node name is longer than %d bytes: the cluster will show it as '%s'",
+                LS_NAME_SIZE - 1, name);
+        keep(&c->name, name);
     }
-    if (rc == LS_OK && c->donor != NULL && c->sst == NULL) {
-        rc = ls_error_set(err, LS_E_INVAL, "--donor without --sst: nothing is asked of a donor");
+}
+
+enum ls_rc ls_arbitrator_command_check(struct ls_arbitrator_command *c, struct ls_error *err)
+{
+    if (c->address == NULL || c->address[0] == '\0') {
+        return ls_error_set(err, LS_E_INVAL,
+                            "the cluster address is missing: give --address gcomm://host1,host2");
     }
-    if (rc == LS_OK && c->sst != NULL) {
-        rc = check_name("the request of a state transfer", c->sst, 4096, err);
+    fill_defaults(c);
+    if (c->group[0] == '\0' || strlen(c->group) > GROUP_MAX_BYTES) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "--group must have 1 to %d bytes: give the wsrep_cluster_name of the "
+                            "data nodes",
+                            GROUP_MAX_BYTES);
     }
-    return rc;
+    if (c->sst != NULL && strlen(c->sst) > SST_MAX_BYTES) {
+        return ls_error_set(err, LS_E_INVAL, "--sst is longer than %d bytes: give method:address",
+                            SST_MAX_BYTES);
+    }
+    shorten_name(c);
+    if (c->donor != NULL && c->sst == NULL) {
+        ls_warn("--donor is ignored without --sst: an arbitrator needs no state transfer");
+        drop(&c->donor);
+    }
+    if (c->sst != NULL && strcmp(c->sst, WSREP_STATE_TRANSFER_TRIVIAL) == 0) {
+        ls_warn("With --sst=%s the arbitrator joins without a vote and exits at once. For a "
+                "permanent arbitrator, omit --sst",
+                c->sst);
+    }
+    return LS_OK;
 }
 
 void ls_arbitrator_command_free(struct ls_arbitrator_command *c)

@@ -23,14 +23,14 @@ struct ls_arbitrator_command {
  * printed and end the process with 1, as garbd's do. */
 void ls_arbitrator_command_line(struct ls_arbitrator_command *c, int argc, char **argv);
 
-/* Lines "option = value", by the long names of the options; blank lines and what follows a # are
- * nothing, quotes around a value are taken off. What the command line gave stays. text: changed. */
+/* Reads the format of wsrep/service/config.h; text is changed. What the command line gave stays. Of
+ * a repeated option the first line counts, with a warning; all "options" lines count. */
 enum ls_rc ls_arbitrator_config_text(struct ls_arbitrator_command *c, char *text,
                                      struct ls_error *err);
 /* Reads c->cfg if there is one. */
 enum ls_rc ls_arbitrator_config_file(struct ls_arbitrator_command *c, struct ls_error *err);
 
-/* What is missing or cannot be; fills in the defaults. */
+/* Fills in the defaults, and refuses what is missing or invalid. */
 enum ls_rc ls_arbitrator_command_check(struct ls_arbitrator_command *c, struct ls_error *err);
 
 void ls_arbitrator_command_free(struct ls_arbitrator_command *c);

@@ -1,6 +1,6 @@
 /* lockstep-arbitrator, also called garbd: a member that votes and holds no data (rule 15).
  *
- * Exit status: 0 after TERM or INT, 1 when it could not start, was shut out, or can no longer keep
+ * Exit status: 0 after TERM or INT, 1 when it could not start, was evicted, or can no longer keep
  * what it acknowledged. With --sst: 0 when the state transfer is complete, 1 whatever else ends it.
  */
 #include "gcomm/log/identity.h"
@@ -44,7 +44,7 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
     const struct arbitrator *a = ctx;
 
     if (signal == LS_SERVICE_END) {
-        ls_info("Asked to end: leaving the cluster");
+        ls_info("Received a signal to stop: leaving the cluster");
         ls_service_notify("STOPPING=1");
         atomic_store(&ending, true);
         if (e != NULL) {
@@ -54,9 +54,10 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
     }
     ls_service_log_reopen();
     if (e != NULL && a->settings.tls && ls_engine_reload_tls(e, &err) != LS_OK) {
-        ls_warn("The certificates are not read again: %s", err.text);
+        ls_warn("Cannot reload the TLS certificates, the previous ones stay in use: %s", err.text);
     } else {
-        ls_info("Read again: log file%s", a->settings.tls ? ", certificates" : "");
+        ls_info("Reopened the log file%s",
+                a->settings.tls ? " and reloaded the TLS certificates" : "");
     }
 }
 
@@ -95,7 +96,7 @@ static enum ls_rc choose_dir(struct arbitrator *a, struct ls_error *err)
     a->dir = path != NULL ? ls_service_absolute(path) : NULL;
     free(path);
     if (a->dir == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory");
     }
     rc = ls_service_own_dir(a->dir, err);
     if (rc != LS_OK) {
@@ -118,8 +119,8 @@ static enum ls_rc read_command(struct arbitrator *a, struct ls_error *err)
     }
     if (rc == LS_OK && a->url.count == 0) {
         rc = ls_error_set(err, LS_E_INVAL,
-                          "the address '%.200s' names nobody: an arbitrator joins a cluster, it "
-                          "cannot found one",
+                          "the cluster address '%.200s' lists no nodes, and an arbitrator cannot "
+                          "bootstrap a cluster: give gcomm://host1,host2",
                           a->command.address);
     }
     if (rc == LS_OK && a->command.log != NULL) {
@@ -240,8 +241,8 @@ static int serve(struct arbitrator *a)
         return atomic_load(&ending) ? 0 : 1;
     }
     if (!a->member.sst_over) {
-        ls_warn("This arbitrator ends before the state transfer that it has asked for: take what "
-                "there is of that for incomplete");
+        ls_warn("The arbitrator exits before the SST that it requested has finished. Treat the "
+                "copy as incomplete, and request another");
     }
     return a->member.sst_result == LS_OK ? 0 : 1;
 }

@@ -1,3 +1,4 @@
+/* The arbitrator as a member: follows the ordered stream, reports its state, requests an SST. */
 #include "plugin/arbitrator/member.h"
 
 #include "sst/donor/donor.h"
@@ -33,11 +34,10 @@ void ls_arbitrator_member_init(struct ls_arbitrator_member *m, struct ls_engine 
 static void set_status(struct ls_arbitrator_member *m, bool primary)
 {
     if (primary) {
-        snprintf(m->status, sizeof(m->status), "member of a primary component of %u",
+        snprintf(m->status, sizeof(m->status), "member of a primary component of %u nodes",
                  m->config.count);
     } else {
-        snprintf(m->status, sizeof(m->status),
-                 "no primary component: a majority of the members is missing");
+        snprintf(m->status, sizeof(m->status), "non-primary: this arbitrator has lost quorum");
     }
 }
 
@@ -63,8 +63,7 @@ static bool waits_for_donor(const struct ls_arbitrator_member *m)
 
 static void fail_transfer(struct ls_arbitrator_member *m, const char *why)
 {
-    ls_error_log("%s. Take what there is of the state transfer for incomplete, and ask for another",
-                 why);
+    ls_error_log("%s. Treat the copy as incomplete, and request another SST", why);
     m->sst_over = true;
     m->sst_result = LS_E_CLOSED;
 }
@@ -77,7 +76,8 @@ static void end_transfer(struct ls_arbitrator_member *m, int64_t result)
     if (result >= 0) {
         ls_info("The state transfer is complete, at seqno %" PRId64, result);
     } else {
-        ls_error_log("The donor could not complete the state transfer: %s; see its error log",
+        ls_error_log("The donor could not complete the state transfer: %s. Treat the copy as "
+                     "incomplete; the donor's error log has the cause",
                      strerror((int)-result));
     }
 }
@@ -119,8 +119,8 @@ static void hear_donor(struct ls_arbitrator_member *m, const struct ls_member_st
         if (m->donor_is == LS_DONOR_GIVES) {
             end_transfer(m, s->seqno);
         } else if (m->donor_is == LS_DONOR_BACK) {
-            fail_transfer(m, "The state transfer has ended while the donor had no primary "
-                             "component, so that nobody was told how; its error log has it");
+            fail_transfer(m, "The state transfer ended while the donor was non-primary, so only "
+                             "the donor's error log has the result");
         }
     }
 }
@@ -137,8 +137,10 @@ static void connected(struct ls_arbitrator_member *m, const struct ls_stream_eve
         m->config = *ev->config;
         m->known_upto = ev->joined.index;
         if ((m->sst_sent || waits_for_donor(m)) && !m->sst_over) {
-            fail_transfer(m, "This arbitrator was away for longer than the others keep write-sets "
-                             "(gcache.size) and has not seen what became of its request");
+            fail_transfer(
+                m,
+                "The result of the state transfer is unknown: this arbitrator was disconnected for "
+                "longer than the write-set log of the other nodes reaches back (gcache.size)");
         }
     }
     let_in(m, &ev->joined);
@@ -252,7 +254,7 @@ bool ls_arbitrator_member_take(struct ls_arbitrator_member *m, struct ls_stream_
         break;
     case LS_STREAM_LEFT:
         m->in_view = false;
-        ls_info("Left the group: %s", ev->text);
+        ls_info("Left the cluster: %s", ev->text);
         more = false;
         break;
     }

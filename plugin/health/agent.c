@@ -16,7 +16,7 @@ size_t ls_health_agent_line(const struct ls_health_verdict *v, char *out, size_t
 {
     int n = v->up ? snprintf(out, size, "up 100%%\n")
                   : snprintf(out, size, "down #%.120s\n",
-                             v->count > 0 ? v->reasons[v->count - 1] : "not well");
+                             v->count > 0 ? v->reasons[v->count - 1] : "the node is not available");
 
     LS_ASSERT(n > 0 && (size_t)n < size);
     return (size_t)n;
@@ -58,7 +58,8 @@ enum ls_rc ls_health_keeper_start(struct ls_health *h, struct ls_error *err)
     }
     if (rc == LS_OK && !ls_thread_start(&h->keeper, "ls-health-keep", keep, h)) {
         ls_listen_close(h->agent_fd);
-        rc = ls_error_set(err, LS_E_NOMEM, "the system has no thread to give");
+        rc = ls_error_set(err, LS_E_NOMEM,
+                          "cannot create a thread: check the limits on processes and memory");
     }
     h->keeping = rc == LS_OK;
     return rc;

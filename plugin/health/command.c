@@ -1,8 +1,9 @@
+/* Reads and checks the command line and the configuration file of lockstep-health. */
 #include "plugin/health/command.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/disabled.h"
-#include "wsrep/base/options.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/service/config.h"
 
 #include <argp.h>
@@ -30,29 +31,40 @@ enum {
     KEY_DISABLED,
     KEY_LAG,
     KEY_LOG,
+    KEY_SKIP_TLS,
 };
 
 static const struct argp_option options[] = {
-    {"port", 'p', "PORT", 0, "HTTP; 9200", 0},
-    {"agent-port", KEY_AGENT, "PORT", 0, "HAProxy's agent-check; 9201, 0: none", 0},
-    {"listen", KEY_LISTEN, "ADDRESS", 0, "Address to listen on; all", 0},
-    {"socket", KEY_SOCKET, "FILE", 0, "Socket of the server; " DEFAULT_SOCKET, 0},
-    {"host", KEY_HOST, "HOST[:PORT]", 0, "The server by TCP instead", 0},
-    {"user", 'u', "NAME", 0, "Account at the server; " DEFAULT_USER, 0},
-    {"password-file", KEY_PASSWORD, "FILE", 0, "Its first line is the password; none", 0},
-    {"config", 'c', "FILE", 0, "File with lines \"option = value\"; the command line wins", 0},
-    {"timeout", KEY_TIMEOUT, "SECONDS", 0, "A server that has not answered by then is down; 1", 0},
-    {"available-when-donor", KEY_DONOR, "YES|NO", OPTION_ARG_OPTIONAL,
-     "A donor, or a desynced node, is up; no", 0},
-    {"available-when-read-only", KEY_READ_ONLY, "YES|NO", OPTION_ARG_OPTIONAL,
-     "A server with read_only is up; no", 0},
-    {"disabled-file", KEY_DISABLED, "FILE", 0,
-     "While it is there this server is down; " LS_DISABLED_FILE, 0},
-    {"max-lag", KEY_LAG, "N", 0, "With more write-sets than this in the receive queue it is down",
+    {"port", 'p', "PORT", 0, "HTTP port (default: 9200)", 0},
+    {"agent-port", KEY_AGENT, "PORT", 0,
+     "Port for HAProxy's agent-check, 0 for none (default: 9201)", 0},
+    {"listen", KEY_LISTEN, "ADDRESS", 0, "Address to listen on (default: all)", 0},
+    {"socket", KEY_SOCKET, "FILE", 0, "Unix socket of the server (default: " DEFAULT_SOCKET ")", 0},
+    {"host", KEY_HOST, "HOST[:PORT]", 0, "Connect to the server by TCP instead of the socket", 0},
+    {"skip-tls", KEY_SKIP_TLS, "YES|NO", OPTION_ARG_OPTIONAL,
+     "Connect to the server without TLS, even if the client library defaults to it (default: no)",
      0},
-    {"log", KEY_LOG, "FILE", 0, "Log file, opened anew on SIGHUP; stderr", 0},
-    {"version", 'V', NULL, 0, "Print the version", 0},
-    {"help", 'h', NULL, 0, "Print this", 0},
+    {"user", 'u', "NAME", 0, "Database account; it needs no privileges (default: " DEFAULT_USER ")",
+     0},
+    {"password-file", KEY_PASSWORD, "FILE", 0,
+     "File whose first line is the password (default: no password)", 0},
+    {"config", 'c', "FILE", 0,
+     "Configuration file with \"option = value\" lines; the command line overrides it", 0},
+    {"timeout", KEY_TIMEOUT, "SECONDS", 0,
+     "Report the node as down if the server takes longer to answer (default: 1)", 0},
+    {"available-when-donor", KEY_DONOR, "YES|NO", OPTION_ARG_OPTIONAL,
+     "Report a donor or desynced node as up (default: no)", 0},
+    {"available-when-read-only", KEY_READ_ONLY, "YES|NO", OPTION_ARG_OPTIONAL,
+     "Report a node with read_only as up (default: no)", 0},
+    {"disabled-file", KEY_DISABLED, "FILE", 0,
+     "Report the node as down while this file exists (default: " LS_DISABLED_FILE ")", 0},
+    {"max-lag", KEY_LAG, "N", 0,
+     "Report the node as down with more than N write-sets in the receive queue (default: 0, no "
+     "limit)",
+     0},
+    {"log", KEY_LOG, "FILE", 0, "Log file, reopened on SIGHUP (default: stderr)", 0},
+    {"version", 'V', NULL, 0, "Print the version and exit", 0},
+    {"help", 'h', NULL, 0, "Print this help and exit", 0},
     {0},
 };
 
@@ -71,7 +83,8 @@ static enum ls_rc take_number(const char *name, const char *value, int64_t low, 
     errno = 0;
     *out = strtoll(value, &end, 10);
     if (errno != 0 || end == value || *end != '\0' || *out < low || *out > high) {
-        return ls_error_set(err, LS_E_INVAL, "--%s: '%.40s' is no number from %lld to %lld", name,
+        return ls_error_set(err, LS_E_INVAL,
+                            "--%s: '%.40s' is invalid, expected a number from %lld to %lld", name,
                             value, (long long)low, (long long)high);
     }
     return LS_OK;
@@ -95,8 +108,9 @@ static enum ls_rc take_timeout(const char *value, int64_t *out, struct ls_error 
     double seconds = strtod(value, &end);
 
     if (end == value || *end != '\0' || !(seconds >= 0.1 && seconds <= 60)) {
-        return ls_error_set(err, LS_E_INVAL, "--timeout: '%.40s' is no time from 0.1 to 60 seconds",
-                            value);
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "--timeout: '%.40s' is invalid, expected seconds from 0.1 to 60, such as 0.5", value);
     }
     *out = (int64_t)(seconds * 1e6);
     return LS_OK;
@@ -117,6 +131,8 @@ static enum ls_rc take(struct ls_health_command *c, int key, const char *name, c
         return ls_service_config_flag(name, value, &c->health.policy.available_when_donor, err);
     case KEY_READ_ONLY:
         return ls_service_config_flag(name, value, &c->health.policy.available_when_read_only, err);
+    case KEY_SKIP_TLS:
+        return ls_service_config_flag(name, value, &c->skip_tls, err);
     case KEY_LAG:
         return take_number(name, value, 0, INT64_MAX, &c->health.policy.max_lag, err);
     case KEY_LISTEN:
@@ -141,25 +157,28 @@ static enum ls_rc take(struct ls_health_command *c, int key, const char *name, c
         keep(&c->log, value);
         return LS_OK;
     default:
-        return ls_error_set(err, LS_E_INVAL, "there is no option '%.80s' for this file", name);
+        return ls_error_set(err, LS_E_INVAL, "there is no option '%.80s'", name);
     }
 }
 
-static const struct argp_option *option_of(int key, const char *name)
+static const struct argp_option *option_of(int key)
 {
     for (const struct argp_option *o = options; o->name != NULL; o++) {
-        if (name != NULL ? strcmp(o->name, name) == 0 : o->key == key) {
+        if (o->key == key) {
             return o;
         }
     }
     return NULL;
 }
 
-static enum ls_rc take_line(void *ctx, const char *name, const char *value, struct ls_error *err)
+static enum ls_rc take_setting(void *ctx, const struct ls_service_setting *s, struct ls_error *err)
 {
-    const struct argp_option *o = option_of(0, name);
-
-    return take(ctx, o != NULL && o->key != 'c' ? o->key : 0, name, value, err);
+    if (s->earlier_line != 0) {
+        ls_warn("Line %u of the configuration file sets '%s' again and overrides line %u. Remove "
+                "one of them",
+                s->line, s->option->name, s->earlier_line);
+    }
+    return take(ctx, s->option->key, s->option->name, s->value, err);
 }
 
 /* Twice over the same command line: first for --config alone, since the file comes before the rest.
@@ -167,14 +186,27 @@ static enum ls_rc take_line(void *ctx, const char *name, const char *value, stru
 struct pass {
     struct ls_health_command *command;
     bool config_only;
+    bool given[sizeof(options) / sizeof(options[0])];
 };
+
+static void warn_if_repeated(struct pass *pass, const struct argp_option *o)
+{
+    if (o == NULL || pass->config_only) {
+        return;
+    }
+    if (pass->given[o - options]) {
+        ls_warn("--%s is given more than once: the last value is used. Remove the others", o->name);
+    }
+    pass->given[o - options] = true;
+}
 
 static error_t parse(int key, char *arg, struct argp_state *state)
 {
     struct pass *pass = state->input;
-    const struct argp_option *o = option_of(key, NULL);
+    const struct argp_option *o = option_of(key);
     struct ls_error err = {0};
 
+    warn_if_repeated(pass, o);
     switch (key) {
     case 'V':
         printf("%s\n", argp_program_version);
@@ -186,7 +218,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
         keep(&pass->command->config, arg);
         return 0;
     case ARGP_KEY_ARG:
-        argp_error(state, "'%s' is no option", arg);
+        argp_error(state, "unexpected argument '%s'", arg);
         return EINVAL;
     default:
         if (o == NULL) {
@@ -206,11 +238,14 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
         options,
         parse,
         NULL,
-        "Tells load balancers, Prometheus and people how a MariaDB server with Lockstep is.",
+        "Health checks for load balancers and metrics for Prometheus, for one node of a Lockstep "
+        "cluster. Serves /, /writer, /replica, /health and /metrics.",
         NULL,
         NULL,
         NULL};
     struct pass pass = {.command = c, .config_only = true};
+    const struct ls_service_config config = {
+        .options = options, .not_in_file = "cVh", .take = take_setting, .ctx = c};
     enum ls_rc rc = LS_OK;
 
     memset(c, 0, sizeof(*c));
@@ -224,17 +259,20 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
     argp_err_exit_status = 1;
     argp_parse(&argp, argc, argv, ARGP_NO_HELP, NULL, &pass);
     if (c->config != NULL) {
-        rc = ls_service_config_file(c->config, take_line, c, err);
+        rc = ls_service_config_file(c->config, &config, err);
     }
     if (rc == LS_OK) {
         pass.config_only = false;
         argp_parse(&argp, argc, argv, ARGP_NO_HELP, NULL, &pass);
     }
     if (rc == LS_OK && c->socket != NULL && c->host != NULL) {
-        rc = ls_error_set(err, LS_E_INVAL, "--socket and --host: give one of them");
+        rc = ls_error_set(err, LS_E_INVAL,
+                          "--socket and --host exclude each other: give one of them");
     }
     if (rc == LS_OK && c->health.port == c->health.agent_port) {
-        rc = ls_error_set(err, LS_E_INVAL, "--port and --agent-port are the same");
+        rc =
+            ls_error_set(err, LS_E_INVAL,
+                         "--port and --agent-port are the same: change one, or set --agent-port=0");
     }
     if (c->socket == NULL && c->host == NULL) {
         keep(&c->socket, DEFAULT_SOCKET);

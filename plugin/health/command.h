@@ -9,6 +9,7 @@ struct ls_health_command {
     char *listen, *disabled_file;
     char *socket; /* of the server; NULL with a host: TCP */
     char *host;   /* "host[:port]" */
+    bool skip_tls;
     char *user;
     char *password_file; /* NULL: no password */
     char *config, *log;

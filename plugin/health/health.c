@@ -1,3 +1,4 @@
+/* Starts and stops the parts of the health endpoint. */
 #include "plugin/health/health.h"
 
 #include "plugin/health/internal.h"
@@ -25,7 +26,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
             free(h->listen);
         }
         free(h);
-        return ls_error_set(err, LS_E_NOMEM, "no memory for the health endpoint");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     h->opt = *options;
     ls_mutex_init(&h->lock);

@@ -169,7 +169,7 @@ static enum MHD_Result send_page(struct ls_health *h, struct request *r,
 
     ls_health_render(h, r->page, donor != NULL && strcmp(donor, "429") == 0, sample, &out);
     if (out.body == NULL) {
-        return refuse(r->connection, 503, "No memory.\r\n");
+        return refuse(r->connection, 503, "Out of memory.\r\n");
     }
     return reply(r->connection, out.status, out.type, out.body, out.size, NULL);
 }
@@ -185,15 +185,15 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
     if (r == NULL) {
         if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0 &&
             strcmp(method, "OPTIONS") != 0) {
-            return refuse(connection, 405, "Only GET, HEAD and OPTIONS.\r\n");
+            return refuse(connection, 405, "Method not allowed. Use GET, HEAD or OPTIONS.\r\n");
         }
         if (page_of(url) == 0) {
             return refuse(connection, 404,
-                          "There are /, /writer, /replica, /health and /metrics.\r\n");
+                          "Not found. Use /, /writer, /replica, /health or /metrics.\r\n");
         }
         r = calloc(1, sizeof(*r));
         if (r == NULL) {
-            return refuse(connection, 503, "No memory.\r\n");
+            return refuse(connection, 503, "Out of memory.\r\n");
         }
         r->connection = connection;
         r->page = page_of(url);
@@ -255,7 +255,7 @@ enum ls_rc ls_health_http_start(struct ls_health *h, struct ls_error *err)
         MHD_OPTION_NOTIFY_COMPLETED, on_completed, h, MHD_OPTION_END);
     if (h->http == NULL) {
         ls_listen_close(h->http_fd);
-        return ls_error_set(err, LS_E_NOMEM, "the HTTP server did not start on port %u",
+        return ls_error_set(err, LS_E_NOMEM, "cannot start the HTTP server on port %u",
                             (unsigned)h->opt.port);
     }
     return LS_OK;

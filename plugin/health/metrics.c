@@ -1,3 +1,4 @@
+/* Renders a sample in Prometheus' text format. */
 #include "plugin/health/metrics.h"
 
 #include <jansson.h>
@@ -20,38 +21,42 @@ static const struct row {
     enum kind kind;
     const char *help;
 } rows[] = {
-    {"lockstep_ready", "gauge", "wsrep_ready", ON_OFF, "1: statements are served."},
-    {"lockstep_connected", "gauge", "wsrep_connected", ON_OFF, "1: connected to the group."},
+    {"lockstep_ready", "gauge", "wsrep_ready", ON_OFF,
+     "1 if the node accepts statements (wsrep_ready)."},
+    {"lockstep_connected", "gauge", "wsrep_connected", ON_OFF,
+     "1 if the node is connected to the cluster."},
     {"lockstep_local_state", "gauge", "wsrep_local_state", NUMBER,
-     "State of the node: 0 initialized, 1 joining, 2 donor or desynced, 3 joined, 4 synced."},
-    {"lockstep_cluster_size", "gauge", "wsrep_cluster_size", NUMBER, "Members of the component."},
+     "Node state: 0 Initialized, 1 Joining, 2 Donor/Desynced, 3 Joined, 4 Synced."},
+    {"lockstep_cluster_size", "gauge", "wsrep_cluster_size", NUMBER,
+     "Nodes in the current component."},
     {"lockstep_cluster_weight", "gauge", "wsrep_cluster_weight", NUMBER,
-     "Sum of the members' quorum weights."},
+     "Sum of the quorum weights (pc.weight) in the component."},
     {"lockstep_cluster_view", "gauge", "wsrep_cluster_conf_id", NUMBER,
-     "Number of the view; rises with every change of members."},
+     "View number; increases with every membership change."},
     {"lockstep_majority_heard", "gauge", "lockstep_majority_heard", ON_OFF,
-     "0: no majority was heard of lately, writes wait."},
+     "1 if a quorum has answered recently; writes are blocked while it is 0."},
     {"lockstep_other_component", "gauge", "lockstep_other_component", ON_OFF,
-     "1: this node leads, and another primary component has the cluster's name."},
+     "1 if this node is the leader and has found another primary component with the same cluster "
+     "name."},
     {"lockstep_behind_seconds", "gauge", "lockstep_behind_seconds", NUMBER,
-     "How long ago the others had committed what has not come here yet."},
-    {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Term of the leader."},
+     "Seconds since the cluster committed the oldest write-set that this node has not received."},
+    {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Current leader election term."},
     {"lockstep_desyncs", "gauge", "wsrep_desync_count", NUMBER,
-     "Operations that hold the node desynced."},
-    {"lockstep_read_only", "gauge", "read_only", ON_OFF, "1: read_only is set."},
+     "Operations that keep the node desynced."},
+    {"lockstep_read_only", "gauge", "read_only", ON_OFF, "1 if read_only is set, at any level."},
 
     {"lockstep_last_committed_seqno", "gauge", "wsrep_last_committed", NUMBER,
-     "Last write-set that is applied here."},
+     "Seqno of the last write-set committed on this node."},
     {"lockstep_ordered_seqno", "gauge", "lockstep_ordered_seqno", NUMBER,
-     "Last write-set that is known to be ordered; less the one applied it is the node's lag."},
+     "Highest seqno known to be ordered; minus the last committed seqno it is the apply lag."},
     {"lockstep_log_first_seqno", "gauge", "lockstep_log_first_seqno", NUMBER,
-     "Oldest write-set in the log: who needs older ones gets a full copy."},
+     "Oldest seqno in the write-set log; a joiner that needs an older one gets an SST."},
     {"lockstep_log_bytes", "gauge", "lockstep_log_bytes", NUMBER, "Size of the write-set log."},
     {"lockstep_log_disk_full", "gauge", "lockstep_log_disk_full", ON_OFF,
-     "1: the log's disk is nearly full, new write-sets wait."},
+     "1 if the disk of the write-set log is nearly full and new write-sets are blocked."},
 
     {"lockstep_certificate_days", "gauge", "lockstep_certificate_days", NUMBER,
-     "Days until the node's certificate expires, or one that signed for it."},
+     "Days until the TLS certificate of the node, or a CA certificate in its chain, expires."},
 
     {"lockstep_replicated_total", "counter", "wsrep_replicated", NUMBER, "Write-sets sent."},
     {"lockstep_replicated_bytes_total", "counter", "wsrep_replicated_bytes", NUMBER,
@@ -63,65 +68,65 @@ static const struct row {
     {"lockstep_replicated_data_bytes_total", "counter", "wsrep_repl_data_bytes", NUMBER,
      "Bytes of data in write-sets sent."},
     {"lockstep_replicated_other_bytes_total", "counter", "wsrep_repl_other_bytes", NUMBER,
-     "Bytes of all else in write-sets sent."},
+     "Bytes other than keys and data in write-sets sent."},
     {"lockstep_received_total", "counter", "wsrep_received", NUMBER, "Write-sets received."},
     {"lockstep_received_bytes_total", "counter", "wsrep_received_bytes", NUMBER,
      "Bytes of write-sets received."},
     {"lockstep_local_commits_total", "counter", "wsrep_local_commits", NUMBER,
-     "Transactions of this node that were committed."},
+     "Local transactions committed."},
     {"lockstep_local_cert_failures_total", "counter", "wsrep_local_cert_failures", NUMBER,
-     "Transactions of this node that lost against another one: error 1213."},
+     "Local transactions that failed certification (error 1213)."},
     {"lockstep_local_bf_aborts_total", "counter", "wsrep_local_bf_aborts", NUMBER,
-     "Transactions of this node that gave way to an applied write-set."},
+     "Local transactions BF-aborted by an applier."},
     {"lockstep_local_replays_total", "counter", "wsrep_local_replays", NUMBER,
-     "Transactions of this node that were aborted and applied again."},
+     "Local transactions replayed after a BF abort."},
     {"lockstep_causal_reads_total", "counter", "wsrep_causal_reads", NUMBER,
-     "Reads that waited for the group (wsrep_sync_wait)."},
+     "Causal reads (wsrep_sync_wait)."},
     {"lockstep_apply_waits_total", "counter", "wsrep_apply_waits", NUMBER,
-     "Times an applier waited for another one."},
+     "Times an applier waited for another applier."},
 
     {"lockstep_send_queue", "gauge", "wsrep_local_send_queue", NUMBER,
-     "Own write-sets that wait to be sent."},
+     "Write-sets in the send queue."},
     {"lockstep_send_queue_avg", "gauge", "wsrep_local_send_queue_avg", NUMBER,
-     "Own write-sets that wait to be sent, mean since FLUSH STATUS."},
+     "Mean length of the send queue since FLUSH STATUS."},
     {"lockstep_receive_queue", "gauge", "wsrep_local_recv_queue", NUMBER,
-     "Write-sets that wait to be applied."},
+     "Write-sets in the receive queue, waiting to be applied."},
     {"lockstep_receive_queue_max", "gauge", "wsrep_local_recv_queue_max", NUMBER,
-     "Write-sets that wait to be applied, most since FLUSH STATUS."},
+     "Greatest length of the receive queue since FLUSH STATUS."},
     {"lockstep_receive_queue_avg", "gauge", "wsrep_local_recv_queue_avg", NUMBER,
-     "Write-sets that wait to be applied, mean since FLUSH STATUS."},
+     "Mean length of the receive queue since FLUSH STATUS."},
 
     {"lockstep_flow_control_paused_seconds_total", "counter", "wsrep_flow_control_paused_ns",
-     NANOSECONDS, "Time in which new write-sets waited for a slow member."},
+     NANOSECONDS, "Time for which flow control paused replication."},
     {"lockstep_flow_control_paused_ratio", "gauge", "wsrep_flow_control_paused", NUMBER,
-     "Share of that in the time since FLUSH STATUS."},
+     "Fraction of the time since FLUSH STATUS for which flow control paused replication."},
     {"lockstep_flow_control_sent_total", "counter", "wsrep_flow_control_sent", NUMBER,
-     "Pauses that this node asked for."},
+     "Flow control pauses that this node triggered."},
     {"lockstep_flow_control_received_total", "counter", "wsrep_flow_control_recv", NUMBER,
-     "Pauses that members asked for."},
+     "Flow control pauses that any node triggered."},
     {"lockstep_flow_control_active", "gauge", "wsrep_flow_control_active", ON_OFF,
-     "1: new write-sets wait now."},
+     "1 while flow control pauses replication."},
     {"lockstep_flow_control_requested", "gauge", "wsrep_flow_control_requested", ON_OFF,
-     "1: this node asks for a pause now."},
+     "1 while this node triggers flow control."},
     {"lockstep_flow_control_left", "gauge", "lockstep_flow_control_left", ON_OFF,
-     "1: this node is too slow and lets the others go on without it."},
+     "1 while this node applies too slowly and no longer triggers flow control (fc.time_limit)."},
 
     {"lockstep_cert_index_keys", "gauge", "wsrep_cert_index_size", NUMBER,
      "Keys in the certification index."},
     {"lockstep_cert_interval", "gauge", "wsrep_cert_interval", NUMBER,
-     "Mean number of write-sets ordered between the sending and the ordering of one."},
+     "Mean number of write-sets ordered while a write-set was in flight."},
     {"lockstep_cert_deps_distance", "gauge", "wsrep_cert_deps_distance", NUMBER,
      "Mean number of write-sets that could be applied in parallel."},
     {"lockstep_apply_out_of_order_ratio", "gauge", "wsrep_apply_oooe", NUMBER,
-     "Share of write-sets whose applying began out of order."},
+     "Fraction of write-sets that started to apply out of order."},
     {"lockstep_apply_window", "gauge", "wsrep_apply_window", NUMBER,
-     "Mean number of write-sets that are applied at once."},
+     "Mean number of write-sets being applied concurrently."},
     {"lockstep_commit_window", "gauge", "wsrep_commit_window", NUMBER,
-     "Mean number of write-sets that are committed at once."},
+     "Mean number of write-sets being committed concurrently."},
     {"lockstep_open_transactions", "gauge", "wsrep_open_transactions", NUMBER,
-     "Transactions that have written and not ended."},
+     "Open local transactions that have written."},
     {"lockstep_open_connections", "gauge", "wsrep_open_connections", NUMBER,
-     "Connections with a statement in total order."},
+     "Connections that are running a TOI statement."},
 };
 
 static void head(FILE *f, const char *name, const char *type, const char *help)
@@ -223,10 +228,10 @@ static void put_members(FILE *f, const struct ls_health_sample *s)
     json_t *members = json_of(s, "lockstep_member_table");
 
     member_series(f, members, "lockstep_member_state", "state",
-                  "State of each member, numbers as lockstep_local_state.");
-    member_series(f, members, "lockstep_member_votes", "votes", "1: the member votes.");
+                  "State of each node, numbered as in lockstep_local_state.");
+    member_series(f, members, "lockstep_member_votes", "votes", "1 if the node counts for quorum.");
     member_series(f, members, "lockstep_member_lag_write_sets", "lag",
-                  "Write-sets that each member has not applied yet; told by the leader only.");
+                  "Write-sets that each node has not applied yet; only the leader reports it.");
     json_decref(members);
 }
 
@@ -239,7 +244,7 @@ static void put_flow_culprit(FILE *f, const struct ls_health_sample *s)
 
     if (json_object_size(culprits) > 0) {
         head(f, "lockstep_flow_control_asked_seconds_total", "counter",
-             "Time in which each member had this one wait.");
+             "Time for which flow control paused this node, by the node that triggered it.");
     }
     json_object_foreach(culprits, name, seconds)
     {
@@ -261,7 +266,7 @@ static void put_conflicts(FILE *f, const struct ls_health_sample *s)
 
     if (json_object_size(tables) > 0) {
         head(f, "lockstep_conflicts_total", "counter",
-             "Write-sets that lost in certification, by the table of the key.");
+             "Write-sets that failed certification, by the table of the conflicting key.");
     }
     json_object_foreach(tables, name, n)
     {
@@ -304,10 +309,9 @@ static void put_transfer(FILE *f, const struct ls_health_sample *s)
     const json_t *done = json_object_get(t, "done"), *total = json_object_get(t, "total");
 
     if (json_is_number(done) && json_is_number(total)) {
-        head(f, "lockstep_transfer_done", "gauge",
-             "Of the state transfer under way, write-sets that have come.");
+        head(f, "lockstep_transfer_done", "gauge", "Write-sets applied so far in the running IST.");
         fprintf(f, "lockstep_transfer_done %.0f\n", json_number_value(done));
-        head(f, "lockstep_transfer_total", "gauge", "And how many there are to come in all.");
+        head(f, "lockstep_transfer_total", "gauge", "Write-sets expected in the running IST.");
         fprintf(f, "lockstep_transfer_total %.0f\n", json_number_value(total));
     }
     json_decref(t);
@@ -322,7 +326,8 @@ static void put_info(FILE *f, const struct ls_health_sample *s)
     };
     bool first = true;
 
-    head(f, "lockstep_info", "gauge", "Names; the value is always 1.");
+    head(f, "lockstep_info", "gauge",
+         "Identity of the node and the cluster in labels; the value is always 1.");
     fputs("lockstep_info{", f);
     for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
         const char *value = ls_health_sample_find(s, labels[i][1]);
@@ -346,16 +351,18 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         *body = NULL;
         return;
     }
-    flag(f, "lockstep_server_answers", v->answers, "1: the server answered in time.");
-    flag(f, "lockstep_up", v->up, "1: a load balancer may send traffic here.");
-    flag(f, "lockstep_writer", v->writer, "1: the writer of a group with a single one.");
-    flag(f, "lockstep_replica", v->replica, "1: a load balancer may send reads here.");
-    flag(f, "lockstep_donor", v->donor, "1: gives its state to another, or is desynced.");
-    flag(f, "lockstep_disabled", disabled, "1: taken out of rotation by hand.");
+    flag(f, "lockstep_server_answers", v->answers, "1 if the server answered within the timeout.");
+    flag(f, "lockstep_up", v->up, "1 if a load balancer may send traffic to this node.");
+    flag(f, "lockstep_writer", v->writer,
+         "1 if this node is the writer for single-writer routing.");
+    flag(f, "lockstep_replica", v->replica, "1 if a load balancer may send reads to this node.");
+    flag(f, "lockstep_donor", v->donor, "1 if the node is a donor or is desynced.");
+    flag(f, "lockstep_disabled", disabled,
+         "1 if the disabled-file has taken the node out of rotation.");
     /* also without an answer: who watches for a cluster without one must not be left without data
      */
     flag(f, "lockstep_primary", v->answers && status != NULL && strcmp(status, "Primary") == 0,
-         "1: in a primary component.");
+         "1 if the node is in a primary component.");
     if (v->answers) {
         put_info(f, s);
         for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -365,7 +372,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         put_flow_culprit(f, s);
         put_conflicts(f, s);
         put_histogram(f, s, "lockstep_commit_histogram", "lockstep_commit_order_seconds",
-                      "From the sending of an own write-set to its place in the order.");
+                      "Time from sending a local write-set until it is ordered.");
         put_transfer(f, s);
     }
     if (fclose(f) != 0) {

@@ -1,3 +1,4 @@
+/* Chooses the HTTP status of each route, and renders the text and JSON bodies. */
 #include "plugin/health/internal.h"
 #include "plugin/health/metrics.h"
 

@@ -1,6 +1,8 @@
+/* A reference-counted snapshot of a server's status variables. */
 #include "plugin/health/sample.h"
 
 #include "plugin/health/text.h"
+#include "wsrep/base/options.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -102,9 +104,16 @@ const char *ls_health_sample_find(const struct ls_health_sample *s, const char *
 bool ls_health_sample_is_on(const struct ls_health_sample *s, const char *name)
 {
     const char *value = ls_health_sample_find(s, name);
+    bool on = false;
 
-    return value != NULL && (strcasecmp(value, "ON") == 0 || strcmp(value, "1") == 0 ||
-                             strcasecmp(value, "YES") == 0 || strcasecmp(value, "TRUE") == 0);
+    if (value == NULL || value[0] == '\0') {
+        return false;
+    }
+    if (ls_option_parse_bool(value, &on)) {
+        return on;
+    }
+    /* MariaDB 12 has levels (NO_LOCK, NO_LOCK_NO_ADMIN), and each of them refuses writes. */
+    return strcmp(name, "read_only") == 0;
 }
 
 int64_t ls_health_sample_number(const struct ls_health_sample *s, const char *name, int64_t other)

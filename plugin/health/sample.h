@@ -25,7 +25,8 @@ const char *ls_health_sample_failure(const struct ls_health_sample *s); /* NULL:
 
 /* NULL when there is none. */
 const char *ls_health_sample_find(const struct ls_health_sample *s, const char *name);
-/* True: it is there and says so. ON, 1, YES, TRUE in any case. */
+/* True: it is there and says so. ON, 1, YES, TRUE in any case; for read_only, every level
+ * but OFF. */
 bool ls_health_sample_is_on(const struct ls_health_sample *s, const char *name);
 /* A whole number, or other when there is none. */
 int64_t ls_health_sample_number(const struct ls_health_sample *s, const char *name, int64_t other);

@@ -1,3 +1,4 @@
+/* Runs one status query at a time and shares its result among all waiting checks. */
 #include "plugin/health/sampler.h"
 
 #include "wsrep/base/assert.h"
@@ -140,7 +141,7 @@ enum ls_rc ls_health_sampler_start(const struct ls_health_source *source, int64_
     *out = NULL;
     if (s == NULL || (s->none = ls_health_sample_create()) == NULL) {
         free(s);
-        return ls_error_set(err, LS_E_NOMEM, "no memory for the health endpoint");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     snprintf(text, sizeof(text), "the server has not answered within %.1f s",
              (double)timeout_us / 1e6);
@@ -154,7 +155,8 @@ enum ls_rc ls_health_sampler_start(const struct ls_health_source *source, int64_
     if (!ls_thread_start(&s->asking, "ls-health-ask", asking_thread, s)) {
         ls_health_sample_unref(s->none);
         free(s);
-        return ls_error_set(err, LS_E_NOMEM, "the system has no thread to give");
+        return ls_error_set(err, LS_E_NOMEM,
+                            "cannot create a thread: check the limits on processes and memory");
     }
     bool started = ls_thread_start(&s->watch, "ls-health-watch", watch_thread, s);
     LS_ASSERT(started);

@@ -1,15 +1,19 @@
+/* Takes the samples of lockstep-health from the server by SQL, over one connection that it keeps.
+ */
 #include "plugin/health/sql_source.h"
 
+#include "plugin/health/password.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
 
+#include <errmsg.h>
 #include <mysql.h>
+#include <mysqld_error.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PASSWORD_MAX 1024
 #define DEFAULT_PORT 3306
 
 /* Not GLOBAL: the provider's variables are the same, and nothing is added up over all connections.
@@ -29,6 +33,7 @@ struct ls_sql_source {
     const struct ls_health_command *command;
     struct ls_address server; /* with a host */
     MYSQL *mysql;             /* NULL: not connected */
+    bool tidy_password;       /* which reading of the password file worked last */
     char told[560];           /* the trouble that is in the log already */
 };
 
@@ -40,22 +45,25 @@ enum ls_rc ls_sql_source_create(const struct ls_health_command *c, struct ls_sql
 
     *out = NULL;
     if (s == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a connection");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory");
     }
     s->command = c;
     if (c->host != NULL) {
         rc = ls_address_parse(c->host, DEFAULT_PORT, &s->server, err);
     }
     if (rc == LS_OK && c->password_file != NULL && !ls_file_exists(c->password_file)) {
-        rc = ls_error_set(err, LS_E_NOTFOUND, "there is no password file '%.200s'",
+        rc = ls_error_set(err, LS_E_NOTFOUND,
+                          "the password file '%.200s' does not exist: create it, or remove the "
+                          "option password-file",
                           c->password_file);
     }
     if (rc == LS_OK && c->password_file != NULL && ls_file_is_public(c->password_file)) {
-        ls_warn("every user of this machine can read the password file '%.200s': chmod o= it",
+        ls_warn("Every user of this machine can read the password file '%.200s'. Restrict it with "
+                "chmod o=",
                 c->password_file);
     }
     if (rc == LS_OK && mysql_library_init(0, NULL, NULL) != 0) {
-        rc = ls_error_set(err, LS_E_NOMEM, "the client library did not start");
+        rc = ls_error_set(err, LS_E_NOMEM, "cannot initialize the MariaDB client library");
     }
     if (rc != LS_OK) {
         free(s);
@@ -81,52 +89,80 @@ void ls_sql_source_destroy(struct ls_sql_source *s)
     }
 }
 
-/* The first line; false when the file cannot be read. */
-static bool read_password(const char *path, char out[PASSWORD_MAX], char *why, size_t why_size)
+/* Connector/C 3.4 by default refuses a server without TLS or with an expired certificate, even over
+ * the socket. That protects nothing on this machine, and would take every node out of rotation at
+ * once. So a local connection uses TLS if the server offers it (the account may require it) and
+ * checks no certificate. A remote one keeps the default of the library. */
+static void choose_tls(const struct ls_sql_source *s)
 {
-    struct ls_error err = {0};
-    char *text;
-    size_t size;
+    bool local = s->command->host == NULL || ls_address_is_loopback(s->server.host);
+    my_bool verifies = 0, off = 0, use_tls = s->command->skip_tls ? 0 : 1;
 
-    if (ls_file_read_small(path, PASSWORD_MAX - 1, &text, &size, &err) != LS_OK) {
-        snprintf(why, why_size, "the password file: %.500s", err.text);
-        return false;
+    mysql_get_option(s->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
+    if (s->command->skip_tls || (verifies && local)) {
+        mysql_options(s->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &off);
+        mysql_options(s->mysql, MYSQL_OPT_SSL_ENFORCE, &use_tls);
     }
-    snprintf(out, PASSWORD_MAX, "%.*s", (int)strcspn(text, "\r\n"), text);
-    memset(text, 0, size);
-    free(text);
-    return true;
 }
 
-static bool connect_server(struct ls_sql_source *s, char *why, size_t why_size)
+/* Returns 0, or the error number of the client library with the reason in why. */
+static unsigned log_in(struct ls_sql_source *s, const char *password, char *why, size_t why_size)
 {
     const struct ls_health_command *c = s->command;
-    unsigned seconds = (unsigned)((c->health.timeout_us + 999999) / 1000000);
-    char password[PASSWORD_MAX] = "";
-    bool ok;
+    unsigned seconds = (unsigned)((c->health.timeout_us + 999999) / 1000000), error;
 
-    if (c->password_file != NULL && !read_password(c->password_file, password, why, why_size)) {
-        return false;
-    }
     s->mysql = mysql_init(NULL);
     if (s->mysql == NULL) {
-        snprintf(why, why_size, "no memory for a connection");
-        return false;
+        snprintf(why, why_size, "out of memory for a connection to the server");
+        return CR_OUT_OF_MEMORY;
     }
     mysql_options(s->mysql, MYSQL_OPT_CONNECT_TIMEOUT, &seconds);
     mysql_options(s->mysql, MYSQL_OPT_READ_TIMEOUT, &seconds);
     mysql_options(s->mysql, MYSQL_OPT_WRITE_TIMEOUT, &seconds);
     mysql_options(s->mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     mysql_options(s->mysql, MYSQL_INIT_COMMAND, dirty_reads);
-    ok = mysql_real_connect(s->mysql, c->host != NULL ? s->server.host : NULL, c->user, password,
-                            NULL, s->server.port, c->host != NULL ? NULL : c->socket,
-                            CLIENT_MULTI_STATEMENTS) != NULL;
-    memset(password, 0, sizeof(password));
-    if (!ok) {
-        snprintf(why, why_size, "no connection to the server: %s", mysql_error(s->mysql));
-        disconnect_server(s);
+    choose_tls(s);
+    if (mysql_real_connect(s->mysql, c->host != NULL ? s->server.host : NULL, c->user, password,
+                           NULL, s->server.port, c->host != NULL ? NULL : c->socket,
+                           CLIENT_MULTI_STATEMENTS) != NULL) {
+        return 0;
     }
-    return ok;
+    error = mysql_errno(s->mysql);
+    snprintf(why, why_size, "cannot connect to the server: %s%s", mysql_error(s->mysql),
+             error == CR_SSL_CONNECTION_ERROR  ? ". Fix TLS on the server, or set skip-tls"
+             : error == ER_ACCESS_DENIED_ERROR ? ". Check the options user and password-file"
+                                               : "");
+    disconnect_server(s);
+    return error != 0 ? error : CR_UNKNOWN_ERROR;
+}
+
+/* The reading of the password that worked last is tried first, since the server logs and counts
+ * each failed login. */
+static bool connect_server(struct ls_sql_source *s, char *why, size_t why_size)
+{
+    const char *path = s->command->password_file;
+    struct ls_health_password password = {.exact = ""};
+    struct ls_error err = {0};
+    unsigned error;
+
+    if (path != NULL && ls_health_password_read(path, &password, &err) != LS_OK) {
+        snprintf(why, why_size, "%s", err.text);
+        return false;
+    }
+    error = log_in(s, s->tidy_password ? password.tidy : password.exact, why, why_size);
+    if (error == ER_ACCESS_DENIED_ERROR && strcmp(password.exact, password.tidy) != 0) {
+        error = log_in(s, s->tidy_password ? password.exact : password.tidy, why, why_size);
+        if (error == 0) {
+            s->tidy_password = !s->tidy_password;
+        }
+        if (error == 0 && s->tidy_password) {
+            ls_warn("The password in '%.200s' has blanks, blank lines or quotes around it. Logged "
+                    "in without them; remove them from the file",
+                    path);
+        }
+    }
+    explicit_bzero(&password, sizeof(password));
+    return error == 0;
 }
 
 static void add(struct ls_health_sample *out, const char *name, const char *value)
@@ -179,7 +215,7 @@ static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char
     if (mysql_errno(s->mysql) == 0) {
         return true;
     }
-    snprintf(why, why_size, "the server does not answer: %s", mysql_error(s->mysql));
+    snprintf(why, why_size, "the status query failed: %s", mysql_error(s->mysql));
     disconnect_server(s);
     return false;
 }
@@ -197,13 +233,11 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
     if (!ok) {
         ls_health_sample_fail(out, why);
     }
-    if (strcmp(why, s->told) != 0 && (!ok || s->told[0] != '\0')) {
-        if (ok) {
-            ls_info("the server answers again");
-            s->told[0] = '\0';
-        } else {
-            ls_warn("%s", why);
-            strcpy(s->told, why);
-        }
+    if (ok && s->told[0] != '\0') {
+        ls_info("The server answers again");
+        s->told[0] = '\0';
+    } else if (!ok && strcmp(why, s->told) != 0) {
+        ls_warn("Reporting the node as down: %s", why);
+        strcpy(s->told, why);
     }
 }

@@ -1,3 +1,4 @@
+/* Makes text from the server safe for JSON, metrics and HTTP bodies. */
 #include "plugin/health/text.h"
 
 #include <stddef.h>

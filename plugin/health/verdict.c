@@ -1,3 +1,4 @@
+/* Decides from a sample whether a node is up, the writer or a replica, and gives the reasons. */
 #include "plugin/health/verdict.h"
 
 #include "plugin/health/sampler.h"
@@ -79,37 +80,39 @@ static bool takes_part(const struct ls_health_sample *s, const struct ls_health_
     bool ok = true;
 
     if (state < 0) {
-        reason(v, "this server has no wsrep provider");
+        reason(v, "the server has no wsrep provider: check wsrep_provider and wsrep_on");
         return false;
     }
     if (strcmp(status, "Primary") != 0) {
         const char *waiting = stuck_or(s, text(s, "lockstep_waiting_for"));
-        reason(v, "the component is %s: no majority of the cluster is seen%s%s", status,
+        reason(v, "the node has no quorum (wsrep_cluster_status is %s)%s%s", status,
                waiting[0] != '\0' ? "; " : "", waiting);
         ok = false;
     } else if (text(s, "lockstep_majority_heard")[0] != '\0' &&
                !ls_health_sample_is_on(s, "lockstep_majority_heard")) {
-        reason(v, "no majority of the cluster is heard: %s", stuck_or(s, "writes wait"));
+        reason(v, "the node gets no answer from a quorum of the cluster: %s",
+               stuck_or(s, "writes are blocked"));
         ok = false;
     }
     v->donor = state == STATE_DONOR;
     if (v->donor) {
-        reason(v, "it gives its state to another server, or was desynced (wsrep_desync)");
+        reason(v, "the node is a donor, or is desynced (wsrep_desync)");
         ok = ok && find_able(s, policy).donors;
     } else if (ls_health_sample_is_on(s, "lockstep_flow_control_left")) {
         struct ls_health_policy strict = {0};
-        reason(v, "it is too slow, has left flow control and is catching up");
+        reason(v, "the node applies too slowly: it no longer triggers flow control (fc.time_limit) "
+                  "and is catching up");
         ok = ok &&
              find_able(s, &strict).donors; /* nobody is synced, and the group shows it as one */
     } else if (state != STATE_SYNCED) {
-        reason(v, "its state is %s, not Synced", text(s, "wsrep_local_state_comment"));
+        reason(v, "the node is %s, not Synced", text(s, "wsrep_local_state_comment"));
         ok = false;
     }
     int64_t behind_s = ls_health_sample_number(s, "lockstep_behind_seconds", 0);
     if (behind_s >= BEHIND_S) {
         reason(v,
-               "what the others committed %" PRId64 " s ago has not come here yet: its link or the "
-               "disk of its write-set log is too slow",
+               "the node has not yet received write-sets that the cluster committed %" PRId64
+               " s ago: check its network link and the disk of its write-set log",
                behind_s);
         ok = false;
     }
@@ -128,16 +131,18 @@ static bool serves(const struct ls_health_sample *s, const struct ls_health_poli
     bool ok = true;
 
     if (reject[0] != '\0' && strcmp(reject, "NONE") != 0) {
-        reason(v, "it rejects queries (wsrep_reject_queries is %s)", reject);
+        reason(v, "the node rejects queries (wsrep_reject_queries is %s)", reject);
         ok = false;
     }
     if (v->donor && ls_health_sample_is_on(s, "wsrep_sst_donor_rejects_queries")) {
-        reason(v, "as a donor it rejects queries (wsrep_sst_donor_rejects_queries)");
+        reason(v, "the node rejects queries while it is a donor (wsrep_sst_donor_rejects_queries)");
         ok = false;
     }
     if (policy->max_lag > 0 && queue > policy->max_lag) {
-        reason(v, "%" PRId64 " write-sets wait to be applied, more than %" PRId64, queue,
-               policy->max_lag);
+        reason(v,
+               "%" PRId64 " write-sets wait in the receive queue, more than the limit of %" PRId64
+               " (max-lag)",
+               queue, policy->max_lag);
         ok = false;
     }
     return ok;
@@ -149,15 +154,14 @@ static void note_more(const struct ls_health_sample *s, struct ls_health_verdict
     const char *by = text(s, "lockstep_flow_control_by");
 
     if (by[0] != '\0') {
-        reason(v, "writes wait: %s", by);
+        reason(v, "flow control pauses writes: %s", by);
     }
     if (ls_health_sample_is_on(s, "lockstep_other_component")) {
-        reason(v,
-               "another primary component has the name of this cluster: what one of the two writes "
-               "will be given up, see the error log");
+        reason(v, "split brain: another primary component has the same cluster name. The writes of "
+                  "one of the two will be lost; see the error log");
     }
     if (ls_health_sample_is_on(s, "lockstep_log_disk_full")) {
-        reason(v, "the disk of its write-set log is nearly full");
+        reason(v, "the disk of the write-set log is nearly full: free some space");
     }
 }
 
@@ -169,7 +173,8 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
 
     memset(out, 0, offsetof(struct ls_health_verdict, reasons));
     if (disabled) {
-        reason(out, "taken out of rotation by hand: the file for that is there");
+        reason(out, "the node is disabled by the operator: remove the disabled-file to put it back "
+                    "into rotation");
     }
     if (failure != NULL) {
         reason(out, "%s", failure);
@@ -186,7 +191,7 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     bool late = ls_health_sample_is_on(s, LS_HEALTH_LATE);
     if (leads && late) {
         reason(out,
-               "the server took more than %d ms to answer: another one may be the writer by now",
+               "the server took more than %d ms to answer: another node may be the writer by now",
                LS_HEALTH_FRESH_US / 1000);
     }
     note_more(s, out);

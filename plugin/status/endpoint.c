@@ -1,12 +1,22 @@
+/* Runs the health endpoint inside the server, with samples read from memory instead of SQL. */
 #include "plugin/status/endpoint.h"
 
 #include "plugin/status/provider.h"
 
 #include <dlfcn.h>
+#include <mysql_version.h>
 #include <stdio.h>
 #include <string.h>
 
 #define CONNECTIONS 256
+
+/* MariaDB 12 made read_only an enumeration. The plugin loads only into the series of its headers.
+ */
+#if MYSQL_VERSION_ID >= 120000
+typedef unsigned long read_only_value;
+#else
+typedef char read_only_value;
+#endif
 
 static struct ls_health *health;
 
@@ -21,15 +31,18 @@ static void add_variable(void *ctx, const char *name, const char *value)
 /* Variables of the server itself; a server that does not export one of them is asked less. */
 static void add_server(struct ls_health_sample *out)
 {
-    static const char *const flags[] = {"read_only", "wsrep_sst_donor_rejects_queries",
-                                        "wsrep_connected"};
+    static const char *const flags[] = {"wsrep_sst_donor_rejects_queries", "wsrep_connected"};
     static const char *const counts[] = {"wsrep_cluster_conf_id", "wsrep_local_bf_aborts"};
     static const char *const rejects[] = {"NONE", "ALL", "ALL_KILL"}; /* the variable's values */
     const unsigned long *reject = dlsym(RTLD_DEFAULT, "wsrep_reject_queries");
     void *symbol = dlsym(RTLD_DEFAULT, "_Z15wsrep_ready_getv"); /* wsrep_ready_get() */
     char (*ready)(void) = NULL;
+    const read_only_value *read_only = dlsym(RTLD_DEFAULT, "read_only");
     char text[24];
 
+    if (read_only != NULL) {
+        ls_health_sample_add(out, "read_only", *read_only != 0 ? "ON" : "OFF");
+    }
     for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
         const char *flag = dlsym(RTLD_DEFAULT, flags[i]);
 
@@ -86,7 +99,9 @@ static void ask(void *ctx, struct ls_health_sample *out)
 
     (void)ctx;
     if (status_read(&status) != 0 || status_each_variable(add_variable, out) != 0) {
-        ls_health_sample_fail(out, "this server has not loaded Lockstep's provider");
+        ls_health_sample_fail(
+            out,
+            "the server has not loaded the Lockstep provider: check wsrep_provider and wsrep_on");
         return;
     }
     for (size_t i = 0; i < status.count; i++) {
@@ -117,7 +132,8 @@ int endpoint_start(const struct endpoint_options *o, char *why, size_t why_size)
         return 0;
     }
     if (o->port == o->agent_port) {
-        snprintf(why, why_size, "its port and its agent port are the same");
+        snprintf(why, why_size,
+                 "lockstep_health_port and lockstep_health_agent_port are the same: change one");
         return 1;
     }
     if (ls_health_start(&options, &source, &health, &err) != LS_OK) {

@@ -1,3 +1,4 @@
+/* Finds the provider that the server has loaded, and reads its status. */
 #include "plugin/status/provider.h"
 
 #include <dlfcn.h>

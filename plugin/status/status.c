@@ -49,29 +49,33 @@ static struct endpoint_options endpoint;
 
 static char *health_listen, *health_disabled_file;
 static MYSQL_SYSVAR_UINT(health_port, endpoint.port, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-                         "Port of the health endpoint (HTTP); 0: none", NULL, NULL, 0, 0, 65535, 1);
+                         "HTTP port of the health endpoint; 0 turns the endpoint off", NULL, NULL,
+                         0, 0, 65535, 1);
 static MYSQL_SYSVAR_UINT(health_agent_port, endpoint.agent_port,
                          PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-                         "Port of HAProxy's agent-check; 0: none", NULL, NULL, 0, 0, 65535, 1);
+                         "Port for HAProxy's agent-check; 0 turns it off", NULL, NULL, 0, 0, 65535,
+                         1);
 static MYSQL_SYSVAR_STR(health_listen, health_listen, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-                        "Address that the health endpoint listens on; all", NULL, NULL, "");
-static MYSQL_SYSVAR_STR(
-    health_disabled_file, health_disabled_file, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-    "While this file is there the health endpoint says that this server is down", NULL, NULL,
-    LS_DISABLED_FILE);
-static MYSQL_SYSVAR_DOUBLE(health_timeout, endpoint.timeout_s,
-                           PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-                           "Seconds after which no answer means down", NULL, NULL, 1, 0.1, 60, 0);
+                        "Address that the health endpoint listens on; empty for all", NULL, NULL,
+                        "");
+static MYSQL_SYSVAR_STR(health_disabled_file, health_disabled_file,
+                        PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
+                        "Report the node as down while this file exists", NULL, NULL,
+                        LS_DISABLED_FILE);
+static MYSQL_SYSVAR_DOUBLE(
+    health_timeout, endpoint.timeout_s, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
+    "Report the node as down if its status takes longer than this many seconds", NULL, NULL, 1, 0.1,
+    60, 0);
 static MYSQL_SYSVAR_INT(health_available_when_donor, endpoint.available_when_donor,
                         PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
-                        "1: a donor, or a desynced node, is up", NULL, NULL, 0, 0, 1, 1);
+                        "1 reports a donor or desynced node as up", NULL, NULL, 0, 0, 1, 1);
 static MYSQL_SYSVAR_INT(health_available_when_read_only, endpoint.available_when_read_only,
                         PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
-                        "1: a server with read_only is up", NULL, NULL, 0, 0, 1, 1);
+                        "1 reports a node with read_only as up", NULL, NULL, 0, 0, 1, 1);
 static MYSQL_SYSVAR_ULONGLONG(
     health_max_lag, endpoint.max_lag, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
-    "With more write-sets in the receive queue this server is down; 0: any", NULL, NULL, 0, 0,
-    INT64_MAX, 1);
+    "Report the node as down with more write-sets than this in the receive queue; 0 for no limit",
+    NULL, NULL, 0, 0, INT64_MAX, 1);
 
 static struct st_mysql_sys_var *settings[] = {
     MYSQL_SYSVAR(health_port),
@@ -95,8 +99,10 @@ static int start(void *unused)
     if (endpoint_start(&endpoint, why, sizeof(why)) == 0) {
         return 0;
     }
-    my_printf_error(ER_UNKNOWN_ERROR, "lockstep_status: the health endpoint does not start: %s",
-                    ME_ERROR_LOG, why);
+    my_printf_error(
+        ER_UNKNOWN_ERROR,
+        "lockstep_status: cannot start the health endpoint, so the plugin is not loaded: %s",
+        ME_ERROR_LOG, why);
     return 1;
 }
 

@@ -28,15 +28,15 @@ expect "no address" says 1 "give --address" -g x
 expect "an unknown option" says 1 "unrecognized option" --nonsense
 expect "an option without its value" says 1 "requires an argument" -a
 expect "an address that is none" says 1 "does not begin with gcomm://" -a http://x -g x
-expect "an address of nobody" says 1 "cannot found one" -a gcomm:// -g x
+expect "an address of nobody" says 1 "cannot bootstrap a cluster" -a gcomm:// -g x
 expect "a port that is none" says 1 "port" -a gcomm://127.0.0.1:99999 -g x
-expect "two addresses" says 1 "is too much" -a gcomm://a gcomm://b
-expect "too long a name" says 1 "name must have 1 to 31 bytes" -a "$url" -n "$(printf '%040d' 1)"
+expect "two addresses" says 1 "is already given" -a gcomm://a gcomm://b
+expect "too long a cluster name" says 1 "group must have 1 to 255 bytes" -a "$url" -g "$(printf '%0300d' 1)"
 expect "an option of the provider that is none" says 1 "no option 'gcs.nonsense'" -a "$url" -g x -w "$(arbitrator_state 3)" -o "gcs.nonsense=1"
 expect "a value that is none" says 1 "evs.suspect_timeout" -a "$url" -g x -w "$(arbitrator_state 3)" -o "evs.suspect_timeout=soon"
 expect "a directory that cannot be written to" says 1 "give it a directory with --workdir" -a "$url" -g x -w /proc/nowhere
-expect "a directory that is a file" says 1 "is no directory" -a "$url" -g x -w "$garbd"
-expect "a log file that cannot be" says 1 "log file '/nowhere/log' cannot be opened" -a "$url" -g x -l /nowhere/log
+expect "a directory that is a file" says 1 "is not a directory" -a "$url" -g x -w "$garbd"
+expect "a log file that cannot be" says 1 "cannot open the log file '/nowhere/log'" -a "$url" -g x -l /nowhere/log
 expect "a config file that is missing" says 1 "configuration file: .*nowhere" -c /nowhere
 printf 'group = x\nnonsense\n' >"$LS_WORK/bad1"
 printf 'colour = red\n' >"$LS_WORK/bad2"
@@ -46,7 +46,7 @@ chmod a+r "$LS_WORK"/bad?
 expect "a line of it that is none" says 1 'line 2: .nonsense. is not "option = value"' -c "$LS_WORK/bad1"
 expect "an option of it that is none" says 1 "line 1: there is no option 'colour'" -c "$LS_WORK/bad2"
 expect "a flag of it that is none" says 1 "give yes or no" -c "$LS_WORK/bad3"
-expect "a file that is no text" says 1 "bad4|no text file|larger|more than" -c "$LS_WORK/bad4"
+expect "a file that is no text" says 1 "bad4|not a text file|larger|more than" -c "$LS_WORK/bad4"
 expect "a port that is taken" says 1 "4567|in use|$(node_group_port 1)" -a "$url" -g "$CLUSTER" -w "$(arbitrator_state 3)" -o "gmcast.listen_addr=tcp://127.0.0.1:$(node_group_port 1)"
 expect "another cluster's name, in its log" says 1 "no primary component within 2 s" -a "$url" -g other -w "$(arbitrator_state 3)" -o "$own;pc.wait_prim_timeout=PT2S"
 expect "nobody there" says 1 "no primary component within 1 s" -a "gcomm://127.0.0.1:$(node_group_port 5)" -g other -w "$(arbitrator_state 3)" -o "$own;pc.wait_prim_timeout=PT1S"
@@ -72,7 +72,7 @@ expect "with a connection of its own" grep -q . <(ss -Htnp state established 2>/
 expect "a second one in its directory is refused" says 1 "in use|another|runs" -a "$url" -g "$CLUSTER" -w "$(arbitrator_state 3)" -o "gmcast.listen_addr=tcp://127.0.0.1:$(node_group_port 4)"
 must mv "$(node_log 3)" "$(node_log 3).1"
 kill -HUP "$(node_pid 3)"
-expect "HUP opens the log anew" wait_until 10 log_says 3 "read again"
+expect "HUP opens the log anew" wait_until 10 log_says 3 "Reopened the log file"
 kill -INT "$(node_pid 3)"
 expect "INT ends it" ends_within 10 3
 expect "having left" cluster_wait_size 2 1 2

@@ -82,7 +82,7 @@ rm "$sst/hold"
 must wait_until 30 test -e "$sst/over"
 kill -CONT "$(node_pid 2)"
 expect "one that fails without a majority is no success" backup_ends "1 over"
-expect "which is said" backup_says "nobody was told how|could not complete"
+expect "which is said" backup_says "ended while the donor was non-primary|could not complete"
 all_are_well
 
 backup_begin

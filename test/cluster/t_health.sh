@@ -96,7 +96,7 @@ for i in 1 2 3; do expect "node$i is back" within both_are $i / 200; done
 expect "one writer" within one_writer
 touch "$LS_WORK/disabled3"
 expect "taken out by hand" within both_are 3 / 503
-expect "says so" grep -q "by hand" <<<"$(health_get 3 /)"
+expect "says so" grep -q "disabled by the operator" <<<"$(health_get 3 /)"
 rm "$LS_WORK/disabled3"
 expect "it is back" within both_are 3 / 200
 
@@ -225,20 +225,20 @@ says() {
 }
 printf 'port = 99999\n' >"$LS_WORK/bad1"
 printf 'nonsense = 1\n' >"$LS_WORK/bad2"
-expect "a port that is none" says "no number from 1 to 65535" --port 0
+expect "a port that is none" says "expected a number from 1 to 65535" --port 0
 expect "a time that is none" says "0.1 to 60" --timeout soon
 expect "a flag that is none" says "give yes or no" --available-when-donor=perhaps
-expect "a lag that is none" says "no number" --max-lag -1
+expect "a lag that is none" says "expected a number" --max-lag -1
 expect "an option that is none" says "unrecognized option" --nonsense
-expect "a word too much" says "is no option" word
+expect "a word too much" says "unexpected argument" word
 expect "a file that is missing" says "configuration file" --config /nowhere
 expect "a value in a file" says "bad1.*line 1: --port: '99999'" --config "$LS_WORK/bad1"
 expect "a name in a file" says "bad2.*line 1: there is no option 'nonsense'" --config "$LS_WORK/bad2"
 expect "socket and host" says "one of them" --socket /x --host y
 expect "one port for both" says "the same" --port 9300 --agent-port 9300
 expect "a host that is none" says "." --host 'a b:c'
-expect "a password file that is missing" says "no password file '/nowhere'" --password-file /nowhere
-expect "a log file that cannot be" says "cannot be opened" --log /nowhere/log
+expect "a password file that is missing" says "password file '/nowhere' does not exist" --password-file /nowhere
+expect "a log file that cannot be" says "cannot open the log file" --log /nowhere/log
 expect "a port that is taken" says "in use" --port "$(node_health_port 1)" --listen 127.0.0.1 --agent-port 0
 expect "an address that is not ours" says "Give an address" --port "$(port_of 5 4)" --listen 192.0.2.1
 expect "a password that is wrong is 503, and said" eval '

@@ -87,5 +87,5 @@ ARBITRATOR_OPTIONS=$(tls now)
 must arbitrator_launch 4
 expect "one with a certificate of ours is let in" cluster_wait_size 4 1 2 3
 kill -HUP "$(node_pid 4)"
-expect "and reads it again when told to" wait_until 10 log_says 4 "Read again: log file, certificates"
+expect "and reads it again when told to" wait_until 10 log_says 4 "Reopened the log file and reloaded the TLS certificates"
 expect "it stays a member" cluster_wait_size 4 1 2 3

@@ -44,7 +44,7 @@ print(f"{len(said)} {moves} {twice}")
 PY
 judged() { /usr/bin/python3 "$LS_WORK/judge.py" "$LS_WORK"/writer?; }
 is_writer() { [ -n "$(health_writer)" ]; }
-unheard() { health_get "$1" /health | grep -q 'majority of the cluster is heard' && health_is "$1" / 503; }
+unheard() { health_get "$1" /health | grep -q 'no answer from a quorum' && health_is "$1" / 503; }
 moved() { now=$(health_writer) && [ -n "$now" ] && [ "$now" != "$first" ]; }
 
 for fault in cut stop kill deaf disable desync cut long; do

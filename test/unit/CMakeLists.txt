@@ -18,6 +18,8 @@ ls_test(test_provider_options SOURCES options/test_provider_options.c LINK ls_op
 ls_test(test_address_forms SOURCES options/test_address_forms.c LINK ls_options PkgConfig::CMOCKA)
 ls_test(test_typed_options SOURCES options/test_typed_options.c LINK ls_options PkgConfig::CMOCKA)
 target_compile_definitions(test_typed_options PRIVATE GALERA_STARTS_WITH="${CMAKE_CURRENT_SOURCE_DIR}/options/galera_starts_with.txt")
+ls_test(test_arbitrator_command SOURCES options/test_arbitrator_command.c LINK ls_arbitrator PkgConfig::CMOCKA)
+add_test(NAME test_garb_defaults COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/options/test_garb_defaults.sh)
 ls_test(test_cluster_url SOURCES options/test_cluster_url.c LINK ls_options PkgConfig::CMOCKA)
 ls_test(test_cert_rules SOURCES certification/test_cert_rules.c certification/stream.c LINK ls_index PkgConfig::CMOCKA)
 ls_test(test_log SOURCES log/test_log.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)

@@ -38,5 +38,7 @@ bool ls_address_is_numeric(const char *host);
 void ls_address_machine(const char *host, char *out, size_t size);
 /* 0.0.0.0, ::, "" or "*". */
 bool ls_address_is_any(const char *host);
+/* "localhost" or a numeric loopback address; no name is resolved. */
+bool ls_address_is_loopback(const char *host);
 
 #endif

@@ -1,3 +1,4 @@
+/* Forks a daemon, and keeps its starter waiting until it is ready or has failed. */
 #include "wsrep/service/service.h"
 
 #include <errno.h>
@@ -34,7 +35,8 @@ enum ls_rc ls_service_background(const char *dir, struct ls_error *err)
     pid_t child;
 
     if (pipe2(fds, O_CLOEXEC) != 0 || (child = fork()) < 0) {
-        return ls_error_set(err, LS_E_IO, "cannot go to the background: %s", strerror(errno));
+        return ls_error_set(err, LS_E_IO, "cannot start the background process: %s",
+                            strerror(errno));
     }
     if (child > 0) {
         close(fds[1]);
@@ -48,7 +50,7 @@ enum ls_rc ls_service_background(const char *dir, struct ls_error *err)
     setsid();
     umask(027);
     if (chdir(dir) != 0) {
-        return ls_error_set(err, LS_E_IO, "cannot go to the directory '%.200s': %s", dir,
+        return ls_error_set(err, LS_E_IO, "cannot change to the directory '%.200s': %s", dir,
                             strerror(errno));
     }
     return LS_OK;

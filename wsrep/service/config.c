@@ -1,48 +1,33 @@
+/* Reads the "option = value" files of the arbitrator and the health daemon. */
 #include "wsrep/service/config.h"
 
+#include "wsrep/base/assert.h"
+#include "wsrep/base/options.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#define CONFIG_MAX (64 * 1024)
+#define CONFIG_MAX ((size_t)64 * 1024)
+#define OPTIONS_MAX 32
 
-static char *trimmed(char *s)
-{
-    size_t n;
+struct reader {
+    const struct ls_service_config *config;
+    unsigned line;
+    unsigned seen_at[OPTIONS_MAX]; /* line numbers, by the index of the option */
+};
 
-    while (isspace((unsigned char)*s)) {
-        s++;
-    }
-    for (n = strlen(s); n > 0 && isspace((unsigned char)s[n - 1]); n--) {
-    }
-    s[n] = '\0';
-    return s;
-}
-
-static char *unquoted(char *s)
-{
-    size_t n = strlen(s);
-
-    if (n >= 2 && (s[0] == '"' || s[0] == '\'') && s[n - 1] == s[0]) {
-        s[n - 1] = '\0';
-        s++;
-    }
-    return s;
-}
-
-/* A # begins a comment outside of quotes. */
+/* A # begins a comment outside of quotes. A quote that is never closed is an ordinary character. */
 static void cut_comment(char *line)
 {
-    char quote = '\0';
-
     for (char *p = line; *p != '\0'; p++) {
-        if (quote != '\0') {
-            quote = *p == quote ? '\0' : quote;
-        } else if (*p == '"' || *p == '\'') {
-            quote = *p;
+        char *closing = *p == '"' || *p == '\'' ? strchr(p + 1, *p) : NULL;
+
+        if (closing != NULL) {
+            p = closing;
         } else if (*p == '#') {
             *p = '\0';
             return;
@@ -50,42 +35,93 @@ static void cut_comment(char *line)
     }
 }
 
-static enum ls_rc take_line(char *line, ls_service_option take, void *ctx, struct ls_error *err)
+static bool is_name_of(const char *typed, const struct argp_option *option)
 {
+    const char *name = option->name;
+
+    typed += strncmp(typed, "--", 2) == 0 ? 2 : 0;
+    for (; *typed != '\0' && *name != '\0'; typed++, name++) {
+        if ((*typed == '_' ? '-' : tolower((unsigned char)*typed)) != *name) {
+            return false;
+        }
+    }
+    return *typed == *name;
+}
+
+/* NULL: there is none; then *nearest is a name to offer, or NULL. */
+static const struct argp_option *find_option(const struct ls_service_config *config,
+                                             const char *name, const char **nearest)
+{
+    *nearest = NULL;
+    for (const struct argp_option *o = config->options; o->name != NULL; o++) {
+        if (o->key <= CHAR_MAX && strchr(config->not_in_file, o->key) != NULL) {
+            continue;
+        }
+        if (is_name_of(name, o)) {
+            return o;
+        }
+        *nearest = ls_text_nearer(name, *nearest, o->name);
+    }
+    return NULL;
+}
+
+static bool may_stand_alone(const struct argp_option *option)
+{
+    return option != NULL && (option->arg == NULL || (option->flags & OPTION_ARG_OPTIONAL) != 0);
+}
+
+static enum ls_rc take_line(struct reader *r, char *line, struct ls_error *err)
+{
+    struct ls_service_setting setting = {.value = "yes", .line = r->line};
+    const char *nearest;
     char *equals;
+    size_t index;
 
     cut_comment(line);
-    line = trimmed(line);
-    if (*line == '\0') {
+    line = ls_text_trim(line);
+    if (line[0] == '\0' || line[0] == ';' || (line[0] == '[' && line[strlen(line) - 1] == ']')) {
         return LS_OK;
     }
     equals = strchr(line, '=');
-    if (equals == NULL) {
+    if (equals != NULL) {
+        *equals = '\0';
+        setting.value = ls_text_unquote(ls_text_trim(equals + 1));
+        line = ls_text_trim(line);
+    }
+    setting.option = find_option(r->config, line, &nearest);
+    if (equals == NULL && !may_stand_alone(setting.option)) {
         return ls_error_set(err, LS_E_INVAL, "'%.80s' is not \"option = value\"", line);
     }
-    *equals = '\0';
-    return take(ctx, trimmed(line), unquoted(trimmed(equals + 1)), err);
+    if (setting.option == NULL && nearest != NULL) {
+        return ls_error_set(err, LS_E_INVAL, "there is no option '%.80s'; did you mean '%s'?", line,
+                            nearest);
+    }
+    if (setting.option == NULL) {
+        return ls_error_set(err, LS_E_INVAL, "there is no option '%.80s' for this file; see --help",
+                            line);
+    }
+    index = (size_t)(setting.option - r->config->options);
+    LS_ASSERT(index < OPTIONS_MAX);
+    setting.earlier_line = r->seen_at[index];
+    r->seen_at[index] = r->line;
+    return r->config->take(r->config->ctx, &setting, err);
 }
 
-enum ls_rc ls_service_config_text(char *text, ls_service_option take, void *ctx,
+enum ls_rc ls_service_config_text(char *text, const struct ls_service_config *config,
                                   struct ls_error *err)
 {
-    unsigned number = 0;
+    struct reader r = {.config = config};
 
-    for (char *line = text, *next; line != NULL; line = next) {
-        next = strchr(line, '\n');
-        if (next != NULL) {
-            *next++ = '\0';
-        }
-        number++;
-        if (take_line(line, take, ctx, err) != LS_OK) {
-            return ls_error_wrap(err, LS_E_INVAL, "line %u", number);
+    for (char *line; (line = ls_text_next_line(&text)) != NULL;) {
+        r.line++;
+        if (take_line(&r, line, err) != LS_OK) {
+            return ls_error_wrap(err, LS_E_INVAL, "line %u", r.line);
         }
     }
     return LS_OK;
 }
 
-enum ls_rc ls_service_config_file(const char *path, ls_service_option take, void *ctx,
+enum ls_rc ls_service_config_file(const char *path, const struct ls_service_config *config,
                                   struct ls_error *err)
 {
     char *text;
@@ -93,11 +129,14 @@ enum ls_rc ls_service_config_file(const char *path, ls_service_option take, void
     enum ls_rc rc = ls_file_read_small(path, CONFIG_MAX, &text, &size, err);
 
     if (rc != LS_OK) {
-        return ls_error_wrap(err, rc, "the configuration file");
+        return ls_error_wrap(err, rc, "cannot read the configuration file");
     }
-    if (strlen(text) != size) {
-        rc = ls_error_set(err, LS_E_INVAL, "'%.200s' is no text file", path);
-    } else if (ls_service_config_text(text, take, ctx, err) != LS_OK) {
+    if (ls_text_is_utf16(text, size)) {
+        rc = ls_error_set(err, LS_E_INVAL, "'%.200s' is encoded in UTF-16: save it as UTF-8", path);
+    } else if (strlen(text) != size) {
+        rc = ls_error_set(err, LS_E_INVAL, "'%.200s' is not a text file: it contains NUL bytes",
+                          path);
+    } else if (ls_service_config_text(text, config, err) != LS_OK) {
         rc = ls_error_wrap(err, LS_E_INVAL, "%.200s", path);
     }
     free(text);
@@ -107,14 +146,9 @@ enum ls_rc ls_service_config_file(const char *path, ls_service_option take, void
 enum ls_rc ls_service_config_flag(const char *what, const char *value, bool *out,
                                   struct ls_error *err)
 {
-    static const char *const yes[] = {"1", "true", "yes", "on"};
-    static const char *const no[] = {"0", "false", "no", "off"};
-
-    for (size_t i = 0; i < 4; i++) {
-        if (strcasecmp(value, yes[i]) == 0 || strcasecmp(value, no[i]) == 0) {
-            *out = strcasecmp(value, yes[i]) == 0;
-            return LS_OK;
-        }
+    if (!ls_option_parse_bool(value, out)) {
+        return ls_error_set(err, LS_E_INVAL, "%s = '%.40s' is invalid: give yes or no", what,
+                            value);
     }
-    return ls_error_set(err, LS_E_INVAL, "%s = '%.40s': give yes or no", what, value);
+    return LS_OK;
 }

@@ -1,3 +1,4 @@
+/* Creates and checks the working directory of a service. */
 #include "wsrep/service/service.h"
 
 #include <errno.h>
@@ -15,7 +16,8 @@ enum ls_rc ls_service_own_dir(const char *path, struct ls_error *err)
     struct stat st;
 
     if (size == 0 || size >= sizeof(part)) {
-        return ls_error_set(err, LS_E_INVAL, "'%.100s' is no name of a directory", path);
+        return ls_error_set(err, LS_E_INVAL, "'%.100s' is empty or too long for a directory name",
+                            path);
     }
     for (size_t i = 1; i <= size; i++) {
         if (path[i] != '/' && path[i] != '\0') {
@@ -28,14 +30,14 @@ enum ls_rc ls_service_own_dir(const char *path, struct ls_error *err)
         }
     }
     if (stat(path, &st) != 0) {
-        return ls_error_set(err, LS_E_IO, "the directory '%.200s' cannot be made or reached: %s",
+        return ls_error_set(err, LS_E_IO, "cannot create or access the directory '%.200s': %s",
                             path, strerror(errno));
     }
     if (!S_ISDIR(st.st_mode)) {
-        return ls_error_set(err, LS_E_IO, "'%.200s' is no directory", path);
+        return ls_error_set(err, LS_E_IO, "'%.200s' is not a directory", path);
     }
     if (access(path, R_OK | W_OK | X_OK) != 0) {
-        return ls_error_set(err, LS_E_IO, "the directory '%.200s' cannot be written to: %s", path,
+        return ls_error_set(err, LS_E_IO, "cannot write to the directory '%.200s': %s", path,
                             strerror(errno));
     }
     return LS_OK;
@@ -48,10 +50,12 @@ enum ls_rc ls_service_temp_dir(char **path, struct ls_error *err)
     if (asprintf(path, "%s/lockstep-XXXXXX", base != NULL && base[0] == '/' ? base : "/var/tmp") <
         0) {
         *path = NULL;
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+        return ls_error_set(err, LS_E_NOMEM, "out of memory");
     }
     if (mkdtemp(*path) == NULL) {
-        ls_error_set(err, LS_E_IO, "no directory '%.200s' can be made: %s", *path, strerror(errno));
+        ls_error_set(err, LS_E_IO,
+                     "cannot create the temporary directory '%.200s' (set TMPDIR): %s", *path,
+                     strerror(errno));
         free(*path);
         *path = NULL;
         return LS_E_IO;

@@ -1,3 +1,4 @@
+/* The log of a service: a file that can be reopened, stderr or syslog. */
 #include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
@@ -45,7 +46,7 @@ enum ls_rc ls_service_log_file(const char *path, struct ls_error *err)
 
     if (path != NULL && f == NULL) {
         free(copy);
-        return ls_error_set(err, LS_E_IO, "the log file '%.200s' cannot be opened: %s", path,
+        return ls_error_set(err, LS_E_IO, "cannot open the log file '%.200s': %s", path,
                             strerror(errno));
     }
     ls_mutex_lock(&lock);

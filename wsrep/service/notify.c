@@ -1,3 +1,4 @@
+/* Sends readiness and status to systemd. */
 #include "wsrep/service/service.h"
 
 #include <systemd/sd-daemon.h>

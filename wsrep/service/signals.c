@@ -1,3 +1,4 @@
+/* Delivers SIGTERM, SIGINT and SIGHUP to a callback, on a thread of its own. */
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
 
@@ -42,7 +43,8 @@ enum ls_rc ls_service_signals_start(void (*fn)(void *ctx, enum ls_service_signal
     tell = fn;
     tell_ctx = ctx;
     if (!ls_thread_start(&thread, "ls-signals", wait_for_signals, NULL)) {
-        return ls_error_set(err, LS_E_NOMEM, "the system has no thread to give");
+        return ls_error_set(err, LS_E_NOMEM,
+                            "cannot create a thread: check the limits on processes and memory");
     }
     return LS_OK; /* it ends with the process */
 }

@@ -71,39 +71,41 @@ static void test_verdicts(void **state)
            "uw", NULL);
     judged("late=ON", &strict, false, "ur", NULL);
     judged("lockstep_writer=ON late=ON", &strict, false, "ur", "took more than 250 ms");
-    judged("lockstep_writer=ON", &strict, true, "", "by hand");
-    judged("wsrep_local_state=2", &strict, false, "d", "gives its state");
-    judged("wsrep_local_state=2", &donor, false, "urd", "gives its state");
+    judged("lockstep_writer=ON", &strict, true, "", "disabled by the operator");
+    judged("wsrep_local_state=2", &strict, false, "d", "is a donor");
+    judged("wsrep_local_state=2", &donor, false, "urd", "is a donor");
     judged("wsrep_local_state=3 lockstep_flow_control_left=ON "
            "lockstep_member_table=[{\"state\":2},{\"state\":4}]",
-           &donor, false, "", "too slow");
+           &donor, false, "", "too slowly");
     judged("wsrep_local_state=3 lockstep_flow_control_left=ON "
            "lockstep_member_table=[{\"state\":2},{\"state\":4,\"no_data\":1}]",
-           &strict, false, "ur", "too slow");
+           &strict, false, "ur", "too slowly");
     judged("wsrep_local_state=2 wsrep_sst_donor_rejects_queries=ON", &donor, false, "d",
-           "as a donor it rejects");
+           "rejects queries while it is a donor");
     judged("wsrep_local_state=2 lockstep_member_table=[{\"state\":2},{\"state\":4}]", &strict,
-           false, "d", "gives its state");
+           false, "d", "is a donor");
     judged("wsrep_local_state=2 lockstep_writer=ON "
            "lockstep_member_table=[{\"state\":2},{\"state\":1},{\"state\":4,\"no_data\":1}]",
-           &strict, false, "uwrd", "gives its state");
+           &strict, false, "uwrd", "is a donor");
     judged("lockstep_behind_seconds=4", &strict, false, "ur", NULL);
     judged("lockstep_behind_seconds=7", &strict, false, "", "committed 7 s ago");
     judged("wsrep_local_state=3 wsrep_local_state_comment=Joined", &donor, false, "", "is Joined");
-    judged("wsrep_cluster_status=non-Primary wsrep_local_state=0", &strict, false, "",
-           "no majority");
+    judged("wsrep_cluster_status=non-Primary wsrep_local_state=0", &strict, false, "", "no quorum");
     judged("wsrep_cluster_status=Disconnected", &strict, false, "", "Disconnected");
     judged("lockstep_majority_heard=ON", &strict, false, "ur", NULL);
-    judged("lockstep_majority_heard=OFF lockstep_writer=ON", &strict, false, "", "is heard");
-    judged("lockstep_majority_heard=OFF lockstep_stuck=disk", &strict, false, "", "heard: disk");
+    judged("lockstep_majority_heard=OFF lockstep_writer=ON", &strict, false, "",
+           "no answer from a quorum");
+    judged("lockstep_majority_heard=OFF lockstep_stuck=disk", &strict, false, "", "cluster: disk");
     judged("wsrep_ready=OFF", &strict, false, "", "1047");
     judged("wsrep_local_state=none", &strict, false, "", "no wsrep provider");
     judged("read_only=ON", &strict, false, "r", "read_only");
     judged("read_only=ON", &reads, false, "ur", "read_only");
     judged("read_only=1 lockstep_writer=ON", &reads, false, "ur", "read_only");
+    judged("read_only=NO_LOCK lockstep_writer=ON", &strict, false, "r", "read_only");
+    judged("read_only=NO_LOCK_NO_ADMIN", &strict, false, "r", "read_only");
     judged("", &lag, false, "", "5 write-sets wait");
     judged("wsrep_reject_queries=ALL", &strict, false, "", "rejects queries");
-    judged("lockstep_flow_control_by=node3", &strict, false, "ur", "writes wait: node3");
+    judged("lockstep_flow_control_by=node3", &strict, false, "ur", "pauses writes: node3");
 }
 
 static void test_no_answer(void **state)

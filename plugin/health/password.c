@@ -1,0 +1,41 @@
+/* Reads the password from a file, as an editor may have saved it. */
+#include "plugin/health/password.h"
+
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void take_lines(char *text, struct ls_health_password *out)
+{
+    char *line = ls_text_next_line(&text);
+
+    ls_text_copy(out->exact, sizeof(out->exact), line != NULL ? line : "");
+    out->tidy[0] = '\0';
+    for (; line != NULL && out->tidy[0] == '\0'; line = ls_text_next_line(&text)) {
+        ls_text_copy(out->tidy, sizeof(out->tidy), ls_text_unquote(ls_text_trim(line)));
+    }
+}
+
+enum ls_rc ls_health_password_read(const char *path, struct ls_health_password *out,
+                                   struct ls_error *err)
+{
+    char *text;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(path, LS_HEALTH_PASSWORD_SIZE - 1, &text, &size, err);
+
+    if (rc != LS_OK) {
+        return ls_error_wrap(err, rc, "cannot read the password file");
+    }
+    if (ls_text_is_utf16(text, size)) {
+        rc =
+            ls_error_set(err, LS_E_INVAL,
+                         "the password file '%.200s' is encoded in UTF-16: save it as UTF-8", path);
+    } else {
+        take_lines(text, out);
+    }
+    explicit_bzero(text, size);
+    free(text);
+    return rc;
+}

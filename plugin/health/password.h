@@ -1,0 +1,20 @@
+/* The password file of lockstep-health. */
+#ifndef LS_HEALTH_PASSWORD_H
+#define LS_HEALTH_PASSWORD_H
+
+#include "wsrep/base/error.h"
+
+#define LS_HEALTH_PASSWORD_SIZE 1024
+
+/* Blanks and quotes around a password are usually an accident, but may be part of it. Only the
+ * server can tell, so there are two readings; they are equal for a clean file. */
+struct ls_health_password {
+    char exact[LS_HEALTH_PASSWORD_SIZE]; /* the first line, without byte-order mark and line end */
+    char tidy[LS_HEALTH_PASSWORD_SIZE]; /* the first line that is not blank, trimmed and unquoted */
+};
+
+/* The caller wipes *out after use. */
+enum ls_rc ls_health_password_read(const char *path, struct ls_health_password *out,
+                                   struct ls_error *err);
+
+#endif
