@@ -157,7 +157,6 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     }
     e->log_dirty = true;
     e->last_appended = entry->index;
-    e->gather.passed += e->leads && !own;
     if ((entry->flags & LS_EF_BIG) != 0 && !own) {
         engine_bulk_recv_ordered(e, &entry->sub, asked->payload == NULL);
     }
@@ -524,7 +523,6 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         engine_finish(e, a->u.log.text);
         break;
     case LS_ACT_ROLE:
-        e->leads = a->u.role.role == LS_ROLE_LEADER;
         e->config_dirty = true;
         break;
     case LS_ACT_LOG:

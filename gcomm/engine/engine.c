@@ -220,7 +220,6 @@ static void follow_isolation(struct ls_engine *e)
 static void turn_end(void *ctx)
 {
     struct ls_engine *e = ctx;
-    bool gathers;
 
     engine_watchdog_turn(e);
     if (atomic_load_explicit(&e->stop, memory_order_acquire)) {
@@ -234,16 +233,16 @@ static void turn_end(void *ctx)
         engine_flow_update(e); /* a pause begins at a tick and ends at once */
     }
     engine_peer_applied_turn(e);
-    gathers = engine_submit_take_queue(e) && e->leads;
+    engine_submit_take_queue(e);
     if (!e->left) {
         feed_reports(e);
     }
-    if (e->turn_dirty && !e->left && !gathers) {
+    if (e->turn_dirty && !e->left) {
         struct ls_event ev = {.type = LS_EV_FLUSH};
         e->turn_dirty = false;
         engine_step(e, &ev);
     }
-    if (!gathers && engine_actions_flush_log(e)) {
+    if (engine_actions_flush_log(e)) {
         engine_sync_request(e);
         engine_watchdog_disk_begin(e);
         engine_disk_full_check_log(e);
@@ -301,16 +300,6 @@ static void update_guard(struct ls_engine *e)
     }
 }
 
-static void look_for_crowd(struct ls_engine *e)
-{
-    uint64_t waited_ns = e->gather.waited_ns, runs = e->gather.runs;
-
-    if (e->now_us - e->gather.look_us >= CROWD_LOOK_US) {
-        (void)ls_thread_waits(&waited_ns, &runs);
-        ls_gather_look(&e->gather, waited_ns, runs, e->now_us);
-    }
-}
-
 static void tick(void *ctx)
 {
     struct ls_engine *e = ctx;
@@ -342,11 +331,10 @@ static void tick(void *ctx)
         engine_peer_applied_update(e);
         engine_stats_publish_applied(e);
         engine_bulk_send_retry(e);
-        look_for_crowd(e);
         update_guard(e);
         engine_minority_tick(e);
         if (e->opt.tick != NULL) {
-            e->opt.tick(e->opt.chore_ctx, e->gather.crowded, e->minority);
+            e->opt.tick(e->opt.chore_ctx, e->minority);
         }
         if (e->opt.watch != NULL && e->now_us >= e->watch_us) {
             e->watch_us = e->now_us + WATCH_US;
@@ -524,9 +512,6 @@ static enum ls_rc create_loop(struct ls_engine *e, struct ls_error *err)
 
     if (rc == LS_OK) {
         rc = ls_timer_create(e->loop, tick, e, &e->timer);
-    }
-    if (rc == LS_OK) {
-        rc = ls_timer_create(e->loop, woken, e, &e->gather_timer);
     }
     if (rc == LS_OK) {
         rc = ls_async_create(e->loop, woken, e, &e->async);

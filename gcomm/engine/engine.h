@@ -55,9 +55,9 @@ struct ls_engine_options {
     /* about once a second, on the loop's thread, with no lock held; must not block; may be NULL */
     void (*chore)(void *ctx);
     void (*watch)(void *ctx); /* as the chore, five times a second */
-    /* as the chore, every 10 ms; crowded: threads queue for processors; minority: no majority can
-     * be reached, though the component may still be primary (minority.c) */
-    void (*tick)(void *ctx, bool crowded, bool minority);
+    /* as the chore, every 10 ms; minority: no majority can be reached, though the component may
+     * still be primary (minority.c) */
+    void (*tick)(void *ctx, bool minority);
     void *chore_ctx;
     /* At the start, now and then while a long log is read. */
     void (*reading)(void *ctx);

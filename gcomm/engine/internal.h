@@ -10,7 +10,6 @@
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
-#include "gcomm/engine/batching.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
@@ -318,9 +317,6 @@ struct ls_engine {
     /* Out of the primary component: who was seen, as the stream was told (without members: in it),
      * and a second ago. */
     struct ls_config seen_told, seen_last;
-    bool leads;
-    struct ls_gather gather;
-    struct ls_timer *gather_timer;
     uint64_t last_appended;
     uint64_t aged;         /* written a second ago or earlier: maybe read from the disk anew, */
     uint64_t aging;        /* and soon this, too */
@@ -340,10 +336,9 @@ struct ls_engine {
     ls_cond applied_moved;
     int64_t applied_by_all;  /* peer_applied.c; INT64_MAX: nobody is waited for */
     int64_t applied_awaited; /* highest seqno that anybody waited for */
-    uint32_t pending_all; /* so many end the wait for company, see batching.h; 0: there is none */
-    bool open;            /* primary: submissions are taken */
-    bool been_in;         /* there was a primary component with us in it */
-    bool closed;          /* LEFT is in the stream */
+    bool open;               /* primary: submissions are taken */
+    bool been_in;            /* there was a primary component with us in it */
+    bool closed;             /* LEFT is in the stream */
     bool leave;
     bool new_params;
     /* NONPRIMARY events that the consumer has not handled. Until then it does not know which of its

@@ -9,7 +9,6 @@
 #define HOUSEKEEPING_US 1000000
 #define DAY_US INT64_C(86400000000)
 #define WATCH_US 200000
-#define CROWD_LOOK_US 100000   /* whether threads queue for processors */
 #define ISOLATE_AHEAD_US 30000 /* some ticks: non-primary first, then cut off */
 #define PROGRESS_US 5000000
 #define LEAVE_LIMIT_US 5000000

@@ -309,7 +309,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
                 ls_mutex_lock(&e->mutex);
                 not_busy(e);
             }
-            wake = e->submit.queue == NULL || e->submit.pending == e->pending_all;
+            wake = e->submit.queue == NULL;
             enqueue(e, s);
             rc = LS_OK;
         } else if (kick == atomic_load(&e->submit.kick)) {
@@ -559,43 +559,18 @@ static void reject_queue(struct ls_engine *e)
     }
 }
 
-/* Whether those in the queue wait for more to join them, and with them, at the leader, what others
- * have submitted. Somebody will look again. */
-static bool gathers(struct ls_engine *e)
-{
-    uint32_t others =
-        e->leads ? (uint32_t)(e->last_appended - e->stream.committed - e->own_count) : 0;
-    int64_t hold_us;
-    bool any;
-
-    ls_mutex_lock(&e->mutex);
-    any = e->submit.queue != NULL || (e->leads && e->log_dirty);
-    hold_us = any ? ls_gather_hold(&e->gather, e->submit.pending + others, ls_clock_us()) : 0;
-    e->pending_all = hold_us > 0 ? e->gather.all : 0;
-    ls_mutex_unlock(&e->mutex);
-    if (hold_us > 0) {
-        ls_timer_start(e->gather_timer, hold_us, 0);
-    }
-    return hold_us > 0;
-}
-
-bool engine_submit_take_queue(struct ls_engine *e)
+void engine_submit_take_queue(struct ls_engine *e)
 {
     struct ls_submission *s;
     uint64_t id;
 
     if (e->left) {
         reject_queue(e); /* a big one may come as late as that */
-        return false;
-    }
-    if (gathers(e)) {
-        return true;
+        return;
     }
     while (!e->left && (s = take_one(e, &id)) != NULL) {
-        e->gather.passed++;
         feed(e, s, id);
     }
-    return false;
 }
 
 size_t engine_submit_acquire_pieces(struct ls_engine *e, uint64_t id, uint64_t hash,

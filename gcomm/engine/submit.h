@@ -4,8 +4,8 @@
 
 #include "gcomm/engine/internal.h"
 
-/* True: what came in this turn waits for company, see batching.h. */
-bool engine_submit_take_queue(struct ls_engine *e);
+/* Feeds the queue to the core. Nothing is held back to make a batch larger. */
+void engine_submit_take_queue(struct ls_engine *e);
 struct slot *engine_submit_find_slot(struct ls_engine *e, uint64_t id); /* under mutex */
 /* The bytes of an own submission: pieces (at most 4) stay valid until
  * engine_submit_release_pieces(). */

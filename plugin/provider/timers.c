@@ -101,10 +101,10 @@ void ls_timers_often(void *ctx)
     ls_votes_ask_again(ctx);
 }
 
-void ls_timers_tick(void *ctx, bool crowded, bool minority)
+void ls_timers_tick(void *ctx, bool minority)
 {
     struct ls_provider *p = ctx;
 
-    ls_queue_look_again(&p->queue, crowded);
+    ls_queue_look_again(&p->queue);
     ls_ready_follow(&p->recv->ready, minority);
 }

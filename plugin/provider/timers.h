@@ -9,8 +9,8 @@ void ls_timers_once_a_second(void *ctx);
 void ls_timers_reading(void *ctx);
 /* Five times a second. */
 void ls_timers_often(void *ctx);
-/* Every few milliseconds. crowded: the machine is CPU-saturated. minority: the node has lost
+/* Every few milliseconds. minority: the node has lost
  * quorum. */
-void ls_timers_tick(void *ctx, bool crowded, bool minority);
+void ls_timers_tick(void *ctx, bool minority);
 
 #endif

@@ -4,7 +4,6 @@
 #include "wsrep/os/clock.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -138,13 +137,3 @@ void ls_thread_yield(void)
 }
 
 /* The file's first number is how long it has run. */
-bool ls_thread_waits(uint64_t *waited_ns, uint64_t *runs)
-{
-    FILE *f = fopen("/proc/thread-self/schedstat", "re");
-    bool ok = f != NULL && fscanf(f, "%*u %" SCNu64 " %" SCNu64, waited_ns, runs) == 2;
-
-    if (f != NULL) {
-        (void)fclose(f);
-    }
-    return ok;
-}

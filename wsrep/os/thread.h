@@ -45,8 +45,4 @@ void ls_thread_sleep(int64_t us);
 /* Who is ready to run does so before this thread goes on. */
 void ls_thread_yield(void);
 
-/* How long the calling thread has waited for a processor in all its life, and how often it was
- * given one. False where the kernel does not tell. */
-bool ls_thread_waits(uint64_t *waited_ns, uint64_t *runs);
-
 #endif

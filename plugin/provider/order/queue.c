@@ -13,9 +13,6 @@
  * one. */
 #define ALONE_ITEMS 12u /* a good deal less than gcs.fc_limit */
 #define ALONE_US 500
-/* Where processors are what is short another one brings nothing, however many there are: it is for
- * when the one at work is stuck. */
-#define ALONE_CROWDED_US 20000
 
 struct ls_item_block {
     struct ls_item_block *next;
@@ -95,7 +92,6 @@ static void sample(struct ls_queue *q)
 static bool needs_another(const struct ls_queue *q)
 {
     const struct ls_item *next = &q->first->items[q->head % BLOCK_ITEMS];
-    int64_t waits_us;
 
     if (q->handed != NULL) {
         return true;
@@ -106,9 +102,7 @@ static bool needs_another(const struct ls_queue *q)
     if (atomic_load(&q->busy) == 0 || ls_item_is_barrier(next)) {
         return true;
     }
-    waits_us = ls_clock_us() - next->put_us;
-    return q->crowded ? waits_us >= ALONE_CROWDED_US
-                      : waits_us >= ALONE_US || q->tail - q->head >= ALONE_ITEMS;
+    return ls_clock_us() - next->put_us >= ALONE_US || q->tail - q->head >= ALONE_ITEMS;
 }
 
 /* Unlocks. One sleeper is woken at a time, and wakes the next when it leaves too much behind. */
@@ -251,11 +245,10 @@ void ls_queue_done(struct ls_queue *q)
     atomic_fetch_sub(&q->busy, 1);
 }
 
-void ls_queue_look_again(struct ls_queue *q, bool crowded)
+void ls_queue_look_again(struct ls_queue *q)
 {
-    if (ls_queue_length(q) > 0 || crowded != q->crowded) {
+    if (ls_queue_length(q) > 0) {
         ls_mutex_lock(&q->lock);
-        q->crowded = crowded;
         release(q);
     }
 }

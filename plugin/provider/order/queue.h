@@ -86,9 +86,8 @@ struct ls_queue {
     _Atomic int64_t first_handed; /* INT64_MAX: none */
     uint32_t sleepers;
     _Atomic uint32_t busy; /* takers who have an item, and come back */
-    bool crowded;
-    bool waking;  /* a sleeper was signalled and does not run yet */
-    bool blocked; /* a barrier item is being done */
+    bool waking;           /* a sleeper was signalled and does not run yet */
+    bool blocked;          /* a barrier item is being done */
     bool closed;
     /* for the status variables, since the last reset */
     uint64_t max, min, sum, samples;
@@ -106,8 +105,8 @@ void ls_queue_put(struct ls_queue *q, const struct ls_item *item);
 bool ls_queue_take(struct ls_queue *q, struct ls_item *item);
 void ls_queue_done(struct ls_queue *q);
 /* Now and then, every few ms, by one thread: what waits behind a taker who does not come back goes
- * to another. Crowded: threads queue for processors. */
-void ls_queue_look_again(struct ls_queue *q, bool crowded);
+ * to another. */
+void ls_queue_look_again(struct ls_queue *q);
 /* False when the queue is closed: nobody would do it. */
 bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item);
 /* One that was handed over, not above upto. All that the queue had below that must have been taken.

@@ -202,7 +202,7 @@ static void test_burst_wakes_all(void **state)
             ls_queue_unblock(&s.q);
         }
         while (atomic_load(&s.taken) < THREADS) {
-            ls_queue_look_again(&s.q, round % 4 > 1);
+            ls_queue_look_again(&s.q);
         }
         for (int i = 0; i < THREADS; i++) {
             ls_thread_join(t[i]);
