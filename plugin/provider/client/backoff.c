@@ -9,6 +9,9 @@
 #define FORGET_ALL 100     /* of them */
 #define FEW (50 * ONE)     /* so many say little yet */
 #define ALL_LOST_US 300000 /* the wait if nobody could commit */
+/* No delay until one transaction in this many fails. Below that, retries waste little, and delaying
+ * them would only raise the 99th percentile of the latency. */
+#define CONTENDED_ONE_IN 20
 
 void ls_backoff_init(struct ls_backoff *b)
 {
@@ -44,7 +47,8 @@ int64_t ls_backoff_count(struct ls_backoff *b, bool lost, int64_t now_us)
     forget(b, now_us);
     if (lost) {
         b->lost += ONE;
-        wait_us = ALL_LOST_US * b->lost / (b->lost + b->committed + FEW);
+        int64_t all = b->lost + b->committed + FEW;
+        wait_us = b->lost * CONTENDED_ONE_IN >= all ? ALL_LOST_US * b->lost / all : 0;
     } else {
         b->committed += ONE;
     }

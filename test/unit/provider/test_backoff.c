@@ -52,6 +52,13 @@ static void test_a_rare_one_is_told_at_once(void **state)
     assert_in_range(run(*state, START_US + 60 * SECOND_US, 3, 500), 0, 2000);
 }
 
+/* At ordinary load a few percent conflict, and their delay would be the 99th percentile. */
+static void test_a_few_percent_are_not_delayed(void **state)
+{
+    assert_int_equal(ls_backoff_count(*state, true, START_US), 0);
+    assert_int_equal(run(*state, START_US, 3, 25), 0);
+}
+
 static void test_more_are_lost_more_is_waited(void **state)
 {
     int64_t tenth_us = run(*state, START_US, 3, 10);
@@ -80,6 +87,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_a_rare_one_is_told_at_once),
+        TEST(test_a_few_percent_are_not_delayed),
         TEST(test_more_are_lost_more_is_waited),
         TEST(test_never_for_longer),
         TEST(test_it_is_forgotten),
