@@ -33,6 +33,7 @@ struct ls_sql_source {
     const struct ls_health_command *command;
     struct ls_address server; /* with a host */
     MYSQL *mysql;             /* NULL: not connected */
+    bool relaxed_tls;         /* see log_in() */
     bool tidy_password;       /* which reading of the password file worked last */
     char told[560];           /* the trouble that is in the log already */
 };
@@ -89,24 +90,19 @@ void ls_sql_source_destroy(struct ls_sql_source *s)
     }
 }
 
-/* Connector/C 3.4 by default refuses a server without TLS or with an expired certificate, even over
- * the socket. That protects nothing on this machine, and would take every node out of rotation at
- * once. So a local connection uses TLS if the server offers it (the account may require it) and
- * checks no certificate. A remote one keeps the default of the library. */
 static void choose_tls(const struct ls_sql_source *s)
 {
-    bool local = s->command->host == NULL || ls_address_is_loopback(s->server.host);
-    my_bool verifies = 0, off = 0, use_tls = s->command->skip_tls ? 0 : 1;
+    my_bool off = 0, if_offered = s->command->skip_tls ? 0 : 1;
 
-    mysql_get_option(s->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
-    if (s->command->skip_tls || (verifies && local)) {
+    if (s->command->skip_tls || s->relaxed_tls) {
         mysql_options(s->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &off);
-        mysql_options(s->mysql, MYSQL_OPT_SSL_ENFORCE, &use_tls);
+        mysql_options(s->mysql, MYSQL_OPT_SSL_ENFORCE, &if_offered);
     }
 }
 
 /* Returns 0, or the error number of the client library with the reason in why. */
-static unsigned log_in(struct ls_sql_source *s, const char *password, char *why, size_t why_size)
+static unsigned log_in_once(struct ls_sql_source *s, const char *password, char *why,
+                            size_t why_size)
 {
     const struct ls_health_command *c = s->command;
     unsigned seconds = (unsigned)((c->health.timeout_us + 999999) / 1000000), error;
@@ -134,6 +130,25 @@ static unsigned log_in(struct ls_sql_source *s, const char *password, char *why,
                                                : "");
     disconnect_server(s);
     return error != 0 ? error : CR_UNKNOWN_ERROR;
+}
+
+/* Connector/C 3.4 by default refuses a server without TLS or with an expired certificate, even over
+ * the socket. That protects nothing on this machine, and would take every node out of rotation at
+ * once. So after such a refusal, a local connection checks no certificate, and uses TLS only if the
+ * server offers it (the account may require it). A remote one keeps the default of the library.
+ *
+ * The default depends on how the library was built (DEFAULT_SSL_VERIFY_SERVER_CERT), and
+ * mysql_get_option() does not report it reliably. Hence the attempt. */
+static unsigned log_in(struct ls_sql_source *s, const char *password, char *why, size_t why_size)
+{
+    bool local = s->command->host == NULL || ls_address_is_loopback(s->server.host);
+    unsigned error = log_in_once(s, password, why, why_size);
+
+    if (error == CR_SSL_CONNECTION_ERROR && local && !s->relaxed_tls) {
+        s->relaxed_tls = true;
+        error = log_in_once(s, password, why, why_size);
+    }
+    return error;
 }
 
 /* The reading of the password that worked last is tried first, since the server logs and counts

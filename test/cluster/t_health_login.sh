@@ -1,7 +1,8 @@
 #!/bin/bash
 # How lockstep-health logs in: with a client library that insists on TLS, as Connector/C 3.4 does, and with password and
 # configuration files as people save them. The node also bootstraps with options in Galera's spellings.
-# CLIENT_LIBRARY names a real libmariadb.so.3 of 3.4 to use in place of the installed one with tls_by_default.c.
+# CLIENT_LIBRARY names a real libmariadb.so.3 of 3.4 to use in place of the installed one with tls_by_default.c. It must be
+# built with DEFAULT_SSL_VERIFY_SERVER_CERT, which is upstream's default and which some distributions turn off.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
@@ -33,7 +34,6 @@ with_password() {
 
 NODES=1
 NODE_OPTIONS="gcache.recover=Y;evs.inactive_timeout=P30S;gcs.fc_limit=0x10;pc.wait_prim_timeout=PT0S"
-NODE_OPTIONS=${TYPED_OPTIONS-$NODE_OPTIONS}
 NODE_CNF=skip-ssl
 must cluster_start 1
 must cp "$HEALTH" "$LS_WORK/health"
