@@ -1,5 +1,7 @@
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
-ls_library(provider LINK ls_options ls_engine ls_index ls_writeset ls_donor ls_state ls_os ls_base PkgConfig::JANSSON m)
+pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
+ls_library(provider LINK ls_options ls_engine ls_index ls_writeset ls_donor ls_state ls_os ls_base PkgConfig::JANSSON
+           PkgConfig::ZLIB m)
 
 # The shared object: all of the house inside, nothing but the interface outside (provider.map).
 add_library(lockstep SHARED provider.map)

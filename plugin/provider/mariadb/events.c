@@ -1,0 +1,78 @@
+/* Splits a write-set into events, and finds the statement of a query event. */
+#include "plugin/provider/mariadb/events.h"
+
+#include <stdlib.h>
+#include <zlib.h>
+
+#define EVENT_QUERY_COMPRESSED 165
+#define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
+#define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
+#define ZLIB_RATIO_MAX 1032
+#define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
+
+bool ls_events_next(struct ls_reader *r, struct ls_event *out)
+{
+    if (ls_reader_left(r) < LS_EVENT_HEADER) {
+        return false;
+    }
+    struct ls_reader size = ls_reader_init(r->pos + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+
+    out->type = r->pos[LS_EVENT_TYPE_AT];
+    out->size = ls_get_u32(&size);
+    out->bytes = out->size >= LS_EVENT_HEADER ? ls_get_view(r, out->size) : NULL;
+    return out->bytes != NULL;
+}
+
+/* The mark, the length of the text in one to four bytes (big endian), then a zlib stream. */
+static bool inflate_text(struct ls_reader *r, struct ls_query *out)
+{
+    unsigned mark = ls_get_u8(r);
+    unsigned length_bytes = mark & LENGTH_BYTES_MASK;
+    uLongf len = 0;
+
+    if (mark - length_bytes != ZLIB_MARK || length_bytes > sizeof(uint32_t)) {
+        return false;
+    }
+    for (unsigned i = 0; i < length_bytes; i++) {
+        len = len << 8 | ls_get_u8(r);
+    }
+    if (r->failed || len == 0 || len > STATEMENT_MAX || len / ZLIB_RATIO_MAX > ls_reader_left(r)) {
+        return false;
+    }
+    Bytef *text = malloc(len);
+    if (text == NULL || uncompress(text, &len, r->pos, ls_reader_left(r)) != Z_OK) {
+        free(text);
+        return false;
+    }
+    out->inflated = text;
+    out->text = (const char *)text;
+    out->len = len;
+    return true;
+}
+
+bool ls_events_query(const struct ls_event *e, struct ls_query *out)
+{
+    struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
+
+    *out = (struct ls_query){0};
+    if (e->type != LS_EVENT_QUERY && e->type != EVENT_QUERY_COMPRESSED) {
+        return false;
+    }
+    (void)ls_get_u32(&r); /* thread id */
+    (void)ls_get_u32(&r); /* duration */
+    out->db_len = ls_get_u8(&r);
+    (void)ls_get_u16(&r); /* error */
+    size_t variables = ls_get_u16(&r);
+    (void)ls_get_view(&r, variables);
+    out->db = (const char *)ls_get_view(&r, out->db_len + 1); /* it ends with a NUL */
+    if (r.failed) {
+        return false;
+    }
+    out->head = (size_t)(r.pos - e->bytes);
+    if (e->type == EVENT_QUERY_COMPRESSED) {
+        return inflate_text(&r, out);
+    }
+    out->text = (const char *)r.pos;
+    out->len = ls_reader_left(&r);
+    return true;
+}

@@ -1,0 +1,41 @@
+/* Reads the binary log events in a write-set: version 4, little endian, without checksums. They
+ * come from other nodes and may be any bytes. */
+#ifndef LS_PROVIDER_MARIADB_EVENTS_H
+#define LS_PROVIDER_MARIADB_EVENTS_H
+
+#include "wsrep/base/cursor.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+    LS_EVENT_HEADER = 19, /* u32 time, u8 type, u32 server id, u32 size of the event, u32, u16 */
+    LS_EVENT_TYPE_AT = 4,
+    LS_EVENT_SIZE_AT = 9,
+    LS_EVENT_QUERY = 2,
+};
+
+struct ls_event {
+    const uint8_t *bytes;
+    size_t size; /* with the header */
+    uint8_t type;
+};
+
+/* False at the end, and at an event that does not fit. */
+bool ls_events_next(struct ls_reader *r, struct ls_event *out);
+
+/* The texts have no NUL. */
+struct ls_query {
+    size_t head; /* bytes of the event before the statement */
+    const char *db;
+    size_t db_len;
+    const char *text;
+    size_t len;
+    void *inflated; /* for free(); holds the text of a compressed event (log_bin_compress) */
+};
+
+/* False for another type of event, and for a corrupt one. */
+bool ls_events_query(const struct ls_event *e, struct ls_query *out);
+
+#endif
