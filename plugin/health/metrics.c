@@ -40,6 +40,8 @@ static const struct row {
      "name."},
     {"lockstep_behind_seconds", "gauge", "lockstep_behind_seconds", NUMBER,
      "Seconds since the cluster committed the oldest write-set that this node has not received."},
+    {"lockstep_apply_stalled", "gauge", "lockstep_apply_stalled", ON_OFF,
+     "1 if the next write-set has not finished for 5 s, for a cause on this node."},
     {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Current leader election term."},
     {"lockstep_desyncs", "gauge", "wsrep_desync_count", NUMBER,
      "Operations that keep the node desynced."},

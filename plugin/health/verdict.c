@@ -138,6 +138,12 @@ static bool serves(const struct ls_health_sample *s, const struct ls_health_poli
         reason(v, "the node rejects queries while it is a donor (wsrep_sst_donor_rejects_queries)");
         ok = false;
     }
+    if (ls_health_sample_is_on(s, "lockstep_apply_stalled")) {
+        reason(v, "the node is stalled: %s", text(s, "lockstep_apply_wait"));
+        ok = false;
+    } else if (text(s, "lockstep_apply_wait")[0] != '\0') {
+        reason(v, "commits wait: %s", text(s, "lockstep_apply_wait"));
+    }
     if (policy->max_lag > 0 && queue > policy->max_lag) {
         reason(v,
                "%" PRId64 " write-sets wait in the receive queue, more than the limit of %" PRId64

@@ -7,7 +7,9 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/symbols.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
@@ -61,10 +63,12 @@ static void init_parts(struct ls_provider *p, int64_t position)
     p->delivery = ls_delivery_context_create();
     p->client = ls_client_context_create();
     p->root = ls_root_context_create();
+    ls_stall_start(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_stall_stop(p);
     ls_root_context_destroy(p->root);
     ls_client_context_destroy(p->client);
     ls_delivery_context_destroy(p->delivery);
@@ -82,10 +86,13 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     struct ls_error err = {0};
 
     copy_server(&p->server, args);
+    ls_symbols_load();
     ls_innodb_find(&p->innodb);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
+    ls_compat_check(&p->compat, &p->innodb);
+    ls_compat_warn(&p->compat);
     enum ls_rc rc =
         ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err);
     if (rc == LS_OK) {

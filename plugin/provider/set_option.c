@@ -4,6 +4,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -73,7 +74,8 @@ static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_e
     if (ls_option_parse_bool(value, &on) && on) {
         rc = ls_engine_reload_tls(e, err);
         if (rc == LS_OK) {
-            ls_info("certificates and key were read again, for connections from now on");
+            ls_info("Reloaded the TLS certificates and key. New connections use them; open ones "
+                    "are unchanged");
         }
     }
     return rc;
@@ -120,9 +122,6 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     return LS_OK;
 }
 
-/* The server's own, exported for its plugins; no symbol in a process that is no server. */
-extern const char server_read_only __asm__("read_only") __attribute__((weak));
-
 void ls_set_option_watch_willing(struct ls_provider *p)
 {
     char file[LS_SETTING_PATH_SIZE];
@@ -133,8 +132,7 @@ void ls_set_option_watch_willing(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
     ls_mutex_unlock(&p->lock);
-    now = (&server_read_only != NULL && server_read_only != 0) ||
-          (file[0] != '\0' && ls_file_exists(file));
+    now = ls_server_is_read_only() || (file[0] != '\0' && ls_file_exists(file));
     if (now == p->root->unwilling) {
         return;
     }

@@ -71,9 +71,10 @@ static void watch_index(struct ls_provider *p)
     }
     if (held_up && now_us >= p->root->index_log_us + INDEX_TELL_US) {
         p->root->index_log_us = now_us;
-        ls_warn("the index of the group's keys has grown to %llu million entries, because some "
-                "member is far behind (lockstep_member_table has its lag): it is not waited for "
-                "any more, and its own writes get deadlock errors until it has caught up",
+        ls_warn("The certification index has grown to %llu million keys, because a node is far "
+                "behind. The index is now purged without waiting for that node, whose writes get "
+                "deadlock errors until it has caught up. Find it by its lag in "
+                "lockstep_member_table, and check its network link and disk",
                 (unsigned long long)(keys / 1000000));
     }
 }

@@ -68,6 +68,11 @@ int status_read(struct lockstep_status *out)
     return ask(LOCKSTEP_STATUS_SYMBOL, use_status, out);
 }
 
+int status_read_more(struct lockstep_status *out)
+{
+    return ask(LOCKSTEP_MORE_STATUS_SYMBOL, use_status, out);
+}
+
 struct each {
     void (*fn)(void *ctx, const char *name, const char *value);
     void *ctx;

@@ -7,6 +7,7 @@
 
 /* As lockstep_status_fn and lockstep_variables_fn; -1 also while no provider of ours is loaded. */
 int status_read(struct lockstep_status *out);
+int status_read_more(struct lockstep_status *out); /* the rest; -1 with an older provider too */
 int status_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 
 #endif

@@ -13,25 +13,36 @@
 #include <stdio.h>
 #include <string.h>
 
+static struct st_mysql_show_var *add_rows(struct st_mysql_show_var *row,
+                                          const struct lockstep_status *status)
+{
+    for (size_t i = 0; i < status->count; i++, row++) {
+        row->name = status->vars[i].name;
+        row->value = (void *)status->vars[i].value;
+        row->type = SHOW_CHAR;
+    }
+    return row;
+}
+
 /* The server may load the provider later than the plugin, or change it: looked for each time. */
 static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
                     struct system_status_var *totals, enum enum_var_type scope)
 {
     /* Read by the same thread before it asks again. */
-    static __thread struct lockstep_status status;
-    static __thread struct st_mysql_show_var rows[LOCKSTEP_STATUS_VARS + 1];
+    static __thread struct lockstep_status status[2];
+    static __thread struct st_mysql_show_var rows[2 * LOCKSTEP_STATUS_VARS + 1];
+    struct st_mysql_show_var *next = rows;
 
     (void)thd;
     (void)buf;
     (void)totals;
     (void)scope;
     memset(rows, 0, sizeof(rows));
-    if (status_read(&status) == 0) {
-        for (size_t i = 0; i < status.count; i++) {
-            rows[i].name = status.vars[i].name;
-            rows[i].value = (void *)status.vars[i].value;
-            rows[i].type = SHOW_CHAR;
-        }
+    if (status_read(&status[0]) == 0) {
+        next = add_rows(next, &status[0]);
+    }
+    if (status_read_more(&status[1]) == 0) {
+        add_rows(next, &status[1]);
     }
     var->type = SHOW_ARRAY;
     var->value = (char *)rows;

@@ -8,7 +8,7 @@ must spaces_make 4
 must cluster_start 4
 must keys_table 1 t.k
 must tables_equal "1 2 3 4" t.k
-REFUSES="reaches no majority"
+REFUSES="has lost quorum: new statements"
 ready_is() { [ "$(status "$1" wsrep_ready)" = "$2" ]; }
 never_refused() { ! log_adds "$1" "$REFUSES"; }
 
@@ -68,5 +68,5 @@ expect "node2 has refused nothing before" never_refused 2
 must spaces_join
 for i in 1 2 3 4; do must node_wait "$i"; done
 takes_again 1 "after the view"
-expect "since it was synced, and not before" eval '! log_adds 1 "reaches a majority"'
+expect "since it was synced, and not before" eval '! log_adds 1 "has quorum again"'
 expect "the same rows everywhere" tables_equal "1 2 3 4" t.k

@@ -10,7 +10,7 @@ NODE_OPTIONS=$(tls now)
 NODE_CNF=loose-plugin-wsrep-provider=ON
 must cluster_start 1
 expect "FLUSH SSL reads the certificate again" sql 1 "FLUSH SSL"
-expect "and the log says so" log_says 1 "certificates and key were read again"
+expect "and the log says so" log_says 1 "Reloaded the TLS certificates and key"
 version=$(sql 1 "SELECT @@version")
 must [ -n "$version" ]
 if [ "${version%%.*}" -ge 11 ]; then

@@ -114,6 +114,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         replacing = ls_ctas_replacing(data.ptr, data.len, &size);
         data = replacing != NULL ? (wsrep_buf_t){replacing, size} : data;
     }
+    ls_running_apply(item->seqno);
     ls_innodb_look_again(&p->innodb);
     bool ok =
         p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
@@ -180,7 +181,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->state.inconsistent)) { /* else a vote was lost, which has been told */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
-        ls_fatal_diverge(p, "a write-set that the others could apply failed here");
+        ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }
     finish(p, &r);
     if (r.marked) { /* a sync that nobody has to wait for */
@@ -203,11 +204,10 @@ void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_
             break;
         }
         if (rc == LS_E_TIMEOUT) {
-            ls_info(
-                "Write-sets up to %lld are to be applied %s; it has those up to %lld. If that does "
-                "not move, look for a client that holds tables (LOCK TABLES, FLUSH TABLES WITH "
-                "READ LOCK)",
-                (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply_order));
+            ls_info("Waiting for write-sets up to seqno %lld to be applied %s; this node is at "
+                    "seqno %lld. If that does not advance, end the client session that holds table "
+                    "locks (LOCK TABLES, FLUSH TABLES WITH READ LOCK)",
+                    (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply_order));
         }
     }
 }

@@ -8,6 +8,7 @@
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
@@ -212,13 +213,45 @@ static bool must_replay(void *arg)
     return yes;
 }
 
+/* The wait of a session that holds LOCK TABLES. False: it is in a deadlock (locked.h), and its
+ * connection is closed now. A certified transaction is then replayed without those locks;
+ * ls_commit_release() passes the seqno of a failed one. */
+static bool wait_with_locks(struct ls_provider *p, struct ls_trx *trx)
+{
+    int64_t waiter;
+
+    while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
+                           must_replay, trx) == LS_E_TIMEOUT) {
+        if (ls_locked_is_deadlock(p, trx->seqno, &waiter)) {
+            ls_mutex_lock(&trx->lock);
+            bool failed = trx->state == LS_TRX_FAILED;
+            ls_trx_abort(trx, 0);
+            ls_mutex_unlock(&trx->lock);
+            trx->yielded = ls_server_connection();
+            ls_locked_yield(waiter, failed ? "is rolled back"
+                                           : "was already replicated, and commits on all nodes");
+            return false;
+        }
+    }
+    return true;
+}
+
 static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 {
     wsrep_status_t rc = WSREP_OK;
+    bool its_turn = ls_monitor_position(&p->commit_order) >= trx->seqno - 1;
 
     ls_server_wait_begin();
-    ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_replay, trx);
+    if (!its_turn && ls_server_holds_table_locks()) {
+        its_turn = wait_with_locks(p, trx);
+    } else {
+        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_replay, trx);
+        its_turn = true;
+    }
     ls_server_wait_end();
+    if (!its_turn) {
+        return WSREP_BF_ABORT;
+    }
     ls_mutex_lock(&trx->lock);
     switch (trx->state) {
     case LS_TRX_MUST_REPLAY:
@@ -434,10 +467,12 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
             ls_innodb_look_again(&p->innodb);
+            ls_running_local_begin(&p->running, trx->seqno);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
                 WSREP_CB_SUCCESS) {
                 rc = WSREP_OK;
             }
+            ls_running_local_end(&p->running);
         }
         ls_log_unpin(pin);
     }
@@ -460,6 +495,7 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         return WSREP_NODE_FAIL;
     }
     atomic_fetch_add(&p->counters.local_replays, 1);
+    ls_server_release_locks(trx->yielded);
     ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, NULL, NULL);
     ls_monitor_wait(&p->apply_order, trx->seqno - 1, -1, NULL, NULL);
     wsrep_status_t rc = replay_entry(p, trx, trx_ctx);

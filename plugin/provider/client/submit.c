@@ -1,6 +1,7 @@
 /* Hands write-sets to the replication engine, and receives its callbacks about them. */
 #include "plugin/provider/client/submit.h"
 
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/pad_space.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/gate.h"
@@ -113,13 +114,28 @@ static void rejected(struct ls_submission *s, enum ls_rc rc)
     }
 }
 
+/* On the client's thread, while it may wait for the flow control that its own locks have caused. */
+static bool yields_its_locks(struct ls_submission *s)
+{
+    const struct ls_trx *trx = s->user;
+    struct ls_provider *p = trx->provider;
+    int64_t waiter;
+
+    if (!atomic_load(&p->stall.locked_out) ||
+        !ls_locked_is_deadlock(p, LS_LOCKED_UNORDERED, &waiter)) {
+        return false;
+    }
+    ls_locked_yield(waiter, "was not replicated, and is rolled back");
+    return true;
+}
+
 static bool cancelled(struct ls_submission *s)
 {
     struct ls_trx *trx = s->user;
     ls_mutex_lock(&trx->lock);
     bool yes = trx->aborted;
     ls_mutex_unlock(&trx->lock);
-    return yes;
+    return yes || yields_its_locks(s);
 }
 
 static void count_replicated(struct ls_provider *p, const struct ls_trx *trx)
@@ -178,7 +194,8 @@ static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool canc
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
-    enum ls_rc rc = ls_engine_submit(e, &trx->sub, cancellable ? cancelled : NULL, false);
+    enum ls_rc rc =
+        ls_engine_submit(e, &trx->sub, cancellable ? cancelled : yields_its_locks, false);
     ls_node_drop_engine(p);
     return rc;
 }

@@ -4,7 +4,9 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -14,8 +16,6 @@
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
-
-#define LOOK_US 200000
 
 static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const wsrep_key_t *keys,
                         size_t keys_num, const wsrep_buf_t *action, size_t count)
@@ -71,33 +71,43 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
 
 /* Some statements lock tables before they come here (CREATE VIEW, all beside LOCK TABLES), and what
  * is ordered before them may need those: the server kills who is in its way, and waits until that
- * one lets go. So who is killed does not wait for his turn. */
+ * one lets go. So a killed session does not wait for its turn, nor does one in a deadlock with its
+ * LOCK TABLES (locked.h). False: an applier executes the statement. */
 static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
 {
-    bool handed = false;
+    bool handed = false, deadlock = false;
+    int64_t waiter = 0;
 
     ls_server_wait_begin();
-    while (!handed && ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LOOK_US,
-                                      NULL, NULL) == LS_E_TIMEOUT) {
-        handed = ls_server_is_killed() && hand_over(p, toi);
+    while (!handed &&
+           ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
+                           NULL, NULL) == LS_E_TIMEOUT) {
+        deadlock = ls_locked_is_deadlock(p, toi->seqno, &waiter);
+        handed = (deadlock || ls_server_is_killed()) && hand_over(p, toi);
     }
     ls_server_wait_end();
+    if (handed && deadlock) {
+        ls_locked_yield(waiter, "was already replicated, and is executed on all nodes");
+    }
     return !handed;
 }
 
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx_meta_t *meta)
 {
     if (!wait_turn(p, toi)) {
-        ls_info("A statement that changes the schema was ended while it waited for its turn "
-                "(%lld): an applier executes it, as on all nodes",
-                (long long)toi->seqno);
+        ls_info(
+            "The client of the DDL statement with seqno %lld was killed while it waited for its "
+            "turn. The statement was already replicated: an applier executes it, as on all nodes",
+            (long long)toi->seqno);
         ls_trx_remove(&p->client->tois, toi);
-        ls_server_tell_handed();
+        ls_server_fail_statement("Killed while it waited for its turn. The statement was already "
+                                 "replicated: all nodes execute it, this one too");
         return WSREP_NOT_ALLOWED;
     }
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
+    ls_running_local_begin(&p->running, toi->seqno);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
     struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta->gtid.uuid), toi->seqno};
     ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
@@ -105,8 +115,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
      * KILL from now on, would end one that was killed before, and take its error for one to ignore
      * (wsrep_ignore_apply_errors). */
     if (ls_server_forget_kill()) {
-        ls_info("A statement that changes the schema was killed when all nodes had to execute it "
-                "already: this one does so, too (%lld)",
+        ls_info("Ignoring KILL for the DDL statement with seqno %lld: it was already replicated, "
+                "so this node executes it like all others",
                 (long long)toi->seqno);
     }
     return WSREP_OK;
@@ -120,7 +130,8 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
 
     ls_submit_clear_meta(meta);
     if ((flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0) {
-        ls_error_log("Non-blocking DDL (wsrep_OSU_method=NBO) is not supported by this version.");
+        ls_error_log("Non-blocking DDL (wsrep_OSU_method=NBO) is not supported. The statement was "
+                     "not executed. Use wsrep_OSU_method=TOI or RSU");
         return WSREP_NOT_IMPLEMENTED;
     }
     if (atomic_load(&p->state.inconsistent)) {
@@ -132,7 +143,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    if (ls_server_refuse_statement()) {
+    if (ls_refuse_statement(keys, keys_num)) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *toi = ls_trx_create(&p->client->tois, conn);
@@ -158,6 +169,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    ls_running_local_end(&p->running);
     /* A lost vote is told in the log, and not to the client: it gets the statement's error. One
      * that has come to its end by a time-out or an administrator is none that the others have, and
      * none that the server tells. */

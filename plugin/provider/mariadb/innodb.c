@@ -4,10 +4,10 @@
 #include "plugin/provider/mariadb/innodb.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/logger.h"
 
-#include <dlfcn.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -66,8 +66,8 @@ struct server_plugin {
  */
 static bool layout_is_known(void)
 {
-    const int *size = dlsym(RTLD_DEFAULT, "builtin_maria_wsrep_sizeof_struct_st_plugin");
-    const int *version = dlsym(RTLD_DEFAULT, "builtin_maria_wsrep_plugin_interface_version");
+    const int *size = ls_symbols.plugin_size;
+    const int *version = ls_symbols.plugin_version;
 
     return size != NULL && version != NULL && *size == (int)sizeof(struct server_plugin) &&
            *version >> 8 == PLUGIN_VERSION_MAJOR;
@@ -104,10 +104,8 @@ static volatile void *find_global(const struct server_plugin *plugin, const char
 }
 
 /* Lists of libraries' plugins, each ended by one without a descriptor; NULL ends the list. */
-static const struct server_plugin *find_engine(const char *list_name)
+static const struct server_plugin *find_engine(const void *const *list)
 {
-    struct server_plugin **list = dlsym(RTLD_DEFAULT, list_name);
-
     for (size_t i = 0; list != NULL && i < PLUGINS_MAX && list[i] != NULL; i++) {
         for (const struct server_plugin *p = list[i]; p->info != NULL; p++) {
             if (p->name != NULL && strcmp(p->name, ENGINE) == 0) {
@@ -123,12 +121,14 @@ void ls_innodb_find(struct ls_innodb *innodb)
     const struct server_plugin *engine = NULL;
 
     if (layout_is_known()) {
-        engine = find_engine("mysql_mandatory_plugins");
+        engine = find_engine(ls_symbols.mandatory_plugins);
         if (engine == NULL) {
-            engine = find_engine("mysql_optional_plugins");
+            engine = find_engine(ls_symbols.optional_plugins);
         }
     }
     if (engine != NULL) {
+        /* A storage engine's descriptor begins with the version of the server that it is for. */
+        innodb->server_version = *(const unsigned *)engine->info >> 8;
         innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
         innodb->flush_at_commit =
             find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
@@ -138,9 +138,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
 
 static bool has_binary_log(void)
 {
-    const bool *on = dlsym(RTLD_DEFAULT, "opt_bin_log");
-
-    return on != NULL && *on;
+    return ls_symbols.has_binlog != NULL && *ls_symbols.has_binlog;
 }
 
 /* Prepared transactions come into the engine's log in any order. After a crash the server commits
@@ -158,9 +156,9 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
         return;
     }
     *innodb->flush_at_commit = AT_PREPARE;
-    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because this server has a binary "
-            "log: after a crash it commits what that log has, and would pass over transactions "
-            "that the storage engine had not written yet. Set it to 1, or go without log_bin",
+    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because log_bin is on: crash "
+            "recovery follows the binary log, and transactions that InnoDB had not flushed would "
+            "be lost on this node. Set it to 1 in the configuration, or disable log_bin",
             now);
 }
 
@@ -182,9 +180,8 @@ unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
 void ls_innodb_check_order(const struct ls_innodb *innodb)
 {
     if (has_binary_log() && innodb->flush_at_commit == NULL) {
-        ls_warn("this server has a binary log, and does not tell its "
-                "innodb_flush_log_at_trx_commit in a way that is known here: set it to 1 yourself, "
-                "or go without log_bin; with any other value a crash may cost this node "
-                "transactions that others have");
+        ls_warn("log_bin is on, and Lockstep cannot enforce innodb_flush_log_at_trx_commit in this "
+                "server. With a value other than 1, transactions may be lost on this node in a "
+                "crash: set it to 1 yourself, or disable log_bin");
     }
 }

@@ -9,6 +9,7 @@ struct ls_innodb {
     const volatile unsigned *flush_timeout;
     volatile unsigned long *flush_at_commit;
     const struct ls_server_setting *lock_wait_timeout;
+    unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
 /* Looks where the server keeps it; at init, while nobody else changes the lists of plugins. */

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/innodb_purge.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
@@ -11,13 +12,9 @@
 
 #define ER_QUERY_INTERRUPTED 1317
 #define THREAD_OF_NO_CLIENT 0
+#define COM_DAEMON 29
 
-/* Every error of the server goes through the function that this names. */
-typedef void error_handler(unsigned code, const char *text, unsigned long flags);
-extern error_handler *error_handler_hook __attribute__((weak));
-extern unsigned long thd_get_thread_id(const void *connection) __attribute__((weak));
-
-static error_handler *usual_handler;
+static ls_server_error_handler *usual_handler;
 static atomic_bool reviving; /* for good where it cannot be done */
 
 static void *revive(void *connection)
@@ -27,21 +24,31 @@ static void *revive(void *connection)
     if (ls_server_revive(connection)) {
         atomic_store(&reviving, false);
         if (!atomic_flag_test_and_set(&told)) {
-            ls_info("A schema change has stopped InnoDB's purge, as the server does it to whoever "
-                    "uses the table. It goes on; this is told once");
+            ls_info("DDL has killed InnoDB's purge thread, which was using its table. Purge was "
+                    "restarted, and no action is needed. This is logged only once");
         }
     }
     return NULL;
 }
 
-/* The server calls this with the lock that is needed to bring the connection back, so somebody else
- * has to. Until then the thread comes by here again and again. */
+/* InnoDB's background connections live until the server shuts down, so another thread may use them.
+ * Those of the allow list and of SIGHUP have thread id 0 too, but are freed at once; they are no
+ * daemons. */
+static bool is_background(void *connection)
+{
+    return connection != NULL && ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
+           ls_symbols.command(connection) == COM_DAEMON;
+}
+
+/* Every error of the server passes here. The server holds the lock that is needed to revive the
+ * connection, so another thread does that. Until then the purge thread reports the error in a loop.
+ */
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
     void *connection = code == ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
     ls_thread thread;
 
-    if (connection == NULL || thd_get_thread_id(connection) != THREAD_OF_NO_CLIENT) {
+    if (!is_background(connection)) {
         usual_handler(code, text, flags);
     } else if (!atomic_exchange(&reviving, true)) {
         if (ls_thread_start(&thread, "ls-revive", revive, connection)) {
@@ -54,9 +61,9 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
 
 void ls_innodb_purge_guard(void)
 {
-    if (&error_handler_hook != NULL && thd_get_thread_id != NULL &&
-        error_handler_hook != handle_error) {
-        usual_handler = error_handler_hook;
-        error_handler_hook = handle_error;
+    if (ls_symbols.error_handler != NULL && ls_symbols.thread_id != NULL &&
+        ls_symbols.command != NULL && *ls_symbols.error_handler != handle_error) {
+        usual_handler = *ls_symbols.error_handler;
+        *ls_symbols.error_handler = handle_error;
     }
 }

@@ -32,17 +32,19 @@ void ls_ready_give_back(struct ls_ready *r)
 
 void ls_ready_follow(struct ls_ready *r, bool minority)
 {
-    /* A replica's thread that is refused a statement waits for a view, and none may come. */
-    bool refuse = minority && !ls_server_restarts_replica();
+    /* A replica's thread that is refused a statement waits for a view, and none may come.
+     * Appliers go on meanwhile, and must not take wsrep_ready=OFF for an IST. */
+    bool refuse = minority && !ls_server_restarts_replica() && !ls_server_skips_foreign_keys();
 
     ls_mutex_lock(&r->lock);
     bool changed = r->ours && (refuse || r->refusing) && ls_server_set_ready(!refuse);
     r->refusing = refuse && (r->refusing || changed);
     ls_mutex_unlock(&r->lock);
     if (changed && refuse) {
-        ls_info("This node reaches no majority of the members: new statements get error 1047. "
-                "Commits that are under way wait for the others until evs.suspect_timeout is over");
+        ls_info("This node has lost quorum: new statements get error 1047. Commits in flight wait "
+                "for the other nodes until evs.suspect_timeout expires. Check the network and the "
+                "other nodes");
     } else if (changed && !minority) {
-        ls_info("This node reaches a majority of the members again, and takes statements");
+        ls_info("This node has quorum again, and accepts statements");
     }
 }

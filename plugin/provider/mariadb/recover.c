@@ -4,6 +4,8 @@
  * commits that only the write-set log has. */
 #include "plugin/provider/mariadb/recover.h"
 
+#include "plugin/provider/mariadb/symbols.h"
+
 #include "wsrep/base/error.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -22,9 +24,6 @@
  * memory a second then. Whoever is only slow, with much to write, is ended as a crash would do it:
  * this server recovers the same once more, which takes no longer than the writing would have. */
 #define GRACE_MS 5000
-
-/* The server's own; other programs that load us have no database. */
-extern bool plugins_are_initialized __attribute__((weak));
 
 /* Options of the command line that are not for the one that only looks. */
 static bool is_dropped(const char *arg)
@@ -119,7 +118,7 @@ bool ls_recover_position(const char *dir, struct ls_gtid *out)
 
     /* With some methods (mysqldump, skip) the storage engine is up before us, and lets nobody else
      * in. */
-    if (&plugins_are_initialized == NULL || plugins_are_initialized ||
+    if (ls_symbols.engines_up == NULL || *ls_symbols.engines_up ||
         !ls_process_arguments(&args, &count)) {
         return false;
     }

@@ -1,13 +1,11 @@
-/* Calls private symbols of mariadbd. All are weak, so the provider also loads without them. */
+/* Small calls into mariadbd, through the table of symbols.h. */
 #include "plugin/provider/mariadb/server.h"
 
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/provider/mariadb/symbols.h"
 
 #include "gcomm/engine/engine.h"
-#include "wsrep/base/logger.h"
 #include "wsrep/os/process.h"
 
-#include <stdatomic.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
@@ -16,118 +14,90 @@
 #define OPTION_NOT_AUTOCOMMIT (1LL << 19)
 #define OPTION_BEGIN (1LL << 20)
 #define OPTION_TABLE_LOCK (1LL << 21)
-/* After a statement that did not get its total order the server puts an error of its own, "lock
- * wait timeout", in the place of any other than this one and 1213. */
+/* After a TOI statement that was not ordered, the server replaces any error but this one and 1213
+ * by "lock wait timeout". */
 #define ER_ERROR_DURING_COMMIT 1180
-
-/* The server's variables of these names. Other processes that load us have none. */
-extern char wsrep_gtid_mode __attribute__((weak));
-extern const volatile char wsrep_restart_slave __attribute__((weak));
-
-/* The server's own way to its service manager (libsystemd), where it was built with one. */
-extern int sd_notify(int unset_environment, const char *state) __attribute__((weak));
-
-/* Set when the server shuts down, by the thread that takes its signals once that runs. */
-extern const volatile char server_ends __asm__("abort_loop") __attribute__((weak));
-
-/* wsrep_ready_get() and wsrep_ready_set(bool); their lock is the innermost of the server's */
-extern bool server_is_ready(void) __asm__("_Z15wsrep_ready_getv") __attribute__((weak));
-extern void server_set_ready(bool ready) __asm__("_Z15wsrep_ready_setb") __attribute__((weak));
-
-/* The server's own plugins use these for a connection (services kill_statement, wsrep). */
-extern void *_current_thd(void) __attribute__((weak));
-extern int thd_kill_level(const void *connection) __attribute__((weak));
-extern unsigned thd_get_error_number(const void *connection) __attribute__((weak));
-/* THD::reset_killed() */
-extern void server_forget_kill(void *connection) __asm__("_ZN3THD12reset_killedEv")
-    __attribute__((weak));
-/* The service thd_wait; NULL stands for the connection whose thread this is. */
+#define ER_CONNECTION_KILLED 1927
 #define THD_WAIT_GROUP_COMMIT 9
-extern void thd_wait_begin(void *connection, int what) __attribute__((weak));
-extern void thd_wait_end(void *connection) __attribute__((weak));
-extern long long thd_test_options(const void *connection, long long options) __attribute__((weak));
-struct server_text {
-    const char *str;
-    size_t length;
-};
-extern const struct server_text *thd_query_string(void *connection) __attribute__((weak));
-extern void my_printf_error(unsigned code, const char *format, unsigned long flags, ...)
-    __attribute__((weak));
-/* sp_process_definer(THD *): whether this account may name that definer. It reports the error. */
-extern bool server_refuses_definer(void *connection) __asm__("_Z18sp_process_definerP3THD")
-    __attribute__((weak));
-extern const char *wsrep_thd_transaction_state_str(const void *connection) __attribute__((weak));
-/* Without a binary log of its own the server keeps the row events in memory, for us. */
-extern const volatile char server_has_no_binlog __asm__("wsrep_emulate_bin_log")
-    __attribute__((weak));
-/* THD::binlog_start_trans_and_stmt(): notes where the events of a statement begin */
-extern void server_begin_events(void *connection) __asm__("_ZN3THD27binlog_start_trans_and_stmtEv")
-    __attribute__((weak));
-/* binlog_hton, and trans_register_ha(THD *, bool, handlerton *, ulonglong) */
-typedef void join_transaction(void *connection, bool all, void *engine, unsigned long long id);
-extern void *const volatile server_binlog __asm__("binlog_hton") __attribute__((weak));
-extern join_transaction server_join __asm__("_Z17trans_register_haP3THDbP10handlertony")
-    __attribute__((weak));
-/* The same since MariaDB 11.8: binlog_tp, and another name for its type */
-extern char server_binlog_11 __asm__("binlog_tp") __attribute__((weak));
-extern join_transaction
-    server_join_11 __asm__("_Z17trans_register_haP3THDbP23transaction_participanty")
-        __attribute__((weak));
-extern void wsrep_thd_LOCK(const void *connection) __attribute__((weak));
-extern void wsrep_thd_UNLOCK(const void *connection) __attribute__((weak));
+/* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
+#define MODE_SKIP_FK_CHECKS (1ULL << 7)
 
 bool ls_server_gtid_mode(void)
 {
-    return &wsrep_gtid_mode != NULL && wsrep_gtid_mode != 0;
+    return ls_symbols.gtid_mode != NULL && *ls_symbols.gtid_mode != 0;
 }
 
 bool ls_server_restarts_replica(void)
 {
-    return &wsrep_restart_slave != NULL && wsrep_restart_slave != 0;
+    return ls_symbols.restart_slave != NULL && *ls_symbols.restart_slave != 0;
+}
+
+bool ls_server_skips_foreign_keys(void)
+{
+    return ls_symbols.mode != NULL && (*ls_symbols.mode & MODE_SKIP_FK_CHECKS) != 0;
+}
+
+bool ls_server_is_read_only(void)
+{
+    bool on = false;
+
+    for (size_t i = 0; ls_symbols.read_only != NULL && i < ls_symbols.read_only_size; i++) {
+        on = on || ls_symbols.read_only[i] != 0;
+    }
+    return on;
 }
 
 void ls_server_tell_manager(const char *status)
 {
     char text[LS_WAITING_TEXT_SIZE + 16];
 
-    if (sd_notify != NULL) {
+    if (ls_symbols.sd_notify != NULL) {
         snprintf(text, sizeof(text), "STATUS=%s", status);
-        sd_notify(0, text);
+        ls_symbols.sd_notify(0, text);
     }
 }
 
 void ls_server_extend_start(void)
 {
-    if (sd_notify != NULL) {
-        sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
+    if (ls_symbols.sd_notify != NULL) {
+        ls_symbols.sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
     }
 }
 
 bool ls_server_set_ready(bool ready)
 {
-    if (server_is_ready == NULL || server_set_ready == NULL || server_is_ready() == ready) {
+    if (ls_symbols.is_ready == NULL || ls_symbols.set_ready == NULL ||
+        ls_symbols.is_ready() == ready) {
         return false;
     }
-    server_set_ready(ready);
+    ls_symbols.set_ready(ready);
     return true;
 }
 
 void *ls_server_connection(void)
 {
-    return _current_thd != NULL ? _current_thd() : NULL;
+    return ls_symbols.current != NULL ? ls_symbols.current() : NULL;
 }
 
-/* The same when it was killed; else NULL. */
+unsigned long ls_server_connection_id(void)
+{
+    void *connection = ls_symbols.thread_id != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL ? ls_symbols.thread_id(connection) : 0;
+}
+
+/* This thread's connection if it was killed; else NULL. */
 static void *killed_connection(void)
 {
-    void *connection = thd_kill_level != NULL ? ls_server_connection() : NULL;
+    void *connection = ls_symbols.kill_level != NULL ? ls_server_connection() : NULL;
 
-    return connection != NULL && thd_kill_level(connection) != 0 ? connection : NULL;
+    return connection != NULL && ls_symbols.kill_level(connection) != 0 ? connection : NULL;
 }
 
 static bool is_ending(void)
 {
-    return ls_process_term_pending() || (&server_ends != NULL && server_ends != 0);
+    return ls_process_term_pending() ||
+           (ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0);
 }
 
 bool ls_server_told_to_end(void)
@@ -140,14 +110,50 @@ bool ls_server_is_killed(void)
     return killed_connection() != NULL;
 }
 
-void ls_server_tell_handed(void)
+static bool has_option(long long option)
 {
-    if (my_printf_error != NULL) {
-        my_printf_error(ER_ERROR_DURING_COMMIT,
-                        "Ended while it waited for its turn. All nodes execute the statement all "
-                        "the same, this one too",
-                        0);
+    void *connection = ls_symbols.test_options != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.test_options(connection, option) != 0;
+}
+
+bool ls_server_holds_table_locks(void)
+{
+    return has_option(OPTION_TABLE_LOCK);
+}
+
+bool ls_server_autocommit_is_off(void)
+{
+    return has_option(OPTION_NOT_AUTOCOMMIT);
+}
+
+bool ls_server_can_close_connection(void)
+{
+    return ls_symbols.close_connection != NULL && ls_symbols.release_locks != NULL;
+}
+
+void ls_server_close_connection(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection != NULL && ls_symbols.close_connection != NULL) {
+        ls_symbols.close_connection(connection, ER_CONNECTION_KILLED);
     }
+}
+
+void ls_server_release_locks(void *connection)
+{
+    if (connection != NULL && ls_symbols.release_locks != NULL && ls_symbols.lock_context != NULL) {
+        ls_symbols.release_locks(ls_symbols.lock_context(connection), connection);
+    }
+}
+
+bool ls_server_fail_statement(const char *reason)
+{
+    if (ls_symbols.report_error != NULL) {
+        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", 0, reason);
+    }
+    return ls_symbols.report_error != NULL;
 }
 
 unsigned ls_server_kill_error(void)
@@ -155,8 +161,9 @@ unsigned ls_server_kill_error(void)
     static const unsigned codes[] = {1053, 1317, 1927,
                                      1969}; /* shutdown, query, connection, time */
     void *connection = ls_server_connection();
-    unsigned code =
-        connection != NULL && thd_get_error_number != NULL ? thd_get_error_number(connection) : 0;
+    unsigned code = connection != NULL && ls_symbols.error_number != NULL
+                        ? ls_symbols.error_number(connection)
+                        : 0;
 
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
         if (code == codes[i]) {
@@ -168,10 +175,10 @@ unsigned ls_server_kill_error(void)
 
 bool ls_server_revive(void *connection)
 {
-    if (server_forget_kill == NULL || is_ending()) {
+    if (ls_symbols.reset_killed == NULL || is_ending()) {
         return false;
     }
-    server_forget_kill(connection);
+    ls_symbols.reset_killed(connection);
     return true;
 }
 
@@ -179,81 +186,31 @@ bool ls_server_forget_kill(void)
 {
     void *connection = killed_connection();
 
-    if (connection == NULL || server_forget_kill == NULL) {
+    if (connection == NULL || ls_symbols.reset_killed == NULL) {
         return false;
     }
-    server_forget_kill(connection);
+    ls_symbols.reset_killed(connection);
     return true;
-}
-
-/* What the session would have to do first; NULL: nothing. */
-static const char *in_the_way(void *connection, const struct server_text *text)
-{
-    if (thd_test_options(connection, OPTION_TABLE_LOCK) != 0 &&
-        ls_statement_needs_no_locks(text->str, text->length)) {
-        return "This statement is not possible beside LOCK TABLES: UNLOCK TABLES first";
-    }
-    if (thd_test_options(connection, OPTION_NOT_AUTOCOMMIT) != 0 &&
-        ls_statement_exchanges(text->str, text->length)) {
-        return "EXCHANGE PARTITION would wait for its own lock: SET autocommit=1 first";
-    }
-    return NULL;
-}
-
-bool ls_server_refuse_statement(void)
-{
-    void *connection = ls_server_connection();
-    const struct server_text *text =
-        connection != NULL && thd_query_string != NULL ? thd_query_string(connection) : NULL;
-    const char *reason = NULL;
-
-    if (text == NULL || text->str == NULL) {
-        return false;
-    }
-    if (thd_test_options != NULL && my_printf_error != NULL) {
-        reason = in_the_way(connection, text);
-    }
-    if (reason != NULL) {
-        my_printf_error(ER_ERROR_DURING_COMMIT, "%s", 0, reason);
-        return true;
-    }
-    if (server_refuses_definer == NULL || !ls_statement_names_definer(text->str, text->length) ||
-        !server_refuses_definer(connection)) {
-        return false;
-    }
-    ls_warn("An account without the privilege SET USER has tried to create a view or a trigger for "
-            "another definer: refused. The client sees error 1205, and 1227 with SHOW WARNINGS");
-    return true;
-}
-
-/* A server that has a binlog in memory, and no way to it. */
-static void warn_of_rollback(void)
-{
-    static atomic_flag told = ATOMIC_FLAG_INIT;
-
-    if (!atomic_flag_test_and_set(&told)) {
-        ls_warn(
-            "Without log_bin this version of the server may leave rows on the other nodes that a "
-            "failed statement or a savepoint has taken back here: set log_bin");
-    }
 }
 
 void ls_server_follow_rollback(void)
 {
     void *connection = ls_server_connection();
-    void *binlog = &server_binlog != NULL ? server_binlog : &server_binlog_11;
-    join_transaction *join = &server_binlog != NULL ? server_join : server_join_11;
+    void *binlog = ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11;
+    void (*join)(void *, bool, void *, unsigned long long) =
+        ls_symbols.binlog != NULL ? ls_symbols.join : ls_symbols.join_11;
 
-    if (connection == NULL || &server_has_no_binlog == NULL || server_has_no_binlog == 0) {
+    if (connection == NULL || ls_symbols.emulates_binlog == NULL ||
+        *ls_symbols.emulates_binlog == 0) {
         return;
     }
-    if (binlog == NULL || join == NULL || server_begin_events == NULL || thd_test_options == NULL) {
-        warn_of_rollback();
-        return;
+    if (binlog == NULL || join == NULL || ls_symbols.begin_events == NULL ||
+        ls_symbols.test_options == NULL) {
+        return; /* compat.c has warned */
     }
-    server_begin_events(connection);
+    ls_symbols.begin_events(connection);
     join(connection, false, binlog, 0);
-    if (thd_test_options(connection, OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN) != 0) {
+    if (ls_symbols.test_options(connection, OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN) != 0) {
         join(connection, true, binlog, 0);
     }
 }
@@ -265,32 +222,32 @@ void *ls_server_leave_connection(void)
 {
     void *connection = ls_server_connection();
 
-    if (connection == NULL || wsrep_thd_transaction_state_str == NULL || wsrep_thd_LOCK == NULL ||
-        wsrep_thd_UNLOCK == NULL ||
-        strcmp(wsrep_thd_transaction_state_str(connection), "ordered_commit") != 0) {
+    if (connection == NULL || ls_symbols.transaction_state == NULL || ls_symbols.lock == NULL ||
+        ls_symbols.unlock == NULL ||
+        strcmp(ls_symbols.transaction_state(connection), "ordered_commit") != 0) {
         return NULL;
     }
-    wsrep_thd_UNLOCK(connection);
+    ls_symbols.unlock(connection);
     return connection;
 }
 
 void ls_server_enter_connection(void *connection)
 {
     if (connection != NULL) {
-        wsrep_thd_LOCK(connection);
+        ls_symbols.lock(connection);
     }
 }
 
 void ls_server_wait_begin(void)
 {
-    if (thd_wait_begin != NULL) {
-        thd_wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
+    if (ls_symbols.wait_begin != NULL) {
+        ls_symbols.wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
     }
 }
 
 void ls_server_wait_end(void)
 {
-    if (thd_wait_end != NULL) {
-        thd_wait_end(NULL);
+    if (ls_symbols.wait_end != NULL) {
+        ls_symbols.wait_end(NULL);
     }
 }

@@ -1,6 +1,5 @@
-/* What the wsrep interface cannot ask or tell the server, done through the server's own symbols.
- * Any of them may be missing, as in other programs that load a provider; the call then does
- * nothing. */
+/* What the wsrep interface cannot ask or tell the server, done through the server's own symbols
+ * (symbols.h). A call whose symbols are missing does nothing. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_H
 #define LS_PROVIDER_MARIADB_SERVER_H
 
@@ -11,8 +10,14 @@
 bool ls_server_set_ready(bool ready);
 /* wsrep_restart_slave: an asynchronous replica that 1047 has stopped goes on with the next view. */
 bool ls_server_restarts_replica(void);
+/* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST: while wsrep_ready is off, appliers neither check
+ * foreign keys nor cascade. */
+bool ls_server_skips_foreign_keys(void);
+/* read_only is anything but OFF. */
+bool ls_server_is_read_only(void);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);
+unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */
 /* What systemd shows of the service (`systemctl status`); nothing without systemd. */
 void ls_server_tell_manager(const char *status);
 /* A start that takes its time is not to be ended by systemd for the next minute. */
@@ -21,16 +26,24 @@ void ls_server_extend_start(void);
  * KILL of this connection. */
 bool ls_server_told_to_end(void);
 bool ls_server_is_killed(void); /* this thread's connection */
-/* Its client is told that the statement goes on without it. */
-void ls_server_tell_handed(void);
+/* Session state of this thread's connection. */
+bool ls_server_holds_table_locks(void);
+bool ls_server_autocommit_is_off(void);
+/* Sends error 1927 to this thread's client and closes its connection, as KILL does. The server
+ * releases the session's locks once the statement has returned. */
+void ls_server_close_connection(void);
+bool ls_server_can_close_connection(void); /* and release its locks, as below */
+/* For a replay the server ends the LOCK TABLES of this thread's client, but keeps its metadata
+ * locks, for which the replay itself would wait. This releases them. connection: the client's, or
+ * NULL. */
+void ls_server_release_locks(void *connection);
+/* Sets the error of this thread's TOI statement: 1180 with this text. False: it cannot be set. */
+bool ls_server_fail_statement(const char *reason);
 /* This thread's connection goes on although it was killed; false: it was not. */
 bool ls_server_forget_kill(void);
 /* The same for another one, whose thread does not end meanwhile; false also when the server ends.
  */
 bool ls_server_revive(void *connection);
-/* Whether the server would refuse the statement of this thread's connection, and only after the
- * others have executed it (statement.h). The client's error is set then. */
-bool ls_server_refuse_statement(void);
 /* For each row that a client changes. What a statement that fails has done, or ROLLBACK TO
  * SAVEPOINT takes back, has to leave the row events, too. Without a binary log of its own the
  * server forgets that: its binlog is no part of the transaction (MDEV-16509), and nobody tells it.

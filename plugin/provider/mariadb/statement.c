@@ -5,11 +5,10 @@
 #include <string.h>
 #include <strings.h>
 
-#define WORD_MAX 16
-
 struct words {
     const char *at, *end;
-    char word[WORD_MAX]; /* the last one; longer ones are cut off, and are none that count */
+    char word[LS_STATEMENT_WORD_SIZE]; /* the last one; longer ones are cut off, and are none that
+                                          count */
 };
 
 static bool is_word(char c)
@@ -97,28 +96,134 @@ static bool first_word(struct words *w)
     return found;
 }
 
-bool ls_statement_needs_no_locks(const char *text, size_t len)
+/* One name, bare or in quotes; the next one begins behind it. A quote inside is doubled. */
+static bool next_name(struct words *w, const char **name, size_t *len)
 {
-    static const char *const accounts[] = {"RENAME",   "GRANT",   "REVOKE",
-                                           "PASSWORD", "DEFAULT", NULL};
-    static const char *const kinds[] = {"DATABASE", "SCHEMA",  "FUNCTION", "PROCEDURE",
-                                        "EVENT",    "PACKAGE", "VIEW",     "USER",
-                                        "ROLE",     "SERVER",  NULL};
-    static const char *const of_tables[] = {"INDEX", "TRIGGER", "SEQUENCE", "TABLES", NULL};
-    struct words w = {text, text + len, ""};
-
-    if (!first_word(&w) || is_one_of(w.word, accounts)) {
-        return w.word[0] != '\0';
+    while (w->at < w->end &&
+           (isspace((unsigned char)*w->at) || begins(w, "*/") || begins(w, "/*"))) {
+        if (!skip_comment(w)) {
+            w->at += begins(w, "*/") ? 2 : 1;
+        }
     }
-    bool creates = is(&w, "CREATE");
-    if (!creates && !is(&w, "ALTER") && !is(&w, "DROP")) {
+    *name = w->at;
+    if (w->at < w->end && strchr("`'\"", *w->at) != NULL && *w->at != '\0') {
+        char quote[] = {*w->at, '\0'};
+        while (begins(w, quote)) {
+            w->at++;
+            skip_to(w, quote);
+        }
+    } else {
+        while (w->at < w->end && (is_word(*w->at) || *w->at == '$' || (*w->at & 0x80) != 0)) {
+            w->at++;
+        }
+    }
+    *len = (size_t)(w->at - *name);
+    return *len > 0;
+}
+
+static bool skip_mark(struct words *w, const char *mark)
+{
+    struct words ahead = *w;
+
+    while (ahead.at < ahead.end && isspace((unsigned char)*ahead.at)) {
+        ahead.at++;
+    }
+    if (!begins(&ahead, mark)) {
         return false;
     }
-    while (next_word(&w) && !is_one_of(w.word, of_tables)) {
-        if (is(&w, "TABLE")) {
-            return creates; /* it cannot have been locked before it was there */
+    w->at = ahead.at + strlen(mark);
+    return true;
+}
+
+/* Behind the word DEFINER: "= user@host", where both may be keywords. */
+static void skip_definer(struct words *w)
+{
+    const char *name;
+    size_t len;
+
+    if (!skip_mark(w, "=") || !next_name(w, &name, &len) || !skip_mark(w, "@")) {
+        return;
+    }
+    while (next_name(w, &name, &len) && begins(w, ".")) {
+        w->at++;
+    }
+}
+
+/* Moves on to the kind of object that CREATE, ALTER or DROP is about. */
+static bool find_kind(struct words *w)
+{
+    static const char *const kinds[] = {
+        "TABLE",     "TABLES", "INDEX",   "TRIGGER", "SEQUENCE", "DATABASE", "SCHEMA", "FUNCTION",
+        "PROCEDURE", "EVENT",  "PACKAGE", "VIEW",    "USER",     "ROLE",     "SERVER", NULL};
+
+    while (next_word(w)) {
+        if (is_one_of(w->word, kinds)) {
+            return true;
         }
-        if (is_one_of(w.word, kinds)) {
+        if (is(w, "DEFINER")) {
+            skip_definer(w);
+        }
+    }
+    return false;
+}
+
+static enum ls_statement_locks locks_of_kind(const struct words *w, bool creates, bool drops)
+{
+    if (is(w, "TABLE") && creates) {
+        return LS_LOCKS_CREATED_BY_NAME;
+    }
+    if (is(w, "TABLE") || is(w, "TABLES") || is(w, "SEQUENCE")) {
+        if (creates) {
+            return LS_LOCKS_ANY; /* the server has released the locks for CREATE SEQUENCE */
+        }
+        return drops ? LS_LOCKS_NONE_FOR_READ : LS_LOCKS_ALTERED_BY_NAME;
+    }
+    if (is(w, "INDEX")) {
+        return LS_LOCKS_FIRST_BY_NAME;
+    }
+    if (is(w, "TRIGGER")) {
+        return LS_LOCKS_FIRST;
+    }
+    return is(w, "SERVER") ? LS_LOCKS_SERVERS : LS_LOCKS_FORBIDDEN;
+}
+
+enum ls_statement_locks ls_statement_locks(const char *text, size_t len)
+{
+    static const char *const forbidden[] = {"RENAME",   "GRANT",   "REVOKE",
+                                            "PASSWORD", "DEFAULT", NULL};
+    struct words w = {text, text + len, ""};
+
+    if (!first_word(&w)) {
+        return LS_LOCKS_ANY;
+    }
+    if (is_one_of(w.word, forbidden)) {
+        return LS_LOCKS_FORBIDDEN;
+    }
+    if (is(&w, "INSTALL") || is(&w, "UNINSTALL")) {
+        return LS_LOCKS_PLUGINS;
+    }
+    if (is(&w, "TRUNCATE")) {
+        return LS_LOCKS_FIRST_BY_NAME;
+    }
+    bool creates = is(&w, "CREATE"), drops = is(&w, "DROP");
+    if ((!creates && !drops && !is(&w, "ALTER")) || !find_kind(&w)) {
+        return LS_LOCKS_ANY;
+    }
+    return locks_of_kind(&w, creates, drops);
+}
+
+/* Quotes and comments are searched too: where they end depends on sql_mode. */
+bool ls_statement_opens_others(const char *text, size_t len)
+{
+    static const char *const words[] = {"LIKE",    "SELECT",   "UNION",  "EXCHANGE",
+                                        "NEXTVAL", "LASTVAL",  "SETVAL", "CURRVAL",
+                                        "NEXT",    "PREVIOUS", NULL};
+    struct words w = {text, text + len, ""};
+
+    while (w.at < w.end) {
+        if (!isalpha((unsigned char)*w.at)) {
+            w.at++;
+        } else if (next_word(&w) && is_one_of(w.word, words)) {
             return true;
         }
     }
@@ -140,7 +245,10 @@ bool ls_statement_names_definer(const char *text, size_t len)
         if (is_one_of(w.word, kinds)) {
             return named;
         }
-        named = named || is(&w, "DEFINER");
+        if (is(&w, "DEFINER")) {
+            named = true;
+            skip_definer(&w);
+        }
     }
     return false;
 }
@@ -148,7 +256,7 @@ bool ls_statement_names_definer(const char *text, size_t len)
 bool ls_statement_exchanges(const char *text, size_t len)
 {
     struct words w = {text, text + len, ""};
-    bool found = first_word(&w) && is(&w, "ALTER") && next_word(&w) && is(&w, "TABLE");
+    bool found = first_word(&w) && is(&w, "ALTER") && find_kind(&w) && is(&w, "TABLE");
 
     while (found && next_word(&w)) {
         if (is(&w, "EXCHANGE") && next_word(&w) && is(&w, "PARTITION")) {
@@ -156,4 +264,74 @@ bool ls_statement_exchanges(const char *text, size_t len)
         }
     }
     return false;
+}
+
+/* Moves behind the next word if it is this one. */
+static bool skip_word(struct words *w, const char *word)
+{
+    struct words ahead = *w;
+    const char *name;
+    size_t len;
+
+    if (!next_name(&ahead, &name, &len) || len != strlen(word) ||
+        strncasecmp(name, word, len) != 0) {
+        return false;
+    }
+    *w = ahead;
+    return true;
+}
+
+static void copy_keyword(char out[LS_STATEMENT_WORD_SIZE], const struct words *w)
+{
+    for (size_t i = 0; i < LS_STATEMENT_WORD_SIZE; i++) {
+        out[i] = (char)toupper((unsigned char)w->word[i]);
+    }
+}
+
+static void find_object(struct words *w, struct ls_statement_subject *out)
+{
+    const char *second;
+    size_t len;
+
+    if (skip_word(w, "IF")) {
+        skip_word(w, "NOT");
+        skip_word(w, "EXISTS");
+    }
+    if (!next_name(w, &out->name, &out->name_len) || out->name[0] == '\'') {
+        out->name_len = 0;
+    } else if (begins(w, ".") && skip_mark(w, ".") && !begins(w, "/*") &&
+               next_name(w, &second, &len)) {
+        out->name_len = (size_t)(w->at - out->name);
+    }
+}
+
+void ls_statement_subject(const char *text, size_t len, struct ls_statement_subject *out)
+{
+    static const char *const with_object[] = {"CREATE",  "ALTER",    "DROP",   "RENAME",
+                                              "ANALYZE", "OPTIMIZE", "REPAIR", NULL};
+    static const char *const alone[] = {"TRUNCATE",  "GRANT",  "REVOKE", "INSTALL",
+                                        "UNINSTALL", "FLUSH",  "INSERT", "REPLACE",
+                                        "UPDATE",    "DELETE", "LOAD",   NULL};
+    static const char *const accounts[] = {"USER", "ROLE", "SERVER", NULL};
+    struct words w = {text, text + len, ""};
+
+    memset(out, 0, sizeof(*out));
+    if (!first_word(&w) || (!is_one_of(w.word, with_object) && !is_one_of(w.word, alone))) {
+        return;
+    }
+    copy_keyword(out->verb, &w);
+    if (is(&w, "TRUNCATE")) {
+        skip_word(&w, "TABLE");
+        find_object(&w, out);
+    } else if (is_one_of(w.word, with_object) && find_kind(&w)) {
+        copy_keyword(out->kind, &w);
+        if (is(&w, "INDEX")) { /* its table says more than its name */
+            while (next_word(&w) && !is(&w, "ON")) {
+            }
+            memcpy(out->kind, "INDEX ON", sizeof("INDEX ON"));
+            find_object(&w, out);
+        } else if (!is_one_of(w.word, accounts)) {
+            find_object(&w, out);
+        }
+    }
 }

@@ -1,14 +1,29 @@
-/* Recognises, by their text, TOI statements that the server would refuse or hang in only after
- * they were ordered. The other nodes would execute them, and this node would diverge. */
+/* Classifies TOI statements by their text, which may be any bytes. */
 #ifndef LS_PROVIDER_MARIADB_STATEMENT_H
 #define LS_PROVIDER_MARIADB_STATEMENT_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Whether no session that holds LOCK TABLES may execute it. False where that depends on the tables:
- * the server asks for those before. */
-bool ls_statement_needs_no_locks(const char *text, size_t len);
+/* What a session that holds LOCK TABLES must have locked WRITE to execute a statement. "By name"
+ * means not under an alias. */
+enum ls_statement_locks {
+    LS_LOCKS_ANY,             /* the server checks before it orders, or no data depend on it */
+    LS_LOCKS_FORBIDDEN,       /* nothing is enough */
+    LS_LOCKS_CREATED_BY_NAME, /* CREATE TABLE */
+    LS_LOCKS_ALTERED_BY_NAME, /* ALTER TABLE */
+    LS_LOCKS_FIRST_BY_NAME,   /* an index, TRUNCATE */
+    LS_LOCKS_FIRST,           /* a trigger */
+    LS_LOCKS_NONE_FOR_READ,   /* DROP TABLE: the server finds those that are not locked at all */
+    LS_LOCKS_SERVERS,         /* mysql.servers */
+    LS_LOCKS_PLUGINS,         /* mysql.plugin */
+};
+
+enum ls_statement_locks ls_statement_locks(const char *text, size_t len);
+
+/* Whether CREATE or ALTER TABLE may open other tables than its own: by LIKE, a sequence, a MERGE
+ * union or EXCHANGE PARTITION. A foreign key's parent is not opened. It errs on the side of yes. */
+bool ls_statement_opens_others(const char *text, size_t len);
 
 /* Whether it makes a view or a trigger for a definer that it names. */
 bool ls_statement_names_definer(const char *text, size_t len);
@@ -17,5 +32,18 @@ bool ls_statement_names_definer(const char *text, size_t len);
  * with a lock, waits for that with another transaction of the same statement, and nobody may
  * interrupt what all others execute as well. */
 bool ls_statement_exchanges(const char *text, size_t len);
+
+#define LS_STATEMENT_WORD_SIZE 16
+
+/* What may be shown of a statement: keywords from fixed lists, and the name of a schema object.
+ * Never an account or a literal. Each part may be empty. */
+struct ls_statement_subject {
+    char verb[LS_STATEMENT_WORD_SIZE]; /* "ALTER" */
+    char kind[LS_STATEMENT_WORD_SIZE]; /* "TABLE" */
+    const char *name;                  /* points into the text; with its quotes and database */
+    size_t name_len;
+};
+
+void ls_statement_subject(const char *text, size_t len, struct ls_statement_subject *out);
 
 #endif

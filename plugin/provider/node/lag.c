@@ -57,8 +57,9 @@ static void leave_flow_control(struct ls_provider *p, const char *why)
     p->state.lag.out = true;
     ls_lag_forget(&p->state.lag);
     ls_mutex_unlock(&p->lock);
-    ls_info("This node cannot keep up: %s, %llu write-sets wait to be applied. It has held the "
-            "others up for longer than is allowed and leaves flow control until its queue is short",
+    ls_info("This node cannot keep up: %s, and %llu write-sets wait in its receive queue. It stops "
+            "triggering flow control (fc.time_limit), and is Joined instead of Synced until the "
+            "queue is short again. If this lasts, check lockstep_apply_wait and the node's disk",
             why, (unsigned long long)length);
 }
 
@@ -67,7 +68,7 @@ static void come_back(struct ls_provider *p)
     int64_t applied = ls_monitor_position(&p->apply_order);
 
     if (ls_state_announce(p, LS_NODE_JOINED, false, applied) == LS_OK) {
-        ls_info("This node has caught up and takes part in flow control again");
+        ls_info("This node has caught up, and takes part in flow control again");
         ls_mutex_lock(&p->lock);
         p->state.lag.out = false;
         ls_mutex_unlock(&p->lock);
@@ -90,17 +91,18 @@ void ls_lag_watch(struct ls_provider *p)
         return;
     }
     bool asks = ls_engine_asks_pause(e);
-    ls_engine_watch_applied(e, asks);
+    ls_engine_watch_applied(e, asks || atomic_load(&p->stall.stands));
     ls_mutex_lock(&p->lock);
     struct ls_lag_others others = look_at_others(p, e, applied);
     bool stuck = ls_lag_is_stuck(&p->state.lag, asks, applied, &others);
     bool leave = stuck && takes_part(p) && p->settings.fc_time_limit_us > 0;
     ls_mutex_unlock(&p->lock);
     ls_node_drop_engine(p);
+    atomic_store(&p->stall.triggers, asks);
+    atomic_store(&p->stall.others_past, others.beyond > 0 ? applied + 1 : 0);
     if (leave) {
         snprintf(why, sizeof(why),
-                 "it has applied nothing for %.1f s and stands at %lld, which others are beyond "
-                 "(does a client hold a lock there?)",
+                 "it has applied nothing for %.1f s and is at seqno %lld, behind most other nodes",
                  LS_LAG_STUCK_US / 1e6, (long long)applied);
         leave_flow_control(p, why);
     }

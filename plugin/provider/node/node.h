@@ -4,7 +4,7 @@
  * recv, one thread each for start and stop, and the threads of the SST scripts. Ours: one delivery
  * thread per connection to the cluster, which takes the ordered stream, certifies, and alone owns
  * what is marked [D]. The replication engine's thread calls back when it sends or refuses a
- * submission, and for the timers.
+ * submission, and for the timers. One more thread reports stalls (stall.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
  * own state; it is taken inside no other lock, and only the log's is taken inside it. No lock is
@@ -14,6 +14,7 @@
 
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
+#include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/lag_rule.h"
 #include "plugin/provider/node/link.h"
@@ -22,6 +23,7 @@
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
+#include "plugin/provider/order/running.h"
 #include "sst/state/grastate.h"
 #include "wsrep/api/wsrep_api.h"
 
@@ -145,9 +147,26 @@ struct ls_gate {
     _Atomic int votes_awaited; /* threads that wait for the result of a vote */
 };
 
+#define LS_APPLY_WAIT_SIZE 320
+
+/* See stall.h. Guarded by `lock`, except the atomics. */
+struct ls_stall {
+    ls_thread thread;
+    ls_cond stop;
+    bool watching;
+    bool stalled;                  /* lockstep_apply_stalled */
+    char text[LS_APPLY_WAIT_SIZE]; /* lockstep_apply_wait */
+    atomic_bool stands;            /* the apply order has not moved for a while */
+    atomic_bool locked_out;        /* the next seqno waits for a metadata lock */
+    /* What only the replication engine's thread can see (lag.c). */
+    atomic_bool triggers;        /* this node triggers flow control */
+    _Atomic int64_t others_past; /* the next seqno, if a Synced node has finished it; else 0 */
+};
+
 struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
+    struct ls_compat compat;
     unsigned flush_timeout_s; /* as last seen by the replication engine's thread */
     struct ls_provider_options *options;
     bool initialized;
@@ -156,6 +175,7 @@ struct ls_provider {
     struct ls_monitor apply_order;
     struct ls_queue queue;
     struct ls_pending pending;
+    struct ls_running running;
     struct ls_counters counters;
     _Atomic int64_t delivered_seqno;
     _Atomic int64_t delivered_writeset; /* the same without views */
@@ -169,6 +189,7 @@ struct ls_provider {
     struct ls_state state;
     struct ls_data data;
     struct ls_gate gate;
+    struct ls_stall stall;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
     struct ls_apply_context *apply;

@@ -227,6 +227,7 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->aborted = false;
     trx->retired = false;
     trx->awaited = false;
+    trx->yielded = NULL;
     trx->append_rc = LS_OK;
     trx->flags = 0;
     trx->seqno = LS_SEQNO_UNDEFINED;

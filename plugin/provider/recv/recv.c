@@ -125,12 +125,14 @@ static bool is_exit_owed(struct ls_provider *p)
 wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
 {
     struct ls_provider *p = ls_node_of(self);
+    struct ls_runner me;
     struct ls_item item;
     bool final = false;
 
     if (!enter(p)) {
         return WSREP_FATAL;
     }
+    ls_running_join(&p->running, &me);
     while (ls_queue_take(&p->queue, &item)) {
         wsrep_bool_t exit_loop = false;
         final = item.type == LS_ITEM_FINAL;
@@ -139,9 +141,11 @@ wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
         ls_state_check_sync(p);
         ls_queue_done(&p->queue);
         if ((exit_loop || is_exit_owed(p)) && may_exit(p)) {
+            ls_running_leave(&p->running, &me);
             return WSREP_OK;
         }
     }
+    ls_running_leave(&p->running, &me);
     ls_mutex_lock(&p->lock);
     p->recv->receivers--;
     ls_cond_broadcast(&p->changed);

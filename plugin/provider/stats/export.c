@@ -7,6 +7,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/wsrep.h"
 
+#include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -21,6 +22,7 @@
 #define WRITER_HOLD_US 250000
 
 LS_EXPORT int lockstep_status_v1(struct lockstep_status *out);
+LS_EXPORT int lockstep_more_status_v1(struct lockstep_status *out);
 LS_EXPORT int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value),
                                     void *ctx);
 
@@ -68,6 +70,7 @@ static void more(struct text *t, const char *fmt, ...)
 /* Begins a value. The one before ends with its NUL, for which there is always room. */
 static void begin(struct text *t, const char *name)
 {
+    LS_ASSERT(t->out->count < LOCKSTEP_STATUS_VARS);
     if (t->out->count > 0 && t->used + 1 < sizeof(t->out->text)) {
         t->used++;
     }
@@ -240,6 +243,17 @@ static void add_tables(struct ls_provider *p, struct text *t, const struct ls_en
     add_json(t, "transfer_table", transfer_table(p));
 }
 
+static void add_stall(struct ls_provider *p, struct text *t)
+{
+    ls_mutex_lock(&p->lock);
+    begin(t, "apply_wait");
+    more(t, "%s", p->stall.text);
+    begin(t, "apply_stalled");
+    more(t, "%s", p->stall.stalled ? "ON" : "OFF");
+    ls_mutex_unlock(&p->lock);
+}
+
+/* It has all LOCKSTEP_STATUS_VARS in use: new variables go into fill_more(). */
 static void fill(struct ls_provider *p, struct text *t)
 {
     struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
@@ -304,6 +318,7 @@ static void fill(struct ls_provider *p, struct text *t)
     more(t, "%s", stats->log_full ? "ON" : "OFF");
     begin(t, "writer");
     more(t, "%s", is_writer(stats, config, &self) ? "ON" : "OFF");
+    add_stall(p, t);
     add_log(t, e);
     add_certificate(t, e);
     add_tables(p, t, stats, config);
@@ -315,17 +330,36 @@ out:
     free(config);
 }
 
-int lockstep_status_v1(struct lockstep_status *out)
+static void fill_more(struct ls_provider *p, struct text *t)
+{
+    begin(t, "server_missing");
+    more(t, "%s", p->compat.missing);
+    begin(t, "server_tested");
+    more(t, "%s", p->compat.untested ? "OFF" : "ON");
+}
+
+static int export_status(struct lockstep_status *out,
+                         void (*filler)(struct ls_provider *, struct text *))
 {
     struct text t = {.out = out};
 
     out->count = 0;
     ls_mutex_lock(&gate);
     if (in_use != NULL) {
-        fill(in_use, &t);
+        filler(in_use, &t);
     }
     ls_mutex_unlock(&gate);
     return out->count > 0 ? 0 : -1;
+}
+
+int lockstep_status_v1(struct lockstep_status *out)
+{
+    return export_status(out, fill);
+}
+
+int lockstep_more_status_v1(struct lockstep_status *out)
+{
+    return export_status(out, fill_more);
 }
 
 static void show_variable(const struct wsrep_stats_var *v,

@@ -23,6 +23,10 @@ struct lockstep_status {
  */
 typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 
+/* The variables that did not fit: LOCKSTEP_STATUS_VARS is fixed, because the plugin provides the
+ * memory and may be of another release. A lockstep_status_fn; older providers lack it. */
+#define LOCKSTEP_MORE_STATUS_SYMBOL "lockstep_more_status_v1"
+
 /* Calls fn for each of the provider's variables under Galera's names, without the prefix wsrep_. As
  * above. */
 #define LOCKSTEP_VARIABLES_SYMBOL "lockstep_variables_v1"

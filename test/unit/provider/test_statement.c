@@ -10,7 +10,9 @@
 
 static bool needs(const char *text)
 {
-    return ls_statement_needs_no_locks(text, strlen(text));
+    enum ls_statement_locks locks = ls_statement_locks(text, strlen(text));
+
+    return locks == LS_LOCKS_FORBIDDEN || locks == LS_LOCKS_CREATED_BY_NAME;
 }
 
 static bool names(const char *text)
@@ -45,6 +47,7 @@ static void test_with_locked_tables(void **state)
     assert_false(
         needs("CREATE DEFINER=`view`@`%` TRIGGER t BEFORE INSERT ON t FOR EACH ROW SET @a=1"));
     assert_false(needs("SET STATEMENT lock_wait_timeout=1 FOR TRUNCATE t"));
+    assert_false(needs("CREATE DEFINER = user@event.server TRIGGER t BEFORE INSERT ON t"));
     assert_false(needs("TRUNCATE t"));
     assert_false(needs("OPTIMIZE TABLE t"));
 }
@@ -68,6 +71,8 @@ static void test_exchange(void **state)
     const char *yes = "alter table a.`b` exchange partition p0 with table c";
     const char *no = "ALTER TABLE exchange ADD PARTITION (PARTITION p)";
     assert_true(ls_statement_exchanges(yes, strlen(yes)));
+    const char *online = "ALTER ONLINE IGNORE TABLE b EXCHANGE PARTITION p0 WITH TABLE c";
+    assert_true(ls_statement_exchanges(online, strlen(online)));
     assert_false(ls_statement_exchanges(no, strlen(no)));
     assert_false(ls_statement_exchanges(yes, strlen("alter table a.`b` exchange")));
 }
@@ -79,7 +84,7 @@ static void test_cut_off(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof(text) - 1; i++) {
-        assert_false(ls_statement_needs_no_locks(text, i));
+        assert_int_equal(ls_statement_locks(text, i), LS_LOCKS_ANY);
         assert_false(ls_statement_names_definer(text, i));
     }
 }

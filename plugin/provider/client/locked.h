@@ -1,0 +1,25 @@
+/* Breaks the deadlock between LOCK TABLES and the order of write-sets.
+ *
+ * The server never BF-aborts a session that holds LOCK TABLES: an applier or a TOI statement waits
+ * for it. If that session then writes, its seqno comes later, and each waits for the other forever.
+ * The earlier seqno cannot yield, because the other nodes have committed it. So the session yields:
+ * its connection is closed, which releases the locks in a way that its client cannot overlook. */
+#ifndef LS_PROVIDER_CLIENT_LOCKED_H
+#define LS_PROVIDER_CLIENT_LOCKED_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+#define LS_LOCKED_CHECK_US 200000 /* between two checks of a session that waits */
+#define LS_LOCKED_UNORDERED INT64_MAX
+
+/* Whether this thread's connection holds LOCK TABLES and is in such a deadlock with its write-set
+ * `seqno`. *waiter is then the seqno that waits for it. */
+bool ls_locked_is_deadlock(struct ls_provider *p, int64_t seqno, int64_t *waiter);
+
+/* Logs the deadlock and closes this thread's connection. fate: what becomes of its statement. */
+void ls_locked_yield(int64_t waiter, const char *fate);
+
+#endif

@@ -1,0 +1,124 @@
+/* Names the guarantees that are lost with the symbols and layouts that this server lacks. */
+#include "plugin/provider/mariadb/compat.h"
+
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/symbols.h"
+
+#include "wsrep/base/logger.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The worst come first, because the error log cuts long lines. */
+static const struct guarantee {
+    unsigned bit;
+    const char *name, *loss;
+} guarantees[] = {
+    {LS_FOR_ROLLBACK, "rollback",
+     "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
+    {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
+    {LS_FOR_KILL, "kill", "killed DDL may hang, or run on the other nodes only"},
+    {LS_FOR_DURABILITY, "durability",
+     "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
+    {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
+    {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
+    {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
+    {LS_FOR_RECOVERY, "recovery", "a crash costs an SST unless --wsrep_start_position is given"},
+    {LS_FOR_LOCK_RETRY, "lock-retry", "an applier may wait for innodb_lock_wait_timeout"},
+    {LS_FOR_EARLY_REFUSAL, "early-refusal",
+     "without quorum, new statements wait for evs.suspect_timeout"},
+    {LS_FOR_READ_ONLY, "read-only", "a read_only node may stay the leader, leaving no writer"},
+    {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
+};
+
+static const char *const tested[] = {"10.11", "11.8"};
+
+/* What is missing for one guarantee. */
+struct list {
+    unsigned bit;
+    char text[LS_COMPAT_TEXT_SIZE / 8];
+};
+
+static void add(void *ctx, const char *what, unsigned needed_for)
+{
+    struct list *l = ctx;
+    size_t used = strlen(l->text);
+
+    if ((needed_for & l->bit) != 0) {
+        snprintf(l->text + used, sizeof(l->text) - used, "%s%s", used > 0 ? ", " : "", what);
+    }
+}
+
+static void add_layouts(struct list *l, const struct ls_innodb *innodb)
+{
+    if (!ls_lock_waits_known()) {
+        add(l, "layout of MDL_wait_for_graph_visitor", LS_FOR_DEADLOCK);
+    }
+    if (innodb->flush_at_commit == NULL) {
+        add(l, "innodb_flush_log_at_trx_commit", LS_FOR_DURABILITY);
+    }
+    if (innodb->flush_timeout == NULL) {
+        add(l, "innodb_flush_log_at_timeout", LS_FOR_DURABILITY);
+    }
+    if (innodb->lock_wait_timeout == NULL) {
+        add(l, "innodb_lock_wait_timeout", LS_FOR_LOCK_RETRY);
+    }
+}
+
+/* server_version is the second choice, because the option --version overwrites it. */
+static void find_series(struct ls_compat *c, const struct ls_innodb *innodb)
+{
+    unsigned long major = innodb->server_version / 10000;
+    unsigned long minor = innodb->server_version / 100 % 100;
+
+    if (major == 0 && ls_symbols.version != NULL) {
+        char *end;
+        major = strtoul(ls_symbols.version, &end, 10);
+        minor = *end == '.' ? strtoul(end + 1, NULL, 10) : 0;
+    }
+    snprintf(c->series, sizeof(c->series), "%lu.%lu", major % 1000, minor % 1000);
+    c->untested = true;
+    for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
+        c->untested = c->untested && strcmp(c->series, tested[i]) != 0;
+    }
+}
+
+void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
+{
+    memset(c, 0, sizeof(*c));
+    if (ls_symbols.version == NULL && ls_symbols.current == NULL &&
+        ls_symbols.shutting_down == NULL) {
+        return;
+    }
+    find_series(c, innodb);
+    for (size_t i = 0; i < sizeof(guarantees) / sizeof(guarantees[0]); i++) {
+        const struct guarantee *g = &guarantees[i];
+        struct list l = {.bit = g->bit};
+        size_t used = strlen(c->missing);
+
+        ls_symbols_each_missing(add, &l);
+        if (l.text[0] == '\0') { /* else a layout is unknown merely because its symbols are */
+            add_layouts(&l, innodb);
+        }
+        if (l.text[0] != '\0') {
+            snprintf(c->missing + used, sizeof(c->missing) - used, "%s%s: %s (missing: %s)",
+                     used > 0 ? "; " : "", g->name, g->loss, l.text);
+        }
+    }
+}
+
+void ls_compat_warn(const struct ls_compat *c)
+{
+    if (c->untested) {
+        ls_warn("Lockstep was never tested with server series %s, and relies on the server's "
+                "internals. Use MariaDB %s or %s, or test this series before production use",
+                c->series, tested[0], tested[1]);
+    }
+    if (c->missing[0] != '\0') {
+        ls_warn("This server lacks internals that Lockstep relies on. Use a stock MariaDB %s or "
+                "%s. The node starts without these guarantees (lockstep_server_missing): %s",
+                tested[0], tested[1], c->missing);
+    }
+}

@@ -1,0 +1,22 @@
+/* Checks at start that this server has the internals that the adapter relies on. */
+#ifndef LS_PROVIDER_MARIADB_COMPAT_H
+#define LS_PROVIDER_MARIADB_COMPAT_H
+
+#include <stdbool.h>
+
+struct ls_innodb;
+
+#define LS_COMPAT_TEXT_SIZE 4096
+
+/* All empty in a process that is no server. */
+struct ls_compat {
+    char missing[LS_COMPAT_TEXT_SIZE]; /* "guarantee: what is lost (missing: symbols); ..." */
+    char series[16];                   /* "10.11" */
+    bool untested;
+};
+
+void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb);
+/* One warning for all that is missing, and one for an untested series. */
+void ls_compat_warn(const struct ls_compat *c);
+
+#endif

@@ -1,0 +1,209 @@
+/* Sums up a write-set's row events by table, or takes the subject of its statement. */
+#include "plugin/provider/mariadb/summary.h"
+
+#include "plugin/provider/mariadb/events.h"
+#include "plugin/provider/mariadb/statement.h"
+
+#include "wsrep/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define EVENT_TABLE_MAP 19
+#define TABLE_ID_SIZE 6
+#define MAPS_MAX 64 /* a statement joins at most 61 tables */
+#define CHANGES_MAX 64
+#define CHANGES_SHOWN 3
+#define EVENTS_MAX 200000 /* 1.6 GB of full row events */
+
+struct table {
+    const uint8_t *id, *db, *name;
+    size_t db_len, name_len;
+};
+
+struct change {
+    struct table table;
+    const char *verb;
+    size_t bytes;
+};
+
+struct tally {
+    struct table maps[MAPS_MAX]; /* a ring of the latest ones */
+    size_t map_count;
+    struct change changes[CHANGES_MAX];
+    size_t change_count;
+};
+
+struct line {
+    char *text;
+    size_t used;
+    bool full;
+};
+
+/* The length of the printable UTF-8 character at s, of the three bytes that names allow; or 0. */
+static size_t character_length(const uint8_t *s, size_t left)
+{
+    if (s[0] < 0x80) {
+        return ls_text_is_control((char)s[0]) || s[0] == 0 ? 0 : 1;
+    }
+    size_t len = s[0] >= 0xe0 ? 3 : 2;
+    if (s[0] < 0xc2 || s[0] > 0xef || len > left || (s[1] & 0xc0) != 0x80 ||
+        (s[len - 1] & 0xc0) != 0x80) {
+        return 0;
+    }
+    bool control_or_overlong = (s[0] == 0xc2 || s[0] == 0xe0) && s[1] < 0xa0;
+    bool surrogate = s[0] == 0xed && s[1] >= 0xa0;
+    return control_or_overlong || surrogate ? 0 : len;
+}
+
+static void put_bytes(struct line *l, const void *bytes, size_t size)
+{
+    const uint8_t *s = bytes;
+
+    for (size_t i = 0; i < size && !l->full;) {
+        size_t len = character_length(s + i, size - i);
+        size_t step = len > 0 ? len : 1;
+        l->full = l->used + step >= LS_SUMMARY_SIZE;
+        if (!l->full) {
+            memcpy(l->text + l->used, len > 0 ? s + i : (const uint8_t *)"?", step);
+            l->used += step;
+        }
+        i += step;
+    }
+    l->text[l->used] = '\0';
+}
+
+static void put(struct line *l, const char *text)
+{
+    put_bytes(l, text, strlen(text));
+}
+
+/* Row events come in two versions, each also compressed. NULL: another event. */
+static const char *verb_of(uint8_t type)
+{
+    static const uint8_t first_types[] = {23, 30, 166, 169};
+    static const char *const verbs[] = {"INSERT", "UPDATE", "DELETE"};
+
+    for (size_t i = 0; i < sizeof(first_types); i++) {
+        if (type >= first_types[i] && type < first_types[i] + 3) {
+            return verbs[type - first_types[i]];
+        }
+    }
+    return NULL;
+}
+
+static void note_map(struct tally *t, struct ls_reader *r)
+{
+    struct table table = {.id = ls_get_view(r, TABLE_ID_SIZE)};
+
+    (void)ls_get_u16(r); /* flags */
+    table.db_len = ls_get_u8(r);
+    table.db = ls_get_view(r, table.db_len + 1);
+    table.name_len = ls_get_u8(r);
+    table.name = ls_get_view(r, table.name_len + 1);
+    if (!r->failed) {
+        t->maps[t->map_count++ % MAPS_MAX] = table;
+    }
+}
+
+static const struct table *find_map(const struct tally *t, const uint8_t *id)
+{
+    for (size_t age = 1; id != NULL && age <= t->map_count && age <= MAPS_MAX; age++) {
+        const struct table *table = &t->maps[(t->map_count - age) % MAPS_MAX];
+        if (memcmp(table->id, id, TABLE_ID_SIZE) == 0) {
+            return table;
+        }
+    }
+    return NULL;
+}
+
+static void note_rows(struct tally *t, const struct table *table, const char *verb, size_t bytes)
+{
+    size_t smallest = 0;
+
+    for (size_t i = 0; i < t->change_count; i++) {
+        struct change *c = &t->changes[i];
+        if (c->verb == verb && memcmp(c->table.id, table->id, TABLE_ID_SIZE) == 0) {
+            c->bytes += bytes;
+            return;
+        }
+        smallest = c->bytes < t->changes[smallest].bytes ? i : smallest;
+    }
+    size_t at = t->change_count < CHANGES_MAX ? t->change_count++ : smallest;
+    t->changes[at] = (struct change){*table, verb, bytes};
+}
+
+static int larger_first(const void *a, const void *b)
+{
+    size_t x = ((const struct change *)a)->bytes, y = ((const struct change *)b)->bytes;
+
+    return (x < y) - (x > y);
+}
+
+static void put_changes(struct line *l, struct tally *t)
+{
+    qsort(t->changes, t->change_count, sizeof(t->changes[0]), larger_first);
+    for (size_t i = 0; i < t->change_count && i < CHANGES_SHOWN; i++) {
+        const struct change *c = &t->changes[i];
+        put(l, i > 0 ? ", " : "");
+        put(l, c->verb);
+        put(l, " on ");
+        put_bytes(l, c->table.db, c->table.db_len);
+        put(l, ".");
+        put_bytes(l, c->table.name, c->table.name_len);
+    }
+    put(l, t->change_count > CHANGES_SHOWN ? " and more" : "");
+}
+
+static void put_statement(struct line *l, const struct ls_query *q)
+{
+    struct ls_statement_subject s;
+
+    ls_statement_subject(q->text, q->len, &s);
+    put(l, s.verb[0] != '\0' ? s.verb : "a statement");
+    if (s.kind[0] != '\0') {
+        put(l, " ");
+        put(l, s.kind);
+    }
+    if (s.name_len == 0) {
+        return;
+    }
+    put(l, " ");
+    bool is_database = strcmp(s.kind, "DATABASE") == 0 || strcmp(s.kind, "SCHEMA") == 0;
+    if (!is_database && q->db_len > 0 && memchr(s.name, '.', s.name_len) == NULL) {
+        put_bytes(l, q->db, q->db_len);
+        put(l, ".");
+    }
+    put_bytes(l, s.name, s.name_len);
+}
+
+void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct line line = {.text = out};
+    struct tally tally = {0};
+    struct ls_event e, last = {0};
+    struct ls_query query;
+
+    out[0] = '\0';
+    for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
+        struct ls_reader body = ls_reader_init(e.bytes + LS_EVENT_HEADER, e.size - LS_EVENT_HEADER);
+        const char *verb = verb_of(e.type);
+        const struct table *table =
+            verb != NULL ? find_map(&tally, ls_get_view(&body, TABLE_ID_SIZE)) : NULL;
+        if (table != NULL) {
+            note_rows(&tally, table, verb, e.size);
+        } else if (e.type == EVENT_TABLE_MAP) {
+            note_map(&tally, &body);
+        }
+        last = e;
+    }
+    if (tally.change_count > 0) {
+        put_changes(&line, &tally);
+    } else if (last.bytes != NULL && ls_events_query(&last, &query)) {
+        put_statement(&line, &query);
+        free(query.inflated);
+    } else {
+        put(&line, "a write-set");
+    }
+}

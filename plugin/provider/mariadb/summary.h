@@ -1,0 +1,14 @@
+/* Says in a few words what a write-set does, for the log, the status and the health endpoint. */
+#ifndef LS_PROVIDER_MARIADB_SUMMARY_H
+#define LS_PROVIDER_MARIADB_SUMMARY_H
+
+#include <stddef.h>
+
+#define LS_SUMMARY_SIZE 160
+
+/* "ALTER TABLE shop.orders", or the row changes with the largest first: "DELETE on shop.orders,
+ * INSERT on shop.log". The result has only keywords and names of schema objects, never an account,
+ * a literal or a row value. It is one line of valid UTF-8, and never empty. events: any bytes. */
+void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE]);
+
+#endif

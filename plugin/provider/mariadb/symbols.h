@@ -1,0 +1,139 @@
+/* The table of all private symbols of mariadbd that the provider uses. Any of them may be missing,
+ * as in other programs that load a provider: its field is NULL then. No other file looks up a
+ * symbol of the server (test/unit/provider/check-symbols). See docs/internals/mariadb-adapter.md.
+ */
+#ifndef LS_PROVIDER_MARIADB_SYMBOLS_H
+#define LS_PROVIDER_MARIADB_SYMBOLS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* What the symbols are needed for. compat.c has each one's name, and what is lost with it. */
+enum ls_guarantee {
+    LS_FOR_ROLLBACK = 1 << 0,
+    LS_FOR_REFUSED_DDL = 1 << 1,
+    LS_FOR_KILL = 1 << 2,
+    LS_FOR_DEADLOCK = 1 << 3,
+    LS_FOR_DURABILITY = 1 << 4,
+    LS_FOR_LOCK_RETRY = 1 << 5,
+    LS_FOR_RECOVERY = 1 << 6,
+    LS_FOR_PURGE = 1 << 7,
+    LS_FOR_EARLY_REFUSAL = 1 << 8,
+    LS_FOR_GTID = 1 << 9,
+    LS_FOR_READ_ONLY = 1 << 10,
+    LS_FOR_WAITS = 1 << 11,
+};
+
+#define LS_FOR_CONNECTION                                                                          \
+    (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
+     LS_FOR_PURGE | LS_FOR_WAITS)
+#define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
+
+struct ls_server_text {
+    const char *str;
+    size_t length;
+};
+
+typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
+
+/* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
+ * A `void *thd` is a connection. Guarantees 0: the server may lack it and nothing is lost. Of two
+ * fields that differ by the suffix _11, one is enough. */
+#define LS_SYMBOLS(FN, VAR)                                                                        \
+    /* shared by several guarantees */                                                             \
+    VAR(0, version, "server_version", const char)                                                  \
+    FN(LS_FOR_CONNECTION, current, "_current_thd", void *, void)                                   \
+    FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK, test_options, "thd_test_options",   \
+       long long, const void *thd, long long options)                                              \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_KILL, report_error, "my_printf_error", void, unsigned code,     \
+       const char *format, unsigned long flags, ...)                                               \
+    FN(LS_FOR_DEADLOCK | LS_FOR_PURGE, thread_id, "thd_get_thread_id", unsigned long,              \
+       const void *thd)                                                                            \
+    FN(LS_FOR_KILL | LS_FOR_PURGE, reset_killed, "_ZN3THD12reset_killedEv", void, void *thd)       \
+    VAR(LS_FOR_KILL | LS_FOR_PURGE, shutting_down, "abort_loop", const volatile char)              \
+    /* rolled-back rows leave the write-set */                                                     \
+    VAR(LS_FOR_ROLLBACK, emulates_binlog, "wsrep_emulate_bin_log", const volatile char)            \
+    FN(LS_FOR_ROLLBACK, begin_events, "_ZN3THD27binlog_start_trans_and_stmtEv", void, void *thd)   \
+    VAR(LS_FOR_ROLLBACK, binlog, "binlog_hton", void *const volatile)                              \
+    VAR(LS_FOR_ROLLBACK, binlog_11, "binlog_tp", char)                                             \
+    FN(LS_FOR_ROLLBACK, join, "_Z17trans_register_haP3THDbP10handlertony", void, void *thd,        \
+       bool all, void *engine, unsigned long long id)                                              \
+    FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
+       void *thd, bool all, void *engine, unsigned long long id)                                   \
+    /* DDL that this server would refuse is not replicated */                                      \
+    FN(LS_FOR_REFUSED_DDL, query, "thd_query_string", const struct ls_server_text *, void *thd)    \
+    FN(LS_FOR_REFUSED_DDL, refuses_definer, "_Z18sp_process_definerP3THD", bool, void *thd)        \
+    FN(LS_FOR_REFUSED_DDL, find_write_locked, "_Z26find_table_for_mdl_upgradeP3THDPKcS2_Pi",       \
+       void *, void *thd, const char *db, const char *table, int *error)                           \
+    FN(LS_FOR_REFUSED_DDL, find_locked, "_Z17find_locked_tableP5TABLEPKcS2_", void *, void *list,  \
+       const char *db, const char *table)                                                          \
+    VAR(LS_FOR_REFUSED_DDL, alias_charset, "table_alias_charset", const void *const)               \
+    /* KILL and shutdown */                                                                        \
+    FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
+    FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
+    /* deadlocks between LOCK TABLES and the commit order */                                       \
+    FN(LS_FOR_DEADLOCK, lock_context, "thd_mdl_context", void *, void *thd)                        \
+    FN(LS_FOR_DEADLOCK, visit_waits,                                                               \
+       "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor", bool, void *context,      \
+       void *visitor)                                                                              \
+    VAR(LS_FOR_DEADLOCK, visitor_table, "_ZTV26Deadlock_detection_visitor", const void *const)     \
+    VAR(LS_FOR_DEADLOCK, visitor_enter,                                                            \
+        "_ZN26Deadlock_detection_visitor10enter_nodeEP11MDL_context", const void)                  \
+    VAR(LS_FOR_DEADLOCK, visitor_leave,                                                            \
+        "_ZN26Deadlock_detection_visitor10leave_nodeEP11MDL_context", const void)                  \
+    VAR(LS_FOR_DEADLOCK, visitor_edge,                                                             \
+        "_ZN26Deadlock_detection_visitor12inspect_edgeEP11MDL_context", const void)                \
+    FN(LS_FOR_DEADLOCK, release_locks, "_ZN11MDL_context27release_transactional_locksEP3THD",      \
+       void, void *context, void *thd)                                                             \
+    FN(LS_FOR_DEADLOCK, close_connection, "_Z16close_connectionP3THDj", void, void *thd,           \
+       unsigned error)                                                                             \
+    /* InnoDB's settings */                                                                        \
+    VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
+    VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \
+    VAR(LS_FOR_PLUGINS, mandatory_plugins, "mysql_mandatory_plugins", const void *const)           \
+    VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
+    VAR(LS_FOR_DURABILITY, has_binlog, "opt_bin_log", const bool)                                  \
+    /* the position after a crash */                                                               \
+    VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const bool)                        \
+    /* InnoDB's purge */                                                                           \
+    VAR(LS_FOR_PURGE, error_handler, "error_handler_hook", ls_server_error_handler *)              \
+    FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
+    /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \
+    FN(LS_FOR_EARLY_REFUSAL, is_ready, "_Z15wsrep_ready_getv", bool, void)                         \
+    FN(LS_FOR_EARLY_REFUSAL, set_ready, "_Z15wsrep_ready_setb", void, bool ready)                  \
+    VAR(LS_FOR_EARLY_REFUSAL, restart_slave, "wsrep_restart_slave", const volatile char)           \
+    VAR(LS_FOR_EARLY_REFUSAL, mode, "wsrep_mode", const volatile unsigned long long)               \
+    /* settings that the provider follows */                                                       \
+    VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
+    VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
+    /* a waiting client does not hold up other connections */                                      \
+    FN(LS_FOR_WAITS, wait_begin, "thd_wait_begin", void, void *thd, int what)                      \
+    FN(LS_FOR_WAITS, wait_end, "thd_wait_end", void, void *thd)                                    \
+    FN(LS_FOR_WAITS, transaction_state, "wsrep_thd_transaction_state_str", const char *,           \
+       const void *thd)                                                                            \
+    FN(LS_FOR_WAITS, lock, "wsrep_thd_LOCK", void, const void *thd)                                \
+    FN(LS_FOR_WAITS, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                            \
+    /* libsystemd, if the server was built with it */                                              \
+    FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
+
+/* NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types and field names */
+#define LS_SYMBOL_FN(guarantees, field, symbol, result, ...) result (*field)(__VA_ARGS__);
+#define LS_SYMBOL_VAR(guarantees, field, symbol, type) type *field;
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+struct ls_symbols {
+    LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
+    size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
+};
+
+/* Constant after ls_symbols_load(). */
+extern struct ls_symbols ls_symbols;
+
+/* Looks them all up in this process. Only the first call does anything. */
+void ls_symbols_load(void);
+
+/* Calls fn for each symbol that is needed and was not found. */
+void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
+                             void *ctx);
+
+#endif

@@ -1,0 +1,97 @@
+/* A list of the connections that execute ordered work. */
+#include "plugin/provider/order/running.h"
+
+#include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/server.h"
+
+#include <stddef.h>
+
+static _Thread_local struct ls_runner *this_applier;
+
+void ls_running_init(struct ls_running *r)
+{
+    *r = (struct ls_running){.runners = &r->local};
+    ls_mutex_init(&r->lock);
+}
+
+void ls_running_destroy(struct ls_running *r)
+{
+    ls_mutex_destroy(&r->lock);
+}
+
+void ls_running_join(struct ls_running *r, struct ls_runner *me)
+{
+    *me = (struct ls_runner){.connection = ls_server_connection()};
+    ls_mutex_lock(&r->lock);
+    me->next = r->runners;
+    r->runners = me;
+    ls_mutex_unlock(&r->lock);
+    this_applier = me;
+}
+
+void ls_running_leave(struct ls_running *r, struct ls_runner *me)
+{
+    struct ls_runner **link = &r->runners;
+
+    this_applier = NULL;
+    ls_mutex_lock(&r->lock);
+    while (*link != me) {
+        link = &(*link)->next;
+    }
+    *link = me->next;
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_running_apply(int64_t seqno)
+{
+    if (this_applier != NULL) {
+        atomic_store_explicit(&this_applier->seqno, seqno, memory_order_release);
+    }
+}
+
+void ls_running_local_begin(struct ls_running *r, int64_t seqno)
+{
+    ls_mutex_lock(&r->lock);
+    r->local.connection = ls_server_connection();
+    atomic_store(&r->local.seqno, seqno);
+    ls_mutex_unlock(&r->lock);
+}
+
+void ls_running_local_end(struct ls_running *r)
+{
+    ls_mutex_lock(&r->lock);
+    /* The next one may have begun already: a replay passes the orders in the server's callback. */
+    if (r->local.connection == ls_server_connection()) {
+        r->local.connection = NULL;
+        atomic_store(&r->local.seqno, 0);
+    }
+    ls_mutex_unlock(&r->lock);
+}
+
+bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
+{
+    void *me = ls_server_connection();
+    bool found = false;
+
+    ls_mutex_lock(&r->lock);
+    for (const struct ls_runner *o = r->runners; o != NULL && !found; o = o->next) {
+        *seqno = atomic_load(&o->seqno);
+        /* The applier may have gone on to a later write-set while the graph was read. */
+        found = *seqno > 0 && *seqno < before && ls_lock_waits_for(o->connection, me) &&
+                atomic_load(&o->seqno) == *seqno;
+    }
+    ls_mutex_unlock(&r->lock);
+    return found;
+}
+
+bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id)
+{
+    bool found = false;
+
+    ls_mutex_lock(&r->lock);
+    for (const struct ls_runner *o = r->runners; o != NULL && !found; o = o->next) {
+        found = atomic_load(&o->seqno) == seqno && ls_lock_waits_holder(o->connection, holder_id);
+    }
+    ls_mutex_unlock(&r->lock);
+    return found;
+}

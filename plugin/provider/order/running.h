@@ -1,0 +1,45 @@
+/* Which of the server's connections executes which seqno, so that others can see what it waits for.
+ *
+ * An applier registers once, and then pays one store for each write-set. */
+#ifndef LS_PROVIDER_ORDER_RUNNING_H
+#define LS_PROVIDER_ORDER_RUNNING_H
+
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_runner {
+    struct ls_runner *next;
+    void *connection;
+    _Atomic int64_t seqno; /* the last one that it began; 0: none yet */
+};
+
+struct ls_running {
+    ls_mutex lock; /* taken inside no other lock; it keeps the runners' connections alive */
+    struct ls_runner *runners;
+    /* A local TOI statement or a replay. Both wait for all earlier seqnos, so there is only one. */
+    struct ls_runner local;
+};
+
+void ls_running_init(struct ls_running *r);
+void ls_running_destroy(struct ls_running *r);
+
+/* This thread is an applier from join to leave, and `me` lives as long. */
+void ls_running_join(struct ls_running *r, struct ls_runner *me);
+void ls_running_leave(struct ls_running *r, struct ls_runner *me);
+/* This applier begins a write-set. */
+void ls_running_apply(int64_t seqno);
+
+/* This thread's connection executes a local TOI statement, or replays a transaction. */
+void ls_running_local_begin(struct ls_running *r, int64_t seqno);
+void ls_running_local_end(struct ls_running *r);
+
+/* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
+ * in *seqno. */
+bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno);
+/* Whether this seqno waits for a metadata lock; *holder_id as in mariadb/lock_waits.h. */
+bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id);
+
+#endif

@@ -1,0 +1,23 @@
+# The installed server has all internals that the provider uses. A copy of it in which two symbols have other names
+# starts too, with one warning and a status variable that name them and what is lost.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+test_begin
+must with_plugin
+must cluster_prepare 1
+must node_start 1 --wsrep-new-cluster --version=5.7.99
+expect_same "the stock server lacks nothing, whatever it tells clients that it is" " ON" \
+    "$(status 1 lockstep_server_missing) $(status 1 lockstep_server_tested)"
+expect_same "and there is no warning" 0 "$(grep -cE 'lacks internals|never tested' "$(node_log 1)")"
+must node_stop 1
+
+mkdir "$LS_WORK/bin"
+LC_ALL=C sed 's/wsrep_emulate_bin_log/wsrep_emulate_bin_lo_/; s/error_handler_hook/error_handler_hoo_/' \
+    "$(command -v mariadbd)" >"$LS_WORK/bin/mariadbd"
+chmod -R 755 "$LS_WORK/bin"
+PATH=$LS_WORK/bin:$PATH
+must node_start 1 --wsrep-new-cluster
+lost="rollback: without log_bin.*missing: wsrep_emulate_bin_log.; purge: .*missing: error_handler_hook.$"
+expect "the status names both, each with its guarantee" grep -qE "^$lost" <<<"$(status 1 lockstep_server_missing)"
+expect_same "so does one warning" 1 "$(grep -cE "lacks internals.*$lost" "$(node_log 1)")"
+expect "the node works" sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"

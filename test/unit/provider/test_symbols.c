@@ -1,0 +1,157 @@
+/* The server adapter in situations that no installable server offers. Stand-ins are put into the
+ * table of symbols; test/cluster/t_server_symbols.sh has the real server. */
+#include "plugin/provider/mariadb/compat.h"
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/innodb_purge.h"
+#include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/symbols.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stddef.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+enum { COM_CONNECT = 11, COM_DAEMON = 29, ER_QUERY_INTERRUPTED = 1317 };
+
+/* As MariaDB 12 has it: OFF, ON, NO_LOCK, NO_LOCK_NO_ADMIN. */
+__attribute__((visibility("default"))) unsigned long read_only;
+
+static void test_read_only_as_an_enum(void **state)
+{
+    (void)state;
+    ls_symbols_load();
+    assert_false(ls_server_is_read_only());
+    for (unsigned long level = 1; level <= 3; level++) {
+        read_only = level;
+        assert_true(ls_server_is_read_only());
+        read_only = level << (8 * (sizeof(read_only) - 1)); /* the other byte order */
+        assert_true(ls_server_is_read_only());
+    }
+}
+
+static void test_silent_without_a_server(void **state)
+{
+    struct ls_compat c;
+
+    (void)state;
+    ls_symbols_load();
+    ls_compat_check(&c, &(struct ls_innodb){0});
+    assert_string_equal(c.missing, "");
+    assert_false(c.untested);
+}
+
+static void test_series(void **state)
+{
+    struct ls_compat c;
+
+    (void)state;
+    ls_symbols.version = "12.3.1-MariaDB";
+    ls_compat_check(&c, &(struct ls_innodb){0});
+    assert_true(c.untested);
+    assert_string_equal(c.series, "12.3");
+    assert_non_null(strstr(c.missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
+    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110809});
+    assert_false(c.untested);
+    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110408});
+    assert_true(c.untested);
+}
+
+static bool ready = true;
+
+static bool is_ready(void)
+{
+    return ready;
+}
+
+static void set_ready(bool now)
+{
+    ready = now;
+}
+
+static void test_ready_stays_on_while_it_would_skip_foreign_keys(void **state)
+{
+    static unsigned long long mode = 0x7f; /* all flags of 10.11 */
+    struct ls_ready r;
+
+    (void)state;
+    ls_symbols.is_ready = is_ready;
+    ls_symbols.set_ready = set_ready;
+    ls_symbols.mode = &mode;
+    ls_ready_init(&r);
+    ls_ready_take(&r);
+    ls_ready_follow(&r, true);
+    assert_false(ready);
+    mode = 0x80;
+    for (int i = 0; i < 2; i++) {
+        ls_ready_follow(&r, true);
+        assert_true(ready);
+    }
+    ls_ready_destroy(&r);
+}
+
+static int command, passed_on;
+static atomic_int revived;
+
+static void *current(void)
+{
+    return &command;
+}
+
+static unsigned long thread_id(const void *thd)
+{
+    return 0;
+}
+
+static int command_of(void *thd)
+{
+    return command;
+}
+
+static void reset_killed(void *thd)
+{
+    revived++;
+}
+
+static void usual_handler(unsigned code, const char *text, unsigned long flags)
+{
+    passed_on++;
+}
+
+static void test_only_background_connections_are_revived(void **state)
+{
+    static ls_server_error_handler *hook = usual_handler;
+
+    (void)state;
+    ls_symbols.current = current;
+    ls_symbols.thread_id = thread_id;
+    ls_symbols.command = command_of;
+    ls_symbols.reset_killed = reset_killed;
+    ls_symbols.error_handler = &hook;
+    ls_innodb_purge_guard();
+    command = COM_CONNECT; /* of the allow list or of SIGHUP: freed as soon as this returns */
+    hook(ER_QUERY_INTERRUPTED, "", 0);
+    assert_int_equal(passed_on, 1);
+    command = COM_DAEMON;
+    hook(ER_QUERY_INTERRUPTED, "", 0);
+    for (int i = 0; i < 3000 && revived == 0; i++) {
+        ls_thread_sleep(10000);
+    }
+    assert_int_equal(revived, 1);
+    assert_int_equal(passed_on, 1);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_read_only_as_an_enum),
+        cmocka_unit_test(test_silent_without_a_server),
+        cmocka_unit_test(test_series),
+        cmocka_unit_test(test_ready_stays_on_while_it_would_skip_foreign_keys),
+        cmocka_unit_test(test_only_background_connections_are_revived),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
