@@ -1,24 +1,44 @@
+/* Reads, interprets and writes grastate.dat; see grastate.h. */
 #include "sst/state/grastate.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 
-#include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define FILE_NAME "grastate.dat"
 #define MAX_FILE_BYTES 65536 /* ours have 120; people add comments */
-#define MAX_LINE_BYTES 256
-#define MAX_BAD_FILES 10
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
 /* ---- reading ---- */
+
+enum key { KEY_UUID, KEY_SEQNO, KEY_SAFE, KEY_DDL, KEY_COUNT };
+
+static const struct {
+    const char *name;
+    const char *wants;
+} keys[KEY_COUNT] = {
+    [KEY_UUID] = {"uuid", "the cluster state UUID, 36 characters"},
+    [KEY_SEQNO] = {"seqno", "a seqno, or -1"},
+    [KEY_SAFE] = {"safe_to_bootstrap", "0 or 1"},
+    [KEY_DDL] = {"ddl", "uuid:seqno"},
+};
+
+struct reader {
+    struct ls_grastate *out;
+    unsigned line;
+    unsigned seen[KEY_COUNT];            /* the line that has the key; 0: none */
+    struct ls_error misspelt[KEY_COUNT]; /* about a line whose key resembles it */
+    struct ls_error note;                /* about a line that does not count */
+};
 
 static bool parse_seqno(const char *text, int64_t *out)
 {
@@ -29,93 +49,138 @@ static bool parse_seqno(const char *text, int64_t *out)
     return end != text && *end == '\0' && v >= -1 && v < LLONG_MAX;
 }
 
-/* value: trimmed. False when it is not what the key needs; unknown keys are left alone. */
-static bool take_value(const char *key, const char *value, struct ls_grastate *out)
+static bool parse_flag(const char *text, bool *out)
 {
-    if (strcmp(key, "uuid") == 0) {
-        out->unnamed = false;
+    static const char *const words[] = {"0", "1", "no", "yes", "false", "true", "off", "on"};
+
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (strcasecmp(text, words[i]) == 0) {
+            *out = i % 2 == 1;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool parse_value(enum key key, const char *value, struct ls_grastate *out)
+{
+    switch (key) {
+    case KEY_UUID:
         return strlen(value) == LS_UUID_STR_SIZE - 1 && ls_uuid_parse(value, &out->position.uuid);
-    }
-    if (strcmp(key, "seqno") == 0) {
+    case KEY_SEQNO:
         return parse_seqno(value, &out->position.seqno);
-    }
-    if (strcmp(key, "ddl") == 0) {
+    case KEY_SAFE:
+        return parse_flag(value, &out->safe_to_bootstrap);
+    default:
         return ls_gtid_parse(value, &out->ddl);
     }
-    if (strcmp(key, "safe_to_bootstrap") == 0) {
-        out->safe_to_bootstrap = value[0] == '1';
-        return (value[0] == '0' || value[0] == '1') && value[1] == '\0';
-    }
-    return true;
 }
 
-static char *trim(char *s)
+static enum ls_rc take_value(struct reader *r, enum key key, char *value, struct ls_error *err)
 {
-    char *end;
-
-    while (isspace((unsigned char)*s)) {
-        s++;
-    }
-    end = s + strlen(s);
-    while (end > s && isspace((unsigned char)end[-1])) {
-        *--end = '\0';
-    }
-    return s;
-}
-
-static bool parse_line(char *line, struct ls_grastate *out)
-{
-    char *key = trim(line), *colon, *value;
-
-    if (key[0] == '\0') {
-        return true;
-    }
-    colon = strchr(key, ':');
-    if (colon == NULL) {
-        return false;
-    }
-    *colon = '\0';
-    value = trim(colon + 1);
     value[strcspn(value, " \t")] = '\0'; /* the first word counts */
-    return take_value(key, value, out);
+    value = ls_text_unquote(value);
+    if (!parse_value(key, value, r->out)) {
+        return ls_error_set(err, LS_E_CORRUPT, "line %u: '%.60s' is invalid for %s, which takes %s",
+                            r->line, value, keys[key].name, keys[key].wants);
+    }
+    if (r->seen[key] != 0) {
+        ls_error_set(&r->note, LS_E_INVAL, "line %u is ignored, because line %u sets %s again",
+                     r->seen[key], r->line, keys[key].name);
+    }
+    r->seen[key] = r->line;
+    return LS_OK;
+}
+
+/* line: trimmed, without its comment, not empty. */
+static enum ls_rc parse_line(struct reader *r, char *line, struct ls_error *err)
+{
+    char *separator = line + strcspn(line, ":=");
+
+    if (*separator == '\0') {
+        return ls_error_set(err, LS_E_CORRUPT, "line %u: '%.60s' is not of the form 'key: value'",
+                            r->line, line);
+    }
+    *separator = '\0';
+    const char *name = ls_text_trim(line);
+    for (enum key k = 0; k < KEY_COUNT; k++) {
+        if (strcasecmp(name, keys[k].name) == 0) {
+            return take_value(r, k, ls_text_trim(separator + 1), err);
+        }
+    }
+    for (enum key k = 0; k < KEY_DDL; k++) { /* that one is not written by hand */
+        if (ls_text_nearer(name, NULL, keys[k].name) != NULL) {
+            ls_error_set(&r->misspelt[k], LS_E_CORRUPT,
+                         "line %u: there is no key '%.60s', did you mean '%s'?", r->line, name,
+                         keys[k].name);
+        }
+    }
+    return LS_OK;
+}
+
+/* A key that resembles a missing one is a typo. Beside the right one it may be another tool's. */
+static enum ls_rc check_spelling(struct reader *r, struct ls_error *err)
+{
+    for (enum key k = 0; k < KEY_COUNT; k++) {
+        if (r->misspelt[k].code == LS_OK) {
+            continue;
+        }
+        if (r->seen[k] == 0) {
+            return ls_error_set(err, LS_E_CORRUPT, "%s", r->misspelt[k].text);
+        }
+        ls_error_set(&r->note, LS_E_INVAL, "%s The line is ignored", r->misspelt[k].text);
+    }
+    return LS_OK;
+}
+
+static enum ls_rc parse_lines(struct reader *r, char *text, struct ls_error *err)
+{
+    bool empty = true;
+
+    for (char *line; (line = ls_text_next_line(&text)) != NULL;) {
+        r->line++;
+        empty = empty && strchr(line, '#') == NULL;
+        line[strcspn(line, "#")] = '\0';
+        line = ls_text_trim(line);
+        empty = empty && line[0] == '\0';
+        if (line[0] != '\0' && parse_line(r, line, err) != LS_OK) {
+            return LS_E_CORRUPT;
+        }
+    }
+    return empty ? ls_error_set(err, LS_E_CORRUPT, "it is empty") : check_spelling(r, err);
+}
+
+static enum ls_rc parse(struct reader *r, const char *text, size_t size, struct ls_error *err)
+{
+    struct ls_grastate *out = r->out;
+
+    *out = (struct ls_grastate){.position = no_position, .ddl = no_position};
+    if (ls_text_is_utf16(text, size)) {
+        return ls_error_set(err, LS_E_CORRUPT, "it was saved as UTF-16, not as UTF-8");
+    }
+    if (memchr(text, '\0', size) != NULL) {
+        return ls_error_set(err, LS_E_CORRUPT, "it is not text");
+    }
+    char *copy = strndup(text, size);
+    if (copy == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory");
+    }
+    enum ls_rc rc = parse_lines(r, copy, err);
+    free(copy);
+    /* Without safe_to_bootstrap, a missing uuid means that a write was cut short. */
+    out->unnamed = r->seen[KEY_UUID] == 0 && out->safe_to_bootstrap;
+    if (ls_uuid_is_zero(&out->position.uuid)) {
+        out->position.seqno = LS_SEQNO_UNDEFINED; /* a seqno without a UUID means nothing */
+    }
+    return rc;
 }
 
 enum ls_rc ls_grastate_parse(const char *text, size_t size, struct ls_grastate *out,
                              struct ls_error *err)
 {
-    const char *end = text + size;
-    unsigned number = 0, lines = 0;
+    struct reader r = {.out = out};
 
-    *out = (struct ls_grastate){.position = no_position, .unnamed = true, .ddl = no_position};
-    while (text < end) {
-        const char *newline = memchr(text, '\n', (size_t)(end - text));
-        const char *remark = memchr(text, '#', (size_t)((newline != NULL ? newline : end) - text));
-        size_t all = (size_t)((newline != NULL ? newline : end) - text);
-        size_t len = remark != NULL ? (size_t)(remark - text) : all;
-        char line[MAX_LINE_BYTES], shown[MAX_LINE_BYTES];
-
-        number++;
-        if (len >= sizeof(line) || memchr(text, '\0', len) != NULL) {
-            return ls_error_set(err, LS_E_CORRUPT, "line %u is not text of this file", number);
-        }
-        memcpy(line, text, len);
-        line[len] = '\0';
-        strcpy(shown, line);
-        if (!parse_line(line, out)) {
-            return ls_error_set(err, LS_E_CORRUPT, "line %u cannot be understood: '%.80s'", number,
-                                shown);
-        }
-        lines += remark != NULL || trim(shown)[0] != '\0';
-        text += all + (newline != NULL);
-    }
-    if (lines == 0) {
-        return ls_error_set(err, LS_E_CORRUPT, "it is empty");
-    }
-    out->unnamed = out->unnamed && out->safe_to_bootstrap; /* else a write was cut short */
-    if (ls_uuid_is_zero(&out->position.uuid)) {
-        out->position.seqno = LS_SEQNO_UNDEFINED; /* a number in no history means nothing */
-    }
-    return LS_OK;
+    return parse(&r, text, size, err);
 }
 
 /* The file shows no position because of a statement of the history that the database is of. */
@@ -173,6 +238,9 @@ struct ls_saved_state {
     unsigned unsafe;            /* nested marks */
     struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
     bool corrupt;
+    char *found_text; /* the file at start; NULL: there was none */
+    size_t found_size;
+    struct ls_grastate found; /* what it showed */
 };
 
 /* A disk that is full has no room for a second file, and is a reason for a node to diverge: what
@@ -221,9 +289,9 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
         rc = LS_OK;
     }
     if (rc != LS_OK) {
-        ls_error_wrap(err, rc, "saving the position of this node");
-        ls_error_log("%s: make room and check the rights of the data directory, else the next "
-                     "start may need a state transfer",
+        ls_error_wrap(err, rc, "Cannot save this node's position");
+        ls_error_log("%s. The next start may need an SST. Free disk space and check the "
+                     "permissions of the data directory",
                      err->text);
         return rc;
     }
@@ -252,50 +320,44 @@ static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
     return same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
 }
 
-/* Keeps the damaged bytes under a free name, and puts a file without position in their place: were
- * there no file, the next start would forget its log as well. */
-static enum ls_rc set_aside(struct ls_saved_state *s, const char *text, size_t size,
-                            const struct ls_error *why, struct ls_error *err)
+/* What a crash or a disk leaves, and an editor does not: no text at all, or NUL bytes. */
+static bool is_crash_damage(const char *text, size_t size)
 {
-    char bad[PATH_MAX + 16];
-    int fd;
-    enum ls_rc rc = LS_E_EXISTS;
+    return !ls_text_is_utf16(text, size) &&
+           (memchr(text, '\0', size) != NULL || strspn(text, " \t\r\n") == size);
+}
 
-    for (int i = 0; i < MAX_BAD_FILES && rc == LS_E_EXISTS; i++) {
-        snprintf(bad, sizeof(bad), i == 0 ? "%s.bad" : "%s.bad.%d", s->path, i);
-        rc = ls_file_open(bad, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, err);
+static enum ls_rc interpret(struct ls_saved_state *s, struct ls_saved_state_found *found,
+                            struct ls_error *err)
+{
+    struct reader r = {.out = &found->state};
+    struct ls_error why = {0};
+    enum ls_rc rc = parse(&r, s->found_text, s->found_size, &why);
+
+    if (rc == LS_OK) {
+        if (r.note.code != LS_OK) {
+            ls_warn("%s: %s", s->path, r.note.text);
+        }
+        return LS_OK;
     }
-    if (rc == LS_E_EXISTS) { /* the latest damage is the one that matters */
-        rc = ls_file_open(bad, LS_FILE_WRITE | LS_FILE_EMPTY, &fd, err);
+    if (!is_crash_damage(s->found_text, s->found_size)) {
+        return ls_error_set(err, rc,
+                            "%s: %s (the file is unchanged). Correct it and start again, or "
+                            "remove it to have this node join by SST",
+                            s->path, why.text);
     }
-    if (rc != LS_OK) {
-        return rc;
-    }
-    if (text != NULL) {
-        rc = ls_file_write_at(fd, text, size, 0, bad, err);
-    }
-    ls_file_close(fd);
-    if (rc == LS_OK && text == NULL) {
-        rc = ls_file_rename(s->path, bad, err); /* too big to have been read */
-    }
-    if (rc != LS_OK) {
-        return rc;
-    }
-    ls_error_log(
-        "%s is damaged: %s. It is kept as %s. This node starts without a position and will "
-        "ask the cluster for a state transfer; if it shall found the cluster instead, "
-        "write its uuid, seqno and safe_to_bootstrap: 1 into %s before the start",
-        s->path, why->text, bad, s->path);
-    return write_file(s, &s->state, err);
+    found->damaged = true;
+    ls_warn("%s is corrupt: %s. This node has no position and will request an SST. To keep its "
+            "data instead, write the uuid that mariadbd --wsrep-recover prints into the file",
+            s->path, why.text);
+    return LS_OK;
 }
 
 static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *found,
                        struct ls_error *err)
 {
-    struct ls_error why = {.text = ""};
-    char *text = NULL;
-    size_t size = 0;
-    enum ls_rc rc = ls_file_read_small(s->path, MAX_FILE_BYTES, &text, &size, err);
+    enum ls_rc rc =
+        ls_file_read_small(s->path, MAX_FILE_BYTES, &s->found_text, &s->found_size, err);
 
     *found = (struct ls_saved_state_found){.state = {.position = no_position}};
     if (rc == LS_E_NOTFOUND) {
@@ -304,21 +366,11 @@ static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *fo
         s->state = found->state;
         return LS_OK;
     }
-    if (rc == LS_OK) {
-        found->damaged = ls_grastate_parse(text, size, &found->state, &why) != LS_OK;
-    } else if (rc == LS_E_TOOBIG) {
-        found->damaged = true;
-        ls_error_set(&why, LS_E_CORRUPT, "it is larger than %d bytes", MAX_FILE_BYTES);
-        rc = LS_OK;
+    if (rc != LS_OK) {
+        return ls_error_wrap(err, rc, "cannot read this node's position");
     }
-    if (rc == LS_OK && found->damaged) {
-        found->state = (struct ls_grastate){.position = no_position, .ddl = no_position};
-        s->state = found->state;
-        rc = set_aside(s, text, size, &why, err);
-    }
-    s->state = found->state;
-    s->written = found->state;
-    free(text);
+    rc = interpret(s, found, err);
+    s->state = s->written = s->found = found->state;
     return rc;
 }
 
@@ -346,7 +398,7 @@ enum ls_rc ls_saved_state_open(const char *dir, struct ls_saved_state **out,
     rc = load(s, found, err);
     if (rc != LS_OK) {
         ls_saved_state_close(s);
-        return ls_error_wrap(err, rc, "reading the position of this node");
+        return rc;
     }
     *out = s;
     return LS_OK;
@@ -356,6 +408,7 @@ void ls_saved_state_close(struct ls_saved_state *s)
 {
     if (s != NULL) {
         ls_mutex_destroy(&s->lock);
+        free(s->found_text);
         free(s);
     }
 }
@@ -385,6 +438,28 @@ enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate
     }
     ls_mutex_unlock(&s->lock);
     return rc;
+}
+
+void ls_saved_state_assume(struct ls_saved_state *s, const struct ls_uuid *uuid)
+{
+    ls_mutex_lock(&s->lock);
+    s->state.position = (struct ls_gtid){*uuid, LS_SEQNO_UNDEFINED};
+    s->state.ddl = no_position;
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_saved_state_restore(struct ls_saved_state *s)
+{
+    ls_mutex_lock(&s->lock);
+    if (s->unsafe == 0 && !s->corrupt && !same_state(&s->written, &s->found)) {
+        enum ls_rc rc = s->found_text != NULL
+                            ? ls_file_replace(s->path, s->found_text, s->found_size, NULL)
+                            : ls_file_unlink(s->path, NULL);
+        if (rc == LS_OK) {
+            s->written = s->found;
+        }
+    }
+    ls_mutex_unlock(&s->lock);
 }
 
 enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error *err)

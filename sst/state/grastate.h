@@ -1,8 +1,9 @@
 /* grastate.dat: the position of the database in the cluster's history, as people, scripts and the
  * next start read it.
  *
- * Format: lines "key: value"; what follows a '#' and blank lines do not count, nor what follows the
- * value; the last newline may be missing, keys may be missing, unknown keys are left alone:
+ * Format: lines "key: value". A byte-order mark, any line end, any case, "=" for ":" and quotes
+ * around the value are accepted. Comments (#), blank lines and words after the value do not count.
+ * Keys may be missing, and unknown keys are ignored unless they look like a missing one:
  *     # GALERA saved state
  *     version: 2.1
  *     uuid:    <uuid of the history, zero when the position is not to be trusted>
@@ -40,12 +41,11 @@ struct ls_saved_state;
 struct ls_saved_state_found {
     struct ls_grastate state; /* what stood there */
     bool missing;             /* there was no file: a node without history, safe to bootstrap */
-    bool damaged;             /* it could not be read: kept under another name, no position */
+    bool damaged;             /* it is empty or not text, as after a crash: no position */
 };
 
-/* Reads dir/grastate.dat. A damaged file is not an error: it is kept as grastate.dat.bad, a line in
- * the log says so and what to do, and a new file without position takes its place. Errors are those
- * of the disk. The file is not written otherwise. */
+/* Reads dir/grastate.dat and never writes it. LS_E_CORRUPT with a text that names the line when it
+ * is text that cannot be understood. */
 enum ls_rc ls_saved_state_open(const char *dir, struct ls_saved_state **out,
                                struct ls_saved_state_found *found, struct ls_error *err);
 void ls_saved_state_close(struct ls_saved_state *s);
@@ -60,6 +60,12 @@ void ls_saved_state_get(struct ls_saved_state *s, struct ls_grastate *out);
  * ignore it. */
 enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate *state,
                               struct ls_error *err);
+
+/* The database belongs to this cluster, although the file does not say so. Nothing is written. */
+void ls_saved_state_assume(struct ls_saved_state *s, const struct ls_uuid *uuid);
+/* After a start that failed before it changed data: puts the file back as it was found, byte for
+ * byte. A mark (below) stays. */
+void ls_saved_state_restore(struct ls_saved_state *s);
 
 /* Between these two (they nest) the file shows no position, and that this node is not safe to
  * bootstrap: a state transfer is under way, and a crash in it leaves a database that must not be

@@ -41,13 +41,16 @@ expect "the second server joins once all is right" cluster_wait_size 2 1 2
 expect "nothing was lost" tables_equal "1 2" t.k
 must node_stop 2
 
-# A state file that somebody damaged is no position: the server takes a whole state transfer.
+# A state file that cannot be understood is refused and stays as it is. An empty one is no position.
+state=$(node_dir 2)/data/grastate.dat
 for damage in "version: 2.1
 uuid:    not-a-uuid
-seqno:   x" "" "seqno: 99999999999999999999999" "$(head -c 3000 /dev/zero | tr '\0' 'A')"; do
-    printf '%s' "$damage" >"$(node_dir 2)/data/grastate.dat"
-    must sql 1 "INSERT INTO t.k VALUES (UUID())"
-    must node_start 2
-    expect "joins with a grastate.dat of ${#damage} bytes of nonsense" tables_equal "1 2" t.k
-    must node_stop 2
+seqno:   x" "seqno: 99999999999999999999999" "$(head -c 3000 /dev/zero | tr '\0' 'A')"; do
+    printf '%s' "$damage" >"$state"
+    start_fails "a grastate.dat of ${#damage} bytes of nonsense" "grastate.dat: line [12].*the file is unchanged"
+    expect_same "it is unchanged" "$damage" "$(cat "$state")"
 done
+: >"$state"
+must sql 1 "INSERT INTO t.k VALUES (UUID())"
+must node_start 2
+expect "joins with an empty grastate.dat" tables_equal "1 2" t.k

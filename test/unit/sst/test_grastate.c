@@ -152,36 +152,80 @@ static void test_damage_is_named(void **state)
     assert_int_equal(ls_grastate_parse(line, sizeof(line), &g, NULL), LS_E_CORRUPT);
 }
 
-static void test_damaged_file_is_kept(void **state)
+/* Each is read as uuid, 42 and safe to bootstrap, and stays as it is. */
+static void test_edited_file_is_read(void **state)
 {
+    static const char *const edited[] = {
+        "\xEF\xBB\xBF# GALERA saved state\nversion: 2.1\nuuid:    " UUID
+        "\nseqno:   42\nsafe_to_bootstrap: 1\n",
+        "# GALERA saved state\nversion: 2.1\nuuid:    " UUID "\nseqno:   42\nsafe_to_bootstrap=1\n",
+        "\xEF\xBB\xBFuuid = " UUID "\r\nseqno = 42\r\nsafe_to_bootstrap = 1\r\n",
+        "uuid: " UUID "\rseqno: 42\rsafe_to_bootstrap: 1",
+        "UUID: " UUID "\nSeqNo: 42\nSAFE_TO_BOOTSTRAP: Yes\n",
+        "  uuid :\t" UUID " \n seqno : 42\xC2\xA0\nsafe_to_bootstrap :\xC2\xA0\"1\"\n",
+        "uuid: " UUID "\nseqno: 42\ncert_index:\nnode_uuid: x\nguid: x\nsafe_to_bootstrap: 1\n",
+        "uuid: " UUID "\nseqno: 42\nsafe_to_bootstrap: 0\nsafe_to_bootstrap: 1\n",
+    };
     struct ls_saved_state_found found;
     struct ls_saved_state *s;
-    char *big = calloc(1, 100000);
 
-    for (int i = 0; i < 2; i++) {
-        put_file("rubbish\n", 8);
+    for (size_t i = 0; i < sizeof(edited) / sizeof(edited[0]); i++) {
+        put_file(edited[i], strlen(edited[i]));
+        assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
+        assert_string_equal(LS_UUID_STR(&found.state.position.uuid), UUID);
+        assert_int_equal(found.state.position.seqno, 42);
+        assert_true(found.state.safe_to_bootstrap);
+        assert_file("grastate.dat", edited[i]);
+        assert_int_equal(ls_saved_state_set(s, &(struct ls_grastate){0}, NULL), LS_OK);
+        ls_saved_state_restore(s);
+        assert_file("grastate.dat", edited[i]);
+        ls_saved_state_close(s);
+    }
+    assert_non_null(strstr(last_line, "line 3 is ignored, because line 4 sets safe_to_bootstrap"));
+}
+
+static void test_edited_file_is_refused(void **state)
+{
+    static const char *const wrong[][2] = {
+        {"# GALERA saved state\nversion: 2.1\nuuid:    " UUID
+         "\nseqno:   42\nsafe_to_boostrap: 1\n",
+         "line 5: there is no key 'safe_to_boostrap', did you mean 'safe_to_bootstrap'?"},
+        {"uuid: " UUID "\nsafe-to-bootstrap: 1\n", "did you mean 'safe_to_bootstrap'?"},
+        {"uid: " UUID "\nsafe_to_bootstrap: 1\n", "did you mean 'uuid'?"},
+        {"uuid: " UUID "\nseq_no: 42\n", "did you mean 'seqno'?"},
+        {"uuid: " UUID "\nsafe_to_bootstrap 1\n", "line 2: 'safe_to_bootstrap 1' is not"},
+        {"uuid: " UUID "\nsafe_to_bootstrap: l\n", "line 2: 'l' is invalid"},
+        {"\xFF\xFEu", "UTF-16"},
+    };
+    struct ls_saved_state_found found;
+    struct ls_saved_state *s;
+    struct ls_error err;
+
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+        put_file(wrong[i][0], strlen(wrong[i][0]));
+        assert_int_equal(ls_saved_state_open(dir, &s, &found, &err), LS_E_CORRUPT);
+        assert_non_null(strstr(err.text, wrong[i][1]));
+        assert_file("grastate.dat", wrong[i][0]);
+    }
+}
+
+static void test_crash_damage_is_no_position(void **state)
+{
+    static const char zeros[120];
+    struct ls_saved_state_found found;
+    struct ls_saved_state *s;
+
+    for (size_t size = 0; size <= sizeof(zeros); size += sizeof(zeros)) {
+        put_file(zeros, size);
         assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
         assert_true(found.damaged);
         assert_false(found.missing);
         assert_false(found.state.safe_to_bootstrap);
-        assert_non_null(strstr(last_line, "line 1"));
-        assert_non_null(strstr(last_line, "safe_to_bootstrap: 1"));
-        assert_file(i == 0 ? "grastate.dat.bad" : "grastate.dat.bad.1", "rubbish\n");
-        assert_position(ZERO, "-1", 0);
+        assert_int_equal(found.state.position.seqno, -1);
+        assert_non_null(strstr(last_line, "will request an SST"));
+        assert_file("grastate.dat", "");
         ls_saved_state_close(s);
     }
-    put_file(big, 100000);
-    assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
-    assert_true(found.damaged);
-    assert_position(ZERO, "-1", 0);
-    ls_saved_state_close(s);
-    for (int i = 0; i < 12; i++) { /* no end of names, no failure */
-        put_file("", 0);
-        assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
-        assert_true(found.damaged);
-        ls_saved_state_close(s);
-    }
-    free(big);
 }
 
 static void test_life_of_a_node(void **state)
@@ -396,9 +440,7 @@ static void test_statement(void **state)
     ls_saved_state_close(s);
 
     put_file("ddl: 12\n", 8);
-    assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
-    assert_true(found.damaged);
-    ls_saved_state_close(s);
+    assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_E_CORRUPT);
 }
 
 static void test_gvwstate(void **state)
@@ -424,7 +466,9 @@ int main(void)
         cmocka_unit_test(test_tolerant_reading),
         cmocka_unit_test(test_without_a_history),
         cmocka_unit_test(test_damage_is_named),
-        WITH_DIR(test_damaged_file_is_kept),
+        WITH_DIR(test_edited_file_is_read),
+        WITH_DIR(test_edited_file_is_refused),
+        WITH_DIR(test_crash_damage_is_no_position),
         WITH_DIR(test_life_of_a_node),
         WITH_DIR(test_half_copy_is_not_safe),
         WITH_DIR(test_mode_stays),
