@@ -68,6 +68,21 @@ struct ls_engine_options {
     void *parted_ctx;
 };
 
+/* The commits in a write-set log that the database may lack. */
+struct ls_log_tail {
+    struct ls_uuid group;    /* the log's cluster state UUID */
+    struct ls_uuid epoch_id; /* zero: unknown */
+    int64_t base;            /* the log starts after this seqno */
+    int64_t last;            /* seqno of the newest; undefined: there are none */
+};
+
+/* What happens to a log with such commits that cannot be used as it is. */
+enum ls_log_guard {
+    LS_GUARD_NONE = 0,  /* it is discarded */
+    LS_GUARD_JOIN,      /* it is set aside, see ls_engine_has_aside() */
+    LS_GUARD_BOOTSTRAP, /* it is kept if it continues the database; else LS_E_EXISTS, unchanged */
+};
+
 /* What the saved state of the server's side allows (sst/state decides). */
 struct ls_engine_state {
     bool discard;            /* no grastate.dat: forget log and identity */
@@ -75,6 +90,8 @@ struct ls_engine_state {
     struct ls_gtid position; /* of the database; zero uuid: none */
     struct ls_uuid keep;     /* the database's history, also without a position; zero: none */
     bool half;               /* it died in the middle of a statement in total order after that */
+    enum ls_log_guard guard;
+    struct ls_log_tail *tail; /* with a guard: receives what the log held, also on LS_E_EXISTS */
 };
 
 enum ls_stream_type {
@@ -254,6 +271,10 @@ void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *para
  * it was no member: the epoch that its database belongs to. Zero: it was not, or that is not known.
  */
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e);
+/* The former log and identity were set aside. They come back when the engine is destroyed, or at
+ * the next start, unless they are deleted with ls_engine_drop_aside(). */
+bool ls_engine_has_aside(const struct ls_engine *e);
+enum ls_rc ls_engine_drop_aside(struct ls_engine *e, struct ls_error *err);
 /* At the same time: seqno up to which an earlier process may have been given write-sets; INT64_MAX:
  * not known, as when the machine was started since and the end of the log lost. */
 int64_t ls_engine_given_upto(const struct ls_engine *e);

@@ -269,6 +269,7 @@ struct ls_engine {
     struct ls_log *log;
     struct ls_gtid position; /* of the database */
     struct ls_uuid keep;     /* its history, see ls_engine_state */
+    bool aside;              /* the former log is set aside (gcomm/log/aside.h) */
     bool log_usable;         /* it belongs to the position */
     bool half;               /* see struct ls_engine_state */
     bool fresh;              /* there was no state of any kind */

@@ -3,13 +3,18 @@
  *
  * A voter that has lost entries which it acknowledged must not vote with the rest. Whenever the
  * log is discarded, the identity is therefore discarded too: the node joins as a new member, a
- * learner. */
+ * learner.
+ *
+ * A log with commits that the database lacks may hold their only copy, so it is not simply
+ * discarded (enum ls_log_guard). A bootstrap can continue a log that is not fit to vote with,
+ * because it starts an epoch of its own; the node only takes a new member id. */
 #include "gcomm/engine/recovery.h"
 
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/watchdog.h"
+#include "gcomm/log/aside.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
 
@@ -90,7 +95,7 @@ static bool judge_group(struct ls_engine *e, char why[WHY_SIZE])
         return false;
     }
     snprintf(why, WHY_SIZE,
-             "the write-set log belongs to history %s, the identity file to %s: one of them is "
+             "the write-set log belongs to cluster %s, the identity file to %s: one of them is "
              "another cluster's",
              LS_UUID_STR(&group), LS_UUID_STR(&e->identity.group));
     return true;
@@ -104,11 +109,11 @@ static bool judge_files(struct ls_engine *e, enum ls_rc identity_state, bool dam
     uint64_t last = ls_log_last(e->log).index;
 
     if (identity_state == LS_E_NOTFOUND && last > 0) {
-        snprintf(why, WHY_SIZE, "the identity file is missing, so nobody knows whose log this is");
+        snprintf(why, WHY_SIZE, "the identity file is missing, so the log's owner is unknown");
     } else if (identity_state == LS_E_CORRUPT) {
-        snprintf(why, WHY_SIZE, "the identity file is damaged");
+        snprintf(why, WHY_SIZE, "the identity file is corrupt");
     } else if (damaged) {
-        snprintf(why, WHY_SIZE, "the write-set log is damaged");
+        snprintf(why, WHY_SIZE, "the write-set log is corrupt");
     } else if (last < id->durable_index) {
         snprintf(why, WHY_SIZE,
                  "the write-set log ends at entry %" PRIu64
@@ -164,22 +169,22 @@ static bool judge_position(struct ls_engine *e, bool rebooted, char why[WHY_SIZE
         return false;
     }
     if (ls_uuid_is_zero(&p->uuid) || p->seqno < 0 || (same && p->seqno < base.seqno)) {
-        ls_info("the position of the database is %s: its data come from another member",
-                p->seqno < 0 ? "not known" : "older than the write-set log");
+        ls_info("The position of the database is %s: this node needs an SST",
+                p->seqno < 0 ? "unknown" : "older than the write-set log");
         return false;
     }
     if (!same) {
-        snprintf(why, WHY_SIZE, "the database belongs to history %s, the write-set log to %s",
+        snprintf(why, WHY_SIZE, "the database belongs to cluster %s, the write-set log to %s",
                  LS_UUID_STR(&p->uuid), LS_UUID_STR(&e->identity.group));
     } else if (p->seqno > last.seqno && is_ahead_by_lag(e, rebooted)) {
-        ls_info("the database stands at %" PRId64 ", the write-set log reached the disk only to "
-                "%" PRId64 " before the power went: this node stays the member it was, what it "
-                "lacks comes from another one",
+        ls_info("The database is at seqno %" PRId64 ", but the write-set log was on disk only up "
+                "to %" PRId64 " when the machine went down. This node keeps its vote and receives "
+                "the rest from another node",
                 p->seqno, last.seqno);
         return false;
     } else if (p->seqno > last.seqno) {
         snprintf(why, WHY_SIZE,
-                 "the database stands at %" PRId64 ", the write-set log only reaches to %" PRId64,
+                 "the database is at seqno %" PRId64 ", the write-set log only reaches to %" PRId64,
                  p->seqno, last.seqno);
     } else {
         e->log_usable = true;
@@ -188,24 +193,58 @@ static bool judge_position(struct ls_engine *e, bool rebooted, char why[WHY_SIZE
     return true;
 }
 
-/* Log and identity go together. */
-static enum ls_rc drop_log(struct ls_engine *e, const char *why, struct ls_error *err)
+/* Members are numbered in the order of their ids. The first to come is to be the first, as
+ * operators and the server's suites expect (auto_increment_offset follows the number). */
+static struct ls_uuid new_member_id(void)
 {
     struct ls_prng prng;
+
+    ls_prng_seed(&prng, ls_os_random());
+    return ls_uuid_generate_timed(&prng, ls_clock_wall_ms());
+}
+
+/* Locks the identity file that has taken the place of the open one. */
+static enum ls_rc reopen_identity(struct ls_engine *e, struct ls_identity *out, enum ls_rc *state,
+                                  struct ls_error *err)
+{
+    ls_identity_close(e->identity_file);
+    return ls_identity_open(e->opt.data_dir, &e->identity_file, out, state, err);
+}
+
+static enum ls_rc set_aside(struct ls_engine *e, struct ls_error *err)
+{
+    struct ls_identity none;
+    enum ls_rc state;
+    enum ls_rc rc = ls_aside_put(e->opt.data_dir, err);
+
+    e->aside = rc == LS_OK;
+    return rc == LS_OK ? reopen_identity(e, &none, &state, err) : rc;
+}
+
+/* Log and identity go together. why: NULL if that is no fault. keep: they are set aside. */
+static enum ls_rc drop_log(struct ls_engine *e, const char *why, bool keep, struct ls_error *err)
+{
     bool damaged = false;
-    enum ls_rc rc;
 
     if (why != NULL) {
-        ls_info("%s: this node drops its write-set log and comes to the cluster as a new member; "
-                "what it lacks is copied from another member (nothing to do, unless all members "
-                "say so: then bootstrap the one with the highest position)",
+        ls_info("Not using the write-set log: %s. This node joins as a new member and receives "
+                "what it lacks by IST or SST. If all nodes report this, bootstrap the one with "
+                "the highest seqno",
                 why);
+    }
+    if (keep) {
+        ls_info("The former log has write-sets up to seqno %" PRId64 ". It is kept (*.held) until "
+                "this node has joined a cluster",
+                ls_log_last(e->log).seqno);
     }
     if (e->log != NULL) {
         ls_log_close(e->log);
         e->log = NULL;
     }
-    rc = ls_log_remove_all(e->opt.data_dir, err);
+    enum ls_rc rc = keep ? set_aside(e, err) : LS_OK;
+    if (rc == LS_OK) {
+        rc = ls_log_remove_all(e->opt.data_dir, err);
+    }
     if (rc == LS_OK) {
         rc = open_log(e, false, &damaged, err);
     }
@@ -216,37 +255,114 @@ static enum ls_rc drop_log(struct ls_engine *e, const char *why, struct ls_error
     const struct ls_uuid epoch = why != NULL ? e->identity.epoch_id : ls_uuid_zero;
     memset(&e->identity, 0, sizeof(e->identity));
     e->identity.epoch_id = epoch; /* of a group that it does not belong to any more */
-    ls_prng_seed(&prng, ls_os_random());
-    /* Members are numbered in the order of their uuids. Who came first is to be the first, as
-     * people and the server's suites are used to (auto_increment_offset follows the number). */
-    e->identity.id = ls_uuid_generate_timed(&prng, ls_clock_wall_ms());
+    e->identity.id = new_member_id();
     return LS_OK;
 }
 
-static enum ls_rc open_and_judge(struct ls_engine *e, bool discard, enum ls_rc identity_state,
-                                 const char *boot_id, struct ls_error *err)
+/* A write-set without a certification result counts: a power cut loses that annotation. */
+static struct ls_log_tail find_tail(struct ls_engine *e)
 {
-    bool rebooted = strcmp(e->identity.boot_id, boot_id) != 0;
-    char why[WHY_SIZE];
-    bool damaged = false;
-    enum ls_rc rc;
+    struct ls_log_pos base = ls_log_base(e->log);
+    struct ls_log_tail t = {.group = log_group(e), .base = base.seqno, .last = LS_SEQNO_UNDEFINED};
+    int64_t applied = ls_uuid_equal(&t.group, &e->position.uuid) ? e->position.seqno : -1;
+    struct ls_entry entry;
 
-    e->rebooted = rebooted;
-    if (discard) {
-        ls_info("there is no saved state: write-set log and member identity start anew");
-        return drop_log(e, NULL, err);
+    if (ls_uuid_equal(&t.group, &e->identity.group)) {
+        t.epoch_id = e->identity.epoch_id;
     }
-    rc = open_log(e, rebooted, &damaged, err);
-    if (rc == LS_E_CORRUPT) {
-        return drop_log(e, err != NULL ? err->text : "the write-set log cannot be read", err);
+    for (uint64_t i = ls_log_last(e->log).index; i > base.index && t.last < 0; i--) {
+        if (!ls_log_get(e->log, i, &entry, NULL)) {
+            continue;
+        }
+        if (entry.seqno <= applied) {
+            break;
+        }
+        if (entry.type == LS_ENTRY_WRITESET && entry.verdict != LS_VERDICT_FAIL) {
+            t.last = entry.seqno;
+        }
+    }
+    return t;
+}
+
+/* For a bootstrap from a log that is not fit to vote with. */
+static void keep_log_as_new_member(struct ls_engine *e, const struct ls_log_tail *tail,
+                                   const char *why)
+{
+    ls_info("This node takes a new member id: %s. The log still has the commits of seqnos %" PRId64
+            " to %" PRId64 ", which the bootstrap applies",
+            why, e->position.seqno + 1, tail->last);
+    e->identity = (struct ls_identity){.id = new_member_id(),
+                                       .incarnation = e->identity.incarnation,
+                                       .term = ls_log_last(e->log).term,
+                                       .group = tail->group};
+    e->log_usable = true;
+}
+
+/* The log is open, and has commits that the database may lack. */
+static enum ls_rc guard_bootstrap(struct ls_engine *e, const struct ls_engine_state *state,
+                                  const char *unfit, struct ls_error *err)
+{
+    const struct ls_log_tail *tail = state->tail;
+
+    if (state->discard || !ls_uuid_equal(&e->position.uuid, &tail->group) ||
+        e->position.seqno < tail->base) {
+        return ls_error_set(err, LS_E_EXISTS,
+                            "the write-set log has commits up to seqno %" PRId64
+                            " that a bootstrap would lose",
+                            tail->last);
+    }
+    if (unfit != NULL || !ls_uuid_equal(&e->identity.group, &tail->group)) {
+        keep_log_as_new_member(e, tail, unfit != NULL ? unfit : "its identity names no cluster");
+    }
+    e->log_usable = true;
+    return LS_OK;
+}
+
+static enum ls_rc open_and_judge(struct ls_engine *e, const struct ls_engine_state *state,
+                                 enum ls_rc identity_state, const char *boot_id,
+                                 struct ls_error *err)
+{
+    char why[WHY_SIZE];
+    bool damaged = false, unapplied = false;
+
+    e->rebooted = strcmp(e->identity.boot_id, boot_id) != 0;
+    if (state->discard && state->guard == LS_GUARD_NONE) {
+        return drop_log(e, NULL, false, err);
+    }
+    enum ls_rc rc = open_log(e, e->rebooted, &damaged, err);
+    if (rc == LS_E_CORRUPT || (rc == LS_E_VERSION && state->discard)) {
+        return drop_log(e, err != NULL ? err->text : "it cannot be read", false, err);
     }
     if (rc != LS_OK) {
         return rc;
     }
-    if (judge_files(e, identity_state, damaged, boot_id, why) || judge_position(e, rebooted, why)) {
-        return drop_log(e, why, err);
+    if (state->guard != LS_GUARD_NONE) {
+        *state->tail = find_tail(e);
+        unapplied = state->tail->last >= 0;
     }
-    return identity_state == LS_E_NOTFOUND ? drop_log(e, NULL, err) : LS_OK;
+    bool unfit = !state->discard && judge_files(e, identity_state, damaged, boot_id, why);
+    if (unapplied && state->guard == LS_GUARD_BOOTSTRAP) {
+        return guard_bootstrap(e, state, unfit ? why : NULL, err);
+    }
+    if (state->discard) {
+        ls_info("There is no saved position: starting with a new write-set log and member id");
+        return drop_log(e, NULL, unapplied, err);
+    }
+    if (unfit || judge_position(e, e->rebooted, why)) {
+        return drop_log(e, why, unapplied, err);
+    }
+    return identity_state == LS_E_NOTFOUND ? drop_log(e, NULL, false, err) : LS_OK;
+}
+
+bool ls_engine_has_aside(const struct ls_engine *e)
+{
+    return e->aside;
+}
+
+enum ls_rc ls_engine_drop_aside(struct ls_engine *e, struct ls_error *err)
+{
+    e->aside = false;
+    return ls_aside_remove(e->opt.data_dir, err);
 }
 
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e)
@@ -283,6 +399,20 @@ static enum ls_rc open_identity(struct ls_engine *e, bool discard, enum ls_rc *s
     return rc;
 }
 
+/* The last process was killed while it had a log set aside. Once the new identity has been a
+ * member, its log may hold promises, and must stay. */
+static enum ls_rc settle_aside(struct ls_engine *e, enum ls_rc *state, struct ls_error *err)
+{
+    const char *dir = e->opt.data_dir;
+    bool exists = ls_aside_exists(dir);
+
+    if (exists && !ls_uuid_is_zero(&e->identity.group)) {
+        return ls_aside_remove(dir, err);
+    }
+    enum ls_rc rc = ls_aside_restore(dir, err);
+    return rc == LS_OK && exists ? reopen_identity(e, &e->identity, state, err) : rc;
+}
+
 /* Somebody may have removed grastate.dat alone. Beside the database the identity tells that; on
  * another disk (gcache.dir) it says nothing of a database that was lost. Nor does one that was
  * never a member: a founder leaves it that was refused, and systemd or Kubernetes start that again.
@@ -311,12 +441,15 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
         return rc;
     }
     rc = open_identity(e, state->discard, &identity_state, err);
+    if (rc == LS_OK) {
+        rc = settle_aside(e, &identity_state, err);
+    }
     if (rc != LS_OK) {
         return rc;
     }
     e->empty = is_fresh(e, identity_state);
     e->fresh = state->fresh && e->empty;
-    rc = open_and_judge(e, state->discard, identity_state, boot_id, err);
+    rc = open_and_judge(e, state, identity_state, boot_id, err);
     if (rc != LS_OK) {
         return rc;
     }
@@ -343,18 +476,25 @@ void engine_recovery_close(struct ls_engine *e, bool clean)
     struct ls_error err = {0};
 
     if (e->log != NULL && clean) {
-        if (ls_log_sync(e->log, &err) == LS_OK) {
+        enum ls_rc rc = ls_log_sync(e->log, &err);
+        if (rc == LS_OK) {
             e->identity.durable_index = ls_log_last(e->log).index;
-            if (ls_identity_write(e->identity_file, &e->identity, &err) != LS_OK) {
-                ls_warn("%s", err.text);
-            }
-        } else {
-            ls_warn("%s", err.text);
+            rc = ls_identity_write(e->identity_file, &e->identity, &err);
+        }
+        if (rc != LS_OK) {
+            ls_warn("Cannot close the write-set log cleanly: %s. This node may rejoin as a new "
+                    "member. Check the disk",
+                    err.text);
         }
     }
     if (e->log != NULL) {
         ls_log_close(e->log);
         e->log = NULL;
+    }
+    if (e->aside && e->identity_file != NULL && ls_aside_restore(e->opt.data_dir, &err) != LS_OK) {
+        ls_warn("Cannot put the former write-set log back: %s. To keep it, remove the ending "
+                "'.held' from the names of its files before the next start",
+                err.text);
     }
     if (e->identity_file != NULL) {
         ls_identity_close(e->identity_file);

@@ -7,6 +7,7 @@
 
 #include "wsrep/base/error.h"
 #include "wsrep/base/options.h"
+#include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -37,9 +38,10 @@ struct ls_provider_settings {
     bool stateless;
 
     int64_t gcache_size;
-    bool log_sync_majority; /* log.sync, else none */
-    bool ack_all;           /* ack.level=all */
-    bool ack_applied;       /* ack.level=applied */
+    bool log_sync_majority;     /* log.sync, else none */
+    struct ls_gtid log_discard; /* zero uuid: not set */
+    bool ack_all;               /* ack.level=all */
+    bool ack_applied;           /* ack.level=applied */
 
     uint32_t fc_limit;
     double fc_factor;

@@ -339,6 +339,14 @@ bool ls_file_is_below(const char *path, const char *dir)
     return below;
 }
 
+bool ls_file_is_same(const char *a, const char *b)
+{
+    struct stat first, second;
+
+    return stat(a, &first) == 0 && stat(b, &second) == 0 && first.st_dev == second.st_dev &&
+           first.st_ino == second.st_ino;
+}
+
 bool ls_file_exists(const char *path)
 {
     return access(path, F_OK) == 0;

@@ -77,6 +77,8 @@ bool ls_file_is_at(int fd, const char *path);
 /* It is below the directory dir, whatever links lead there. False also when one of them is not
  * there. */
 bool ls_file_is_below(const char *path, const char *dir);
+/* Both names lead to the same file or directory. */
+bool ls_file_is_same(const char *a, const char *b);
 /* Something of this name is there, whatever it is. */
 bool ls_file_exists(const char *path);
 /* Every user of this machine may read it, as far as its own mode says. */

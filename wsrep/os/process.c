@@ -18,6 +18,7 @@
 #define ANCESTORS_MAX 64
 #define ARGUMENTS_MAX ((size_t)1 << 20)
 #define LOOK_MS 100
+#define EXIT_DENIED 126 /* as shells report it */
 
 void ls_process_abort(void)
 {
@@ -130,8 +131,13 @@ void ls_process_arguments_free(char **args)
     }
 }
 
+const char *ls_process_directory(char *out, size_t size)
+{
+    return getcwd(out, size);
+}
+
 /* In the child, where only what is safe behind fork() in a process with threads may be called. */
-static _Noreturn void become(const char *const argv[], int output, pid_t parent)
+static _Noreturn void become(const char *const argv[], const char *dir, int output, pid_t parent)
 {
     sigset_t none;
     int nothing = open("/dev/null", O_RDONLY);
@@ -141,7 +147,13 @@ static _Noreturn void become(const char *const argv[], int output, pid_t parent)
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() == parent && nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 &&
         dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
+        if (dir != NULL && chdir(dir) != 0) {
+            errno = 0; /* it is gone or closed to us: only relative paths need it */
+        }
         execv("/proc/self/exe", (char *const *)(uintptr_t)argv);
+        if (errno == EACCES || errno == EPERM) {
+            _exit(EXIT_DENIED);
+        }
     }
     _exit(127);
 }
@@ -170,7 +182,10 @@ static int wait_for(pid_t child, const char *output, bool (*told)(const char *ou
         }
         ls_thread_sleep(LOOK_MS * 1000);
     }
-    return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    if (ended != child || !WIFEXITED(status)) {
+        return -1;
+    }
+    return WEXITSTATUS(status) == EXIT_DENIED ? LS_PROCESS_DENIED : WEXITSTATUS(status);
 }
 
 int ls_process_run_self(const char *const argv[], const char *output,
@@ -186,9 +201,10 @@ int ls_process_run_self(const char *const argv[], const char *output,
         return -1;
     }
     unsetenv("NOTIFY_SOCKET"); /* what the other one says of itself is not said of us */
+    const char *dir = getenv("PWD");
     child = fork();
     if (child == 0) {
-        become(argv, fd, parent);
+        become(argv, dir, fd, parent);
     }
     if (manager != NULL) {
         setenv("NOTIFY_SOCKET", manager, 1);

@@ -26,11 +26,16 @@ bool ls_process_started_by(const char *name);
 bool ls_process_arguments(char ***args, size_t *count);
 void ls_process_arguments_free(char **args);
 
+/* The working directory, in out; NULL if it is unknown. */
+const char *ls_process_directory(char *out, size_t size);
+
 /* Runs the program of this process once more with these arguments (NULL-terminated), its output in
- * a file, and waits for it. It ends with us. Once `told` finds in the output what is to be known,
- * it has `grace_ms` to end by itself, and is killed then. Its exit status, or LS_PROCESS_KILLED;
- * -1: it could not be run, or died otherwise. */
+ * a file, and waits for it. It starts in $PWD, where the shell started this process, and ends with
+ * us. Once `told` finds in the output what is to be known, it has `grace_ms` to end by itself, and
+ * is killed then. Its exit status, LS_PROCESS_KILLED or LS_PROCESS_DENIED; -1: it could not be run,
+ * or died otherwise. */
 #define LS_PROCESS_KILLED (-2)
+#define LS_PROCESS_DENIED (-3) /* the kernel refused the exec: permissions, AppArmor or SELinux */
 int ls_process_run_self(const char *const argv[], const char *output,
                         bool (*told)(const char *output), int64_t grace_ms);
 

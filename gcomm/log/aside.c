@@ -1,0 +1,97 @@
+/* See aside.h. The rename of the identity file is the commit point in both directions: while
+ * there is a held identity, the segments under their usual names are the new log's. */
+#include "gcomm/log/aside.h"
+
+#include "gcomm/log/log.h"
+#include "gcomm/log/log_internal.h"
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#define HELD ".held"
+#define IDENTITY LS_LOG_PREFIX "identity" LS_LOG_SUFFIX
+
+enum action { PUT, RESTORE, REMOVE };
+
+/* name: the usual one. */
+static enum ls_rc act(const char *dir, const char *name, enum action action, struct ls_error *err)
+{
+    char usual[PATH_MAX], held[PATH_MAX + sizeof(HELD)];
+
+    snprintf(usual, sizeof(usual), "%s/%s", dir, name);
+    snprintf(held, sizeof(held), "%s" HELD, usual);
+    if (action == REMOVE) {
+        return ls_file_unlink(held, err);
+    }
+    return action == PUT ? ls_file_rename(usual, held, err) : ls_file_rename(held, usual, err);
+}
+
+static enum ls_rc act_on_identity(const char *dir, enum action action, struct ls_error *err)
+{
+    enum ls_rc rc = act(dir, IDENTITY, action, err);
+
+    return rc == LS_OK ? ls_file_sync_dir(dir, err) : rc;
+}
+
+static enum ls_rc act_on_segments(const char *dir, enum action action, struct ls_error *err)
+{
+    const char *suffix = action == PUT ? LS_LOG_SUFFIX : LS_LOG_SUFFIX HELD;
+    struct ls_file_list list;
+    enum ls_rc rc = ls_file_list_dir(dir, LS_LOG_PREFIX, suffix, &list, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
+        char *name = list.names[i];
+
+        if (action != PUT) {
+            name[strlen(name) - strlen(HELD)] = '\0';
+        }
+        if (ls_log_parse_name(name, NULL)) {
+            rc = act(dir, name, action, err);
+        }
+    }
+    if (rc == LS_OK && list.count > 0) {
+        rc = ls_file_sync_dir(dir, err);
+    }
+    ls_file_list_free(&list);
+    return rc;
+}
+
+enum ls_rc ls_aside_put(const char *dir, struct ls_error *err)
+{
+    enum ls_rc rc = act_on_segments(dir, PUT, err);
+
+    return rc == LS_OK ? act_on_identity(dir, PUT, err) : rc;
+}
+
+bool ls_aside_exists(const char *dir)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s/" IDENTITY HELD, dir);
+    return ls_file_exists(path);
+}
+
+enum ls_rc ls_aside_restore(const char *dir, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (ls_aside_exists(dir)) {
+        rc = ls_log_remove_all(dir, err);
+        if (rc == LS_OK) {
+            rc = act_on_identity(dir, RESTORE, err);
+        }
+    }
+    return rc == LS_OK ? act_on_segments(dir, RESTORE, err) : rc;
+}
+
+enum ls_rc ls_aside_remove(const char *dir, struct ls_error *err)
+{
+    enum ls_rc rc = act_on_segments(dir, REMOVE, err);
+
+    return rc == LS_OK ? act_on_identity(dir, REMOVE, err) : rc;
+}
