@@ -8,6 +8,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
+#include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
@@ -17,6 +18,7 @@
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
 #include "gcomm/log/identity.h"
@@ -30,9 +32,10 @@
 #include <stdlib.h>
 
 #define START_POLL_US 500000
+#define ABORT_WAIT_US 60000000
 
-/* Founded on half a copy a cluster would replace the whole data of the others by that. Who writes
- * safe_to_bootstrap is believed, but not against that mark. */
+/* A cluster bootstrapped from an interrupted SST would copy that over the other nodes' data, so
+ * safe_to_bootstrap does not count against the scripts' mark. */
 static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
 {
     bool known = ls_monitor_position(&p->apply_order) >= 0;
@@ -41,20 +44,20 @@ static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
 
     ls_saved_state_get(p->data.saved, &s);
     if (!known && ls_grastate_sst_interrupted(p->server.data_dir)) {
-        why = "a state transfer into its data directory has not come to its end, so what is there "
-              "may be half a copy. Bootstrap a node that has a position, and start this one as "
-              "usual. If you know that its data are whole, remove the file sst_in_progress first";
+        why = "an SST into its data directory was interrupted, so its data may be incomplete. "
+              "Bootstrap a node that has a position, and start this one normally. If you know "
+              "that its data is complete, remove the file sst_in_progress first";
     } else if (s.safe_to_bootstrap || p->data.saved_missing) {
         return LS_OK;
     } else if (known || !ls_uuid_is_zero(&s.position.uuid)) {
-        why = "it was not the last one to leave, so others may have newer data. Bootstrap the node "
-              "with the highest seqno; if that is this one, set safe_to_bootstrap: 1 in "
+        why = "it was not the last one to leave, so other nodes may have newer data. Bootstrap the "
+              "node with the highest seqno; if that is this one, set safe_to_bootstrap: 1 in "
               "grastate.dat";
     } else {
-        why = "grastate.dat has no position (it ended in the middle of a state transfer or of a "
-              "statement, or its data differed), so its data may not be whole. Bootstrap a node "
-              "that has one, and start this one as usual. If there is no other, and a new cluster "
-              "is to have what is here, set safe_to_bootstrap: 1 in grastate.dat";
+        why = "grastate.dat has no position (an SST or DDL was interrupted, or the node was "
+              "inconsistent), so its data may be incomplete. Bootstrap a node that has one, and "
+              "start this one normally. If there is none, set safe_to_bootstrap: 1 in "
+              "grastate.dat";
     }
     return ls_error_set(err, LS_E_INVAL,
                         "It may not be safe to bootstrap the cluster from this node: %s", why);
@@ -76,7 +79,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     if (ls_file_is_below(o->data_dir, p->server.data_dir)) {
         ls_log_move_all(o->data_dir, p->server.data_dir); /* of an older version */
         if (!ls_identity_is_in(o->data_dir)) {
-            ls_warn("gcache.dir (%s) is inside of the data directory, where a state transfer would "
+            ls_warn("gcache.dir (%s) is inside the data directory, where an SST would "
                     "replace it: the write-set log is kept in the data directory itself",
                     o->data_dir);
             o->data_dir = p->server.data_dir;
@@ -101,27 +104,70 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->parted_ctx = p;
 }
 
+static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap)
+{
+    int64_t position = ls_monitor_position(&p->apply_order);
+    struct ls_grastate saved;
+
+    ls_saved_state_get(p->data.saved, &saved);
+    p->data.unapplied.last = LS_SEQNO_UNDEFINED;
+    return (struct ls_engine_state){
+        /* Without a position a bootstrap makes a new cluster state UUID, with a new log. */
+        .discard = position < 0 && (p->data.saved_missing || bootstrap),
+        .fresh = position < 0 && p->data.saved_missing,
+        .position = {position >= 0 ? saved.position.uuid : ls_uuid_zero, position},
+        .keep = p->data.history,
+        .half = atomic_load(&p->data.ddl_interrupted),
+        .guard = bootstrap ? LS_GUARD_BOOTSTRAP : LS_GUARD_JOIN,
+        .tail = &p->data.unapplied,
+    };
+}
+
+/* Before the first connection has started. */
+static void resume_at(struct ls_provider *p, const struct ls_gtid *position)
+{
+    ls_saved_state_assume(p->data.saved, &position->uuid);
+    p->data.history = position->uuid;
+    ls_monitor_reset(&p->commit_order, position->seqno);
+    ls_monitor_reset(&p->apply_order, position->seqno);
+    ls_mutex_lock(&p->lock);
+    ls_node_reset(p, position->seqno);
+    ls_recv_context_reset(p->recv, position->seqno);
+    ls_mutex_unlock(&p->lock);
+}
+
+static enum ls_rc open_engine(struct ls_provider *p, const struct ls_provider_settings *s,
+                              const struct ls_engine_options *o, bool bootstrap,
+                              struct ls_engine **e, struct ls_error *err)
+{
+    struct ls_engine_state state = engine_state(p, bootstrap);
+    enum ls_rc rc = ls_engine_create(o, &state, e, err);
+    struct ls_gtid resume;
+
+    if (rc != LS_E_EXISTS || !bootstrap || p->data.unapplied.last < 0) {
+        return rc;
+    }
+    rc = ls_unapplied_check_bootstrap(p, s, o->data_dir, &resume, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    if (resume.seqno >= 0) {
+        resume_at(p, &resume);
+    }
+    state = engine_state(p, bootstrap);
+    state.guard = resume.seqno >= 0 ? LS_GUARD_BOOTSTRAP : LS_GUARD_NONE;
+    return ls_engine_create(o, &state, e, err);
+}
+
 static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_settings *s,
                                 const char *cluster_name, bool bootstrap, struct ls_error *err)
 {
     struct ls_engine_options o;
-    /* Without a position a bootstrap starts a new history: the log of another one is of no use. */
-    bool anew = bootstrap && ls_monitor_position(&p->apply_order) < 0;
-    struct ls_engine_state state = {.discard = p->data.saved_missing || anew,
-                                    .fresh = p->data.saved_missing};
-    struct ls_grastate saved;
     struct ls_engine *e;
     struct ls_engine_stats stats;
 
-    state.half = atomic_load(&p->data.ddl_interrupted);
-    ls_saved_state_get(p->data.saved, &saved);
-    state.keep = p->data.history;
-    state.position.seqno = ls_monitor_position(&p->apply_order);
-    if (state.position.seqno >= 0) {
-        state.position.uuid = saved.position.uuid;
-    }
     fill_engine_options(p, s, cluster_name, &o);
-    enum ls_rc rc = ls_engine_create(&o, &state, &e, err);
+    enum ls_rc rc = open_engine(p, s, &o, bootstrap, &e, err);
     if (rc != LS_OK) {
         return rc;
     }
@@ -236,13 +282,32 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
     p->delivery->running = p->delivery->started =
         ls_thread_start(&p->delivery->thread, "ls-deliver", ls_delivery_main, p);
     ls_mutex_unlock(&p->lock);
-    return p->delivery->started ? LS_OK
-                                : ls_error_set(err, LS_E_NOMEM, "no thread could be started");
+    return p->delivery->started
+               ? LS_OK
+               : ls_error_set(err, LS_E_NOMEM,
+                              "cannot start a thread: check the limits on memory and processes");
 }
 
 static bool told_to_end(void *ctx)
 {
     return ls_server_told_to_end();
+}
+
+/* A log that was set aside is settled before the server can start an SST. */
+static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settings *s,
+                                struct ls_error *err)
+{
+    struct ls_engine *e = atomic_load(&p->link.engine);
+    bool aside = ls_engine_has_aside(e);
+
+    s->wait_prim = s->wait_prim || aside;
+    enum ls_rc rc = ls_settings_wait_primary(s, e, told_to_end, p, err);
+    if (rc != LS_OK || !aside) {
+        return rc;
+    }
+    rc = ls_unapplied_check_join(p, s, err);
+    p->data.unapplied.last = LS_SEQNO_UNDEFINED; /* it has been reported */
+    return rc == LS_OK ? ls_engine_drop_aside(e, err) : rc;
 }
 
 static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, const char *address,
@@ -266,9 +331,7 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         rc = start_stream(p, url, bootstrap, err);
     }
     free(url);
-    return rc == LS_OK
-               ? ls_settings_wait_primary(&s, atomic_load(&p->link.engine), told_to_end, p, err)
-               : rc;
+    return rc == LS_OK ? wait_admitted(p, &s, err) : rc;
 }
 
 wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const char *url,
@@ -278,7 +341,8 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
     struct ls_error err = {0};
 
     if (!prepare_connect(p, state_donor)) {
-        ls_error_log("Connecting is not possible now: the connection before has not ended yet");
+        ls_error_log("Cannot connect: the previous connection to the cluster has not ended yet. "
+                     "Wait for open transactions to end, and set wsrep_cluster_address again");
         return WSREP_NODE_FAIL;
     }
     if (connect_to(p, cluster_name, url, bootstrap, &err) != LS_OK) {
@@ -297,6 +361,19 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
     return WSREP_OK;
 }
 
+/* A server that gives up its start kills the appliers as soon as disconnect returns, and then
+ * records each interrupted write-set as done. They must have finished by then. */
+static void wait_for_appliers(struct ls_provider *p)
+{
+    int64_t deadline_us = ls_clock_us() + ABORT_WAIT_US;
+
+    ls_mutex_lock(&p->lock);
+    while (p->link.connected && p->recv->receivers > 0 &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
 wsrep_status_t ls_connect_close(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -311,6 +388,9 @@ wsrep_status_t ls_connect_close(wsrep_t *self)
         ls_engine_leave(e);
         ls_engine_wake(e);
         ls_node_drop_engine(p);
+    }
+    if (ls_recover_storage_is_open() && ls_recover_server_is_starting()) {
+        wait_for_appliers(p);
     }
     return WSREP_OK;
 }

@@ -78,6 +78,22 @@ static void destroy_parts(struct ls_provider *p)
     ls_node_destroy(p);
 }
 
+static enum ls_rc check_discard(struct ls_provider *p, const struct ls_provider_settings *s,
+                                struct ls_error *err)
+{
+    char text[128];
+
+    if (s->log_discard.seqno >= 0 ||
+        !ls_provider_options_text(p->options, "log.discard", text, sizeof(text)) ||
+        text[0] == '\0') {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "log.discard: '%s' is invalid. Give the uuid:seqno from the error that "
+                        "refused the start, or remove the option",
+                        text);
+}
+
 wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -100,6 +116,9 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     }
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, &settings);
+        rc = check_discard(p, &settings, &err);
+    }
+    if (rc == LS_OK) {
         rc = ls_start_position_open(p, &settings, &position, &err);
     }
     if (rc != LS_OK) {

@@ -6,8 +6,8 @@
 
 #include "wsrep/base/logger.h"
 
-/* Where this node starts from, and when that is not what its files say, why and what comes of it.
- * A bare start is told of without a warning: the server's suites do it, and count warnings. */
+/* Logs the start position and, where the files disagree, why and what follows. A start without
+ * --wsrep_start_position gets no warning: the server's suites do that, and count warnings. */
 static void tell_position(const struct ls_saved_state_found *found, const struct ls_gtid *given,
                           const struct ls_gtid *position, bool half)
 {
@@ -20,21 +20,18 @@ static void tell_position(const struct ls_saved_state_found *found, const struct
         return;
     }
     if (asked && !ls_uuid_equal(&given->uuid, &file->uuid)) {
-        ls_warn("grastate.dat is of the history %s, but the database of %s: one of them is another "
-                "cluster's. Neither position is believed, the data come from another member",
+        ls_warn("grastate.dat has the cluster state UUID %s, but the database has %s: one of them "
+                "is another cluster's. This node has no position and needs an SST",
                 LS_UUID_STR(&file->uuid), LS_UUID_STR(&given->uuid));
     } else if (asked && file->seqno >= 0 && given->seqno != file->seqno) {
-        ls_info("grastate.dat has the position %lld, the database stands at %lld: what counts is "
-                "the database",
+        ls_info("grastate.dat has seqno %lld, the database is at %lld: using the database's",
                 (long long)file->seqno, (long long)given->seqno);
     } else if (!asked && file->seqno < 0 && half) {
-        ls_info("A state transfer into the data directory was broken off: this node will take "
-                "another full copy of the data from another member (SST)");
+        ls_info("An SST into the data directory was interrupted: this node will request another");
     } else if (!asked && file->seqno < 0) {
-        ls_info("This node did not end cleanly, and the server was started without "
-                "--wsrep_start_position, so its position is not known: it will take a full copy of "
-                "the data from another member (SST). To spare that, start it with the position "
-                "that mariadbd --wsrep-recover prints");
+        ls_info("This node was not shut down cleanly, and the server was started without "
+                "--wsrep_start_position, so its position is unknown: it will request an SST. To "
+                "avoid that, start it with the position that mariadbd --wsrep-recover prints");
     }
 }
 
@@ -45,15 +42,43 @@ static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
                             .safe_to_bootstrap = found->safe_to_bootstrap};
     const struct ls_gtid *ddl = &found->ddl;
 
-    ls_warn(
-        "This node died in the middle of a statement that runs on all nodes (DDL, seqno %lld; the "
-        "database stands at %lld): it takes the data of a member that has the statement whole. If "
-        "all died in it, one of them runs it again and the others copy its data",
-        (long long)ddl->seqno, (long long)at->seqno);
+    ls_warn("This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
+            "an SST from a node that completed the statement. If all nodes crashed in it, one "
+            "runs it again and becomes the donor",
+            (long long)ddl->seqno, (long long)at->seqno);
     p->data.ddl_seqno = ddl->seqno;
     atomic_store(&p->data.ddl_interrupted, true);
     ls_saved_state_mark_ddl(p->data.saved, ddl, NULL);
     ls_saved_state_set(p->data.saved, &s, NULL);
+}
+
+/* Fails if the server cannot start as it is configured. */
+static enum ls_rc ask_storage(struct ls_provider *p, struct ls_error *err)
+{
+    if (p->server.start_position.seqno >= 0 || p->data.storage_asked) {
+        return LS_OK;
+    }
+    p->data.storage_asked = true;
+    enum ls_rc rc = ls_recover_position(p->server.data_dir, &p->server.start_position, err);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
+                                    struct ls_error *err)
+{
+    int64_t applied = ls_monitor_position(&p->apply_order);
+    struct ls_grastate saved;
+
+    ls_saved_state_get(p->data.saved, &saved);
+    *out = (struct ls_gtid){saved.position.uuid, applied};
+    if (applied >= 0 || ls_grastate_sst_interrupted(p->server.data_dir)) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ask_storage(p, err);
+    if (!ls_uuid_is_zero(&p->server.start_position.uuid)) {
+        *out = p->server.start_position;
+    }
+    return rc;
 }
 
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,
@@ -72,11 +97,13 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     }
     p->data.saved_missing = p->data.provisioned = found.missing;
     p->data.ended_clean = found.state.position.seqno >= 0;
-    if (p->server.start_position.seqno < 0 && found.state.position.seqno < 0 && !half &&
-        (found.state.unnamed || !ls_uuid_is_zero(ls_uuid_is_zero(&found.state.position.uuid)
-                                                     ? &found.state.ddl.uuid
-                                                     : &found.state.position.uuid))) {
-        (void)ls_recover_position(p->server.data_dir, &p->server.start_position);
+    if (found.state.position.seqno < 0 && !half &&
+        (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||
+         !ls_uuid_is_zero(&found.state.ddl.uuid))) {
+        rc = ask_storage(p, err);
+        if (rc != LS_OK) {
+            return rc;
+        }
     }
     *position = ls_grastate_start_position(&found.state, &p->server.start_position);
     p->data.history = ls_grastate_history(&found.state, &p->server.start_position);
@@ -84,10 +111,8 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         *position = p->server.start_position;
         begin_half(p, &found.state, position);
     } else if (position->seqno >= 0 && ls_uuid_is_zero(&found.state.position.uuid)) {
-        /* the statement was through when the process died */
-        struct ls_grastate now = {.position = {position->uuid, LS_SEQNO_UNDEFINED},
-                                  .safe_to_bootstrap = found.state.safe_to_bootstrap};
-        ls_saved_state_set(p->data.saved, &now, NULL);
+        /* The DDL had finished before the crash, or the file names no UUID. */
+        ls_saved_state_assume(p->data.saved, &position->uuid);
     }
     tell_position(&found, &p->server.start_position, position, half);
     return LS_OK;

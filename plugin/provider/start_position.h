@@ -11,5 +11,9 @@ struct ls_provider;
  * *position has an undefined seqno if the node needs an SST. */
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,
                                   struct ls_gtid *position, struct ls_error *err);
+/* Where the database is, even if grastate.dat does not vouch for it; may run position recovery.
+ * The seqno is undefined if that is unknown. Fails if the server cannot start as configured. */
+enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
+                                    struct ls_error *err);
 
 #endif

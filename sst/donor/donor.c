@@ -170,9 +170,9 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
     r = rank_member(in, (uint32_t)found);
     snprintf(out->line + n, sizeof(out->line) - (size_t)n,
              ". Selected %d.%u (%s)(SYNCED) as donor. (%s%s%s%s)", found, d->segment, d->name,
-             named ? "named in the list" : "any will do", r.ist ? ", can serve IST" : "",
+             named ? "named in the list" : "any member", r.ist ? ", can serve IST" : "",
              r.same_segment ? ", same segment" : ", other segment",
-             r.not_leader ? "" : ", leads the group");
+             r.not_leader ? "" : ", is the leader");
 }
 
 enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor_facts *facts,

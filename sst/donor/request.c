@@ -56,7 +56,7 @@ enum ls_rc ls_sst_request_decode(const void *data, size_t size, struct ls_sst_re
     if (!r.failed && version != VERSION) {
         return ls_error_set(err, LS_E_VERSION,
                             "state transfer request of version %u, this node knows version %d: "
-                            "bring all nodes to one release",
+                            "install the same release on all nodes",
                             version, VERSION);
     }
     ls_get_bytes(&r, out->joiner.b, sizeof(out->joiner.b));

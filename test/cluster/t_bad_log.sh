@@ -31,7 +31,7 @@ comes_back() {
     log_forget 3
     must node_start 3
     expect "$what: it is told ($regex)" log_says 3 "$regex"
-    expect "$what: and what comes of it" log_says 3 "comes to the cluster as a new member; what it lacks is copied"
+    expect "$what: and what comes of it" log_says 3 "joins as a new member and receives what it lacks"
     expect "$what: members are three" cluster_wait_size 3 1 2 3
     expect "$what: it takes writes" sql 3 "INSERT INTO t.still VALUES (UUID())"
     expect "$what: the same rows everywhere" tables_equal "1 2 3" t.still
@@ -46,13 +46,13 @@ comes_back "missing bytes" "corrupt after entry [0-9]+.*$where, offset" node_kil
 cut_half() { truncate -s $(($(used) / 2)) "$(newest)"; }
 comes_back "a file cut to its half" "corrupt after entry [0-9]+|ends at entry [0-9]+, but was on disk up to" node_stop cut_half
 no_bytes() { : >"$(newest)"; }
-comes_back "an empty file" "damaged|ends at entry [0-9]+, but|write-set log of a former member is missing" node_kill no_bytes
+comes_back "an empty file" "log is corrupt|ends at entry [0-9]+, but|write-set log of a former member is missing" node_kill no_bytes
 no_segments() { rm "$data"/lockstep-[0-9]*.log; }
 comes_back "no file at all" "write-set log of a former member is missing|ends at entry 0, but" node_stop no_segments
 no_identity() { rm "$data/lockstep-identity.log"; }
 comes_back "no identity" "identity file is missing" node_kill no_identity
 flip_identity() { flip "$data/lockstep-identity.log" 40; flip "$data/lockstep-identity.log" 4136; }
-comes_back "a damaged identity" "identity file is damaged" node_stop flip_identity
+comes_back "a damaged identity" "identity file is corrupt" node_stop flip_identity
 
 # What it must not use and cannot replace is refused, with the reason, and left as it was.
 must node_stop 3

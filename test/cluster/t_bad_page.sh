@@ -44,14 +44,14 @@ must node_start "$away"
 expect "the leader says what it found" log_says "$leader" "write-set log: entry [0-9]+ is corrupt. Check the disk"
 expect "and leaves" wait_until 30 log_says "$leader" "write-set log is damaged.*leaves the cluster"
 expect "its server ends" ends_within 30 "$leader"
-expect "and says so" log_says "$leader" "The server ends now"
+expect "and says so" log_says "$leader" "cannot stay in the cluster.*The server aborts"
 expect "the others are a component" cluster_wait_size 2 "$away" "$other"
 load_stop c
 expect "and go on" load_grows b
 expect "who was away has it from the log of the third" came_back_by_ist "$away"
 log_forget "$leader"
 must node_start "$leader"
-expect "the damaged log is dropped at the next start" log_says "$leader" "damaged.*comes to the cluster as a new member"
+expect "the damaged log is dropped at the next start" log_says "$leader" "corrupt.*joins as a new member"
 expect "members are three" cluster_wait_size 3 1 2 3
 load_stop b
 for n in 1 2 3; do must node_wait "$n"; done

@@ -26,7 +26,7 @@ die() {
 die
 expect "the file says that a cluster can be founded on it" grep -q 'safe_to_bootstrap: 1' "$state"
 must node_start 1 --wsrep-new-cluster
-expect "what happened is told" log_says 1 "died in the middle of a statement that runs on all nodes"
+expect "what happened is told" log_says 1 "crashed during DDL"
 expect_same "the table is whole" 60000 "$(sql 1 'SELECT COUNT(*) FROM d.big')"
 expect "it takes statements" sql 1 "ALTER TABLE d.big ADD COLUMN n INT"
 die

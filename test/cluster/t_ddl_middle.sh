@@ -101,7 +101,7 @@ dies() {
     for i in 1 2 3; do expect "$what: it has happened on node$i" happened $i $name; done
     [ "$name" != select ] || return 0
     for i in $stopped; do
-        expect "$what: node$i knows that it was in the middle of it" log_says $i "died in the middle of a statement that runs on all"
+        expect "$what: node$i knows that it was in the middle of it" log_says $i "crashed during DDL"
     done
     if [ -n "$outside" ]; then
         for i in $stopped; do expect "$what: node$i copies the data of who was not" log_says $i "SST received"; done

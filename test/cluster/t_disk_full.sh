@@ -30,7 +30,7 @@ must disk_clear "${LS_DISK[2]}"
 must disk_fill "${LS_DISK[2]}" 32768 # with no byte a server does not start at all
 log_forget 2
 must node_launch 2
-expect "started again it waits for room" wait_until 60 log_says 2 "waits for room"
+expect "started again it waits for room" wait_until 60 log_says 2 "waits for disk space before"
 must disk_clear "${LS_DISK[2]}"
 expect "with room it is back" node_wait 2
 expect "it takes the data of another one" log_says 2 "SST received"

@@ -69,7 +69,7 @@ must kill -STOP "$(node_pid 2)"
 expect "the donor loses the majority" wait_until 30 not_primary 1
 fail
 must kill -CONT "$(node_pid 2)"
-ends "failed without a majority" "the donor .*node1.* could not send it"
+ends "failed without a majority" "the donor .*node1.* could not send the SST"
 expect "the log of the donor says that it failed" log_says 1 "State transfer to .*node3.* failed"
 expect "and not that it is complete" eval "! log_says 1 'State transfer to .* complete'"
 must node_wait 2
@@ -80,7 +80,7 @@ expect "the joiner is thrown out" cluster_wait_size 2 1 2
 fail
 expect "the donor is synced meanwhile" node_wait 1
 must space_mend 3
-ends "failed while the joiner was out" "the donor .*node1.* could not send it"
+ends "failed while the joiner was out" "the donor .*node1.* could not send the SST"
 
 # The same among writes, until what the joiner has missed is in no log any more.
 begin
@@ -96,6 +96,6 @@ write_until_gone() {
 }
 expect "the logs begin later" wait_until 90 write_until_gone
 must space_mend 3
-ends "failed and forgotten" "was out of the group for longer than .* its donor has failed"
+ends "failed and forgotten" "was disconnected for longer than .* its donor has failed"
 must node_start 3 --wsrep-sst-method=rsync
 expect "a copy that works is taken" tables_equal "1 2 3" t.b

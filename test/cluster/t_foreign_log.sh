@@ -42,7 +42,7 @@ comes_back() {
     log_forget 3
     must node_start 3
     expect "$what: it is told ($regex)" log_says 3 "$regex"
-    grep -hE 'WSREP: .*(drops its|older copy|This node is at seqno|SST received:|grastate.dat)' "$(node_log 3)" |
+    grep -hE 'WSREP: .*(Not using the write-set log|older copy|This node is at seqno|SST received:|grastate.dat)' "$(node_log 3)" |
         sed 's/.*WSREP: /    /' | cut -c1-150
     expect "$what: members are three" cluster_wait_size 3 1 2 3
     expect "$what: it takes writes" sql 3 "INSERT INTO t.still VALUES (UUID())"
@@ -57,11 +57,11 @@ must node_start 3
 must load_grows a
 
 foreign_segments() { replace_segments "$other"; }
-comes_back "only the log of another cluster" "the write-set log belongs to history .* the identity file to" foreign_segments
+comes_back "only the log of another cluster" "the write-set log belongs to cluster .* the identity file to" foreign_segments
 foreign_all() { replace_segments "$other" && put "$other" lockstep-identity.log; }
-comes_back "log and identity of another cluster" "database belongs to history" foreign_all
+comes_back "log and identity of another cluster" "database belongs to cluster" foreign_all
 foreign_identity() { put "$other" lockstep-identity.log; }
-comes_back "only the identity of another cluster" "the write-set log belongs to history .* the identity file to|was on disk up to" foreign_identity
+comes_back "only the identity of another cluster" "the write-set log belongs to cluster .* the identity file to|was on disk up to" foreign_identity
 foreign_grastate() { put "$other" grastate.dat; }
 comes_back "the grastate.dat of another cluster" "another cluster's" foreign_grastate
 foreign_claim() { foreign_all && foreign_grastate; }
@@ -70,16 +70,16 @@ comes_back "everything but the database of another cluster" "another cluster's" 
 older_log() { replace_segments "$early"; }
 comes_back "an older copy of the log" "log ends at entry [0-9]+, but was on disk up to|only reaches to" older_log
 older_state() { older_log && put "$early" lockstep-identity.log; }
-comes_back "an older copy of log and identity" "database stands at [0-9]+, the write-set log only reaches to" older_state
+comes_back "an older copy of log and identity" "database is at seqno [0-9]+, the write-set log only reaches to" older_state
 older_grastate() { put "$early" grastate.dat; }
-comes_back "an older copy of grastate.dat" "what counts is the database" older_grastate
+comes_back "an older copy of grastate.dat" "using the database's" older_grastate
 # The engine of an earlier time, log and grastate.dat of today.
 older_engine() {
     mkdir "$LS_WORK/today" && (cd "$data" && cp -a lockstep-*.log grastate.dat "$LS_WORK/today/") &&
         rm -rf "$data" && cp -a "$early" "$data" && rm "$data"/lockstep-[0-9]*.log &&
         (cd "$LS_WORK/today" && cp -a . "$data/")
 }
-comes_back "an older copy of the database" "what counts is the database" older_engine
+comes_back "an older copy of the database" "using the database's" older_engine
 # The same, but from within the log that is there: what the database lacks is in it.
 near_engine() {
     mv "$early" "$LS_WORK/earlier" && mv "$LS_WORK/near" "$early" && rm -rf "$LS_WORK/today" && older_engine &&
@@ -90,7 +90,7 @@ cp -a "$data" "$LS_WORK/near"
 must node_start 3
 must sql 3 "INSERT INTO t.still VALUES ('after the copy')"
 must load_grows a
-comes_back "a recent copy of the database" "what counts is the database" near_engine
+comes_back "a recent copy of the database" "using the database's" near_engine
 expect "a recent copy of the database: the log has what it lacks" eval "! log_says 3 'SST received'"
 older_all() { rm -rf "$data" && cp -a "$early" "$data"; }
 comes_back "an older copy of everything" "started from an older copy of its files" older_all

@@ -33,7 +33,7 @@ refused_start() {
     expect "$text: and says why" log_says 3 "$why"
     node_kill 3
 }
-refused_start "bootstrapped" "not be safe to bootstrap.*data directory has not come to its end" --wsrep-new-cluster
+refused_start "bootstrapped" "not be safe to bootstrap.*data directory was interrupted" --wsrep-new-cluster
 refused_start "with gcomm:// alone" "not be safe to bootstrap" --wsrep-cluster-address=gcomm://
 sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(state 3)"
 refused_start "with safe_to_bootstrap: 1" "not be safe to bootstrap.*remove the file sst_in_progress" --wsrep-new-cluster

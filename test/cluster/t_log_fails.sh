@@ -25,7 +25,7 @@ expect "it leaves and says why" wait_until 30 log_says 3 "leaves the cluster. Ch
 expect "the others go on" load_grows a
 expect "without it" cluster_wait_size 2 1 2
 expect "its server ends" ends_within 30 3
-expect "and says so" log_says 3 "The server ends now"
+expect "and says so" log_says 3 "cannot stay in the cluster.*The server aborts"
 load_stop b
 must disk_renew 3
 must node_start 3

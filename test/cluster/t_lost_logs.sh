@@ -19,7 +19,7 @@ for i in 1 2 3; do
     node_launch "$i"
 done
 for i in 2 3; do
-    expect "node$i says that its log is damaged" wait_until 30 log_says "$i" "write-set log.*damaged"
+    expect "node$i says that its log is damaged" wait_until 30 log_says "$i" "write-set log.*corrupt"
 done
 expect "node1 says who has lost its log, and what to do" \
     wait_until 30 log_says 1 "returned as new members.*node3.*safe_to_bootstrap: 1.*--wsrep-new-cluster"

@@ -15,7 +15,7 @@ lag=$(node_dir 1)/data/lag_sync
 all_vote() { [ "$(status 3 lockstep_members | grep -o 'weight 1\(;\|$\)' | wc -l)" = 3 ]; }
 # Where the database of node 1 is ahead of its log its start says so, long before anybody else is there.
 was_judged() { log_adds 1 "listening at"; }
-is_ahead() { log_adds 1 "the database stands at [0-9]+, the write-set log"; }
+is_ahead() { log_adds 1 "the database is at seqno [0-9]+, the write-set log"; }
 loads=
 # Behind a sync that has just ended the log is as long as the database: again then.
 for round in 1 2 3 4; do
@@ -39,12 +39,12 @@ for round in 1 2 3 4; do
     for i in 1 2 3; do must node_wait $i 90; done
 done
 must is_ahead
-expect "node1 says what became of its log, and what comes of it" log_adds 1 "reached the disk only to .*stays the member it was"
+expect "node1 says what became of its log, and what comes of it" log_adds 1 "was on disk only up to .*keeps its vote"
 # Its service manager may be out of patience before the others are there.
 node_kill 1
 log_mark 1
 NODE_PRELOAD='' node_launch 1
-expect "it says so at the next start, too" wait_until 30 log_adds 1 "stays the member it was"
+expect "it says so at the next start, too" wait_until 30 log_adds 1 "keeps its vote"
 
 log_forget 2
 rm -rf "$(node_dir 2)"/data && must node_prepare 2

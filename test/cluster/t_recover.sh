@@ -46,15 +46,15 @@ same_rows() {
 
 kill_with_rows e
 must start_bare
-expect "a bare start after a crash: the node asks where it stands" log_says 3 "The storage engine stands at"
+expect "a bare start after a crash: the node asks where it stands" log_says 3 "The storage engine is at"
 expect "a bare start after a crash: the missing part is enough" log_says 3 "IST received"
 expect "a bare start after a crash: no copy is taken" eval "! log_says 3 'SST received'"
 expect "a bare start after a crash: nothing is lost" nothing_lost e 3 t.own
 
 kill_with_rows b
 must unasked start_bare
-expect "a bare start after a crash: what is missing" log_says 3 "did not end cleanly.*started without.*--wsrep_start_position"
-expect "a bare start after a crash: what it will do" log_says 3 "full copy of the data from another member"
+expect "a bare start after a crash: what is missing" log_says 3 "was not shut down cleanly.*started without.*--wsrep_start_position"
+expect "a bare start after a crash: what it will do" log_says 3 "it will request an SST"
 expect "a bare start after a crash: it does" log_says 3 "SST received"
 expect "a bare start after a crash: nothing is lost" nothing_lost b 3 t.own
 

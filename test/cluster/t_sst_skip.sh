@@ -17,7 +17,7 @@ must sql 1 "INSERT INTO t.k VALUES ('since the copy')"
 touch "$(node_dir 2)/started" # so that it is asked for its position, as systemd's unit does
 must node_start 2
 expect "it is a member" cluster_wait_size 2 1 2
-expect "it says that something is missing" log_says 2 "what was written in between is missing here"
+expect "it says that something is missing" log_says 2 "if any, are lost on this node"
 must sql 2 "SET SESSION wsrep_on=OFF; INSERT INTO t.k VALUES ('since the copy')"
 must sql 2 "INSERT INTO t.k VALUES ('after')"
 expect "with the same rows" tables_equal "1 2" t.k

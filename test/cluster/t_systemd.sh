@@ -185,7 +185,7 @@ must install -o mysql /dev/null "$data/sst_in_progress"
 must sed -i 's/^seqno:.*/seqno: -1/' "$data/grastate.dat"
 log_forget 1
 expect "with half a copy it starts, too" inside systemctl start mariadb
-expect "and takes a whole one" eval "log_says 1 'transfer into the data directory was broken off' && log_says 1 'SST received'"
+expect "and takes a whole one" eval "log_says 1 'SST into the data directory was interrupted' && log_says 1 'SST received'"
 must inside systemctl stop mariadb
 configured "$LS_WORK/provider.so" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
 expect "another provider is started" inside systemctl start mariadb

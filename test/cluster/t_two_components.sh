@@ -36,7 +36,7 @@ load_stop a
 must node_stop 1
 must node_start 1
 expect "started again it joins them" cluster_wait_size 3 1 2 3
-expect "it says what becomes of its data" log_says 1 "committed what the group has not: its data are given up"
+expect "it says what becomes of its data" log_says 1 "committed transactions that the cluster did not.*will be lost"
 expect_same "they are gone" 0 "$(sql 1 "SELECT COUNT(*) FROM t.k WHERE k LIKE 'beside%'")"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 expect "nothing acknowledged is lost" nothing_lost a 1 t.k

@@ -20,12 +20,53 @@
 #define OUTPUT_MAX ((size_t)16 << 20)
 #define FOUND "WSREP: Recovered position:"
 
-/* To end in, once the position is told: the purge of MariaDB can hang in that, and takes 50 MB of
- * memory a second then. Whoever is only slow, with much to write, is ended as a crash would do it:
- * this server recovers the same once more, which takes no longer than the writing would have. */
+/* How long the child may take to exit once it has printed the position. InnoDB's purge can hang
+ * there, taking 50 MB of memory a second. Killing a child that is only slow is like a crash: this
+ * server recovers once more, which takes no longer than the child's flush would have. */
 #define GRACE_MS 5000
 
-/* Options of the command line that are not for the one that only looks. */
+/* The options whose paths the server resolved against the directory that it was started in. It
+ * has changed to the data directory since, so the child gets the resolved ones. */
+enum { DEFAULTS_FILE, EXTRA_FILE, DATADIR, BASEDIR, PLUGIN_DIR, PATH_COUNT };
+
+struct paths {
+    char option[PATH_COUNT][PATH_MAX + 32]; /* "--name=path"; empty: unknown */
+};
+
+static void find_paths(struct paths *out)
+{
+    static const char *const names[PATH_COUNT] = {"defaults-file", "defaults-extra-file", "datadir",
+                                                  "basedir", "plugin-dir"};
+    char cwd[PATH_MAX];
+    const char *values[PATH_COUNT] = {
+        ls_symbols.defaults_file != NULL ? *ls_symbols.defaults_file : NULL,
+        ls_symbols.extra_file != NULL ? *ls_symbols.extra_file : NULL,
+        ls_process_directory(cwd, sizeof(cwd)),
+        ls_symbols.base_dir,
+        ls_symbols.plugin_dir,
+    };
+
+    for (size_t i = 0; i < PATH_COUNT; i++) {
+        out->option[i][0] = '\0';
+        if (values[i] != NULL && values[i][0] == '/') {
+            snprintf(out->option[i], sizeof(out->option[i]), "--%s=%s", names[i], values[i]);
+        }
+    }
+}
+
+/* The option files must keep their place at the front of the command line. */
+static const char *resolved(const struct paths *paths, const char *arg)
+{
+    for (size_t i = DEFAULTS_FILE; i <= EXTRA_FILE; i++) {
+        const char *option = paths->option[i];
+        if (option[0] != '\0' && strncmp(arg, option, strcspn(option, "=") + 1) == 0) {
+            return option;
+        }
+    }
+    return arg;
+}
+
+/* Options of the command line that the child must not get. */
 static bool is_dropped(const char *arg)
 {
     static const char *const names[] = {"wsrep-new-cluster",
@@ -82,58 +123,119 @@ static bool has_told(const char *output)
     return read_position(output, &position);
 }
 
-static bool ask(char **args, size_t count, const char *dir, const char *output)
+/* The child's exit status, as ls_process_run_self() returns it. */
+static int run_child(char **args, size_t count, const char *output)
 {
-    char socket[PATH_MAX], pid_file[PATH_MAX];
-    const char **argv = calloc(count + 7, sizeof(*argv));
+    /* Relative to the data directory: a socket's path has 107 bytes at most. */
+    static const char *const own[] = {"--wsrep-recover", "--disable-log-error", "--skip-networking",
+                                      "--socket=lockstep-recovery.sock",
+                                      "--pid-file=lockstep-recovery.pid"};
+    const size_t own_count = sizeof(own) / sizeof(own[0]);
+    const char **argv = calloc(count + PATH_COUNT + own_count + 1, sizeof(*argv));
+    struct paths paths;
     size_t n = 0;
-    int status;
 
     if (argv == NULL) {
-        return false;
+        return -1;
     }
-    snprintf(socket, sizeof(socket), "--socket=%s/lockstep-recovery.sock", dir);
-    snprintf(pid_file, sizeof(pid_file), "--pid-file=%s/lockstep-recovery.pid", dir);
+    find_paths(&paths);
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || !is_dropped(args[i])) {
-            argv[n++] = args[i];
+            argv[n++] = resolved(&paths, args[i]);
         }
     }
-    argv[n++] = "--wsrep-recover";
-    argv[n++] = "--disable-log-error";
-    argv[n++] = "--skip-networking";
-    argv[n++] = socket;
-    argv[n++] = pid_file;
-    status = ls_process_run_self(argv, output, has_told, GRACE_MS);
+    for (size_t i = DATADIR; i < PATH_COUNT; i++) {
+        if (paths.option[i][0] != '\0') {
+            argv[n++] = paths.option[i];
+        }
+    }
+    for (size_t i = 0; i < own_count; i++) {
+        argv[n++] = own[i];
+    }
+    int status = ls_process_run_self(argv, output, has_told, GRACE_MS);
     free(argv);
-    return status == 0 || status == LS_PROCESS_KILLED;
+    return status;
 }
 
-bool ls_recover_position(const char *dir, struct ls_gtid *out)
+/* InnoDB also speaks of corruption when innodb_page_size does not fit its files. */
+static bool shows_corruption(const char *errors)
+{
+    return strcasestr(errors, "corrupt") != NULL && strstr(errors, "start-up parameter") == NULL;
+}
+
+/* A child that gave up its start shows that this server will, too, and an SST would then replace
+ * good data for nothing. Corruption is the exception: there an SST is the cure. */
+static enum ls_rc check_aborted(const char *output, struct ls_error *err)
+{
+    static const char mark[] = "[ERROR] ";
+    enum ls_rc rc = LS_E_NOTFOUND;
+    char *text = NULL;
+    size_t size;
+
+    if (ls_file_read_small(output, OUTPUT_MAX, &text, &size, NULL) != LS_OK) {
+        return rc;
+    }
+    const char *first = strstr(text, mark);
+    if (first != NULL && strstr(first, "[ERROR] Aborting") != NULL && !shows_corruption(first)) {
+        first += strlen(mark);
+        size_t len = strcspn(first, "\n");
+        rc = ls_error_set(err, LS_E_INVAL,
+                          "position recovery failed with \"%.*s\" (see %s). This node's data and "
+                          "position are unchanged: fix that and start again. If the data is beyond "
+                          "repair, remove grastate.dat to receive an SST",
+                          (int)(len < 180 ? len : 180), first, output);
+    }
+    free(text);
+    return rc;
+}
+
+bool ls_recover_storage_is_open(void)
+{
+    return ls_symbols.engines_up != NULL && *ls_symbols.engines_up;
+}
+
+bool ls_recover_server_is_starting(void)
+{
+    return ls_symbols.started != NULL && *ls_symbols.started == 0;
+}
+
+enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_error *err)
 {
     char output[PATH_MAX];
+    struct ls_gtid found;
     char **args;
     size_t count;
-    bool found;
 
-    /* With some methods (mysqldump, skip) the storage engine is up before us, and lets nobody else
-     * in. */
-    if (ls_symbols.engines_up == NULL || *ls_symbols.engines_up ||
+    /* An open storage engine has locked its files. */
+    if (ls_symbols.engines_up == NULL || ls_recover_storage_is_open() ||
         !ls_process_arguments(&args, &count)) {
-        return false;
+        return LS_E_NOTFOUND;
     }
     snprintf(output, sizeof(output), "%s/" OUTPUT_NAME, dir);
-    ls_info("This server was not stopped cleanly, and was started without --wsrep_start_position: "
-            "asking the storage engine where it stands (as galera_recovery does)");
-    found = ask(args, count, dir, output) && read_position(output, out) && out->seqno >= 0 &&
-            !ls_uuid_is_zero(&out->uuid);
-    if (found) {
-        ls_info("The storage engine stands at %s:%lld", LS_UUID_STR(&out->uuid),
-                (long long)out->seqno);
-        (void)ls_file_unlink(output, NULL);
-    } else {
-        ls_info("The storage engine has not said where it stands, see %s", output);
-    }
+    ls_info("Neither grastate.dat nor --wsrep_start_position has a seqno: recovering the position "
+            "from the storage engine, as galera_recovery does");
+    int status = run_child(args, count, output);
     ls_process_arguments_free(args);
-    return found;
+    if ((status == 0 || status == LS_PROCESS_KILLED) && read_position(output, &found) &&
+        found.seqno >= 0 && !ls_uuid_is_zero(&found.uuid)) {
+        ls_info("The storage engine is at %s:%lld", LS_UUID_STR(&found.uuid),
+                (long long)found.seqno);
+        (void)ls_file_unlink(output, NULL);
+        *out = found;
+        return LS_OK;
+    }
+    if (status == LS_PROCESS_DENIED) {
+        ls_warn(
+            "Cannot recover the position: the server is not permitted to execute its own "
+            "program, as under Debian's AppArmor profile. Without a position this node needs an "
+            "SST. Start the server through systemd or mariadbd-safe, which recover it first, or "
+            "add '/usr/sbin/mariadbd ix,' to /etc/apparmor.d/local/mariadbd");
+        (void)ls_file_unlink(output, NULL);
+        return LS_E_NOTFOUND;
+    }
+    if (status > 0 && check_aborted(output, err) == LS_E_INVAL) {
+        return LS_E_INVAL;
+    }
+    ls_info("Position recovery found no position, see %s", output);
+    return LS_E_NOTFOUND;
 }

@@ -2,11 +2,18 @@
 #ifndef LS_PROVIDER_MARIADB_RECOVER_H
 #define LS_PROVIDER_MARIADB_RECOVER_H
 
+#include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
 
-/* dir: the data directory. False: the storage engine cannot be asked, or has no position. */
-bool ls_recover_position(const char *dir, struct ls_gtid *out);
+/* dir: where the output goes. LS_E_NOTFOUND: the storage engine cannot be asked, is corrupt or has
+ * no position. LS_E_INVAL: the server cannot start as it is configured; err says why. */
+enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_error *err);
+/* Whether the server has begun to open its storage engines. With wsrep_sst_method=mysqldump or
+ * skip it does so before it loads the provider; otherwise after the SST script has succeeded. */
+bool ls_recover_storage_is_open(void);
+/* Whether the server has yet to accept connections. False where that is unknown. */
+bool ls_recover_server_is_starting(void);
 
 #endif

@@ -94,7 +94,12 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
     VAR(LS_FOR_DURABILITY, has_binlog, "opt_bin_log", const bool)                                  \
     /* the position after a crash */                                                               \
-    VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const bool)                        \
+    VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
+    VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \
+    VAR(LS_FOR_RECOVERY, defaults_file, "my_defaults_file", const char *const)                     \
+    VAR(LS_FOR_RECOVERY, extra_file, "my_defaults_extra_file", const char *const)                  \
+    VAR(LS_FOR_RECOVERY, base_dir, "mysql_home", const char)                                       \
+    VAR(LS_FOR_RECOVERY, plugin_dir, "opt_plugin_dir", const char)                                 \
     /* InnoDB's purge */                                                                           \
     VAR(LS_FOR_PURGE, error_handler, "error_handler_hook", ls_server_error_handler *)              \
     FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \

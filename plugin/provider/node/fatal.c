@@ -39,12 +39,11 @@ static void leave_different(struct ls_provider *p, const char *text)
                                 NULL); /* before anything else can go wrong (trap 40) */
     ls_exit_position_forget();
     bool full = ls_engine_disk_is_short(p->server.data_dir);
-    ls_error_log(
-        "%s. The node %s", text,
-        full ? "ends: its disk is full. Make room: started again it waits for that, and gets the "
-               "data anew from another member."
-             : "keeps running alone. Restart the server: it will get the data anew from another "
-               "member.");
+    ls_error_log("%s. %s", text,
+                 full ? "The server aborts, because its disk is full. Free disk space: after a "
+                        "restart this node waits for that, and then receives an SST."
+                      : "The server keeps running, disconnected. Restart it: this node will "
+                        "receive an SST.");
     ls_mutex_lock(&p->lock);
     p->link.ends_full = full;
     ls_mutex_unlock(&p->lock);
@@ -76,11 +75,27 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
                  LS_UUID_STR(&p->cluster.group), (long long)seqno);
         if (!atomic_load(&p->state.storage_up)) {
             ls_saved_state_mark_corrupt(p->data.saved, NULL);
-            ls_fatal_abort(p,
-                           text); /* started again it takes a copy, and nobody has to be called */
+            ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
         }
         leave_different(p, text);
     }
+}
+
+void ls_fatal_refused(struct ls_provider *p, const char *what)
+{
+    if (atomic_load(&p->state.storage_up)) {
+        ls_error_log("The server did not accept %s, see above. Leaving the cluster; this node's "
+                     "data is consistent. Restart the server to rejoin",
+                     what);
+    } else {
+        /* An error also because a server that aborts prints no more notes. */
+        ls_error_log(
+            "The server's start has failed or was stopped before it accepted %s. Leaving the "
+            "cluster with this node's data and position unchanged. Fix the error above and "
+            "start the server again",
+            what);
+    }
+    leave(p);
 }
 
 void ls_fatal_abort(struct ls_provider *p, const char *why)
@@ -91,9 +106,11 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
     /* People and the server's suites look for these words. */
     ls_logger_write(
         LS_LOGGER_FATAL,
-        "Will never receive state. Need to abort. %s. The server ends now: look above for the "
-        "cause, then start it again.",
-        why);
+        "Will never receive state. Need to abort. %s. %s Fix the cause, which the lines above or "
+        "the donor's error log may name, and start the server again.",
+        why,
+        p->data.intact ? "This node's data and position are unchanged."
+                       : "This node needs an SST.");
     leave(p);
     int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;
     ls_mutex_lock(&p->lock);
@@ -125,9 +142,8 @@ void ls_fatal_end_failed(struct ls_provider *p, const char *why)
     ls_mutex_unlock(&p->lock);
     ls_logger_write(
         LS_LOGGER_FATAL,
-        "This process cannot be a member any more (%s, see above). The server ends now: systemd "
-        "starts it again, under mariadbd-safe start it by hand; it gets what it missed from the "
-        "others",
+        "This node cannot stay in the cluster (%s, see above). The server aborts. systemd restarts "
+        "it; under mariadbd-safe, start it by hand. It then rejoins by IST or SST",
         why);
     ls_process_abort();
 }

@@ -10,6 +10,9 @@ struct ls_provider;
 void ls_fatal_diverge(struct ls_provider *p, const char *why);
 /* The same after a lost vote. vote: the hash of this node's error; 0: success. */
 void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
+/* A callback other than apply has failed, which changes no data: leaves the cluster and keeps the
+ * position. what: the event that the server was given. */
+void ls_fatal_refused(struct ls_provider *p, const char *what);
 /* The SST cannot succeed and the database cannot be used: aborts the process. */
 _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to

@@ -26,11 +26,11 @@ struct ls_recv_context {
     /* Written by the applier that holds the barrier item. */
     bool announced; /* connected_cb was called since connect */
     struct ls_uuid announced_group;
-    bool bootstraps;   /* this connection bootstrapped the cluster */
-    int64_t skip_upto; /* the database has everything up to it */
-    bool rejoin;       /* the cluster must be told again that this node has its state */
-    bool no_state;     /* the SST was cancelled: nothing more is applied */
-    int64_t parted_at; /* seqno of the view that this node left with; 0: none */
+    bool bootstraps;      /* this connection bootstrapped the cluster */
+    int64_t skip_upto;    /* the database has everything up to it */
+    bool rejoin;          /* the cluster must be told again that this node has its state */
+    atomic_bool no_state; /* the SST or the start was cancelled: nothing more is applied */
+    int64_t parted_at;    /* seqno of the view that this node left with; 0: none */
     struct ls_config *last_skipped_view;
     bool shown_out; /* the server has seen a non-primary view, and since then only old ones */
 };

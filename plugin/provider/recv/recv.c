@@ -46,7 +46,7 @@ static void wake_server_once(struct ls_provider *p, void *recv_ctx)
     while (p->recv->waking) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    bool up = atomic_load(&p->state.storage_up);
+    bool up = atomic_load(&p->state.storage_up) || p->recv->no_state;
     p->recv->waking = !up;
     ls_mutex_unlock(&p->lock);
     if (up) {
@@ -73,7 +73,9 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         if (!atomic_load(&p->state.storage_up)) {
             wake_server_once(p, recv_ctx);
         }
-        ls_apply_item(p, recv_ctx, item, exit_loop);
+        if (!p->recv->no_state) {
+            ls_apply_item(p, recv_ctx, item, exit_loop);
+        }
     } /* else it is in the database, and passed when the orders were set to its position */
     ls_apply_item_done(p, item);
 }

@@ -73,23 +73,55 @@ static wsrep_view_info_t *make_view(struct ls_provider *p, const struct ls_confi
     return v;
 }
 
+static void save_seqno(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_grastate s;
+
+    ls_exit_position_forget();
+    ls_saved_state_get(p->data.saved, &s);
+    s.position.seqno = seqno;
+    ls_saved_state_set(p->data.saved, &s, NULL);
+}
+
+/* The server has not taken up this connection, so nothing of it is applied. */
+static void give_up_start(struct ls_provider *p, const char *what)
+{
+    p->recv->no_state = true;
+    if (p->recv->bootstraps && !atomic_load(&p->state.storage_up)) {
+        ls_saved_state_restore(p->data.saved);
+    }
+    ls_fatal_refused(p, what);
+}
+
+/* The first primary view returns when the server has started, and fails if that does not. Only
+ * then can the database move on, and grastate.dat loses its seqno: a crashed node that starts from
+ * there would apply write-sets twice. */
 static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
                       wsrep_view_status_t status, int64_t seqno, bool mine)
 {
     wsrep_view_info_t *v = make_view(p, c, status, seqno, mine);
+    bool starting = !atomic_load(&p->state.storage_up);
 
     if (status != WSREP_VIEW_PRIMARY) {
         ls_ready_give_back(&p->recv->ready);
     }
-    if (p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) != WSREP_CB_SUCCESS) {
-        ls_fatal_diverge(p, "the server could not take a view of the cluster");
-    }
+    bool taken = p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) == WSREP_CB_SUCCESS;
     free(v);
-    if (status == WSREP_VIEW_PRIMARY) {
-        ls_node_storage_up(p);
-    } else {
-        p->recv->shown_out = true;
+    if (!taken && starting) {
+        give_up_start(p, "a view of the cluster");
+        return;
     }
+    if (!taken) {
+        ls_fatal_refused(p, "a view of the cluster"); /* clients may wait for what is queued */
+    }
+    if (status != WSREP_VIEW_PRIMARY) {
+        p->recv->shown_out = true;
+        return;
+    }
+    if (starting) {
+        save_seqno(p, LS_SEQNO_UNDEFINED);
+    }
+    ls_node_storage_up(p);
 }
 
 /* A view that the database has: it must not set the server's position back, so last_committed_id
@@ -113,7 +145,7 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
 
     ls_saved_state_set(p->data.saved, &s, &err);
     if (ls_gvwstate_write(p->server.data_dir, c, &p->cluster.self, &err) != LS_OK) {
-        ls_warn("%s", err.text);
+        ls_warn("Cannot write gvwstate.dat: %s. Only tools read it; check the disk", err.text);
     }
 }
 
@@ -127,7 +159,7 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
     }
     wsrep_view_info_t *v = make_view(p, c, WSREP_VIEW_PRIMARY, join->joined.seqno, true);
     if (p->server.connected(p->server.app_ctx, v) != WSREP_CB_SUCCESS) {
-        ls_fatal_diverge(p, "the server did not accept the connection to the cluster");
+        give_up_start(p, "the connection to the cluster");
     }
     free(v);
     p->recv->announced = true;
@@ -163,7 +195,9 @@ static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
         return;
     }
     ls_info("The cluster was bootstrapped since this node was in it, and without its write-set log "
-            "nobody can say whether it has the same write-sets: it takes a copy");
+            "this node cannot tell whether it has diverged: it will receive an SST. Its commits "
+            "up to seqno %lld that the bootstrap node did not have are lost",
+            (long long)ls_monitor_position(&p->apply_order));
     ls_joiner_give_up_data(p);
 }
 
@@ -230,16 +264,6 @@ static void tell_group(struct ls_provider *p)
     }
 }
 
-static void save_seqno(struct ls_provider *p, int64_t seqno)
-{
-    struct ls_grastate s;
-
-    ls_exit_position_forget();
-    ls_saved_state_get(p->data.saved, &s);
-    s.position.seqno = seqno;
-    ls_saved_state_set(p->data.saved, &s, NULL);
-}
-
 void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_join *join = item->join;
@@ -251,12 +275,16 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     int64_t position =
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     announce(p, join);
+    if (p->recv->no_state) {
+        return;
+    }
     judge_epoch(p, join);
     bool known = stream_suffices(p, join);
-    /* From here on write-sets are applied, and who died before the first view and is started
-     * without a position would apply them twice: the file has none. But a server that bootstraps
-     * takes the one of its storage engine away, for a moment: until it is back the file has it. */
-    save_seqno(p, join->bootstrap && known ? position : LS_SEQNO_UNDEFINED);
+    /* A server that bootstraps erases its storage engine's position for a moment: until that is
+     * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
+    if (join->bootstrap || atomic_load(&p->state.storage_up)) {
+        save_seqno(p, join->bootstrap && known ? position : LS_SEQNO_UNDEFINED);
+    }
     if (!atomic_load(&p->state.storage_up)) {
         int64_t had = p->data.given_upto > position ? p->data.given_upto : position;
         had = had < join->joined.seqno ? had : join->joined.seqno;
@@ -269,6 +297,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         if (!ls_joiner_greet(p, join, &position)) {
             p->recv->no_state = true;
             return;
+        }
+        if (atomic_load(&p->state.storage_up)) {
+            save_seqno(p, LS_SEQNO_UNDEFINED);
         }
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
@@ -319,9 +350,6 @@ void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
      * stands. What follows is applied now, and who died in it would come back without one. */
     show_known_view(p, recv_ctx, c, p->recv->skip_upto, p->recv->skip_upto - p->recv->bootstraps,
                     false);
-    if (p->recv->bootstraps) {
-        save_seqno(p, LS_SEQNO_UNDEFINED);
-    }
     free(c);
 }
 
@@ -356,6 +384,9 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
     if (!atomic_load(&p->state.inconsistent)) {
         /* last_committed_id answers one below the view's seqno inside (trap 17). */
         show_view(p, recv_ctx, item->config, WSREP_VIEW_PRIMARY, item->seqno, item->mine);
+        if (p->recv->no_state) {
+            return;
+        }
         p->recv->shown_out = false;
         if (item->mine) {
             save_view(p, item->config);
@@ -377,7 +408,7 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
     }
     /* Also when the state that came has the view of our return: what the group was told with it did
      * not count then, see losses_met. */
-    if (item->mine && (p->recv->rejoin || is_doubted(p))) {
+    if (item->mine && !p->recv->no_state && (p->recv->rejoin || is_doubted(p))) {
         tell_group(p);
     }
 }
@@ -406,7 +437,8 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
     }
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
-        ls_fatal_diverge(p, "the server could not go to the synced state");
+        ls_fatal_refused(p, "the state Synced");
+        return;
     }
     ls_ready_take(&p->recv->ready);
 }
@@ -459,6 +491,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         /* Else it ends as by a crash: the database knows where it stands. Or the file has no
          * position on purpose, and is to keep none. */
         bool keeps = atomic_load(&p->data.diverged) || atomic_load(&p->data.ddl_interrupted);
+        keeps = keeps || !atomic_load(&p->state.storage_up); /* it is as the start found it */
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             save_final(p);
         }

@@ -14,8 +14,9 @@ struct ls_sst_wait {
     uint64_t granted_at;  /* index of the request */
     struct ls_uuid donor; /* zero until it is granted */
     uint64_t donor_incarnation;
-    char why[200]; /* REFUSED: why there is no donor */
-    int rcode;     /* RECEIVED: the script's result, and what it received */
+    char why[200];  /* REFUSED: why there is no donor */
+    bool delivered; /* the donor has reported success, before or after sst_received */
+    int rcode;      /* RECEIVED: the script's result, and what it received */
     struct ls_gtid position;
     char failure[200]; /* not empty: why the SST can no longer succeed */
 };

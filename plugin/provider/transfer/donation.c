@@ -42,7 +42,8 @@ static bool end_donation(struct ls_provider *p, int64_t seqno)
  * twice: by sst_sent, and by what its callback returns. */
 static void end_failed_donation(struct ls_provider *p)
 {
-    ls_error_log("SST failed: the server could not start to send its state, see above.");
+    ls_error_log("SST failed: the server could not start the donor script, see above. The joiner "
+                 "aborts; fix the cause here and restart the joiner");
     ls_mutex_lock(&p->lock);
     bool told = p->transfer->donation_ended;
     ls_mutex_unlock(&p->lock);
@@ -58,8 +59,7 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     wsrep_buf_t state = {NULL, 0};
     wsrep_gtid_t at;
 
-    ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL,
-                   "before this node can give its data to another one");
+    ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL, "before this node can be the donor");
     if (atomic_load(&p->state.inconsistent)) {
         return;
     }
@@ -69,8 +69,10 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         return;
     }
     if (!ls_sst_request_is_plain(d->request, d->size)) {
-        ls_error_log("The request for a state transfer is refused: its method or address has "
-                     "characters that would mean something else to the script here");
+        ls_error_log(
+            "Refusing an SST request: its method or address has characters that are unsafe to "
+            "pass to the script. Check wsrep_sst_method and wsrep_sst_receive_address on the "
+            "joiner");
         end_donation(p, -EINVAL);
         return;
     }

@@ -3,6 +3,7 @@
 #include "plugin/provider/transfer/joiner.h"
 
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -22,12 +23,16 @@
 #define RETRY_US 1000000
 #define PROGRESS_EVERY 10 /* retries per line in the log */
 #define FORMER_DONOR_US 125000000
+#define SCRIPT_POLL_US 50000
+#define DISCONNECT_US 2000000 /* from the interrupted sst_received to the disconnect */
 
 /* What the joiner asks with. */
 struct ask {
     struct ls_gtid have; /* seqno undefined: all the data are needed */
     const void *request;
     size_t size;
+    bool before_storage; /* the server opens its storage engines when the script has succeeded */
+    bool saved;          /* grastate.dat already shows that the SST is complete */
 };
 
 static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
@@ -100,10 +105,10 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
         if (!granted && !over(p)) {
             if (n % PROGRESS_EVERY == 0) {
                 ls_info("Waiting for a donor: %s. Trying again every second.",
-                        rc != LS_OK ? "there is no primary component just now"
+                        rc != LS_OK ? "this node is not in a primary component"
                         : p->transfer->sst.state == LS_SST_REFUSED
                             ? p->transfer->sst.why
-                            : "the request was lost with the component");
+                            : "quorum was lost during the request");
             }
             pause_before_retry(p);
         }
@@ -121,7 +126,7 @@ static bool wait_to_begin(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     if (!stop && !atomic_load(&p->state.storage_up) && ls_server_told_to_end()) {
         p->data.intact = true;
-        ls_fatal_abort(p, "The server was told to end before it had begun to copy the data");
+        ls_fatal_abort(p, "The server was shut down before its SST began");
     }
     return !stop;
 }
@@ -134,8 +139,8 @@ static void wait_for_room(struct ls_provider *p)
 
     for (unsigned n = 0; go_on && ls_engine_disk_is_short(dir); n++) {
         if (n % PROGRESS_EVERY == 0) {
-            ls_warn("The disk of %s is full: this node waits for room before it takes a copy of "
-                    "the data. Make some, or end the server",
+            ls_warn("The disk of %s is full: this node waits for disk space before it requests an "
+                    "SST. Free some, or stop the server",
                     dir);
         }
         go_on = wait_to_begin(p);
@@ -148,7 +153,8 @@ static void *ask_server(struct ls_provider *p, size_t *len)
 
     *len = 0;
     if (p->server.sst_request(p->server.app_ctx, &req, len) != WSREP_CB_SUCCESS) {
-        ls_fatal_abort(p, "The server could not prepare to receive it (SST request)");
+        p->data.intact = true;
+        ls_fatal_abort(p, "The server could not prepare the SST request");
     }
     return req;
 }
@@ -159,14 +165,14 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     char why[300];
 
     if (got->rcode < 0) {
-        snprintf(why, sizeof(why), "the state transfer script failed: %d (%s)", got->rcode,
+        snprintf(why, sizeof(why), "The SST script failed: %d (%s)", got->rcode,
                  strerror(-got->rcode));
     } else if (!ls_uuid_equal(&got->position.uuid, &join->config.group)) {
-        snprintf(why, sizeof(why), "what was received belongs to history %s, the cluster has %s",
+        snprintf(why, sizeof(why), "The SST has the cluster state UUID %s, the cluster has %s",
                  LS_UUID_STR(&got->position.uuid), LS_UUID_STR(&join->config.group));
     } else if (got->position.seqno < join->base.seqno) {
         snprintf(why, sizeof(why),
-                 "what was received stands at %lld, the write-sets that follow were kept from %lld",
+                 "The SST is at seqno %lld, but this node has the write-sets only after %lld",
                  (long long)got->position.seqno, (long long)join->base.seqno);
     } else {
         return;
@@ -174,11 +180,64 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     ls_fatal_abort(p, why);
 }
 
-static bool wait_received(struct ls_provider *p, struct ls_sst_wait *got)
+/* Scripts copy files and do not wait for the disk; the file that says that the data are whole does.
+ */
+static void sync_copy(const struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (ls_file_sync_all(p->server.data_dir, &err) != LS_OK) {
+        ls_warn("Cannot sync the SST to disk: %s. If the power fails within the next minute, "
+                "remove grastate.dat to force another SST",
+                err.text);
+    }
+}
+
+/* What is in the database now is of the group. */
+static void take_over(struct ls_provider *p, const struct ls_join *join)
+{
+    struct ls_grastate s = {.position = {.uuid = join->config.group, .seqno = LS_SEQNO_UNDEFINED}};
+
+    ls_saved_state_mark_replaced(p->data.saved);
+    ls_saved_state_set(p->data.saved, &s, NULL);
+    if (atomic_exchange(&p->data.diverged, false)) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
+    }
+}
+
+static void save_copy(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
+{
+    if (!ask->saved) {
+        ask->saved = true;
+        sync_copy(p);
+        take_over(p, join);
+        ls_saved_state_mark_safe(p->data.saved, NULL);
+        ls_node_settle_ddl(p);
+    }
+}
+
+static bool has_script_succeeded(const struct ask *ask)
+{
+    return ask->before_storage && ls_recover_storage_is_open();
+}
+
+/* The server reports an SST only when it has started, which a typo in its options prevents. So the
+ * SST is recorded as soon as donor and script have both succeeded; the next start then recovers the
+ * position from the storage engine. */
+static bool wait_received(struct ls_provider *p, const struct ls_join *join, struct ask *ask,
+                          struct ls_sst_wait *got)
 {
     ls_mutex_lock(&p->lock);
-    while (!over(p)) {
-        ls_cond_wait(&p->changed, &p->lock);
+    for (bool last = false; !last;) {
+        last = over(p);
+        if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 &&
+            has_script_succeeded(ask)) {
+            ls_mutex_unlock(&p->lock);
+            save_copy(p, join, ask);
+            ls_mutex_lock(&p->lock);
+        } else if (!last) {
+            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + SCRIPT_POLL_US);
+        }
     }
     *got = p->transfer->sst;
     ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
@@ -196,17 +255,27 @@ static void begin_wait(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
-/* Joining means giving up the data that are here, as with Galera: at least it is told. */
+/* Joining another cluster replaces the local data, as with Galera. That is the purpose of a restore
+ * or a new bootstrap, and the server's suites do it, so only commits that no backup of the
+ * database can have are worth a warning. */
 static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
 {
+    const struct ls_log_tail *tail = &p->data.unapplied;
+    int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate own;
 
     ls_saved_state_get(p->data.saved, &own);
-    if (!ls_uuid_is_zero(&own.position.uuid) && !ls_uuid_equal(&own.position.uuid, group)) {
-        ls_info(
-            "The data of this node belong to another history, %s: they are replaced by those of "
-            "this cluster",
-            LS_UUID_STR(&own.position.uuid));
+    if (ls_uuid_is_zero(&own.position.uuid) || ls_uuid_equal(&own.position.uuid, group)) {
+        return;
+    }
+    ls_info("This node's data belongs to another cluster (%s:%lld). It will be lost: an SST "
+            "replaces it with this cluster's",
+            LS_UUID_STR(&own.position.uuid), (long long)have);
+    if (have >= 0 && tail->last > have && ls_uuid_equal(&tail->group, &own.position.uuid)) {
+        ls_warn("The commits of seqnos %lld to %lld of cluster %s, which were only in this node's "
+                "write-set log, are lost on this node: it joins a cluster that was bootstrapped "
+                "with another state UUID",
+                (long long)have + 1, (long long)tail->last, LS_UUID_STR(&tail->group));
     }
 }
 
@@ -231,11 +300,14 @@ void ls_joiner_distrust(void *ctx)
     asked_for = p->settings.ignore_quorum || p->settings.ignore_sb;
     ls_mutex_unlock(&p->lock);
     if (asked_for) { /* no fault then */
-        ls_info("This node may go on without a majority (pc.ignore_quorum, pc.ignore_sb), and has: "
-                "its data are given up for the group's, by a full state transfer");
+        ls_info(
+            "This node continued without quorum (pc.ignore_quorum, pc.ignore_sb). What it "
+            "committed since, up to seqno %lld, will be lost: an SST will replace the local data",
+            (long long)ls_monitor_position(&p->apply_order));
     } else {
-        ls_warn("This node has committed what the group has not: its data are given up for the "
-                "group's, by a full state transfer");
+        ls_warn("This node committed transactions that the cluster did not, from the split up to "
+                "seqno %lld. They will be lost: an SST will replace the local data",
+                (long long)ls_monitor_position(&p->apply_order));
     }
 }
 
@@ -249,23 +321,49 @@ static bool thrown_out(struct ls_provider *p)
     return yes;
 }
 
+/* A server that gives up its start calls sst_received with an error, and then disconnects. */
+static bool has_start_failed(struct ls_provider *p, const struct ask *ask,
+                             const struct ls_sst_wait *got)
+{
+    int64_t deadline_us = ls_clock_us() + DISCONNECT_US;
+
+    if (!has_script_succeeded(ask) || (got->state == LS_SST_RECEIVED && got->rcode >= 0)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    while (!ls_link_is_closing(p->link.state) &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    }
+    bool closing = ls_link_is_closing(p->link.state);
+    ls_mutex_unlock(&p->lock);
+    return closing;
+}
+
 /* False: leaving. */
-static bool receive(struct ls_provider *p, const struct ls_join *join, const struct ask *ask,
+static bool receive(struct ls_provider *p, const struct ls_join *join, struct ask *ask,
                     struct ls_sst_wait *got)
 {
     find_donor(p, ask);
-    if (!wait_received(p, got)) {
-        if (got->failure[0] != '\0') {
-            ls_fatal_abort(p, got->failure);
-        }
-        if (thrown_out(p)) {
-            ls_fatal_abort(p,
-                           "This node has left the group before the state transfer was complete");
-        }
+    bool received = wait_received(p, join, ask, got);
+    if (!received && got->failure[0] != '\0') {
+        ls_fatal_abort(p, got->failure);
+    }
+    if (!received && thrown_out(p)) {
+        ls_fatal_abort(p, "This node left the cluster before its SST was complete");
+    }
+    if (has_start_failed(p, ask, got)) {
+        ls_error_log(
+            "The server's start has failed or was stopped. %s. Fix the error above and start "
+            "the server again",
+            ask->saved             ? "The SST was complete, and is kept"
+            : ask->have.seqno >= 0 ? "This node's data and position are unchanged"
+                                   : "The donor had not confirmed the SST, so it is repeated");
         return false;
     }
-    check_received(p, join, got);
-    return true;
+    if (received) {
+        check_received(p, join, got);
+    }
+    return received;
 }
 
 /* The database of this running server does not lead to the group's, and why. */
@@ -278,15 +376,16 @@ static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_joi
 
     ls_saved_state_get(p->data.saved, &own);
     if (!ls_uuid_equal(&own.position.uuid, &join->config.group)) {
-        how = "the data of this node belong to another history than the group's";
+        how = "This node's data belongs to another cluster";
     } else if (atomic_load(&p->data.diverged) || have > join->joined.seqno) {
-        how = "this node has write-sets that the group has not: their histories have parted";
+        how = "This node has diverged: it has write-sets that the cluster has not, which will be "
+              "lost";
     } else {
-        how = "this node was away for longer than the others keep write-sets (gcache.size)";
+        how = "This node was away for longer than the other nodes keep write-sets (gcache.size)";
     }
     snprintf(why, sizeof(why),
-             "%s, and a running server cannot take a full copy: restart it (position here %lld, of "
-             "the group %lld, write-sets are to be had from %lld on)",
+             "%s. A running server cannot receive an SST: restart it (this node is at seqno %lld, "
+             "the cluster at %lld, IST is possible from %lld)",
              how, (long long)have, (long long)join->joined.seqno, (long long)join->base.seqno + 1);
     ls_fatal_abort(p, why);
 }
@@ -303,17 +402,6 @@ static enum ls_rc look_for_donor(struct ls_provider *p, struct ls_donor_choice *
     return rc;
 }
 
-/* Scripts copy files and do not wait for the disk; the file that says that the data are whole does.
- */
-static void sync_copy(const struct ls_provider *p)
-{
-    struct ls_error err = {0};
-
-    if (ls_file_sync_all(p->server.data_dir, &err) != LS_OK) {
-        ls_warn("%s: should the power go within the next minute, copy the data anew", err.text);
-    }
-}
-
 /* With wsrep_sst_method=skip. Nobody knows whether what was ordered since were write-sets. */
 static void tell_if_behind(const struct ls_provider *p, const struct ls_join *join)
 {
@@ -321,21 +409,11 @@ static void tell_if_behind(const struct ls_provider *p, const struct ls_join *jo
     int64_t newest = join->joined.seqno - 1;
 
     if (ls_uuid_equal(&at->uuid, &join->config.group) && at->seqno >= 0 && at->seqno < newest) {
-        ls_warn("the data that are here stand at %lld, the group's at %lld: what was written in "
-                "between is missing here",
-                (long long)at->seqno, (long long)newest);
-    }
-}
-
-/* What is in the database now is of the group. */
-static void take_over(struct ls_provider *p, const struct ls_join *join)
-{
-    struct ls_grastate s = {.position = {.uuid = join->config.group, .seqno = LS_SEQNO_UNDEFINED}};
-
-    ls_saved_state_mark_replaced(p->data.saved);
-    ls_saved_state_set(p->data.saved, &s, NULL);
-    if (atomic_exchange(&p->data.diverged, false)) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        ls_warn(
+            "wsrep_sst_method=skip: this node's data is at seqno %lld. The commits of seqnos %lld "
+            "to %lld, if any, are lost on this node. Unless there were none, rejoin with "
+            "another SST method",
+            (long long)at->seqno, (long long)at->seqno + 1, (long long)newest);
     }
 }
 
@@ -363,8 +441,8 @@ static void wait_for_former_donor(struct ls_provider *p)
     p->data.sst_interrupted = false;
     for (unsigned n = 0; go_on && somebody_gives(p) && ls_clock_us() < due_us; n++) {
         if (n % PROGRESS_EVERY == 0) {
-            ls_info("The last copy of the data was broken off, and its donor may still be giving: "
-                    "this node waits for the end of that, two minutes at most");
+            ls_info("The last SST was interrupted, and its donor may still be sending: waiting for "
+                    "it to stop, for two minutes at most");
         }
         go_on = wait_to_begin(p);
     }
@@ -379,7 +457,7 @@ static void wait_for_donor(struct ls_provider *p)
 
     for (unsigned n = 0; go_on && look_for_donor(p, &choice) != LS_OK; n++) {
         if (n % PROGRESS_EVERY == 1) {
-            ls_info("Waiting for a donor: %s. Looking again every second.", choice.line);
+            ls_info("Waiting for a donor: %s. Trying again every second.", choice.line);
         }
         go_on = wait_to_begin(p);
     }
@@ -397,8 +475,8 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     struct ls_sst_wait got;
     size_t len;
 
-    ls_info("State transfer required: group state %s:%lld, local state %lld, write-sets are to be "
-            "had from %lld on",
+    ls_info("State transfer required: the cluster is at %s:%lld, this node at seqno %lld, IST is "
+            "possible from %lld",
             LS_UUID_STR(&join->config.group), (long long)join->joined.seqno,
             (long long)ls_monitor_position(&p->apply_order), (long long)join->base.seqno + 1);
     tell_if_foreign(p, &join->config.group);
@@ -408,6 +486,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         wait_for_former_donor(p);
         wait_for_donor(p);
     }
+    bool before_storage = !ls_recover_storage_is_open();
     void *req = ask_server(p, &len);
     if (len == 0) {
         free(req);
@@ -417,11 +496,11 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         if (!p->data.provisioned) {
             p->data.intact = true;
             ls_fatal_abort(
-                p, "The data of this node lack what the group has, or differ, and with "
-                   "wsrep_sst_method=skip nobody is asked for them: set another method. Who "
-                   "has brought the data by hand, while nobody wrote, removes grastate.dat");
+                p, "This node needs an SST, and wsrep_sst_method=skip requests none: set another "
+                   "method. If you copied the data by hand while no client wrote, remove "
+                   "grastate.dat");
         }
-        ls_info("wsrep_sst_method=skip: the data that are here are taken for those of the group");
+        ls_info("wsrep_sst_method=skip: taking the local data for the cluster's");
         free(req);
         end_wait(p);
         take_over(p, join);
@@ -431,15 +510,13 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         return true;
     }
     ls_saved_state_mark_unsafe(p->data.saved, NULL);
-    struct ask ask = {{join->config.group, LS_SEQNO_UNDEFINED}, req, len};
+    struct ask ask = {{join->config.group, LS_SEQNO_UNDEFINED}, req, len, before_storage, false};
     bool received = receive(p, join, &ask, &got);
     free(req);
     if (!received) {
-        return false; /* leaving: the file goes on showing no position */
+        return false; /* leaving: unless the SST was saved, the file shows no position */
     }
-    sync_copy(p);
-    take_over(p, join);
-    ls_saved_state_mark_safe(p->data.saved, NULL);
+    save_copy(p, join, &ask);
     p->transfer->copied_at = got.granted_at;
     ls_votes_copied(p, got.position.seqno, &got.donor, got.granted_at);
     ls_info("SST received: %s:%lld", LS_UUID_STR(&got.position.uuid),
@@ -462,17 +539,17 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     /* Once asked, the server does not start without an answer: only where somebody can give it. */
     if (look_for_donor(p, &choice) != LS_OK) {
-        ls_warn(
-            "wsrep_gtid_mode: no other member can tell the domain of the group's GTIDs now, and "
-            "the server takes its own setting only when it bootstraps: once it is up, SET GLOBAL "
-            "wsrep_gtid_domain_id on each node");
+        ls_warn("wsrep_gtid_mode: no donor is available to send the cluster's GTID domain, and the "
+                "server uses its own setting only when it bootstraps. Once it is up, SET GLOBAL "
+                "wsrep_gtid_domain_id on each node");
         return true;
     }
-    ls_info("wsrep_gtid_mode: asking a donor for the domain of the group's GTIDs");
+    ls_info("wsrep_gtid_mode: asking a donor for the cluster's GTID domain");
     begin_wait(p);
     p->data.intact = true;
+    bool before_storage = !ls_recover_storage_is_open();
     void *req = ask_server(p, &len);
-    struct ask ask = {{join->config.group, *seqno}, req, len};
+    struct ask ask = {{join->config.group, *seqno}, req, len, before_storage, false};
     bool asks = !ls_sst_request_is_trivial(req, len);
     bool ok = !asks || receive(p, join, &ask, &got);
     p->data.intact = false;
@@ -501,7 +578,8 @@ wsrep_status_t ls_joiner_sst_received(wsrep_t *self, const wsrep_gtid_t *id,
     }
     ls_mutex_unlock(&p->lock);
     if (!wanted) {
-        ls_warn("A state transfer ended that nobody waits for.");
+        ls_warn("The server reported the end of an SST that this node does not wait for. The "
+                "report is ignored");
         return WSREP_CONN_FAIL;
     }
     return WSREP_OK;

@@ -37,10 +37,10 @@ void ls_requests_check_donor(struct ls_provider *p, bool missed)
     }
     if (!is_still_in(&p->cluster.config, &s->donor, s->donor_incarnation)) {
         snprintf(s->failure, sizeof(s->failure),
-                 "the donor has left the group before the state transfer was complete");
+                 "The donor left the cluster before the SST was complete");
     } else if (missed) {
         snprintf(s->failure, sizeof(s->failure),
-                 "this node was out of the group for longer than the others keep write-sets "
+                 "This node was disconnected for longer than the other nodes keep write-sets "
                  "(gcache.size), and cannot know whether its donor has failed meanwhile");
     } else {
         return;
@@ -104,6 +104,7 @@ void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
         ls_info("%s: State transfer to %s complete.", donor, joiner);
         if (t->begun && ls_uuid_equal(&t->joiner, &p->cluster.self)) {
             ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_SENT);
+            p->transfer->sst.delivered = true;
         }
     } else {
         ls_warn("%s: State transfer to %s failed: %lld (%s)", donor, joiner, (long long)s->seqno,
@@ -125,7 +126,7 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
     } else if (w->state == LS_SST_GRANTED && index > w->granted_at &&
                ls_uuid_equal(&s->id, &w->donor) && s->incarnation == w->donor_incarnation) {
         snprintf(w->failure, sizeof(w->failure),
-                 "the donor %s could not send it (error %lld, see its error log)",
+                 "The donor %s could not send the SST (error %lld, see its error log)",
                  ls_node_member_text(&p->cluster.config, &w->donor, donor), (long long)s->seqno);
         ls_cond_broadcast(&p->changed);
     }
@@ -227,7 +228,9 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
         return;
     }
     if (ls_sst_request_decode(e->payload, e->size, &r, &err) != LS_OK) {
-        ls_error_log("A state transfer request is ignored, on all nodes: %s", err.text);
+        ls_error_log(
+            "Ignoring an SST request, on all nodes: %s. Its joiner keeps waiting; restart it",
+            err.text);
         return;
     }
     ls_mutex_lock(&p->lock);
