@@ -38,7 +38,7 @@ expect "the others' disks have room" [ "$(disk_room "$(logs 1)")" -gt 51200 ]
 must space_widen 3
 # What it lacks is gone, and a running server cannot take a full copy with rsync.
 expect "its server ends" ends_within 60 3
-expect "and says why" log_says 3 "was away for longer than the others keep write-sets .* restart it"
+expect "and says why" log_says 3 "was away for longer than the other nodes keep write-sets .* restart it"
 expect "started again it takes a copy" node_start 3
 expect "it is a member" cluster_wait_size 3 1 2 3
 expect "and has the same rows" tables_equal "1 2 3" t.b
