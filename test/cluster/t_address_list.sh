@@ -13,4 +13,4 @@ must cluster_start 2
 expect "the servers have found each other" cluster_wait_size 2 1 2
 must arbitrator_launch 3
 expect "and so has the arbitrator" cluster_wait_size 3 1 2
-expect "no node has dialled 4567" eval "! grep -q 'tcp://[0-9.]*:4567' $LS_WORK/n[123]/error.log"
+for i in 1 2 3; do expect "node$i has not dialled 4567" eval "! log_says $i 'tcp://[0-9.]*:4567'"; done
