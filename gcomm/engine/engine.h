@@ -90,6 +90,7 @@ struct ls_engine_state {
     struct ls_gtid position; /* of the database; zero uuid: none */
     struct ls_uuid keep;     /* the database's history, also without a position; zero: none */
     bool half;               /* it died in the middle of a statement in total order after that */
+    bool empty;              /* a log that is there was left by a first start that failed */
     enum ls_log_guard guard;
     struct ls_log_tail *tail; /* with a guard: receives what the log held, also on LS_E_EXISTS */
 };
@@ -271,6 +272,8 @@ void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *para
  * it was no member: the epoch that its database belongs to. Zero: it was not, or that is not known.
  */
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e);
+/* This node is empty: it has never been in a cluster. */
+bool ls_engine_is_fresh(const struct ls_engine *e);
 /* The former log and identity were set aside. They come back when the engine is destroyed, or at
  * the next start, unless they are deleted with ls_engine_drop_aside(). */
 bool ls_engine_has_aside(const struct ls_engine *e);

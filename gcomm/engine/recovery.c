@@ -354,6 +354,11 @@ static enum ls_rc open_and_judge(struct ls_engine *e, const struct ls_engine_sta
     return identity_state == LS_E_NOTFOUND ? drop_log(e, NULL, false, err) : LS_OK;
 }
 
+bool ls_engine_is_fresh(const struct ls_engine *e)
+{
+    return e->fresh;
+}
+
 bool ls_engine_has_aside(const struct ls_engine *e)
 {
     return e->aside;
@@ -447,7 +452,7 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
     if (rc != LS_OK) {
         return rc;
     }
-    e->empty = is_fresh(e, identity_state);
+    e->empty = state->empty || is_fresh(e, identity_state);
     e->fresh = state->fresh && e->empty;
     rc = open_and_judge(e, state, identity_state, boot_id, err);
     if (rc != LS_OK) {

@@ -118,6 +118,7 @@ static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap
         .position = {position >= 0 ? saved.position.uuid : ls_uuid_zero, position},
         .keep = p->data.history,
         .half = atomic_load(&p->data.ddl_interrupted),
+        .empty = p->data.saved_missing && p->data.saved_never,
         .guard = bootstrap ? LS_GUARD_BOOTSTRAP : LS_GUARD_JOIN,
         .tail = &p->data.unapplied,
     };
@@ -181,7 +182,8 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     ls_votes_start(p, ls_engine_known_index(e));
     atomic_store(&p->link.engine, e);
     ls_services_set_engine(e);
-    return LS_OK;
+    p->data.saved_never = ls_engine_is_fresh(e);
+    return p->data.saved_never ? ls_saved_state_mark_never(p->data.saved, err) : LS_OK;
 }
 
 /* What nobody took any more goes back to the log. */

@@ -96,6 +96,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         found.state.unnamed = false; /* the storage engine's word is for half of the data then */
     }
     p->data.saved_missing = p->data.provisioned = found.missing;
+    p->data.saved_never = found.never;
     p->data.ended_clean = found.state.position.seqno >= 0;
     if (found.state.position.seqno < 0 && !half &&
         (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||

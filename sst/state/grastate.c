@@ -14,7 +14,8 @@
 #include <strings.h>
 
 #define FILE_NAME "grastate.dat"
-#define MAX_FILE_BYTES 65536 /* ours have 120; people add comments */
+#define NEVER_NAME "lockstep-empty.log" /* see ls_saved_state_mark_never() */
+#define MAX_FILE_BYTES 65536            /* ours have 120; people add comments */
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
@@ -238,6 +239,8 @@ struct ls_saved_state {
     unsigned unsafe;            /* nested marks */
     struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
     bool corrupt;
+    char never_path[PATH_MAX + sizeof(NEVER_NAME)];
+    bool never;       /* that file exists */
     char *found_text; /* the file at start; NULL: there was none */
     size_t found_size;
     struct ls_grastate found; /* what it showed */
@@ -296,6 +299,9 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
         return rc;
     }
     s->written = *g;
+    if (s->never) {
+        s->never = ls_file_unlink(s->never_path, NULL) != LS_OK;
+    }
     return LS_OK;
 }
 
@@ -362,6 +368,7 @@ static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *fo
     *found = (struct ls_saved_state_found){.state = {.position = no_position}};
     if (rc == LS_E_NOTFOUND) {
         found->missing = true;
+        found->never = s->never;
         found->state.safe_to_bootstrap = true;
         s->state = found->state;
         return LS_OK;
@@ -394,6 +401,8 @@ enum ls_rc ls_saved_state_open(const char *dir, struct ls_saved_state **out,
                             dir);
     }
     snprintf(s->dir, sizeof(s->dir), "%s", dir);
+    snprintf(s->never_path, sizeof(s->never_path), "%s/" NEVER_NAME, dir);
+    s->never = ls_file_exists(s->never_path);
     ls_mutex_init(&s->lock);
     rc = load(s, found, err);
     if (rc != LS_OK) {
@@ -446,6 +455,17 @@ void ls_saved_state_assume(struct ls_saved_state *s, const struct ls_uuid *uuid)
     s->state.position = (struct ls_gtid){*uuid, LS_SEQNO_UNDEFINED};
     s->state.ddl = no_position;
     ls_mutex_unlock(&s->lock);
+}
+
+enum ls_rc ls_saved_state_mark_never(struct ls_saved_state *s, struct ls_error *err)
+{
+    static const char text[] = "This node has not completed its first start.\n";
+
+    ls_mutex_lock(&s->lock);
+    enum ls_rc rc = ls_file_replace(s->never_path, text, sizeof(text) - 1, err);
+    s->never = s->never || rc == LS_OK;
+    ls_mutex_unlock(&s->lock);
+    return rc;
 }
 
 void ls_saved_state_restore(struct ls_saved_state *s)

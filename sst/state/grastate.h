@@ -41,6 +41,7 @@ struct ls_saved_state;
 struct ls_saved_state_found {
     struct ls_grastate state; /* what stood there */
     bool missing;             /* there was no file: a node without history, safe to bootstrap */
+    bool never;               /* nor has there ever been one: ls_saved_state_mark_never() */
     bool damaged;             /* it is empty or not text, as after a crash: no position */
 };
 
@@ -63,6 +64,9 @@ enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate
 
 /* The database belongs to this cluster, although the file does not say so. Nothing is written. */
 void ls_saved_state_assume(struct ls_saved_state *s, const struct ls_uuid *uuid);
+/* Records, until the file is first written, that this node is empty. If this start fails, the next
+ * one finds a log and no file, and must not take that for a file that an operator has removed. */
+enum ls_rc ls_saved_state_mark_never(struct ls_saved_state *s, struct ls_error *err);
 /* After a start that failed before it changed data: puts the file back as it was found, byte for
  * byte. A mark (below) stays. */
 void ls_saved_state_restore(struct ls_saved_state *s);

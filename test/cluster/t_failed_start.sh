@@ -4,10 +4,17 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-must cluster_start 2
+must cluster_prepare 2
+typo=--innodb-bufer-pool-size=64M
+# An empty node stays one: it still looks for an existing cluster before it bootstraps.
+node_launch 1 --wsrep-new-cluster "$typo"
+expect "a typo in the first start: the server exits" ends_within 60 1
+expect "and leaves no grastate.dat" [ ! -e "$(node_dir 1)/data/grastate.dat" ]
+log_mark 1
+must cluster_launch
+expect "the node is still empty" log_adds 1 "This node is empty"
 must keys_table 1 t.k
 must sql 1 "INSERT INTO t.k VALUES ('first')"
-typo=--innodb-bufer-pool-size=64M
 state() { cat "$(node_dir "$1")/data/grastate.dat"; }
 # launch_bare NODE ARG...: without --wsrep_start_position.
 launch_bare() { rm -f "$(node_dir "$1")/started" && node_launch "$@"; }

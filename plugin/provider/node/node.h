@@ -121,6 +121,7 @@ struct ls_state {
 struct ls_data {
     struct ls_saved_state *saved;
     bool saved_missing;        /* no grastate.dat at start: a node without history */
+    bool saved_never;          /* nor at any earlier start */
     bool ended_clean;          /* the file had a seqno at start: no statement was interrupted */
     int64_t given_upto;        /* what the last process may have applied; INT64_MAX: not known */
     struct ls_uuid lost_epoch; /* of the data, if their log was discarded; else zero */

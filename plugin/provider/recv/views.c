@@ -282,7 +282,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     bool known = stream_suffices(p, join);
     /* A server that bootstraps erases its storage engine's position for a moment: until that is
      * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
-    if (join->bootstrap || atomic_load(&p->state.storage_up)) {
+    if ((join->bootstrap && (known || p->data.ended_clean)) || atomic_load(&p->state.storage_up)) {
         save_seqno(p, join->bootstrap && known ? position : LS_SEQNO_UNDEFINED);
     }
     if (!atomic_load(&p->state.storage_up)) {
