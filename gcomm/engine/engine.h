@@ -74,6 +74,9 @@ struct ls_log_tail {
     struct ls_uuid epoch_id; /* zero: unknown */
     int64_t base;            /* the log starts after this seqno */
     int64_t last;            /* seqno of the newest; undefined: there are none */
+    /* Only with LS_E_EXISTS: */
+    int64_t voted; /* seqno at the newest inconsistency vote; undefined: there was none */
+    bool left;     /* the cluster went on without this node */
 };
 
 /* What happens to a log with such commits that cannot be used as it is. */

@@ -284,6 +284,25 @@ static struct ls_log_tail find_tail(struct ls_engine *e)
     return t;
 }
 
+static void find_departure(struct ls_engine *e, struct ls_log_tail *t)
+{
+    struct ls_entry entry;
+    struct ls_config config;
+    bool member = false;
+
+    t->voted = LS_SEQNO_UNDEFINED;
+    for (uint64_t i = ls_log_base(e->log).index + 1; ls_log_get(e->log, i, &entry, NULL); i++) {
+        if (entry.type == LS_ENTRY_VOTE) {
+            t->voted = entry.seqno;
+        } else if (entry.type == LS_ENTRY_CONFIG &&
+                   ls_config_decode(entry.payload, entry.size, &config, NULL) == LS_OK) {
+            bool listed = ls_config_find(&config, &e->identity.id) != NULL;
+            member = member || listed;
+            t->left = member && !listed;
+        }
+    }
+}
+
 /* For a bootstrap from a log that is not fit to vote with. */
 static void keep_log_as_new_member(struct ls_engine *e, const struct ls_log_tail *tail,
                                    const char *why)
@@ -306,6 +325,7 @@ static enum ls_rc guard_bootstrap(struct ls_engine *e, const struct ls_engine_st
 
     if (state->discard || !ls_uuid_equal(&e->position.uuid, &tail->group) ||
         e->position.seqno < tail->base) {
+        find_departure(e, state->tail);
         return ls_error_set(err, LS_E_EXISTS,
                             "the write-set log has commits up to seqno %" PRId64
                             " that a bootstrap would lose",

@@ -96,9 +96,19 @@ enum ls_rc ls_unapplied_check_bootstrap(struct ls_provider *p, const struct ls_p
         return permit(&l);
     }
     bool continues = l.same && l.stored.seqno >= l.tail->base;
+    /* After a lost vote the database may be inconsistent, and must not continue that cluster. */
+    bool doubtful = l.same && l.tail->voted >= l.stored.seqno;
+    if (doubtful && l.tail->left && p->data.saved_missing) {
+        ls_info(
+            "Bootstrapping a new cluster without grastate.dat, although %s. This node left that "
+            "cluster after a vote, so its other nodes have them; here they are lost",
+            l.text);
+        return LS_OK;
+    }
     /* Beside the database the log can only be its own. Elsewhere (gcache.dir) it may have outlived
      * a restore, which applying it would undo. */
-    if (continues && p->data.saved_missing && ls_file_is_same(log_dir, p->server.data_dir)) {
+    if (continues && !doubtful && p->data.saved_missing &&
+        ls_file_is_same(log_dir, p->server.data_dir)) {
         ls_info("There is no grastate.dat, but %s: applying them, and keeping that cluster state "
                 "UUID. To bootstrap a new cluster without them, set log.discard=%s:%lld",
                 l.text, LS_UUID_STR(&l.tail->group), (long long)l.tail->last);
