@@ -34,9 +34,12 @@ expect "after one that was not it has one" [ "$(saved 2)" -gt 0 ]
 # The increment: of rows that can be there twice.
 for i in $(seq 20000); do echo "INSERT INTO t.n VALUES ($i);"; done | client 1
 log_forget 2
+stopped_at=$(saved 2)
 launch_bare 2
 must wait_until 30 log_says 2 "Receiving IST"
 expect "from its position" log_says 2 "This node is at seqno [0-9]+\. It receives"
+has_moved() { [ "$(status 2 wsrep_last_committed 2>/dev/null)" -gt "$stopped_at" ] 2>/dev/null; }
+must wait_until 30 has_moved # until the server is up, the file's position is still true
 expect_same "in the increment its file has none" -1 "$(saved 2)"
 node_kill 2
 must start_bare 2
