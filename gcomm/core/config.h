@@ -12,9 +12,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Version of what the log's entries are and mean: the highest that this code knows (rule 27). Read
- * docs/internals/formats.md before you raise it. */
-#define LS_RECORD_FORMAT 2
+/* The cluster format (rule 27): the newest that this release supports, and the oldest. Read
+ * docs/internals/formats.md before you add one. */
+#define LS_RECORD_FORMAT 3
+#define LS_RECORD_FORMAT_LOWEST 2
 
 #define LS_MAX_MEMBERS 32
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */

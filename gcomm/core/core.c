@@ -7,6 +7,7 @@
 #include "gcomm/core/election.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
+#include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/member_requests.h"
@@ -292,7 +293,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_BOOTSTRAP:
         core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
-                             event->u.bootstrap.bare != 0);
+                             event->u.bootstrap.bare != 0, event->u.bootstrap.format);
         break;
     case LS_EV_JOIN:
         core_members_start_join(c, event->u.join.need_state != 0);
@@ -305,7 +306,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         on_message(c, event);
         break;
     case LS_EV_PEER_UP:
-        core_peers_on_up(c, &event->u.peer.peer, event->u.peer.incarnation);
+        core_peers_on_up(c, &event->u.peer.peer, event->u.peer.incarnation, event->u.peer.format);
         break;
     case LS_EV_PEER_DOWN:
         core_peers_on_down(c, &event->u.peer.peer, event->u.peer.unreachable != 0);
@@ -355,6 +356,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_WEIGHT:
         core_member_requests_set_weight(c, event->u.weight);
+        break;
+    case LS_EV_RAISE_FORMAT:
+        core_format_request(c, event->u.format);
         break;
     case LS_EV_EVICT:
         core_member_requests_evict(c, &event->u.id);

@@ -138,6 +138,7 @@ enum ls_event_type {
     LS_EV_WEIGHT,       /* pc.weight: the quorum weight of this node from now on */
     LS_EV_EVICT,        /* remove this member and keep it out; zero: forget all that were */
     LS_EV_FLUSH,
+    LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
 };
 
 struct ls_event {
@@ -148,6 +149,7 @@ struct ls_event {
             struct ls_uuid group; /* uuid of the history; a new one or the one of the position */
             int64_t seqno;        /* go on after it: 0 for a new history */
             uint8_t bare;         /* a new one, of a node that has nothing */
+            uint16_t format;      /* unless the log has this cluster's; 0: the newest */
         } bootstrap;
         struct {
             uint8_t need_state; /* ask for a snapshot whatever the log says */
@@ -167,6 +169,7 @@ struct ls_event {
             struct ls_uuid peer;
             uint64_t incarnation;
             uint8_t unreachable; /* PEER_DOWN: reconnecting failed as well (rule 13) */
+            uint16_t format;     /* PEER_UP: the newest that it supports; 0: not told */
         } peer;
         struct {
             uint64_t id; /* rises by one each time */
@@ -185,6 +188,7 @@ struct ls_event {
         uint64_t token; /* READ */
         struct ls_core_params params;
         uint8_t weight;    /* WEIGHT */
+        uint16_t format;   /* RAISE_FORMAT */
         struct ls_uuid id; /* EVICT, RESENT */
     } u;
 };
@@ -327,6 +331,11 @@ bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id);
  * go on without one. */
 bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),
                          void *ctx);
+
+/* A member that keeps the cluster from being raised to this format; NULL: there is none.
+ * *supports: its newest format; 0: it is not connected. Valid until the next step. */
+const struct ls_member *ls_core_format_obstacle(struct ls_core *core, uint16_t format,
+                                                uint16_t *supports);
 
 /* Leader: what the member has reported as applied; -1: not known. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);

@@ -15,6 +15,7 @@
 #include "gcomm/core/actions.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/follower.h"
+#include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
@@ -240,7 +241,8 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
 
 /* ---- a new epoch of this node alone ---- */
 
-void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare)
+void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare,
+                          uint16_t format)
 {
     struct ls_config first = {0};
     struct ls_member me = c->me;
@@ -257,7 +259,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     first.epoch_id = ls_uuid_generate(&c->prng);
     first.view = ls_uuid_equal(&c->latest.group, group) ? c->latest.view : 0;
     first.bare = ls_uuid_equal(&c->latest.group, group) ? c->latest.bare : bare;
-    first.format = LS_RECORD_FORMAT;
+    first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
     me.state = LS_NODE_JOINED;
 

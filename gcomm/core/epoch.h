@@ -6,7 +6,8 @@
 
 #define REFORM_WAIT_US 1000000 /* for the answers of all that are seen */
 
-void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare);
+void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare,
+                          uint16_t format);
 /* Stands for a new epoch of the members that are seen; says why when it may not. */
 void core_epoch_reform(struct ls_core *c);
 /* Whether pc.ignore_quorum or pc.ignore_sb lets those that are seen go on. */

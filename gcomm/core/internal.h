@@ -105,6 +105,7 @@ struct peer {
     bool wants_leave;
     int64_t leave_us; /* since when */
     uint64_t leave_incarnation;
+    uint16_t format;   /* the newest that it supports; 0: not told */
     bool wants_weight; /* another quorum weight */
     uint8_t weight;
 
@@ -400,6 +401,8 @@ struct ls_core {
     int64_t leave_due_us;
     int64_t asked_us; /* last JOIN or LEAVE sent */
     int64_t change_asked_us;
+    uint16_t raise_to; /* leader: the format that was asked for, until raise_until_us */
+    int64_t raise_until_us;
     struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not let in again */
     bool evicted_gone[LS_CORE_MAX_EVICTED];      /* and they have been out of the group since */
     uint32_t evicted_count;

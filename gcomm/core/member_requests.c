@@ -7,6 +7,7 @@
 #include "gcomm/core/member_requests.h"
 
 #include "gcomm/core/actions.h"
+#include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
@@ -122,6 +123,10 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
                  "leadership; the next leader evicts this node",
                  LS_UUID_STR(&p->id));
         core_members_transfer_to_best(c);
+    } else if (m->u.change.kind == LS_CHANGE_FORMAT) {
+        if (c->role == LS_ROLE_LEADER && m->u.change.value <= LS_RECORD_FORMAT) {
+            core_format_request(c, (uint16_t)m->u.change.value);
+        }
     } else if (m->u.change.kind == LS_CHANGE_EVICT) {
         take_eviction(c, &m->u.change.id);
     } else if (m->u.change.kind == LS_CHANGE_WEIGHT && c->role == LS_ROLE_LEADER &&

@@ -51,6 +51,7 @@ enum ls_epoch_flag {
 enum ls_change_kind {
     LS_CHANGE_WEIGHT = 1, /* `value` is the weight of `id` from now on */
     LS_CHANGE_EVICT = 2,  /* remove `id` and do not let it in again; zero: forget all such */
+    LS_CHANGE_FORMAT = 3, /* raise the cluster to the format `value`; since version 3 */
 };
 
 enum ls_append_flag {

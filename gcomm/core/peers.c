@@ -62,7 +62,8 @@ struct peer *core_peers_get(struct ls_core *c, const struct ls_uuid *id)
     return p;
 }
 
-void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation)
+void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation,
+                      uint16_t format)
 {
     struct peer *p = core_peers_get(c, id);
     bool fresh;
@@ -75,6 +76,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
         return;
     }
     p->up = true;
+    p->format = format;
     p->unreachable = false;
     core_bulk_peer_up(c, id);
     p->heard_us = c->now_us;

@@ -8,7 +8,8 @@
 
 struct peer *core_peers_find(const struct ls_core *c, const struct ls_uuid *id);
 struct peer *core_peers_get(struct ls_core *c, const struct ls_uuid *id);
-void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation);
+void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t incarnation,
+                      uint16_t format);
 void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreachable);
 void core_peers_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type);
 /* In a configuration in force (the committed or a pending one). */

@@ -5,6 +5,7 @@
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
 #include "gcomm/core/epoch.h"
+#include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/members.h"
@@ -301,7 +302,7 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         struct peer *p = &c->peers[i];
         p->join.wanted &=
             !core_member_requests_is_evicted(c, &p->id); /* it may have asked before that */
-        if (!p->join.wanted || !p->up) {
+        if (!p->join.wanted || !p->up || core_format_refuses(c, p)) {
             continue;
         }
         if (is_waiting(next, p) && !core_reconfigure_can_continue(c, p) &&
@@ -459,6 +460,7 @@ void core_reconfigure_propose(struct ls_core *c)
         is_view = false;
     }
     changed = core_member_requests_apply_weights(c, &next);
+    changed |= core_format_apply(c, &next);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }

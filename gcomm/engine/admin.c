@@ -1,5 +1,6 @@
-/* Admin requests: force a primary component, change the weight, evict a member, add or remove a
- * peer address. Any thread queues one; the loop thread performs it at the end of its turn. */
+/* Admin requests: force a primary component, change the weight, raise the format, evict a member,
+ * add or remove a peer address. Any thread queues one; the loop thread performs it at the end of
+ * its turn. */
 #include "gcomm/engine/admin.h"
 
 #include "gcomm/engine/internal.h"
@@ -34,6 +35,11 @@ enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_e
     return put(e, &(struct admin_request){.event = LS_EV_WEIGHT, .weight = weight}, err);
 }
 
+enum ls_rc ls_engine_raise_format(struct ls_engine *e, uint16_t format, struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_RAISE_FORMAT, .format = format}, err);
+}
+
 enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err)
 {
     return put(e, &(struct admin_request){.event = LS_EV_EVICT, .id = *id}, err);
@@ -65,6 +71,8 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
     }
     if (w->event == LS_EV_WEIGHT) {
         ev.u.weight = w->weight;
+    } else if (w->event == LS_EV_RAISE_FORMAT) {
+        ev.u.format = w->format;
     } else if (w->event == LS_EV_EVICT) {
         ev.u.id = w->id;
     }

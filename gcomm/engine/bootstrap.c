@@ -41,6 +41,7 @@ static void bootstrap(struct ls_engine *e)
     ev.u.bootstrap.group = e->position.uuid;
     ev.u.bootstrap.seqno = e->position.seqno;
     ev.u.bootstrap.bare = e->bootstrap.bare;
+    ev.u.bootstrap.format = e->opt.format;
     engine_step(e, &ev);
 }
 

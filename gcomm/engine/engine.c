@@ -126,9 +126,11 @@ void engine_config_changed(struct ls_engine *e)
         return;
     }
     ls_net_set_members(e->net, c);
-    if (!ls_uuid_equal(&c->group, &e->identity.group) || c->epoch != e->identity.epoch ||
-        !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
+    bool raised = c->format > LS_RECORD_FORMAT_LOWEST;
+    if (raised != e->identity.raised || !ls_uuid_equal(&c->group, &e->identity.group) ||
+        c->epoch != e->identity.epoch || !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
         ls_mutex_lock(&e->identity_mutex);
+        e->identity.raised = raised;
         e->identity.group = c->group;
         e->identity.epoch = c->epoch;
         e->identity.epoch_id = c->epoch_id;

@@ -31,6 +31,7 @@ struct ls_engine_options {
     const char *advertise;   /* host[:port] others reach us by; NULL: as seen by them */
     uint8_t segment;
     uint8_t weight;
+    uint16_t format;   /* of a cluster that this node starts; 0: the newest */
     uint8_t no_data;   /* arbitrator */
     uint8_t proto_app; /* the server's, 4 */
     struct ls_core_params params;
@@ -298,6 +299,8 @@ void ls_engine_set_short(struct ls_engine *e, bool on);
 enum ls_rc ls_engine_reform(struct ls_engine *e, struct ls_error *err);
 /* The quorum weight of this node from now on. */
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err);
+/* Asks once for this cluster format; see format_obstacle in the stats. */
+enum ls_rc ls_engine_raise_format(struct ls_engine *e, uint16_t format, struct ls_error *err);
 /* Removes a member and keeps it out; the zero id lets all such in again. */
 enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err);
 /* One more address to contact ("host:port"), or one less. LS_E_INVAL: it is too long; one that is
@@ -336,7 +339,8 @@ struct ls_engine_stats {
     char stuck[LS_STUCK_TEXT_SIZE]; /* for a second nothing has moved here: why; else empty */
     bool stands_still; /* nor for suspect_us: the others have removed us, and nobody here knows */
     bool log_full;     /* we ask for a pause since the disk of the write-set log is nearly full */
-    uint32_t format;   /* group's record version */
+    uint32_t format;   /* the cluster format */
+    char format_obstacle[LS_NAME_SIZE + 48]; /* why it cannot be raised to the newest; or empty */
     double latency_min_s, latency_avg_s, latency_max_s, latency_stddev_s; /* submit to commit */
     uint64_t latency_count;
     double latency_sum_s;

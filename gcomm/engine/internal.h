@@ -160,6 +160,7 @@ struct admin_request {
     enum admin_kind kind;
     uint8_t event; /* enum ls_event_type */
     uint8_t weight;
+    uint16_t format;
     struct ls_uuid id;
     char addr[LS_ADDR_SIZE];
 };

@@ -60,6 +60,7 @@ static void on_peer_up(void *ctx, const struct ls_uuid *peer, uint64_t incarnati
     snprintf(p->addr, sizeof(p->addr), "%s", addr);
     ev.u.peer.peer = *peer;
     ev.u.peer.incarnation = incarnation;
+    ev.u.peer.format = ls_net_peer_version(e->net, peer); /* one number stands for both */
     engine_step(e, &ev);
     engine_flow_peer_up(e, peer);
     engine_peer_applied_up(e, p);

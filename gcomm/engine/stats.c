@@ -5,6 +5,7 @@
 #include "gcomm/engine/watchdog.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #define LATENCY_PERIOD_US 60000000
@@ -51,6 +52,25 @@ void engine_stats_add_latency(struct latency *l, double seconds, int64_t now_us)
     count_bucket(l, seconds);
 }
 
+/* Under `mutex`. */
+static void publish_format_obstacle(struct ls_engine *e, struct ls_engine_stats *out)
+{
+    uint16_t supports = 0;
+    const struct ls_member *m = out->format < LS_RECORD_FORMAT
+                                    ? ls_core_format_obstacle(e->core, LS_RECORD_FORMAT, &supports)
+                                    : NULL;
+
+    if (m == NULL) {
+        out->format_obstacle[0] = '\0';
+    } else if (supports == 0) {
+        snprintf(out->format_obstacle, sizeof(out->format_obstacle), "node %s is not connected",
+                 m->name);
+    } else {
+        snprintf(out->format_obstacle, sizeof(out->format_obstacle),
+                 "node %s supports only format %u", m->name, supports);
+    }
+}
+
 void engine_stats_publish(struct ls_engine *e)
 {
     struct ls_engine_stats *out = &e->stats;
@@ -75,6 +95,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->last_index = st.last.index;
     out->commit_index = st.commit;
     out->format = st.config != NULL ? st.config->format : 0;
+    publish_format_obstacle(e, out);
     out->sent_bytes = net.sent_bytes;
     out->evicted_count = st.evicted_count;
     memcpy(out->evicted, st.evicted, st.evicted_count * sizeof(st.evicted[0]));

@@ -1,4 +1,4 @@
-/* FORMAT 1 of lockstep-identity.log: two slots of 512 bytes, at 0 and at 4096, little endian.
+/* lockstep-identity.log: two slots of 512 bytes, at 0 and at 4096, little endian.
  *
  *     offset size
  *      0      8   "LOCKSTID"
@@ -19,6 +19,9 @@
  *    168      8   seqno of a database that a power cut left ahead of the log
  *    176          zeros
  *
+ * Formats 1 and 2 have the same layout. 2 is written while the cluster format is 3, so that a
+ * release which cannot read the log beside it refuses to start and leaves that log alone.
+ *
  * A slot lies in one sector of common disks, and in one page: a killed process never leaves half of
  * one. The file is reserved as a whole at its creation, so a full disk cannot forbid a vote.
  */
@@ -35,7 +38,8 @@
 
 #define FILE_NAME "lockstep-identity.log"
 #define MAGIC "LOCKSTID"
-#define FORMAT 1
+#define FORMAT_LOWEST 1
+#define FORMAT 2
 #define SLOT_BYTES 512
 #define SLOT_DISTANCE 4096
 #define FILE_BYTES (2 * SLOT_DISTANCE)
@@ -63,12 +67,13 @@ struct slot {
 static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t buf[SLOT_BYTES])
 {
     struct ls_writer w = ls_writer_init(buf, SLOT_BYTES);
+    uint16_t format = id->raised ? FORMAT : FORMAT_LOWEST;
 
     memset(buf, 0, SLOT_BYTES);
     ls_put_bytes(&w, MAGIC, 8);
     ls_put_u64(&w, 0);
-    ls_put_u16(&w, FORMAT);
-    ls_put_u16(&w, FORMAT);
+    ls_put_u16(&w, format);
+    ls_put_u16(&w, format);
     ls_put_u32(&w, 0);
     ls_put_u64(&w, sequence);
     ls_put_bytes(&w, id->id.b, sizeof(id->id.b));
@@ -122,6 +127,7 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
         out->state = SLOT_NEWER_FORMAT;
     } else {
         out->id.boot_id[sizeof(out->id.boot_id) - 1] = '\0';
+        out->id.raised = needs > FORMAT_LOWEST;
         out->state = SLOT_GOOD;
     }
 }

@@ -46,11 +46,17 @@ static void add_gossip(struct ls_hello *h, const char *addr)
     snprintf(h->peers[h->peer_count++], LS_ADDR_SIZE, "%s", addr);
 }
 
+/* A node that lacks the cluster's format must not connect (rule 27). */
+static unsigned lowest_version(const struct ls_net *net)
+{
+    return net->format > LS_WIRE_VERSION_MIN ? net->format : LS_WIRE_VERSION_MIN;
+}
+
 static void send_hello(struct conn *c)
 {
     struct ls_net *net = c->net;
     uint8_t frame[LS_FRAME_HEADER_SIZE + LS_FRAME_HELLO_MAX];
-    struct ls_hello h = {.version_min = LS_WIRE_VERSION_MIN,
+    struct ls_hello h = {.version_min = lowest_version(net),
                          .version_max = LS_WIRE_VERSION_MAX,
                          .id = net->id,
                          .incarnation = net->incarnation,
@@ -421,11 +427,11 @@ static bool greet(struct conn *c, const struct ls_hello *h)
     struct ls_net *net = c->net;
     char text[LS_REFUSED_TEXT_SIZE];
 
-    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < LS_WIRE_VERSION_MIN) {
+    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < lowest_version(net)) {
         snprintf(text, sizeof(text),
                  "no common protocol version: one node supports %u to %u, the other %u to %u. "
                  "Upgrade the older node",
-                 (unsigned)h->version_min, (unsigned)h->version_max, LS_WIRE_VERSION_MIN,
+                 (unsigned)h->version_min, (unsigned)h->version_max, lowest_version(net),
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
         /* Whoever knows ours is let in where there are no certificates: a stranger is not told. */

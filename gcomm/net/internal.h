@@ -189,6 +189,7 @@ struct warn_slot {
 };
 
 struct ls_net {
+    uint16_t format; /* of the last configuration; 0: none yet */
     struct ls_loop *loop;
     struct ls_net_callbacks cb;
     char cluster[LS_CLUSTER_NAME_SIZE];

@@ -364,6 +364,7 @@ static void set_member(struct ls_net *net, const struct ls_member *m)
 
 void ls_net_set_members(struct ls_net *net, const struct ls_config *config)
 {
+    net->format = config->format;
     for (struct peer *p = net->peers; p != NULL; p = p->next) {
         p->member = false;
     }
@@ -453,6 +454,13 @@ static void cut(struct conn *c, const char *why)
         c->dropped = true;
         ls_conn_break(c, why);
     }
+}
+
+uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer)
+{
+    const struct peer *p = ls_peer_find(net, peer);
+
+    return p != NULL && p->main != NULL ? p->main->version : 0;
 }
 
 void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why)

@@ -153,6 +153,9 @@ bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to);
  * what it was sent. A peer whose process stands still is reached. To be called at each tick while
  * the answer matters: the time counts from the first call, and a quiet connection gets a PING. */
 bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us);
+/* The version agreed with a peer; 0: it is not connected. */
+uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer);
+
 /* Closes this peer's connections (it was removed, or misbehaved); peer_down follows, and for 1 s
  * there is no new one, whoever dials: what was the reason may be back with it. */
 void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why);

@@ -50,6 +50,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->advertise = s->advertise[0] != '\0' ? s->advertise : NULL;
     o->segment = s->segment;
     o->weight = s->weight;
+    o->format = s->format;
     ls_settings_fill_params(s, &o->params);
     o->log_bytes = (uint64_t)s->gcache_size;
     o->max_pending = MAX_PENDING;

@@ -1,6 +1,7 @@
 /* Every provider option with its type, default and range. */
 #include "gcomm/options/option_table.h"
 
+#include "gcomm/core/config.h"
 #include "wsrep/base/disabled.h"
 
 #include <math.h>
@@ -147,8 +148,12 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
+    {"cluster.format", LS_OPT_INT, QUIET, "3", RANGE(2, 3)},
+    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 3)},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
+
+_Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 3, "the options cluster.*");
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);

@@ -563,6 +563,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     ls_mutex_lock(&po->lock);
     read_addresses(po, out);
     read_tls(o, out);
+    out->format = (uint16_t)ls_options_get_int(o, "cluster.format");
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");

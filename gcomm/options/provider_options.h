@@ -34,6 +34,7 @@ struct ls_provider_settings {
     char tls_cipher[LS_SETTING_PATH_SIZE];
     char tls_password_file[LS_SETTING_PATH_SIZE];
     uint8_t weight;
+    uint16_t format;
     uint8_t segment;
     bool stateless;
 

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/raise_format.h"
 
 #include "gcomm/options/engine_options.h"
 #include "wsrep/base/logger.h"
@@ -97,6 +98,9 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     }
     if (strcmp(name, "pc.weight") == 0) {
         return change_weight(p, e, err);
+    }
+    if (strcmp(name, "cluster.raise_format") == 0) {
+        return ls_raise_format(p, e, value, err);
     }
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return change_peer(e, value, err);

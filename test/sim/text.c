@@ -186,7 +186,10 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
         put(o, " %" PRIu64 "%s", m->u.epoch.epoch, m->u.epoch.primary ? " primary" : "");
         break;
     case LS_MSG_CHANGE:
-        put(o, " %s %s %u", m->u.change.kind == LS_CHANGE_WEIGHT ? "weight" : "evict",
+        put(o, " %s %s %u",
+            m->u.change.kind == LS_CHANGE_WEIGHT   ? "weight"
+            : m->u.change.kind == LS_CHANGE_FORMAT ? "format"
+                                                   : "evict",
             id_name(o, &m->u.change.id), (unsigned)m->u.change.value);
         break;
     case LS_MSG_SPARE:
@@ -200,10 +203,10 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
 static const char *event_name(uint8_t type)
 {
     static const char *const names[] = {
-        "?",         "TICK",     "BOOTSTRAP", "JOIN",   "LEAVE",   "MESSAGE",      "PEER_UP",
-        "PEER_DOWN", "ARRIVING", "RESENT",    "SUBMIT", "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD",
-        "DELIVERED", "APPLIED",  "READ",      "PARAMS", "REFORM",  "WEIGHT",       "EVICT",
-        "FLUSH"};
+        "?",         "TICK",        "BOOTSTRAP", "JOIN",   "LEAVE",   "MESSAGE",      "PEER_UP",
+        "PEER_DOWN", "ARRIVING",    "RESENT",    "SUBMIT", "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD",
+        "DELIVERED", "APPLIED",     "READ",      "PARAMS", "REFORM",  "WEIGHT",       "EVICT",
+        "FLUSH",     "RAISE_FORMAT"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

@@ -399,6 +399,7 @@ void stage_connect(struct stage *s, int a, int b, bool up, bool unreachable)
             ev.u.peer.peer = stage_id_of(peer);
             ev.u.peer.incarnation = s->nodes[peer].disk.incarnation;
             ev.u.peer.unreachable = unreachable;
+            ev.u.peer.format = s->nodes[peer].old ? LS_RECORD_FORMAT_LOWEST : LS_RECORD_FORMAT;
             stage_turn(s, me, &ev);
         }
     }

@@ -35,6 +35,7 @@ struct node {
     bool up[NODES];
     bool cut[NODES];  /* what it says to this one is lost, over a connection that stays */
     bool paused;      /* stands still; what comes in waits */
+    bool old;         /* tells its peers that it supports only the oldest format */
     bool slow[NODES]; /* big payloads to this one stay under way, */
     struct message *late[NODES]; /* the first of them */
     struct own own[64];

@@ -149,6 +149,19 @@ static void show_reach(struct stage *s)
     }
 }
 
+static void show_formats(struct stage *s)
+{
+    for (int i = 0; i < NODES; i++) {
+        struct ls_core_status st;
+
+        if (s->nodes[i].running) {
+            ls_core_get_status(s->nodes[i].core, &st);
+            stage_say(s, "n%d: format %u, %u members, view %" PRId64, i, st.config->format,
+                      st.config->count, st.config->view);
+        }
+    }
+}
+
 /* Time passes for one node alone, and a long APPEND comes in all the while. */
 static void arriving(struct stage *s, int i, int from, int64_t ms)
 {
@@ -212,6 +225,7 @@ static bool command(struct stage *s, const char *line)
         struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
         ev.u.bootstrap.group = history_of(rest);
         ev.u.bootstrap.bare = strcmp(rest, "bare") == 0;
+        ev.u.bootstrap.format = s->nodes[a].old ? LS_RECORD_FORMAT_LOWEST : 0;
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "keep n%d %63s", &a, rest) >= 1) {
         s->nodes[a].keep = history_of(rest);
@@ -229,6 +243,13 @@ static bool command(struct stage *s, const char *line)
         ev.u.bootstrap.group = history_of("");
         ev.u.bootstrap.seqno = n;
         stage_turn(s, a, &ev);
+    } else if (sscanf(line, "release n%d %63s", &a, rest) == 2) {
+        s->nodes[a].old = strcmp(rest, "old") == 0;
+    } else if (sscanf(line, "raise n%d", &a) == 1) {
+        struct ls_event ev = {.type = LS_EV_RAISE_FORMAT, .u.format = LS_RECORD_FORMAT};
+        stage_turn(s, a, &ev);
+    } else if (strcmp(word, "formats") == 0) {
+        show_formats(s);
     } else if (sscanf(line, "reform n%d", &a) == 1) {
         struct ls_event ev = {.type = LS_EV_REFORM};
         stage_turn(s, a, &ev);
