@@ -292,6 +292,24 @@ static void test_previous_fragment(const struct ls_cert *c, struct trial *t)
     }
 }
 
+/* The view that last admitted a source is a key too. Below the cut it is not needed: a fragment
+ * that has not seen it fails for that alone. */
+static struct ls_hash128 admission_key(const struct ls_uuid *source)
+{
+    return ls_hash128_seeded(source, sizeof(*source), 0x41444d54 /* "ADMT" */);
+}
+
+static bool is_of_ended_stream(const struct ls_cert *c, const struct trial *t)
+{
+    if (!continues_streaming(t->ws) && !is_to_be_continued(t->ws)) {
+        return false;
+    }
+    struct ls_hash128 hash = admission_key(t->source);
+    uint64_t words[LS_TAGS];
+
+    return ls_table_find(&c->table, &hash, words) && words[LS_KEY_UPDATE] > t->seen;
+}
+
 /* ---- the rules ---- */
 
 /* Dependencies that do not come from keys. */
@@ -398,6 +416,8 @@ void ls_cert_test(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source
             t.seen = word_make(c, ws->header.last_seen, BELOW_SEQNO);
             pass = test_keys(c, &t, &out->why);
             out->conflict = !pass;
+            out->ended = pass && is_of_ended_stream(c, &t);
+            pass = pass && !out->ended;
             test_previous_fragment(c, &t);
         }
     }
@@ -433,6 +453,15 @@ void ls_cert_view(struct ls_cert *c, int64_t seqno)
     LS_ASSERT(seqno > c->position);
     c->position = seqno;
     c->barrier = seqno;
+}
+
+void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source)
+{
+    struct ls_hash128 hash = admission_key(source);
+
+    if (c->position > c->floor) {
+        enter_key(c, &hash, LS_KEY_UPDATE, word_make(c, c->position, SOURCE_NOBODY));
+    }
 }
 
 static void set_floor(struct ls_cert *c, int64_t floor)

@@ -37,6 +37,7 @@ struct ls_cert_result {
     int64_t depends_on; /* everything up to it must have been applied before this is delivered to
                            an applier, also when it failed: a failed fragment rolls back */
     bool conflict;      /* pass == false because of a key; else last_seen or length rules */
+    bool ended;         /* pass == false because a view has ended its streaming transaction */
     struct ls_cert_conflict why;
 };
 
@@ -51,6 +52,9 @@ void ls_cert_preload(struct ls_cert *c, int64_t seqno, const struct ls_uuid *sou
                      const struct ls_ws_view *ws, bool pass, struct ls_cert_result *out);
 /* A primary view, or anything else with a seqno that is no write-set: a barrier. */
 void ls_cert_view(struct ls_cert *c, int64_t seqno);
+/* The view just given admits this source, perhaps again, and so ends its streaming transactions.
+ * Their fragments that were sent before the view and are ordered after it fail. */
+void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source);
 /* The commit cut entry: entries at or below may go, and count for nothing from now on. Never
  * lowers, never above the last seqno given. Purging itself is done in bounded steps by this and
  * later calls. */
