@@ -175,6 +175,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
     p->cluster.self = stats.id;
+    p->cluster.incarnation = stats.incarnation;
     ls_mutex_unlock(&p->lock);
     p->data.sst_interrupted = ls_grastate_sst_interrupted(p->server.data_dir);
     p->data.given_upto = ls_engine_given_upto(e);

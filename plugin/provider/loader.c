@@ -2,6 +2,7 @@
 #include "plugin/provider/loader.h"
 
 #include "plugin/provider/client/commit.h"
+#include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/pause.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/client/toi.h"
@@ -52,11 +53,6 @@ static wsrep_status_t assign_read_view(wsrep_t *self, wsrep_ws_handle_t *handle,
                                        const wsrep_gtid_t *view)
 {
     return WSREP_NOT_IMPLEMENTED;
-}
-
-static wsrep_status_t rollback(wsrep_t *self, wsrep_trx_id_t trx, const wsrep_buf_t *data)
-{
-    return WSREP_NOT_IMPLEMENTED; /* of streaming transactions, which are refused in certify */
 }
 
 static wsrep_status_t free_connection(wsrep_t *self, wsrep_conn_id_t conn)
@@ -115,7 +111,7 @@ static const wsrep_t table = {
     .release = ls_commit_release,
     .replay_trx = ls_commit_replay,
     .abort_certification = ls_commit_abort_certification,
-    .rollback = rollback,
+    .rollback = ls_fragment_rollback,
     .append_key = ls_commit_append_key,
     .append_data = ls_commit_append_data,
     .sync_wait = ls_sync_wait,

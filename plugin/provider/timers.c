@@ -107,5 +107,7 @@ void ls_timers_tick(void *ctx, bool minority)
     struct ls_provider *p = ctx;
 
     ls_queue_look_again(&p->queue);
-    ls_ready_follow(&p->recv->ready, minority);
+    /* An open stream survives a short partition, but not its client's reaction to error 1047, which
+     * refuses ROLLBACK too: the other nodes would keep its locks. */
+    ls_ready_follow(&p->recv->ready, minority && atomic_load(&p->streams.open) == 0);
 }

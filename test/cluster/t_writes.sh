@@ -29,17 +29,14 @@ must sql 1 "SET SESSION wsrep_sync_wait=15; INSERT INTO t.big VALUES (1, REPEAT(
 must sql 2 "SET SESSION wsrep_sync_wait=15; UPDATE t.big SET v = CONCAT(v, 'end')"
 must sql 3 "CREATE TABLE t.many (PRIMARY KEY (id)) AS SELECT seq AS id, MD5(seq) AS v FROM t.seq_1_to_20000"
 must sql 1 "SET SESSION wsrep_sync_wait=15; UPDATE t.many SET v = REVERSE(v)"
-# Splitting streams, which is refused: by an error that no client takes for a deadlock and repeats. MariaDB 11
-# has none any more.
+# Splitting streams the rows. MariaDB 11 has none any more.
 rows=$LS_WORK/tmp/rows
 seq 12000 >"$rows" && chmod 644 "$rows"
 must sql 2 "CREATE TABLE t.loaded (id INT PRIMARY KEY) ENGINE=InnoDB"
 if sql 2 "SET GLOBAL wsrep_load_data_splitting=ON" 2>/dev/null; then
-    expect "LOAD DATA in pieces is refused for good" refused 1105 2 "LOAD DATA INFILE '$rows' INTO TABLE t.loaded"
-    expect "the same in a transaction" refused 1105 2 "BEGIN; INSERT INTO t.loaded VALUES (0);
-        LOAD DATA INFILE '$rows' INTO TABLE t.loaded; COMMIT"
-    expect_same "one line names both settings" 1 \
-        "$(grep -c 'wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF' "$(node_log 2)")"
+    expect "LOAD DATA in pieces" sql 2 "LOAD DATA INFILE '$rows' INTO TABLE t.loaded"
+    expect_same "has all rows on another node" 12000 "$(sql 1 "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.loaded")"
+    must sql 2 "TRUNCATE t.loaded"
     must sql 2 "SET GLOBAL wsrep_load_data_splitting=OFF"
 fi
 must sql 2 "LOAD DATA INFILE '$rows' INTO TABLE t.loaded"

@@ -43,6 +43,12 @@ enum ls_ws_flag {
     LS_WS_FLAGS_ALL = 0x3ff,
 };
 
+/* Whether a write-set with these flags is only a part of its transaction. */
+static inline bool ls_ws_is_fragment(uint32_t flags)
+{
+    return (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
+}
+
 /* last_seen of one that saw nothing yet (LS_SEQNO_UNDEFINED). */
 #define LS_WS_NOTHING_SEEN ((int64_t)-1)
 /* No write-set is larger, whatever is configured (repl.max_ws_size has the same top). */

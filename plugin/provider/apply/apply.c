@@ -60,6 +60,9 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
     }
     data->ptr = view->data;
     data->len = view->data_size;
+    if (ls_ws_is_fragment(view->header.flags)) { /* the server matches a middle one's exactly */
+        return view->header.flags & ~(uint32_t)LS_WS_IMPLICIT_DEPS;
+    }
     return view->header.flags;
 }
 
@@ -159,10 +162,11 @@ enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, i
 
 /* Of one that failed certification the server only notes the position, for which InnoDB writes its
  * redo log inside of the commit order: longer than several commits take. A later write-set brings a
- * position of its own, so the database has the right one whenever all is applied. */
+ * position of its own, so the database has the right one whenever all is applied. A failed fragment
+ * is never passed over: it rolls its transaction back. */
 static bool is_superseded(struct ls_provider *p, const struct ls_item *item)
 {
-    return !item->pass && atomic_load(&p->delivered_writeset) > item->seqno;
+    return !item->pass && !item->stream && atomic_load(&p->delivered_writeset) > item->seqno;
 }
 
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
@@ -172,7 +176,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     bool waited = ls_monitor_position(&p->apply_order) < item->depends_on;
 
     ls_apply_wait(p, recv_ctx, item->depends_on, -1);
-    if (is_superseded(p, item)) {
+    if (item->unwanted || is_superseded(p, item)) {
         finish(p, &r);
         return;
     }

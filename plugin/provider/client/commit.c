@@ -8,6 +8,7 @@
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
@@ -21,8 +22,6 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
-
-#define FRAGMENT_TELL_US 60000000
 
 static wsrep_status_t status_of_append(enum ls_rc rc)
 {
@@ -68,7 +67,11 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         ls_trx_note_table(trx, &(struct ls_piece){part[0].ptr, part[0].len},
                           &(struct ls_piece){part[1].ptr, part[1].len});
     }
-    ls_server_follow_rollback();
+    /* At its commit a streaming transaction adds its tables again. No row changes, and a statement
+     * transaction begun now would have the server commit a second time. */
+    if (count == 0 || keys[0].key_parts_num != 2 || !ls_trx_is_streaming(trx)) {
+        ls_server_follow_rollback();
+    }
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
@@ -99,6 +102,12 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
     return status_of_append(rc);
 }
 
+static void count_failure(struct ls_provider *p, const struct ls_trx *trx)
+{
+    atomic_fetch_add(&p->counters.local_cert_failures, 1);
+    ls_conflicts_add(&p->client->conflicts, ls_trx_conflict_table(trx));
+}
+
 static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
                                       wsrep_trx_meta_t *meta)
 {
@@ -115,11 +124,19 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_BF_ABORT;
     case LS_TRX_FAILED:
-        atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_conflicts_add(&p->client->conflicts, ls_trx_conflict_table(trx));
+        count_failure(p, trx);
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_TRX_FAIL;
+    case LS_TRX_DROPPED:
+        if (trx->depends_on == LS_SEQNO_UNDEFINED) {
+            count_failure(p, trx);
+        }
+        ls_fragment_pass(p, trx);
+        return WSREP_TRX_FAIL;
     case LS_TRX_LOST:
+        if (trx->fragment) {
+            return WSREP_TRX_FAIL; /* certainly not committed, and the server asks for a rollback */
+        }
         /* The outcome is unknown. When the server had aborted the transaction itself it turns
          * CONN_FAIL into "deadlock", which says "not committed": NODE_FAIL it passes on (rule 5).
          */
@@ -130,27 +147,6 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         LS_ASSERT(!"a decided state");
         return WSREP_NODE_FAIL;
     }
-}
-
-static bool is_whole(uint32_t flags)
-{
-    return (flags & LS_WS_TRX_START) != 0 && (flags & LS_WS_TRX_END) != 0;
-}
-
-/* The server makes a deadlock of every answer to a fragment but this one, and clients repeat what
- * met a deadlock: they would do so for ever. */
-static wsrep_status_t refuse_fragment(struct ls_provider *p)
-{
-    int64_t now_us = ls_clock_us();
-    int64_t due_us = atomic_load(&p->client->fragment_log_us);
-
-    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
-                                                           now_us + FRAGMENT_TELL_US)) {
-        ls_error_log("Streaming replication is not supported by this version. The transaction is "
-                     "rolled back with error 1105 (Maximum writeset size exceeded). Set "
-                     "wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF.");
-    }
-    return WSREP_SIZE_EXCEEDED;
 }
 
 wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
@@ -167,9 +163,6 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
     if (trx == NULL) {
         return WSREP_TRX_MISSING;
     }
-    if (!is_whole(flags)) {
-        return refuse_fragment(p);
-    }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
                 trx->append_rc == LS_E_TOOBIG
@@ -182,6 +175,10 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
     }
     if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
+    }
+    wsrep_status_t rc = (flags & LS_WS_TRX_END) == 0 ? ls_fragment_check(p, flags) : WSREP_OK;
+    if (rc != WSREP_OK) {
+        return rc;
     }
     trx->conn = conn;
     if (ls_submit_and_wait(p, trx, flags, trx->id, true) == LS_E_TOOBIG) {
@@ -204,11 +201,11 @@ wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_w
 }
 
 /* Asked inside of the commit order's lock. */
-static bool must_replay(void *arg)
+static bool must_give_way(void *arg)
 {
     struct ls_trx *trx = arg;
     ls_mutex_lock(&trx->lock);
-    bool yes = trx->state == LS_TRX_MUST_REPLAY;
+    bool yes = trx->state == LS_TRX_MUST_REPLAY || trx->state == LS_TRX_DROPPED;
     ls_mutex_unlock(&trx->lock);
     return yes;
 }
@@ -221,7 +218,7 @@ static bool wait_with_locks(struct ls_provider *p, struct ls_trx *trx)
     int64_t waiter;
 
     while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
-                           must_replay, trx) == LS_E_TIMEOUT) {
+                           must_give_way, trx) == LS_E_TIMEOUT) {
         if (ls_locked_is_deadlock(p, trx->seqno, &waiter)) {
             ls_mutex_lock(&trx->lock);
             bool failed = trx->state == LS_TRX_FAILED;
@@ -245,7 +242,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
-        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_replay, trx);
+        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_give_way, trx);
         its_turn = true;
     }
     ls_server_wait_end();
@@ -255,6 +252,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     ls_mutex_lock(&trx->lock);
     switch (trx->state) {
     case LS_TRX_MUST_REPLAY:
+    case LS_TRX_DROPPED:
         rc = WSREP_BF_ABORT;
         break;
     case LS_TRX_FAILED:
@@ -265,6 +263,9 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
         break;
     }
     ls_mutex_unlock(&trx->lock);
+    if (rc != WSREP_OK && trx->fragment) {
+        ls_fragment_pass(p, trx);
+    }
     return rc;
 }
 
@@ -397,7 +398,8 @@ static void let_next_commit(void)
 static bool has_lost(const struct ls_trx *trx)
 {
     return trx->state != LS_TRX_COMMITTED &&
-           (trx->aborted || trx->state == LS_TRX_FAILED || trx->state == LS_TRX_ROLLED_BACK);
+           (trx->aborted || trx->state == LS_TRX_FAILED || trx->state == LS_TRX_ROLLED_BACK ||
+            trx->state == LS_TRX_DROPPED);
 }
 
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
@@ -409,10 +411,14 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         return WSREP_OK;
     }
     LS_ASSERT(trx->kind == LS_HANDLE_LOCAL);
+    if (trx->fragment && ls_fragment_release(p, trx)) {
+        return WSREP_OK;
+    }
     handle->opaque = NULL;
     ls_mutex_lock(&trx->lock);
     bool committed = trx->state == LS_TRX_COMMITTED;
     bool lost = has_lost(trx);
+    bool streaming = trx->streaming;
     ls_mutex_unlock(&trx->lock);
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
@@ -426,6 +432,9 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     } else if (trx->seqno != LS_SEQNO_UNDEFINED && !trx->retired) {
         pass_given_up(p, trx);
         ls_progress_applied(p);
+    }
+    if (streaming) {
+        ls_fragment_end(p, trx, committed);
     }
     ls_trx_remove(&p->client->trxs, trx);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */
@@ -548,6 +557,7 @@ wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seq
     ls_trx_with(&p->client->trxs, victim, abort_one, &call);
     *victim_seqno = call.victim_seqno;
     if (call.action == LS_ABORT_KICK_SUBMIT) {
+        ls_streams_kick(&p->streams);
         struct ls_engine *e = ls_node_use_engine(p);
         if (e != NULL) {
             ls_engine_submit_kick(e);

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/outcome.h"
 
 #include <string.h>
 
@@ -77,6 +78,10 @@ static void before_send(struct ls_submission *s)
     ls_mutex_lock(&trx->lock);
     ls_trx_move(trx, LS_TRX_SENT);
     trx->sent = true;
+    if (trx->fragment && !trx->streaming) {
+        trx->streaming = true;
+        atomic_fetch_add(&p->streams.open, 1);
+    }
     atomic_fetch_sub(&p->counters.send_now, 1);
     bool victim = trx->aborted; /* too late to be taken back */
     if (victim) {
@@ -101,16 +106,10 @@ static void rejected(struct ls_submission *s, enum ls_rc rc)
     struct ls_provider *p = trx->provider;
 
     ls_pending_remove(&p->pending, trx);
-    ls_mutex_lock(&trx->lock);
-    bool victim = trx->state == LS_TRX_SENT && trx->aborted;
-    if (victim) {
-        atomic_fetch_sub(&p->gate.victims, 1);
-    }
-    ls_trx_move(trx, rc == LS_E_UNKNOWN ? LS_TRX_LOST : LS_TRX_ABORTED);
-    ls_cond_signal(&trx->cond);
-    ls_mutex_unlock(&trx->lock);
-    if (victim) {
-        ls_gate_look_again(p);
+    if (rc == LS_E_UNKNOWN && trx->streaming && !trx->fragment) {
+        ls_streams_add_undecided(&p->streams, trx);
+    } else {
+        ls_outcome_unordered(p, trx, rc == LS_E_UNKNOWN ? LS_TRX_LOST : LS_TRX_ABORTED);
     }
 }
 
@@ -190,6 +189,9 @@ static void sample_send_queue(struct ls_counters *c)
 
 static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
 {
+    if (!ls_streams_await_rollbacks(&p->streams, trx)) {
+        return LS_E_INTERRUPTED;
+    }
     struct ls_engine *e = ls_node_use_engine(p);
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
@@ -229,6 +231,7 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
         return LS_E_INTERRUPTED;
     }
     ls_trx_move(trx, LS_TRX_SUBMITTING);
+    trx->fragment = (flags & LS_WS_TRX_END) == 0;
     ls_mutex_unlock(&trx->lock);
 
     prepare(p, trx, flags, trx_id);

@@ -8,6 +8,7 @@
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/requests.h"
 
 #include "certification/index/index.h"
@@ -72,7 +73,7 @@ static void tell_conflict(struct ls_provider *p, const struct ls_entry *e,
     ls_mutex_lock(&p->lock);
     bool wanted = p->settings.cert_log_conflicts;
     ls_mutex_unlock(&p->lock);
-    if (!wanted) {
+    if (!wanted || res->ended) {
         return;
     }
     if (res->conflict) {
@@ -121,11 +122,9 @@ static int64_t position_of(const struct ls_ws_view *view, const struct ls_ws_key
     return -1;
 }
 
-static void decide_own(struct ls_provider *p, struct ls_stream_event *ev,
+static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct ls_entry *e,
                        const struct ls_ws_view *view, const struct ls_cert_result *res)
 {
-    struct ls_trx *trx = ev->own->user;
-
     ls_pending_remove(&p->pending, trx);
     ls_mutex_lock(&trx->lock);
     if (!res->pass && res->conflict) {
@@ -134,11 +133,34 @@ static void decide_own(struct ls_provider *p, struct ls_stream_event *ev,
     if (trx->aborted) {
         atomic_fetch_sub(&p->gate.victims, 1);
     }
-    ls_trx_decide(trx, res->pass, ev->entry.seqno, res->depends_on, ev->entry.index);
+    ls_trx_decide(trx, res->pass, e->seqno, res->depends_on, e->index);
     ls_mutex_unlock(&trx->lock);
 }
 
-static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev,
+static bool is_of_this_connection(const struct ls_provider *p, const struct ls_entry *e)
+{
+    return ls_uuid_equal(&e->sub.origin, &p->cluster.self) &&
+           e->sub.incarnation == p->cluster.incarnation;
+}
+
+/* The local transaction that waits for this entry; NULL: it goes to the appliers. */
+static struct ls_trx *waiting_for(struct ls_provider *p, const struct ls_stream_event *ev,
+                                  const struct ls_ws_header *h)
+{
+    if (ev->own != NULL) {
+        return ev->own->user;
+    }
+    if (!ls_ws_is_fragment(h->flags) || !is_of_this_connection(p, &ev->entry)) {
+        return NULL;
+    }
+    if ((h->flags & LS_WS_ROLLBACK) != 0) {
+        ls_streams_rollback_settled(&p->streams, h->trx_id);
+    }
+    return (h->flags & LS_WS_TRX_END) != 0 ? ls_streams_take_undecided(&p->streams, h->trx_id)
+                                           : NULL;
+}
+
+static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uint32_t flags,
                           const struct ls_cert_result *res)
 {
     const struct ls_entry *e = &ev->entry;
@@ -148,6 +170,12 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev,
     struct ls_item item = ls_item_of_entry(e, ev->pin, res->pass, depends_on);
 
     ev->pin = NULL; /* the item's now */
+    if (ls_ws_is_fragment(flags)) {
+        item.stream = true;
+        item.unwanted =
+            (flags & (LS_WS_TRX_END | LS_WS_ROLLBACK)) == 0 && is_of_this_connection(p, e);
+        ls_stream_views_note_fragment(p, e);
+    }
     atomic_fetch_add(&p->counters.received, 1);
     atomic_fetch_add(&p->counters.received_bytes, e->size);
     ls_queue_put(&p->queue, &item);
@@ -160,22 +188,25 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     struct ls_cert_result res = {.pass = false, .depends_on = LS_SEQNO_UNDEFINED};
     struct ls_ws_view view;
 
-    if (look_at(e, &view)) {
+    if (!look_at(e, &view)) {
+        view.header.flags = LS_WS_TRX_START | LS_WS_TRX_END;
+    } else {
         certify(p, e, &view, &res);
         count_certified(p, e, &view, &res);
         if (!res.pass) {
             tell_conflict(p, e, &view, &res);
-            if (!res.conflict && ev->own != NULL) {
+            if (!res.conflict && !res.ended && ev->own != NULL) {
                 tell_overtaken(p, e, &view);
             }
         }
     }
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
-    if (ev->own != NULL) {
-        decide_own(p, ev, &view, &res);
+    struct ls_trx *own = waiting_for(p, ev, &view.header);
+    if (own != NULL) {
+        decide_own(p, own, e, &view, &res);
     } else if (e->seqno > p->delivery->unneeded_upto) {
-        queue_foreign(p, ev, &res);
+        queue_foreign(p, ev, view.header.flags, &res);
     }
     /* Behind the word to who waits: a verdict that a crash takes is found again. */
     ls_log_set_verdict(ls_engine_log(eng), e->index, res.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);

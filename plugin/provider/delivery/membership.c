@@ -5,8 +5,10 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
+#include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/requests.h"
 
 #include "certification/index/index.h"
@@ -17,6 +19,11 @@
 
 static void take_config(struct ls_provider *p, const struct ls_config *c)
 {
+    if (c->format > p->cluster.config.format) {
+        ls_info("The cluster format is raised to %u. Releases that do not support it can no longer "
+                "join",
+                c->format);
+    }
     ls_mutex_lock(&p->lock);
     p->cluster.config = *c;
     p->cluster.group = c->group;
@@ -28,6 +35,23 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     }
     ls_mutex_unlock(&p->lock);
     ls_state_update_flow(p);
+}
+
+/* A view ends the streaming transactions of the nodes that it lacks, and of those that it admits.
+ */
+static void end_streams(struct ls_provider *p, const struct ls_entry *e, const struct ls_config *c)
+{
+    const struct ls_member *me = ls_config_find(c, &p->cluster.self);
+
+    for (uint32_t i = 0; c->format >= LS_FORMAT_STREAMING && i < c->count; i++) {
+        if (c->members[i].joined_index == e->index) {
+            ls_cert_admit(p->delivery->cert, &c->members[i].id);
+        }
+    }
+    if (me == NULL || me->joined_index == e->index) {
+        ls_outcome_end_undecided(p);
+    }
+    ls_stream_views_note_view(p, e, c);
 }
 
 void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
@@ -46,6 +70,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
         ls_engine_log_view(ev->config, &p->cluster.self, true);
     }
     ls_cert_view(p->delivery->cert, e->seqno);
+    end_streams(p, e, ev->config);
     bool in = ls_config_find(ev->config, &p->cluster.self) != NULL;
     struct ls_item item = {
         .type = LS_ITEM_VIEW,
@@ -196,6 +221,7 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 {
     LS_ASSERT(ev->config != NULL);
     ls_engine_log_view(ev->config, &p->cluster.self, false);
+    ls_streams_forget_rollbacks(&p->streams);
     ls_mutex_lock(&p->lock);
     p->cluster.components++;
     p->delivery->losses++;
@@ -221,6 +247,8 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     ls_state_shift(p, LS_PHASE_ON_LEFT);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
+    ls_streams_forget_rollbacks(&p->streams);
+    ls_outcome_end_undecided(p);
     ls_monitor_kick_all(&p->commit_order);
     ls_monitor_kick_all(&p->apply_order);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_FINAL,

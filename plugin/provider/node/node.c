@@ -102,6 +102,7 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     ls_monitor_init(&p->apply_order, position);
     ls_queue_init(&p->queue);
     ls_pending_init(&p->pending);
+    ls_streams_init(&p->streams);
     atomic_store(&p->delivered_seqno, position);
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
 }
@@ -112,6 +113,7 @@ void ls_node_destroy(struct ls_provider *p)
     ls_monitor_destroy(&p->apply_order);
     ls_queue_destroy(&p->queue);
     ls_pending_destroy(&p->pending);
+    ls_streams_destroy(&p->streams);
     ls_cond_destroy(&p->changed);
     ls_mutex_destroy(&p->lock);
 }

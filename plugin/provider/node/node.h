@@ -24,16 +24,20 @@
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/running.h"
+#include "plugin/provider/order/streams.h"
 #include "sst/state/grastate.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdatomic.h>
 
-/* Interfaces: without streaming replication, notifications of ordering (preordered) and locks. */
+/* All but preordered events and locks. Streaming is announced at any format, because a server with
+ * a fragment size does not start without it; certify refuses fragments below format 3. */
 #define LS_CAPABILITIES                                                                            \
     (WSREP_CAP_MULTI_MASTER | WSREP_CAP_CERTIFICATION | WSREP_CAP_PARALLEL_APPLYING |              \
      WSREP_CAP_TRX_REPLAY | WSREP_CAP_ISOLATION | WSREP_CAP_PAUSE | WSREP_CAP_CAUSAL_READS |       \
-     WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED)
+     WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED | WSREP_CAP_STREAMING)
+
+#define LS_FORMAT_STREAMING 3 /* the lowest record format that has fragments */
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -94,6 +98,7 @@ struct ls_link {
 /* The cluster as the log has ordered it. Guarded by `lock`; written by the delivery thread. */
 struct ls_cluster {
     struct ls_uuid self;
+    uint64_t incarnation;    /* of this connection */
     struct ls_uuid group;    /* the cluster state UUID; zero: none yet */
     struct ls_config config; /* members with their states */
     int64_t joined_seqno;    /* of the view that admitted this node */
@@ -179,6 +184,7 @@ struct ls_provider {
     struct ls_queue queue;
     struct ls_pending pending;
     struct ls_running running;
+    struct ls_streams streams;
     struct ls_counters counters;
     _Atomic int64_t delivered_seqno;
     _Atomic int64_t delivered_writeset; /* the same without views */

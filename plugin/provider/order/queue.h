@@ -49,10 +49,12 @@ struct ls_donation {
 };
 
 struct ls_item {
-    uint8_t type; /* enum ls_item_type */
-    bool pass;    /* APPLY: certified */
-    bool mine;    /* VIEW: our membership is in force */
-    bool parting; /* VIEW: the one that we left with */
+    uint8_t type;  /* enum ls_item_type */
+    bool pass;     /* APPLY: certified */
+    bool stream;   /* APPLY: a fragment of a streaming transaction */
+    bool unwanted; /* APPLY: this process's own fragment, whose transaction it has rolled back */
+    bool mine;     /* VIEW: our membership is in force */
+    bool parting;  /* VIEW: the one that we left with */
     uint32_t size;
     int64_t seqno;      /* in force after it; its own for APPLY and VIEW */
     int64_t depends_on; /* APPLY */

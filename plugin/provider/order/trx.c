@@ -15,21 +15,23 @@ static const uint32_t allowed[LS_TRX_STATE_COUNT] = {
     [LS_TRX_ABORTED] = 0,
     [LS_TRX_SUBMITTING] = BIT(LS_TRX_SENT) | BIT(LS_TRX_ABORTED),
     [LS_TRX_SENT] = BIT(LS_TRX_CERTIFIED) | BIT(LS_TRX_FAILED) | BIT(LS_TRX_MUST_REPLAY) |
-                    BIT(LS_TRX_LOST) | BIT(LS_TRX_ABORTED),
+                    BIT(LS_TRX_LOST) | BIT(LS_TRX_ABORTED) | BIT(LS_TRX_DROPPED),
     [LS_TRX_LOST] = 0,
-    [LS_TRX_CERTIFIED] = BIT(LS_TRX_COMMITTING) | BIT(LS_TRX_MUST_REPLAY) | BIT(LS_TRX_REPLAYING),
+    [LS_TRX_CERTIFIED] = BIT(LS_TRX_COMMITTING) | BIT(LS_TRX_MUST_REPLAY) | BIT(LS_TRX_REPLAYING) |
+                         BIT(LS_TRX_DROPPED),
     [LS_TRX_FAILED] = BIT(LS_TRX_LEAVING),
     [LS_TRX_LEAVING] = BIT(LS_TRX_ROLLED_BACK),
     [LS_TRX_ROLLED_BACK] = 0,
     [LS_TRX_MUST_REPLAY] = BIT(LS_TRX_REPLAYING),
     [LS_TRX_REPLAYING] = BIT(LS_TRX_COMMITTING),
     [LS_TRX_COMMITTING] = BIT(LS_TRX_COMMITTED) | BIT(LS_TRX_FAILED),
-    [LS_TRX_COMMITTED] = 0,
+    [LS_TRX_COMMITTED] = BIT(LS_TRX_EXECUTING) | BIT(LS_TRX_ABORTED),
+    [LS_TRX_DROPPED] = 0,
 };
 
 static const char *const names[LS_TRX_STATE_COUNT] = {
     "executing", "aborted",     "submitting",  "sent",      "lost",       "certified", "failed",
-    "leaving",   "rolled back", "must replay", "replaying", "committing", "committed",
+    "leaving",   "rolled back", "must replay", "replaying", "committing", "committed", "dropped",
 };
 
 const char *ls_trx_state_name(enum ls_trx_state s)
@@ -45,8 +47,28 @@ void ls_trx_move(struct ls_trx *trx, enum ls_trx_state to)
     trx->state = to;
 }
 
+/* A streaming transaction keeps its locks after a fragment, so it gives way whatever the seqnos. */
+static enum ls_abort_action abort_fragment(struct ls_trx *trx)
+{
+    if (trx->aborted) {
+        return LS_ABORT_REFUSED;
+    }
+    trx->aborted = true;
+    if (trx->state != LS_TRX_CERTIFIED) {
+        return LS_ABORT_DONE;
+    }
+    ls_trx_move(trx, LS_TRX_DROPPED);
+    return LS_ABORT_KICK_COMMIT;
+}
+
 enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno)
 {
+    bool doomed = trx->streaming && (trx->state == LS_TRX_LOST || trx->state == LS_TRX_FAILED);
+
+    if (doomed ||
+        (trx->fragment && trx->state != LS_TRX_EXECUTING && trx->state != LS_TRX_SUBMITTING)) {
+        return abort_fragment(trx);
+    }
     switch (trx->state) {
     case LS_TRX_EXECUTING:
         trx->aborted = true;
@@ -129,7 +151,9 @@ void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends
     trx->seqno = seqno;
     trx->depends_on = pass ? depends_on : LS_SEQNO_UNDEFINED;
     trx->index = index;
-    if (!pass) {
+    if (trx->fragment && (!pass || trx->aborted)) {
+        ls_trx_move(trx, LS_TRX_DROPPED);
+    } else if (!pass) {
         ls_trx_move(trx, LS_TRX_FAILED);
     } else {
         ls_trx_move(trx, trx->aborted ? LS_TRX_MUST_REPLAY : LS_TRX_CERTIFIED);
@@ -219,16 +243,12 @@ static struct ls_trx *trx_alloc(void)
     return trx;
 }
 
-static void trx_renew(struct ls_trx *trx, uint64_t id)
+static void forget_writeset(struct ls_trx *trx)
 {
-    trx->id = id;
-    trx->conn = UINT64_MAX;
-    trx->state = LS_TRX_EXECUTING;
-    trx->aborted = false;
+    trx->fragment = false;
     trx->retired = false;
     trx->awaited = false;
     trx->yielded = NULL;
-    trx->append_rc = LS_OK;
     trx->flags = 0;
     trx->seqno = LS_SEQNO_UNDEFINED;
     trx->depends_on = LS_SEQNO_UNDEFINED;
@@ -237,6 +257,34 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->conflict_key = -1;
     trx->last_seen = LS_SEQNO_UNDEFINED;
     memset(&trx->sub, 0, sizeof(trx->sub));
+}
+
+static void trx_renew(struct ls_trx *trx, uint64_t id)
+{
+    trx->id = id;
+    trx->conn = UINT64_MAX;
+    trx->state = LS_TRX_EXECUTING;
+    trx->aborted = false;
+    trx->streaming = false;
+    trx->stranded = false;
+    trx->append_rc = LS_OK;
+    forget_writeset(trx);
+}
+
+bool ls_trx_is_streaming(struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    bool streaming = trx->streaming;
+    ls_mutex_unlock(&trx->lock);
+    return streaming;
+}
+
+void ls_trx_next_fragment(struct ls_trx *trx)
+{
+    LS_ASSERT(trx->fragment);
+    ls_trx_move(trx, trx->aborted ? LS_TRX_ABORTED : LS_TRX_EXECUTING);
+    ls_ws_builder_reset(trx->builder);
+    forget_writeset(trx);
 }
 
 struct ls_trx *ls_trx_create(struct ls_trx_table *t, uint64_t id)

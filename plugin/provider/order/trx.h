@@ -23,6 +23,12 @@
  *       v             +---> FAILED
  *   COMMITTED
  *
+ * A streaming transaction takes this path once for each fragment, and release leads from COMMITTED
+ * back to EXECUTING (ABORTED if it was BF-aborted meanwhile). Only its last fragment is replayed.
+ * An earlier one that fails, or is BF-aborted before the commit order, goes from SENT or CERTIFIED
+ * to DROPPED, and the transaction is rolled back. The last fragment stays SENT when the primary
+ * component is lost (streams.h).
+ *
  * SUBMITTING to SENT happens on the engine's thread, SENT to the verdict or LOST on the delivery
  * thread, aborts on whatever thread needs the locks, all else on the client's thread: each move
  * under the transaction's own lock. */
@@ -51,6 +57,7 @@ enum ls_trx_state {
     LS_TRX_REPLAYING,
     LS_TRX_COMMITTING,
     LS_TRX_COMMITTED,
+    LS_TRX_DROPPED, /* an ordered fragment that the server does not store */
     LS_TRX_STATE_COUNT,
 };
 
@@ -77,10 +84,13 @@ struct ls_trx {
     uint64_t id;  /* the server's, or the connection of a TOI */
     uint64_t conn;
     enum ls_trx_state state;
-    bool aborted;         /* by an ordered write-set, see abort in the drawing */
-    bool sent;            /* it has left the send queue */
-    bool retired;         /* its seqno passed both orders */
-    bool awaited;         /* the next one slept until it had left the commit order */
+    bool aborted;   /* by an ordered write-set, see abort in the drawing */
+    bool sent;      /* it has left the send queue */
+    bool retired;   /* its seqno passed both orders */
+    bool awaited;   /* the next one slept until it had left the commit order */
+    bool fragment;  /* the write-set in flight is a fragment, and more will follow */
+    bool streaming; /* a fragment was sent, and no rollback fragment: other nodes hold locks */
+    bool stranded;  /* counted by ls_streams_strand() */
     enum ls_rc append_rc; /* first failure of append_key or append_data: certify must fail */
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;
@@ -93,6 +103,7 @@ struct ls_trx {
     void *yielded;  /* its connection, if that was closed for its LOCK TABLES (client/locked.h) */
     void *provider; /* for the engine's callbacks */
     struct ls_trx *hash_next;
+    struct ls_trx *undecided_next; /* owned by streams.c */
     /* owned by pending.c */
     struct ls_trx *pending_prev, *pending_next;
     bool is_pending;
@@ -123,6 +134,11 @@ enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno);
 /* The verdict, with the lock held. Wakes the client. */
 void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends_on,
                    uint64_t index);
+
+/* Takes the lock. */
+bool ls_trx_is_streaming(struct ls_trx *trx);
+/* After a fragment is stored: empties the context for the next one. The lock is held. */
+void ls_trx_next_fragment(struct ls_trx *trx);
 
 #define LS_TRX_SHARDS 64
 #define LS_TRX_BUCKETS 64 /* per shard */

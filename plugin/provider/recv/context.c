@@ -26,12 +26,14 @@ void ls_recv_context_reset(struct ls_recv_context *c, int64_t position)
     c->no_state = false;
     c->parted_at = 0;
     c->rejoin = false;
+    c->return_skipped = false;
+    c->origins = (struct ls_origins){.above = position};
     c->skip_upto = position;
 }
 
 void ls_recv_context_destroy(struct ls_recv_context *c)
 {
     ls_ready_destroy(&c->ready);
-    free(c->last_skipped_view);
+    free(c->last_view);
     free(c);
 }

@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_RECV_CONTEXT_H
 #define LS_PROVIDER_RECV_CONTEXT_H
 
+#include "gcomm/core/config.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "wsrep/base/uuid.h"
 
@@ -9,10 +10,22 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct ls_config;
+struct ls_id_set {
+    uint32_t count;
+    struct ls_uuid ids[2 * LS_MAX_MEMBERS]; /* of two successive views */
+};
+
+/* See stream_views.h. The delivery thread writes it until `complete`, which `lock` guards. */
+struct ls_origins {
+    int64_t above; /* the position at which the connection began */
+    struct ls_id_set set;
+    bool complete;
+};
 
 struct ls_recv_context {
     struct ls_ready ready;
+    struct ls_origins origins;
+    _Atomic bool view_owed; /* the server must see a view of its position before anything else */
     /* What last_committed_id answers inside the callback of an old view; -2: the apply order. */
     _Atomic int64_t shown_position;
 
@@ -26,12 +39,13 @@ struct ls_recv_context {
     /* Written by the applier that holds the barrier item. */
     bool announced; /* connected_cb was called since connect */
     struct ls_uuid announced_group;
-    bool bootstraps;      /* this connection bootstrapped the cluster */
-    int64_t skip_upto;    /* the database has everything up to it */
-    bool rejoin;          /* the cluster must be told again that this node has its state */
-    atomic_bool no_state; /* the SST or the start was cancelled: nothing more is applied */
-    int64_t parted_at;    /* seqno of the view that this node left with; 0: none */
-    struct ls_config *last_skipped_view;
+    bool bootstraps;             /* the next view is the first since the server has bootstrapped */
+    int64_t skip_upto;           /* the database has everything up to it */
+    bool rejoin;                 /* the cluster must be told again that this node has its state */
+    atomic_bool no_state;        /* the SST or the start was cancelled: nothing more is applied */
+    int64_t parted_at;           /* seqno of the view that this node left with; 0: none */
+    struct ls_config *last_view; /* the one in force at the position; NULL: not known */
+    bool return_skipped;         /* the view that readmitted this node came with an SST */
     bool shown_out; /* the server has seen a non-primary view, and since then only old ones */
 };
 

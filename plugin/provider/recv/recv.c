@@ -38,6 +38,11 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     }
 }
 
+static bool needs_view(const struct ls_provider *p)
+{
+    return !atomic_load(&p->state.storage_up) || atomic_load(&p->recv->view_owed);
+}
+
 /* The first view starts the server's engines, and with them the other appliers, while the callback
  * still runs: they must find neither the server asleep nor wake it a second time. */
 static void wake_server_once(struct ls_provider *p, void *recv_ctx)
@@ -46,7 +51,7 @@ static void wake_server_once(struct ls_provider *p, void *recv_ctx)
     while (p->recv->waking) {
         ls_cond_wait(&p->changed, &p->lock);
     }
-    bool up = atomic_load(&p->state.storage_up) || p->recv->no_state;
+    bool up = !needs_view(p) || p->recv->no_state;
     p->recv->waking = !up;
     ls_mutex_unlock(&p->lock);
     if (up) {
@@ -70,7 +75,7 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         }
         ls_queue_unblock(&p->queue);
     } else if (!over && item->seqno > p->recv->skip_upto) {
-        if (!atomic_load(&p->state.storage_up)) {
+        if (needs_view(p)) {
             wake_server_once(p, recv_ctx);
         }
         if (!p->recv->no_state) {

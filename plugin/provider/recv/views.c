@@ -12,6 +12,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
+#include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
 
@@ -25,6 +26,7 @@
 #include <stdlib.h>
 
 #define FINAL_DRAIN_US 10000000
+#define STRANDED_US 10000000
 #define TELL_RETRY_US 5000
 
 static int lowest_protocol(const struct ls_config *c, int own)
@@ -95,14 +97,17 @@ static void give_up_start(struct ls_provider *p, const char *what)
 
 /* The first primary view returns when the server has started, and fails if that does not. Only
  * then can the database move on, and grastate.dat loses its seqno: a crashed node that starts from
- * there would apply write-sets twice. */
-static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
-                      wsrep_view_status_t status, int64_t seqno, bool mine)
+ * there would apply write-sets twice. Frees v. */
+static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
 {
-    wsrep_view_info_t *v = make_view(p, c, status, seqno, mine);
+    bool primary = v->status == WSREP_VIEW_PRIMARY;
     bool starting = !atomic_load(&p->state.storage_up);
 
-    if (status != WSREP_VIEW_PRIMARY) {
+    if (primary && p->recv->no_state) { /* the view before has failed */
+        free(v);
+        return;
+    }
+    if (!primary) {
         ls_ready_give_back(&p->recv->ready);
     }
     bool taken = p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) == WSREP_CB_SUCCESS;
@@ -114,24 +119,32 @@ static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_con
     if (!taken) {
         ls_fatal_refused(p, "a view of the cluster"); /* clients may wait for what is queued */
     }
-    if (status != WSREP_VIEW_PRIMARY) {
+    if (!primary) {
         p->recv->shown_out = true;
         return;
     }
-    if (starting) {
+    if (starting || p->recv->bootstraps) {
         save_seqno(p, LS_SEQNO_UNDEFINED);
     }
+    p->recv->bootstraps = false;
+    atomic_store(&p->recv->view_owed, false);
     ls_node_storage_up(p);
 }
 
-/* A view that the database has: it must not set the server's position back, so last_committed_id
- * answers `committed` meanwhile, which is the view's own seqno (contract 2.8) but for a server that
- * is to put that in. */
-static void show_known_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
-                            int64_t seqno, int64_t committed, bool mine)
+static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
+                      wsrep_view_status_t status, int64_t seqno, bool mine)
 {
-    atomic_store(&p->recv->shown_position, committed);
-    show_view(p, recv_ctx, c, WSREP_VIEW_PRIMARY, seqno, mine);
+    show(p, recv_ctx, make_view(p, c, status, seqno, mine));
+}
+
+/* A view with the seqno that the database is at. It must not move the server's position, so
+ * last_committed_id answers the view's own seqno meanwhile (contract 2.8). But a server that
+ * bootstraps takes the position out of its storage engine with its first view, and puts the view's
+ * back only if that is ahead of last_committed_id; without it a crash would leave no position. */
+static void show_known_view(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
+{
+    atomic_store(&p->recv->shown_position, v->state_id.seqno - p->recv->bootstraps);
+    show(p, recv_ctx, v);
     atomic_store(&p->recv->shown_position, -2);
 }
 
@@ -221,10 +234,11 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
             (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
 }
 
-static void forget_skipped(struct ls_provider *p)
+/* Takes c, which may be NULL. */
+static void keep_view(struct ls_provider *p, struct ls_config *c)
 {
-    free(p->recv->last_skipped_view);
-    p->recv->last_skipped_view = NULL;
+    free(p->recv->last_view);
+    p->recv->last_view = c;
 }
 
 /* The engine takes entries a moment after it has put CONNECTED or the view into the stream; when
@@ -274,6 +288,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     }
     int64_t position =
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
+    bool reconnects = !p->recv->announced && atomic_load(&p->state.storage_up);
     announce(p, join);
     if (p->recv->no_state) {
         return;
@@ -312,45 +327,71 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         ls_node_storage_up(p);
         ls_node_settle_ddl(p);
     }
-    forget_skipped(p);
+    if (!known) {
+        keep_view(p, NULL);
+    }
+    /* A server drops its open streams when it disconnects, and recovers them with the next view. */
+    if (reconnects && known && join->config.format >= LS_FORMAT_STREAMING) {
+        atomic_store(&p->recv->view_owed, true);
+    }
     p->data.provisioned = false;
     p->data.lost_epoch = ls_uuid_zero;
     tell_group(p);
 }
 
-/* In the database already. The last one may be needed to wake the server with. A node that was
- * thrown out and came back while it waited for the state sees that it was out only now, with a
- * state that has the view of its return: without that one the server would take itself to be
- * outside for good. */
-static void skip_view(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+/* The database has this view already. A node that was removed and readmitted while it waited for
+ * its SST learns only now that it was out, with data that have the view of its return. Unless the
+ * server is shown a view for that, it takes itself to be outside for good. */
+static void skip_view(struct ls_provider *p, struct ls_item *item)
 {
     if (p->recv->shown_out && item->mine) {
-        show_known_view(p, recv_ctx, item->config, item->seqno, item->seqno, true);
+        p->recv->return_skipped = true;
+        atomic_store(&p->recv->view_owed, true);
     }
-    forget_skipped(p);
-    p->recv->last_skipped_view = item->config;
+    keep_view(p, item->config);
     item->config = NULL;
 }
 
 void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 {
-    struct ls_config *c = p->recv->last_skipped_view;
+    const struct ls_config *last = p->recv->last_view;
+    int64_t position = ls_monitor_position(&p->apply_order);
+    struct ls_config *c = malloc(sizeof(*c));
 
-    p->recv->last_skipped_view = NULL;
-    if (c == NULL) {
-        c = malloc(sizeof(*c));
-        LS_ASSERT(c != NULL);
-        ls_mutex_lock(&p->lock);
-        *c = p->cluster.config;
-        ls_mutex_unlock(&p->lock);
-        c->view = c->view > 1 ? c->view - 1 : 1;
+    LS_ASSERT(c != NULL);
+    ls_mutex_lock(&p->lock);
+    *c = last != NULL ? *last : p->cluster.config;
+    bool streams = p->cluster.config.format >= LS_FORMAT_STREAMING;
+    ls_mutex_unlock(&p->lock);
+    if (last == NULL && c->view > 1) {
+        c->view--;
     }
-    /* A server that bootstraps takes the position out of its storage engine with this view, and
-     * puts the view's own in if that one is ahead of last_committed_id: it is where the database
-     * stands. What follows is applied now, and who died in it would come back without one. */
-    show_known_view(p, recv_ctx, c, p->recv->skip_upto, p->recv->skip_upto - p->recv->bootstraps,
-                    false);
+    if (streams && last == NULL && !ls_stream_views_await_origins(p)) {
+        p->recv->no_state = true;
+    } else if (streams) {
+        show_known_view(p, recv_ctx,
+                        ls_stream_views_pad(make_view(p, c, WSREP_VIEW_PRIMARY, position, false),
+                                            last == NULL ? &p->recv->origins.set : NULL));
+    }
+    if (!streams || p->recv->return_skipped) {
+        show_known_view(p, recv_ctx,
+                        make_view(p, c, WSREP_VIEW_PRIMARY, position, p->recv->return_skipped));
+    }
+    p->recv->return_skipped = false;
     free(c);
+}
+
+/* Has the server roll back the streaming transactions of the nodes that this view readmits. */
+static void end_streams(struct ls_provider *p, void *recv_ctx, const struct ls_item *item)
+{
+    wsrep_view_info_t *v = make_view(p, item->config, WSREP_VIEW_PRIMARY, item->seqno - 1, false);
+
+    ls_streams_await_stranded(&p->streams, ls_clock_us() + STRANDED_US);
+    if (ls_stream_views_hide_readmitted(v, item->config, item->index, p->recv->last_view)) {
+        show_known_view(p, recv_ctx, v);
+    } else {
+        free(v);
+    }
 }
 
 static bool leaving(struct ls_provider *p)
@@ -382,6 +423,10 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
         return;
     }
     if (!atomic_load(&p->state.inconsistent)) {
+        if (item->config->format >= LS_FORMAT_STREAMING) {
+            end_streams(p, recv_ctx, item);
+        }
+        p->recv->return_skipped = false;
         /* last_committed_id answers one below the view's seqno inside (trap 17). */
         show_view(p, recv_ctx, item->config, WSREP_VIEW_PRIMARY, item->seqno, item->mine);
         if (p->recv->no_state) {
@@ -394,6 +439,8 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
             save_seqno(p, LS_SEQNO_UNDEFINED); /* as when the server was woken without a view */
         }
     }
+    keep_view(p, item->config);
+    item->config = NULL;
     ls_monitor_pass(&p->commit_order, item->seqno);
     ls_monitor_pass(&p->apply_order, item->seqno);
     ls_progress_applied(p);
@@ -402,7 +449,7 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     if (item->seqno <= p->recv->skip_upto) {
-        skip_view(p, recv_ctx, item);
+        skip_view(p, item);
     } else {
         take_view(p, recv_ctx, item);
     }
@@ -434,6 +481,9 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
     if (atomic_load(&p->state.inconsistent)) {
         return;
+    }
+    if (p->recv->return_skipped) {
+        ls_views_wake_server(p, recv_ctx);
     }
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
@@ -486,7 +536,6 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     if (!p->recv->no_state) {
         drain_for_final(p, recv_ctx, p->recv->parted_at > 0 ? p->recv->parted_at - 1 : item->seqno);
     }
-    forget_skipped(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Else it ends as by a crash: the database knows where it stands. Or the file has no
          * position on purpose, and is to keep none. */

@@ -7,8 +7,9 @@
 struct ls_provider;
 
 void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-/* Called before the first write-set after a restart: the server starts its storage engines only
- * when it is shown a primary view. */
+/* Shows the server a view of its position, before the first write-set of a connection. Only a
+ * primary view makes it start its storage engines and recover its open streams. Sets no_state if
+ * the node leaves first. */
 void ls_views_wake_server(struct ls_provider *p, void *recv_ctx);
 void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);

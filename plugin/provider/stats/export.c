@@ -330,8 +330,32 @@ out:
     free(config);
 }
 
+static void add_format(struct ls_provider *p, struct text *t)
+{
+    struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
+    struct ls_engine *e = stats != NULL ? ls_node_use_engine(p) : NULL;
+
+    if (e != NULL) {
+        ls_engine_get_stats(e, stats);
+        ls_node_drop_engine(p);
+    }
+    ls_mutex_lock(&p->lock);
+    unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+    begin(t, "format");
+    more(t, "%u", format);
+    begin(t, "format_supported");
+    more(t, "%u", LS_RECORD_FORMAT);
+    begin(t, "format_enables");
+    more(t, "%s", format > 0 && format < LS_FORMAT_STREAMING ? "streaming replication" : "");
+    begin(t, "format_obstacle");
+    more(t, "%s", e != NULL ? stats->format_obstacle : "");
+    free(stats);
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
+    add_format(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");

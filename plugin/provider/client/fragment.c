@@ -1,0 +1,140 @@
+/* Gates fragments by the cluster format, settles their seqnos, and sends rollback fragments. */
+#include "plugin/provider/client/fragment.h"
+
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#define FRAGMENT_LOG_US 60000000
+
+/* The server turns every other answer to a fragment into a deadlock error, which clients would
+ * retry for ever. */
+wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags)
+{
+    ls_mutex_lock(&p->lock);
+    unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+    bool xa = (flags & LS_WS_TRX_PREPARE) != 0;
+
+    if (format >= LS_FORMAT_STREAMING && !xa) {
+        return WSREP_OK;
+    }
+    int64_t now_us = ls_clock_us();
+    int64_t due_us = atomic_load(&p->client->fragment_log_us);
+    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
+                                                           now_us + FRAGMENT_LOG_US)) {
+        ls_error_log(
+            "Transaction rolled back with error 1105 (Maximum writeset size exceeded): %s",
+            xa ? "XA transactions are not supported."
+               : "streaming replication needs cluster format 3. Upgrade all nodes and "
+                 "raise the format (cluster.raise_format), or set wsrep_trx_fragment_size=0 and "
+                 "wsrep_load_data_splitting=OFF.");
+    }
+    return WSREP_SIZE_EXCEEDED;
+}
+
+void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (!trx->retired) {
+        trx->retired = true;
+        ls_monitor_pass(&p->commit_order, trx->seqno);
+        ls_monitor_pass(&p->apply_order, trx->seqno);
+        ls_progress_applied(p);
+    }
+}
+
+bool ls_fragment_release(struct ls_provider *p, struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    int64_t seqno = trx->seqno;
+    bool stored = trx->state == LS_TRX_COMMITTED;
+    bool goes_on = stored && trx->streaming;
+    if (stored) {
+        ls_trx_next_fragment(trx);
+    }
+    ls_mutex_unlock(&trx->lock);
+    if (stored) {
+        ls_monitor_pass(&p->apply_order, seqno);
+        ls_progress_applied(p);
+    } else if (seqno != LS_SEQNO_UNDEFINED) {
+        ls_fragment_pass(p, trx);
+    }
+    return goes_on;
+}
+
+/* Never waits, and is not held up by flow control. Without a primary component nothing is sent: the
+ * view that readmits this node ends the stream. */
+static wsrep_status_t send_rollback(struct ls_provider *p, uint64_t trx_id)
+{
+    const struct ls_ws_header header = {.flags = LS_WS_ROLLBACK | LS_WS_PA_UNSAFE,
+                                        .last_seen = LS_WS_NOTHING_SEEN,
+                                        .trx_id = trx_id,
+                                        .conn_id = WSREP_UNDEFINED_CONN_ID,
+                                        .pa_range = LS_WS_PA_RANGE_MAX};
+    struct ls_ws_builder *empty = ls_ws_builder_create();
+    struct ls_piece pieces[LS_WS_PIECES];
+    uint8_t bytes[128]; /* a header and one key */
+    struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+    enum ls_rc rc = LS_E_NOT_PRIMARY;
+
+    if (empty == NULL) {
+        return WSREP_TRX_FAIL;
+    }
+    size_t count = ls_ws_encode(empty, &header, pieces);
+    for (size_t i = 0; i < count; i++) {
+        ls_put_bytes(&w, pieces[i].data, pieces[i].len);
+    }
+    LS_ASSERT(!w.failed);
+    ls_streams_rollback_sent(&p->streams, trx_id);
+    struct ls_engine *e = ls_node_use_engine(p);
+    if (e != NULL) {
+        rc = ls_engine_submit_control(e, LS_ENTRY_WRITESET, bytes, (size_t)(w.pos - bytes));
+        ls_node_drop_engine(p);
+    }
+    if (rc != LS_OK) {
+        ls_streams_rollback_settled(&p->streams, trx_id);
+    }
+    ls_ws_builder_destroy(empty);
+    return rc == LS_OK || rc == LS_E_NOT_PRIMARY ? WSREP_OK : WSREP_TRX_FAIL;
+}
+
+/* Returns whether the stream was still open. */
+static bool close_stream(struct ls_provider *p, struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    bool open = trx->streaming;
+    trx->streaming = false;
+    ls_mutex_unlock(&trx->lock);
+    if (open) {
+        atomic_fetch_sub(&p->streams.open, 1);
+        ls_streams_unstrand(&p->streams, trx);
+    }
+    return open;
+}
+
+static void note_rollback(struct ls_trx *trx, void *provider)
+{
+    close_stream(provider, trx);
+}
+
+wsrep_status_t ls_fragment_rollback(wsrep_t *self, wsrep_trx_id_t trx_id, const wsrep_buf_t *data)
+{
+    struct ls_provider *p = ls_node_of(self);
+
+    ls_trx_with(&p->client->trxs, trx_id, note_rollback, p);
+    return send_rollback(p, trx_id);
+}
+
+/* The server sends no rollback fragment for a transaction that DDL has aborted, assuming that the
+ * DDL aborts it on every node. That fails for a table that it has only read, and for a fragment
+ * that was in flight. A rollback fragment too many does no harm. */
+void ls_fragment_end(struct ls_provider *p, struct ls_trx *trx, bool committed)
+{
+    if (close_stream(p, trx) && !committed) {
+        send_rollback(p, trx->id);
+    }
+}

@@ -1,0 +1,26 @@
+/* Streaming replication on the origin (contract 3.9): what a fragment needs beyond the path of a
+ * whole transaction in commit.c. */
+#ifndef LS_PROVIDER_CLIENT_FRAGMENT_H
+#define LS_PROVIDER_CLIENT_FRAGMENT_H
+
+#include "plugin/provider/order/trx.h"
+#include "wsrep/api/wsrep_api.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* Whether the cluster takes this fragment: WSREP_OK, or what certify must return. */
+wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags);
+/* Passes the seqno of a DROPPED fragment, which the server never takes through the commit order. */
+void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx);
+/* The part of release that settles a fragment's seqno. True: the transaction goes on, and keeps
+ * its context. */
+bool ls_fragment_release(struct ls_provider *p, struct ls_trx *trx);
+/* The wsrep call. Appliers make it too, with mutexes of the server held. */
+wsrep_status_t ls_fragment_rollback(wsrep_t *self, wsrep_trx_id_t trx_id, const wsrep_buf_t *data);
+/* Before the context of a transaction is removed. */
+void ls_fragment_end(struct ls_provider *p, struct ls_trx *trx, bool committed);
+
+#endif

@@ -1,0 +1,142 @@
+/* The lists and waits of streams.h, under one lock. */
+#include "plugin/provider/order/streams.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+
+void ls_streams_init(struct ls_streams *s)
+{
+    *s = (struct ls_streams){0};
+    ls_mutex_init(&s->lock);
+    ls_cond_init(&s->changed);
+}
+
+void ls_streams_destroy(struct ls_streams *s)
+{
+    free(s->rollbacks);
+    ls_cond_destroy(&s->changed);
+    ls_mutex_destroy(&s->lock);
+}
+
+static void unlock_and_wake(struct ls_streams *s)
+{
+    ls_cond_broadcast(&s->changed);
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_streams_rollback_sent(struct ls_streams *s, uint64_t trx_id)
+{
+    ls_mutex_lock(&s->lock);
+    if (s->rollback_count == s->rollback_capacity) {
+        s->rollback_capacity = 2 * s->rollback_capacity + 16;
+        s->rollbacks = realloc(s->rollbacks, s->rollback_capacity * sizeof(*s->rollbacks));
+        LS_ASSERT(s->rollbacks != NULL);
+    }
+    s->rollbacks[s->rollback_count++] = trx_id;
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_streams_rollback_settled(struct ls_streams *s, uint64_t trx_id)
+{
+    ls_mutex_lock(&s->lock);
+    for (size_t i = 0; i < s->rollback_count; i++) {
+        if (s->rollbacks[i] == trx_id) {
+            s->rollbacks[i] = s->rollbacks[--s->rollback_count];
+            break;
+        }
+    }
+    unlock_and_wake(s);
+}
+
+void ls_streams_forget_rollbacks(struct ls_streams *s)
+{
+    ls_mutex_lock(&s->lock);
+    s->rollback_count = 0;
+    unlock_and_wake(s);
+}
+
+static bool is_aborted(struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    bool aborted = trx->aborted;
+    ls_mutex_unlock(&trx->lock);
+    return aborted;
+}
+
+bool ls_streams_await_rollbacks(struct ls_streams *s, struct ls_trx *trx)
+{
+    if (s->rollback_count == 0) {
+        return true;
+    }
+    ls_mutex_lock(&s->lock);
+    while (s->rollback_count > 0 && !is_aborted(trx)) {
+        ls_cond_wait(&s->changed, &s->lock);
+    }
+    bool clear = s->rollback_count == 0;
+    ls_mutex_unlock(&s->lock);
+    return clear;
+}
+
+void ls_streams_kick(struct ls_streams *s)
+{
+    ls_mutex_lock(&s->lock);
+    unlock_and_wake(s);
+}
+
+void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx)
+{
+    ls_mutex_lock(&s->lock);
+    trx->undecided_next = s->undecided;
+    s->undecided = trx;
+    ls_mutex_unlock(&s->lock);
+}
+
+static struct ls_trx *take_undecided(struct ls_streams *s, const uint64_t *trx_id)
+{
+    ls_mutex_lock(&s->lock);
+    struct ls_trx **at = &s->undecided;
+    while (*at != NULL && trx_id != NULL && (*at)->id != *trx_id) {
+        at = &(*at)->undecided_next;
+    }
+    struct ls_trx *trx = *at;
+    if (trx != NULL) {
+        *at = trx->undecided_next;
+    }
+    ls_mutex_unlock(&s->lock);
+    return trx;
+}
+
+struct ls_trx *ls_streams_take_undecided(struct ls_streams *s, uint64_t trx_id)
+{
+    return take_undecided(s, &trx_id);
+}
+
+struct ls_trx *ls_streams_take_any_undecided(struct ls_streams *s)
+{
+    return take_undecided(s, NULL);
+}
+
+void ls_streams_strand(struct ls_streams *s, struct ls_trx *trx)
+{
+    ls_mutex_lock(&s->lock);
+    s->stranded += !trx->stranded;
+    trx->stranded = true;
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_streams_unstrand(struct ls_streams *s, struct ls_trx *trx)
+{
+    ls_mutex_lock(&s->lock);
+    s->stranded -= trx->stranded;
+    trx->stranded = false;
+    unlock_and_wake(s);
+}
+
+void ls_streams_await_stranded(struct ls_streams *s, int64_t deadline_us)
+{
+    ls_mutex_lock(&s->lock);
+    while (s->stranded > 0 && ls_cond_wait_until(&s->changed, &s->lock, deadline_us)) {
+    }
+    ls_mutex_unlock(&s->lock);
+}

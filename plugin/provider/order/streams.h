@@ -1,0 +1,58 @@
+/* What this node still owes, or does not know, about its own streaming transactions.
+ *
+ * Rollback fragments in flight. The local rollback frees the rows at once, the other nodes only
+ * when they apply the fragment. A local write to those rows is exempt from the conflict, and if it
+ * were ordered first it would block their appliers. So new write-sets wait for these fragments.
+ *
+ * Undecided commits. If the primary component is lost after a commit fragment was sent, the
+ * transaction must keep its rows: were it rolled back and the fragment ordered all the same, this
+ * node would commit only the last fragment's rows. It waits until its entry is delivered, or until
+ * a view ends its node's streams.
+ *
+ * Stranded transactions have lost a fragment with the primary component, and are about to roll
+ * back. The server's view callback can miss that moment and wait for ever, so the view waits first.
+ *
+ * The lock is taken outside trx->lock. */
+#ifndef LS_PROVIDER_ORDER_STREAMS_H
+#define LS_PROVIDER_ORDER_STREAMS_H
+
+#include "plugin/provider/order/trx.h"
+
+#include <stdatomic.h>
+
+struct ls_streams {
+    ls_mutex lock;
+    ls_cond changed;
+    uint64_t *rollbacks; /* transaction ids */
+    _Atomic size_t rollback_count;
+    size_t rollback_capacity;
+    struct ls_trx *undecided;
+    uint32_t stranded;
+    _Atomic uint32_t open; /* transactions whose `streaming` is set */
+};
+
+void ls_streams_init(struct ls_streams *s);
+void ls_streams_destroy(struct ls_streams *s);
+
+void ls_streams_rollback_sent(struct ls_streams *s, uint64_t trx_id);
+/* It was delivered, or could not be sent. */
+void ls_streams_rollback_settled(struct ls_streams *s, uint64_t trx_id);
+/* The primary component is lost. The view that readmits this node ends all its streams. */
+void ls_streams_forget_rollbacks(struct ls_streams *s);
+/* Waits until no rollback fragment is in flight. False: trx was BF-aborted first. */
+bool ls_streams_await_rollbacks(struct ls_streams *s, struct ls_trx *trx);
+/* After a BF abort of a transaction that may be waiting there. */
+void ls_streams_kick(struct ls_streams *s);
+
+void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx);
+/* Removes and returns the one with this id, or any one; NULL: there is none. */
+struct ls_trx *ls_streams_take_undecided(struct ls_streams *s, uint64_t trx_id);
+struct ls_trx *ls_streams_take_any_undecided(struct ls_streams *s);
+
+/* Before the client of trx is woken to roll back. */
+void ls_streams_strand(struct ls_streams *s, struct ls_trx *trx);
+/* It has begun to. Harmless for any other transaction. */
+void ls_streams_unstrand(struct ls_streams *s, struct ls_trx *trx);
+void ls_streams_await_stranded(struct ls_streams *s, int64_t deadline_us);
+
+#endif
