@@ -1,0 +1,77 @@
+# shellcheck shell=bash
+# A cluster of the last release is upgraded node by node under load. It keeps its format and the way back until an
+# operator raises the format, which is refused while a member is too old. After that the old release stays out.
+# shellcheck source=test/cluster/streams.sh
+. "$(dirname "$0")/streams.sh"
+test_begin
+must "$LS_ROOT/scripts/build-release" 4fc6e78
+must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"
+old=--wsrep-provider=$LS_WORK/old.so
+must with_plugin
+must cluster_prepare 3
+must node_start 1 "$old" --wsrep-new-cluster
+for i in 2 3; do node_launch "$i" "$old"; done
+for i in 2 3; do must node_wait "$i"; done
+must streams_table
+must keys_table 1 t.k
+
+raise() { sql "$1" "SET GLOBAL wsrep_provider_options='cluster.raise_format=$2'" 2>/dev/null; }
+has_format() { [ "$(status "$1" lockstep_format)" = "$2" ]; }
+
+# swap HOW NODE WRITER [ARG]: the node stops or crashes and starts again, while another one takes writes.
+round=0
+swap() {
+    local how=$1 node=$2 writer=$3 load=l$((round += 1))
+    shift 3
+    load_start "$load" "$writer" t.k
+    must load_grows "$load"
+    log_mark "$node"
+    must "node_$how" "$node"
+    must node_start "$node" "$@"
+    must load_grows "$load"
+    load_stop "$load"
+    expect "node$node is back by IST" came_back_by_ist "$node"
+    expect "and has every acknowledged row" nothing_lost "$load" "$node" t.k
+}
+
+swap stop 1 2
+swap kill 2 1
+expect "the cluster keeps its format" has_format 1 2
+expect_same "the status names the obstacle" "node node3 supports only format 2" "$(status 1 lockstep_format_obstacle)"
+expect_same "and what raising would enable" "streaming replication" "$(status 1 lockstep_format_enables)"
+expect "raising is refused" eval '! raise 2 3'
+expect "with the node's name" log_says 2 "Not raising the cluster format to 3: node node3 supports only format 2"
+expect "a fragment gets an error that clients do not retry" refused 1105 1 \
+    "SET wsrep_trx_fragment_size=1; INSERT INTO t.s (trx, n) VALUES ('early', 1)"
+expect "and the log says what to do" log_says 1 "streaming replication needs cluster format 3"
+swap stop 3 1
+
+# All are new. Neither an outage nor a bootstrap takes the way back.
+for i in 3 2 1; do must node_stop "$i"; done
+must cluster_launch
+expect "a bootstrap keeps the format" has_format 1 2
+swap kill 3 1 "$old"
+swap stop 3 2
+
+leader=$(status 1 lockstep_leader | tr -dc 0-9)
+view=$(status 1 wsrep_cluster_conf_id)
+expect "a follower can raise it" raise $((leader % 3 + 1)) 3
+for i in 1 2 3; do expect "node$i has format 3" wait_until 10 has_format "$i" 3; done
+expect_same "without a view" "$view" "$(status 1 wsrep_cluster_conf_id)"
+expect "it cannot be lowered" eval '! raise 1 2'
+must stream_open late 2
+expect "streaming works" answers late COMMIT
+expect "on all nodes" has_rows late 3 "1 2 3"
+
+must node_stop 3
+log_mark 1 2 3
+node_launch 3 "$old"
+expect "the old release does not start on the new files" ends_within 30 3
+expect "and says why" log_adds 3 "written by a newer version"
+must node_start 3
+expect "it has left them whole" came_back_by_ist 3
+must node_wipe 3
+node_launch 3 "$old"
+expect "an empty node of the old release is refused" wait_until 30 log_says 3 "no common protocol version"
+node_kill 3
+expect "the same rows everywhere" tables_equal "1 2" t.k t.s
