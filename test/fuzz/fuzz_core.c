@@ -162,6 +162,7 @@ static void one_event(struct core_node *n)
         ev.u.peer.peer = draw_id(n);
         ev.u.peer.incarnation = 1 + ls_get_u8(&n->in) % 2;
         ev.u.peer.unreachable = what & 64;
+        ev.u.peer.format = what & 32 ? LS_RECORD_FORMAT_LOWEST : LS_RECORD_FORMAT;
         break;
     case 3:
         ev.type = LS_EV_SUBMIT;
@@ -186,6 +187,10 @@ static void one_event(struct core_node *n)
     case 6:
         ev.type = what & 64 ? LS_EV_LEAVE : LS_EV_WEIGHT;
         ev.u.weight = what >> 7;
+        if (what & 32) {
+            ev.type = LS_EV_RAISE_FORMAT;
+            ev.u.format = LS_RECORD_FORMAT;
+        }
         break;
     case 7:
         ls_disk_purge(&n->disk, ls_core_needed_index(n->core, what & 1 ? n->committed : 0));
@@ -229,6 +234,7 @@ static void begin(struct core_node *n)
         ev.type = LS_EV_JOIN;
     } else {
         ev.u.bootstrap.group.b[0] = 9;
+        ev.u.bootstrap.format = mode & 8 ? LS_RECORD_FORMAT_LOWEST : 0;
     }
     step(n, &ev);
 }

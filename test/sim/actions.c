@@ -1,6 +1,7 @@
 /* Performing the core's actions, in their order (the duties at the top of core.h). */
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
+#include "test/sim/releases.h"
 #include "test/sim/server.h"
 #include "wsrep/base/assert.h"
 
@@ -38,6 +39,7 @@ static void do_append(struct ls_node *n, const struct ls_entry *e)
 
     if (e->type == LS_ENTRY_CONFIG) {
         ls_oracle_proposed(n->world, n, e);
+        ls_releases_check(n->world, e);
     }
     if (e->index != last.index + 1) {
         if (n->world->plant == LS_PLANT_FORGET_TRUNCATE && e->index <= last.index) {
@@ -295,6 +297,8 @@ static void perform(struct ls_node *n, const struct ls_action *a)
     case LS_ACT_NONPRIMARY:
         ls_host_settle_all(n, LS_FATE_UNKNOWN);
         ls_server_nonprimary(n);
+        n->primary = false;
+        n->world->oracle.out_at[n->slot] = n->srv.commit;
         break;
     case LS_ACT_READ_READY:
     case LS_ACT_READ_FAILED:
@@ -314,6 +318,8 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         do_role(n, a);
         break;
     case LS_ACT_PRIMARY:
+        n->primary = true;
+        break;
     case LS_ACT_LOG:
         break;
     default:
@@ -368,7 +374,8 @@ bool ls_host_perform(struct ls_node *n)
         if (n->crash_after >= 0 && n->crash_after-- == 0) {
             return false;
         }
-        if (n->disk.full && a[i].type == LS_ACT_APPEND) {
+        if (a[i].type == LS_ACT_APPEND &&
+            (n->disk.full || !ls_releases_can_read(n, &a[i].u.append.entry))) {
             n->crash_power = false;
             return false; /* it leaves by itself */
         }

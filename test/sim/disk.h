@@ -21,11 +21,22 @@ struct ls_disk_segment {
     size_t context_size;
 };
 
+#define LS_SIM_OPEN_STREAMS 48
+
+struct ls_open_stream {
+    struct ls_uuid origin;
+    uint64_t trx_id;
+    uint64_t number;    /* the oracle's */
+    uint32_t fragments; /* applied so far */
+};
+
 /* A database as far as the group is concerned: how far, and a hash over all that it applied. */
 struct ls_database {
     int64_t seqno;
     uint64_t hash;
     bool valid; /* false: none, or a state transfer that did not end */
+    uint32_t stream_count;
+    struct ls_open_stream streams[LS_SIM_OPEN_STREAMS];
 };
 
 struct ls_disk {

@@ -2,6 +2,7 @@
 
 #include "test/sim/hands.h"
 #include "test/sim/host.h"
+#include "test/sim/releases.h"
 #include "test/sim/server.h"
 
 #include <stddef.h>
@@ -449,6 +450,8 @@ static const struct kind {
     {RATE(outages), outage, false},
     {RATE(last_copies), last_copy, false},
     {RATE(evictions), ls_hands_evict, false},
+    {RATE(raises), ls_releases_raise, true},
+    {RATE(upgrades), ls_releases_restart, false},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

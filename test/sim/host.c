@@ -1,6 +1,8 @@
 #include "test/sim/host.h"
 
+#include "test/sim/releases.h"
 #include "test/sim/server.h"
+#include "test/sim/streams.h"
 #include "test/sim/text.h"
 #include "test/sim/workload.h"
 #include "wsrep/base/assert.h"
@@ -148,12 +150,16 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
         n->running = false;
         return;
     }
+    ls_releases_choose(n);
+    n->primary = false;
+    w->oracle.out_at[n->slot] = 0;
     ls_server_start(n);
     ls_simnet_process_up(w, n->slot);
     if (bootstrap) {
         ev.type = LS_EV_BOOTSTRAP;
         ev.u.bootstrap.group = w->group;
         ev.u.bootstrap.seqno = 0;
+        ev.u.bootstrap.format = w->profile.raises > 0 ? LS_RECORD_FORMAT_LOWEST : 0;
     } else {
         ev.u.join.need_state = (!n->disk.db.valid || n->disk.half) && !n->arbiter;
         ev.u.join.half = n->disk.db.valid && n->disk.half && !n->arbiter;
@@ -220,6 +226,11 @@ void ls_host_leave(struct ls_node *n)
 
 /* ---- own submissions ---- */
 
+bool ls_host_is_own(const struct ls_node *n, const struct ls_sub_id *sub)
+{
+    return sub->incarnation == n->disk.incarnation && ls_uuid_equal(&sub->origin, &n->disk.id);
+}
+
 struct ls_sim_sub *ls_host_find_sub(struct ls_node *n, uint64_t id)
 {
     for (uint32_t i = 0; i < n->sub_count; i++) {
@@ -246,6 +257,9 @@ void ls_host_settle(struct ls_node *n, struct ls_sim_sub *s, enum ls_fate fate, 
         st->conflicts += fate == LS_FATE_CONFLICT;
         st->rejected += fate == LS_FATE_REJECTED;
         st->unknown += fate == LS_FATE_UNKNOWN;
+        if (fate == LS_FATE_REJECTED || fate == LS_FATE_UNKNOWN) {
+            ls_stream_clients_unordered(n, s, fate);
+        }
     }
     if (s->id == n->srv.state_sub) {
         n->srv.state_sub = 0;
@@ -373,7 +387,7 @@ struct ls_blob *ls_host_staged(struct ls_node *n, const struct ls_sub_id *sub)
             return n->staged[i].blob;
         }
     }
-    if (ls_uuid_equal(&sub->origin, &n->disk.id) && sub->incarnation == n->disk.incarnation) {
+    if (ls_host_is_own(n, sub)) {
         struct ls_sim_sub *own = ls_host_find_sub(n, sub->id);
         return own != NULL ? own->blob : NULL;
     }
@@ -444,6 +458,7 @@ static void take_item(struct ls_node *n, int from, struct ls_net_item *item)
     ev.u.peer.peer = item->peer;
     ev.u.peer.incarnation = item->incarnation;
     ev.u.peer.unreachable = item->kind == LS_ITEM_UNREACHABLE;
+    ev.u.peer.format = ls_releases_agreed(n, from, item->incarnation);
     n->up[from] = item->kind == LS_ITEM_UP;
     n->up_gen[from] = item->gen;
     n->up_id[from] = item->peer;
@@ -557,6 +572,8 @@ void ls_host_turn(struct ls_node *n)
     if (n->running) {
         ls_workload_turn(n);
     }
+    ls_stream_clients_turn(n);
+    ls_releases_turn(n);
     ls_host_step(n, &flush);
     if (n->running && (n->left || n->kill_at <= w->now)) {
         ls_host_stop(n);

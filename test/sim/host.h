@@ -29,6 +29,7 @@ void ls_host_read(struct ls_node *n);
 void ls_host_set_params(struct ls_node *n, const struct ls_core_params *params);
 
 /* Own submissions. */
+bool ls_host_is_own(const struct ls_node *n, const struct ls_sub_id *sub);
 struct ls_sim_sub *ls_host_find_sub(struct ls_node *n, uint64_t id);
 /* Settles one (or, with fate UNKNOWN for all, every one). */
 void ls_host_settle(struct ls_node *n, struct ls_sim_sub *s, enum ls_fate fate, uint64_t index);

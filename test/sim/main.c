@@ -127,11 +127,15 @@ static void print_stats(const struct ls_world *w)
            " order=%" PRIu64 " submitted=%" PRIu64 " acked=%" PRIu64 " conflicts=%" PRIu64
            " rejected=%" PRIu64 " unknown=%" PRIu64 " reads=%" PRIu64 " elections=%" PRIu64
            " crashes=%" PRIu64 " power=%" PRIu64 " pauses=%" PRIu64 " cuts=%" PRIu64
-           " breaks=%" PRIu64 " wipes=%" PRIu64 " leaves=%" PRIu64 " sst=%" PRIu64 "\n",
+           " breaks=%" PRIu64 " wipes=%" PRIu64 " leaves=%" PRIu64 " sst=%" PRIu64,
            w->seed, w->profile.name, w->count, w->params.sync_majority, (double)w->now / 1e6,
            s->steps, s->messages, w->oracle.order_count, s->submitted, s->acked, s->conflicts,
            s->rejected, s->unknown, s->reads, s->elections, s->crashes, s->power_cuts, s->pauses,
            s->cuts, s->breaks, s->wipes, s->leaves, s->transfers);
+    printf(" format=%u streams=%u committed=%" PRIu64 " undecided_ordered=%" PRIu64 " late=%" PRIu64
+           " late_unknown=%" PRIu64 "\n",
+           w->config.format, w->oracle.stream_count, s->streams_committed, s->undecided_ordered,
+           s->late_fragments, s->late_unknown);
 }
 
 static const struct options *running_options;

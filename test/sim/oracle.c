@@ -14,6 +14,7 @@ void ls_oracle_free(struct ls_oracle *o)
 {
     free(o->order);
     free(o->subs);
+    free(o->streams);
     free(o->by_sub);
     free(o->by_payload);
     memset(o, 0, sizeof(*o));

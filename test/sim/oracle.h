@@ -8,6 +8,11 @@
  *         rejected
  * read    a read sees everything acknowledged anywhere before it was asked
  * calm    nobody is deposed whom a majority hears
+ * admit   a node enters, also after a restart or a non-primary spell, only by a view that admits
+ *         it; every view admits or removes a node; a fragment that such a view overtakes fails
+ * stream  a streaming transaction is committed whole or not at all, as its client was told; its id
+ *         is not opened twice; no later write-set of its origin overtakes its rollback
+ * format  the cluster format never falls, and no member lacks it (releases.c)
  * live    after the faults: a component of all, nothing hangs, equal state; bounds on memory
  *
  * The first violation is kept; the run ends there. */
@@ -28,10 +33,12 @@ struct ls_order_record {
     uint64_t payload_hash;
     int64_t seqno;
     uint64_t known_in_term; /* term in which the first node committed it */
+    uint64_t admitted_at;   /* index of the view that had last admitted its origin */
     uint8_t type;
     uint8_t flags;
     uint8_t verdict; /* enum ls_verdict, as first told */
     uint8_t first_slot;
+    bool unknown; /* its origin had declared the outcome unknown */
 };
 
 enum ls_fate {
@@ -45,8 +52,16 @@ enum ls_fate {
 struct ls_submit_record {
     struct ls_sub_id sub;
     uint64_t payload_hash;
-    uint64_t index; /* in the order, 0: not there (yet) */
-    uint8_t fate;   /* enum ls_fate */
+    uint64_t index;  /* in the order, 0: not there (yet) */
+    uint64_t out_at; /* commit index at which its process had last become non-primary */
+    uint8_t fate;    /* enum ls_fate */
+};
+
+struct ls_stream_record {
+    uint64_t ended_tag; /* write-sets with this tag or more were made after its client ended it */
+    uint32_t fragments;
+    uint8_t fate; /* enum ls_fate */
+    bool committed;
 };
 
 struct ls_order_leader {
@@ -76,6 +91,10 @@ struct ls_oracle {
     uint32_t sub_count, sub_capacity;
     uint32_t *by_sub, *by_payload; /* record number + 1, 0: free */
     uint32_t table_size;
+    uint64_t out_at[LS_ORACLE_NODES]; /* see struct ls_submit_record */
+    /* stream */
+    struct ls_stream_record *streams;
+    uint32_t stream_count, stream_capacity;
     /* read */
     uint64_t acked_index;
 };
@@ -131,5 +150,25 @@ void ls_oracle_proposed(struct ls_world *w, const struct ls_node *n, const struc
 void ls_oracle_writers(struct ls_world *w);
 /* Bounds on what the nodes hold; fails the oracle. */
 void ls_oracle_bounds(struct ls_world *w);
+
+/* ---- stream ---- */
+/* Returns the number of the transaction. */
+uint32_t ls_oracle_stream_begun(struct ls_world *w, uint32_t fragments);
+/* What its client was told. */
+void ls_oracle_stream_ended(struct ls_world *w, uint32_t number, enum ls_fate fate);
+/* A node applies its commit fragment, and has the rows of so many fragments. */
+void ls_oracle_stream_committed(const struct ls_node *n, uint64_t number, uint32_t fragments);
+/* A node applies a write-set that has passed certification. */
+void ls_oracle_stream_passed(const struct ls_node *n, const struct ls_entry *e, uint64_t tag);
+bool ls_oracle_streams_settled(const struct ls_node *n, char *why, unsigned long size);
+
+/* ---- admit ---- */
+/* Called by the order, for a configuration and for a submission. */
+void ls_oracle_admissions(struct ls_oracle *o, const struct ls_entry *e,
+                          const struct ls_config *before, const struct ls_config *c);
+void ls_oracle_readmitted(struct ls_oracle *o, const struct ls_entry *e,
+                          const struct ls_submit_record *r);
+/* A node has certified a write-set; before ls_oracle_verdict(). */
+void ls_oracle_fragment(struct ls_world *w, const struct ls_entry *e, bool pass);
 
 #endif

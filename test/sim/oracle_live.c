@@ -56,7 +56,7 @@ static bool node_settled(struct ls_world *w, const struct ls_node *n, char *why,
         NO("node %d has %zu to apply, %u big payloads staged", n->slot, s->queue_len,
            n->staged_count);
     }
-    return true;
+    return ls_oracle_streams_settled(n, why, size);
 }
 
 bool ls_oracle_settled_world(struct ls_world *w, char *why, unsigned long size)

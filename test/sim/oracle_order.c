@@ -29,15 +29,22 @@ static void check_membership(struct ls_oracle *o, int slot, const struct ls_entr
     const struct ls_member *origin = ls_config_find(&o->members, &e->sub.origin);
 
     if (e->type == LS_ENTRY_CONFIG) {
+        const struct ls_config before = o->members;
         if (ls_config_decode(e->payload, e->size, &o->members, NULL) != LS_OK) {
             ls_oracle_fail(o,
                            "order: node %d commits a configuration at index %" PRIu64
                            " that cannot be read",
                            slot, e->index);
+        } else if (o->members.format < before.format) {
+            ls_oracle_fail(o, "format: it falls to %u at index %" PRIu64, o->members.format,
+                           e->index);
         }
+        ls_oracle_admissions(o, e, &before, &o->members);
     } else if (e->type == LS_ENTRY_WRITESET &&
                (origin == NULL || origin->incarnation != e->sub.incarnation)) {
         ls_oracle_fail(o, "order: write-set at index %" PRIu64 " is of no member", e->index);
+    } else if (origin != NULL) {
+        o->order[e->index - 1].admitted_at = origin->joined_index;
     }
 }
 

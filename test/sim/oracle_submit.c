@@ -97,7 +97,8 @@ void ls_oracle_submitted(struct ls_oracle *o, int slot, const struct ls_sub_id *
                        sub->incarnation, sub->id);
         return;
     }
-    o->subs[o->sub_count++] = (struct ls_submit_record){.sub = *sub, .payload_hash = payload_hash};
+    o->subs[o->sub_count++] = (struct ls_submit_record){
+        .sub = *sub, .payload_hash = payload_hash, .out_at = o->out_at[slot]};
     table_put(o->by_sub, o->table_size, sub_hash(sub), o->sub_count);
     table_put(o->by_payload, o->table_size, payload_hash, o->sub_count);
 }
@@ -129,6 +130,8 @@ void ls_oracle_ordered(struct ls_oracle *o, int slot, const struct ls_entry *e)
             e->sub.incarnation, e->sub.id, e->index);
     }
     r->index = e->index;
+    o->order[e->index - 1].unknown = r->fate == LS_FATE_UNKNOWN;
+    ls_oracle_readmitted(o, e, r);
 }
 
 void ls_oracle_settled(struct ls_oracle *o, int slot, const struct ls_sub_id *sub,

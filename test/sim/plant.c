@@ -18,6 +18,12 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_SKIP_ADOPT] = "skip-adopt",
     [LS_PLANT_IMPATIENT] = "impatient",
     [LS_PLANT_DROP_TAIL] = "drop-tail",
+    [LS_PLANT_KEEP_STREAMS] = "keep-streams",
+    [LS_PLANT_DROP_UNDECIDED] = "drop-undecided",
+    [LS_PLANT_LATE_FRAGMENT] = "late-fragment",
+    [LS_PLANT_OVERTAKE_ROLLBACK] = "overtake-rollback",
+    [LS_PLANT_RAISE_EARLY] = "raise-early",
+    [LS_PLANT_ADMIT_OLD] = "admit-old",
 };
 
 const char *ls_plant_name(enum ls_plant p)

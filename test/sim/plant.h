@@ -20,6 +20,12 @@ enum ls_plant {
     LS_PLANT_SKIP_ADOPT,      /* a candidate does not see whose log is better than its own */
     LS_PLANT_IMPATIENT,       /* who stands does not ask whether there is a leader (no PreVote) */
     LS_PLANT_DROP_TAIL,       /* an arbitrator keeps nothing that is committed */
+    LS_PLANT_KEEP_STREAMS,    /* a view that readmits a node leaves its streams open */
+    LS_PLANT_DROP_UNDECIDED,  /* a commit in flight rolls back when the component is lost */
+    LS_PLANT_LATE_FRAGMENT,   /* a fragment passes behind the view that ended its stream */
+    LS_PLANT_OVERTAKE_ROLLBACK, /* write-sets do not wait for rollback fragments */
+    LS_PLANT_RAISE_EARLY,       /* every peer counts as of the new release */
+    LS_PLANT_ADMIT_OLD,         /* neither handshake nor core turns an old joiner away */
     LS_PLANT__COUNT
 };
 

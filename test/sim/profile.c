@@ -184,6 +184,27 @@ static const struct ls_profile profiles[] = {
      .evictions = 0.15,
      .nodes_min = 3,
      .sync_majority = 0.5},
+    {.name = "streams", .streams = true}, /* draws from all that stand before it */
+    {.name = "formats",
+     .latency_min_us = 500,
+     .latency_max_us = 40000,
+     .jitter = 0.5,
+     LOAD,
+     .spite = 0.05,
+     .breaks = 0.2,
+     .cuts = 0.05,
+     .one_way = 0.03,
+     .cut_max_us = 8000000,
+     .crashes = 0.05,
+     .crash_all = 0.01,
+     .pauses = 0.03,
+     .leaves = 0.1,
+     .wipes = 0.1,
+     .lost_majorities = 0.03,
+     .raises = 2,
+     .upgrades = 0.5,
+     .nodes_max = 5,
+     .sync_majority = 0.5},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
@@ -202,11 +223,12 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
 {
     struct ls_prng rng;
 
-    if (strcmp(p->name, "all") != 0) {
+    if (strcmp(p->name, "all") != 0 && !p->streams) {
         return p;
     }
     ls_prng_seed(&rng, seed ^ 0x70726f66696c65u);
-    return &profiles[ls_prng_below(&rng, (uint64_t)(p - profiles))];
+    const struct ls_profile *drawn = &profiles[ls_prng_below(&rng, (uint64_t)(p - profiles))];
+    return strcmp(drawn->name, "all") != 0 ? drawn : ls_profile_find("elections");
 }
 
 const char *ls_profile_name(int i)

@@ -23,9 +23,10 @@ struct ls_profile {
     double power_cuts, power_all, slow_disks, disk_errors, full_disks;
     /* people (hands.c) */
     double evictions, reweighs, lost_databases, lost_majorities;
-    double sync_majority;  /* chance that a run has log.sync=majority */
-    double option_changes; /* of one node, while it runs */
-    bool odd_options;      /* every node begins with time-outs and limits of its own */
+    double raises, upgrades; /* with mixed releases (releases.h) */
+    double sync_majority;    /* chance that a run has log.sync=majority */
+    double option_changes;   /* of one node, while it runs */
+    bool odd_options;        /* every node begins with time-outs and limits of its own */
     /* network, clocks */
     double shapes;           /* partitions that are no two halves */
     double twins, overtakes; /* chance that a message comes twice, or before the one ahead of it */
@@ -34,6 +35,7 @@ struct ls_profile {
     int nodes_min;           /* fewest nodes of a run, default 1 */
     int nodes_max;           /* most nodes of a run, default 7 */
     /* workload */
+    bool streams;       /* streaming transactions, under the faults of another profile */
     bool small_fetches; /* a candidate adopts a log in many pieces */
     double submit_rate; /* write-sets a second and node, on average */
     double big;         /* chance that one is big */
@@ -42,7 +44,7 @@ struct ls_profile {
 
 /* "all": seed chooses among the others and mixes. NULL when there is no such name. */
 const struct ls_profile *ls_profile_find(const char *name);
-/* For "all": the profile of a seed. */
+/* For "all" and "streams": the profile of a seed. */
 const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t seed);
 /* Names, one after another, NULL at the end. */
 const char *ls_profile_name(int i);

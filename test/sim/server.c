@@ -1,6 +1,7 @@
 #include "test/sim/server.h"
 
 #include "test/sim/host.h"
+#include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
 
 #include <inttypes.h>
@@ -87,6 +88,7 @@ void ls_server_reset(struct ls_node *n, const struct ls_log_pos *base)
     if (!n->arbiter) {
         s->data = false;
         s->db.valid = n->disk.db.valid = false;
+        ls_stream_clients_abort(n);
     }
 }
 
@@ -207,6 +209,9 @@ void ls_server_apply(struct ls_node *n)
         }
         s->apply_busy_until = done;
         apply_one(s, a);
+        if (n->world->profile.streams) {
+            ls_stream_apply(n, a);
+        }
         s->queue_head++;
         s->queue_len--;
     }
@@ -278,6 +283,9 @@ static void see_config(struct ls_node *n, const struct ls_entry *e)
         n->world->config_index = e->index;
         n->world->config = c;
     }
+    if (c.is_view && ls_stream_view_ends(&c, e->index, &n->disk.id)) {
+        ls_stream_clients_end_undecided(n);
+    }
     const struct ls_member *me = ls_config_find(&c, &n->disk.id);
     if (me == NULL || me->incarnation != n->disk.incarnation || e->index < s->joined.index) {
         return;
@@ -320,8 +328,7 @@ static void choose_donor(struct ls_node *n)
 
 static void settle_own(struct ls_node *n, const struct ls_entry *e, bool pass)
 {
-    if (e->sub.id == 0 || e->sub.incarnation != n->disk.incarnation ||
-        !ls_uuid_equal(&e->sub.origin, &n->disk.id)) {
+    if (e->sub.id == 0 || !ls_host_is_own(n, &e->sub)) {
         return;
     }
     struct ls_sim_sub *s = ls_host_find_sub(n, e->sub.id);
@@ -336,28 +343,39 @@ static void settle_own(struct ls_node *n, const struct ls_entry *e, bool pass)
     }
 }
 
+/* A view that rolls streams back is slow, and clients send fragments meanwhile. */
+static int64_t apply_cost(struct ls_world *w, const struct ls_entry *e)
+{
+    return ls_world_between(w, 50,
+                            w->profile.streams && e->type == LS_ENTRY_CONFIG ? 100000 : 2000);
+}
+
 /* One entry reaches the server. */
 static void hand_over(struct ls_node *n, struct ls_disk_entry *d, bool pass)
 {
     struct ls_server *s = &n->srv;
     const struct ls_entry *e = &d->e;
+    bool local = false;
 
     ls_oracle_delivered(&n->world->oracle, n->slot, e);
     if (n->world->oracle.failed) {
         return;
     }
     if (e->type == LS_ENTRY_WRITESET && !n->arbiter) {
+        ls_oracle_fragment(n->world, e, pass);
         ls_oracle_verdict(&n->world->oracle, n->slot, e->index, pass);
+        local = ls_stream_clients_delivered(n, e, pass);
     } else if (e->type == LS_ENTRY_CONFIG) {
         see_config(n, e);
     } else if (e->type == LS_ENTRY_STATE) {
         see_state(n, e);
     }
     if ((e->flags & LS_EF_SEQNO) && !n->arbiter && !(s->data && e->seqno <= s->db.seqno)) {
-        push_apply(
-            s, &(struct ls_sim_apply){.seqno = e->seqno,
-                                      .hash = pass ? e->payload_hash : 0,
-                                      .cost_us = pass ? ls_world_between(n->world, 50, 2000) : 0});
+        push_apply(s, &(struct ls_sim_apply){.seqno = e->seqno,
+                                             .index = e->index,
+                                             .local = local,
+                                             .hash = pass ? e->payload_hash : 0,
+                                             .cost_us = pass ? apply_cost(n->world, e) : 0});
     }
     settle_own(n, e, pass);
 }
@@ -386,6 +404,7 @@ static void deliver_one(struct ls_node *n, uint64_t index)
             }
         } else if (index > s->fed && (d->e.flags & LS_EF_SEQNO)) {
             ls_cert_view(s->cert, d->e.seqno);
+            ls_stream_admit(n, &d->e);
         }
         s->fed = index > s->fed ? index : s->fed;
         if (d->e.type != LS_ENTRY_WRITESET && index > s->delivered) {

@@ -1,5 +1,6 @@
 #include "test/sim/simnet.h"
 
+#include "test/sim/releases.h"
 #include "test/sim/world.h"
 #include "wsrep/base/assert.h"
 
@@ -464,7 +465,8 @@ static void try_pair(struct ls_world *w, int a, int b)
     struct ls_node *na = &w->nodes[a], *nb = &w->nodes[b];
     bool cut = w->net.dir[a][b].cut || w->net.dir[b][a].cut;
 
-    if (na->running && nb->running && !na->paused && !nb->paused && !cut) {
+    if (na->running && nb->running && !na->paused && !nb->paused && !cut &&
+        ls_releases_may_connect(na, nb)) {
         establish(w, a, b, p);
         return;
     }

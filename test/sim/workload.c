@@ -2,6 +2,7 @@
 
 #include "test/sim/host.h"
 #include "test/sim/server.h"
+#include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
 
 #include <string.h>
@@ -26,24 +27,36 @@ static void add_keys(struct ls_world *w)
     }
 }
 
-struct ls_blob *ls_workload_make(struct ls_world *w, int64_t last_seen, bool big)
+static void add_data(struct ls_world *w, bool big)
 {
     static const uint8_t filler[8192];
-    struct ls_piece pieces[LS_WS_PIECES];
-    struct ls_ws_header h = {.flags = LS_WS_TRX_START | LS_WS_TRX_END, .last_seen = last_seen};
     uint64_t tag = w->next_tag++;
 
-    h.trx_id = tag;
-    if (ls_prng_chance(&w->rng, 1, 200)) {
-        h.flags |= LS_WS_ISOLATION;
-    }
-    ls_ws_builder_reset(w->builder);
-    add_keys(w);
     LS_ASSERT(ls_ws_add_data(w->builder, &tag, sizeof(tag), true) == LS_OK);
     size_t fill =
         big ? w->params.big_bytes + ls_prng_below(&w->rng, 6000) : ls_prng_below(&w->rng, 200);
     LS_ASSERT(fill <= sizeof(filler) && ls_ws_add_data(w->builder, filler, fill, true) == LS_OK);
-    size_t count = ls_ws_encode(w->builder, &h, pieces);
+}
+
+uint64_t ls_workload_tag(const struct ls_ws_view *view)
+{
+    uint64_t tag;
+
+    LS_ASSERT(view->data_size >= sizeof(tag));
+    memcpy(&tag, view->data, sizeof(tag));
+    return tag;
+}
+
+struct ls_blob *ls_workload_encode(struct ls_world *w, const struct ls_ws_header *h, bool big)
+{
+    struct ls_piece pieces[LS_WS_PIECES];
+
+    ls_ws_builder_reset(w->builder);
+    if ((h->flags & LS_WS_ROLLBACK) == 0) {
+        add_keys(w);
+        add_data(w, big);
+    }
+    size_t count = ls_ws_encode(w->builder, h, pieces);
     struct ls_blob *blob = ls_blob_create(NULL, ls_ws_size(w->builder));
     size_t at = 0;
     for (size_t i = 0; i < count; i++) {
@@ -56,11 +69,25 @@ struct ls_blob *ls_workload_make(struct ls_world *w, int64_t last_seen, bool big
     return blob;
 }
 
+struct ls_blob *ls_workload_make(struct ls_world *w, int64_t last_seen, bool big)
+{
+    struct ls_ws_header h = {
+        .flags = LS_WS_TRX_START | LS_WS_TRX_END, .last_seen = last_seen, .trx_id = w->next_tag};
+
+    if (ls_prng_chance(&w->rng, 1, 200)) {
+        h.flags |= LS_WS_ISOLATION;
+    }
+    return ls_workload_encode(w, &h, big);
+}
+
 static void submit_one(struct ls_node *n)
 {
     struct ls_world *w = n->world;
 
     ls_server_apply(n);
+    if (ls_stream_clients_hold_back(n)) {
+        return;
+    }
     int64_t last_seen = n->srv.db.seqno;
     bool big = ls_world_chance(w, w->profile.big);
     w->stats.submitted++;

@@ -127,6 +127,7 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     memset(w, 0, sizeof(*w));
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
+    w->profile.streams = profile->streams;
     w->plant = plant;
     w->verbose = verbose;
     ls_prng_seed(&w->rng, seed);

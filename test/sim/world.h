@@ -19,6 +19,8 @@
 #define LS_SIM_KEEP_SECONDS 5 /* delivered entries are kept that long at least */
 #define LS_SIM_MAX_SUBS 64    /* own submissions under way, a node */
 #define LS_SIM_MAX_STAGED 512 /* big payloads held and not settled, a node */
+#define LS_SIM_CLIENTS 3      /* with streaming transactions, a node */
+#define LS_SIM_RELEASES 4096  /* so many of a node's last processes are remembered */
 
 struct ls_world;
 
@@ -47,6 +49,27 @@ struct ls_sim_apply {
     int64_t seqno;
     uint64_t hash;
     int64_t cost_us;
+    uint64_t index;
+    bool local; /* a fragment that its own client stores or commits */
+};
+
+enum ls_client_state {
+    LS_CLIENT_FREE = 0,
+    LS_CLIENT_EXECUTING,
+    LS_CLIENT_SENT,
+    LS_CLIENT_UNDECIDED, /* the component was lost with its commit fragment in flight */
+    LS_CLIENT_OWES_ROLLBACK,
+    LS_CLIENT_ROLLBACK_SENT,
+};
+
+/* A connection that runs streaming transactions. */
+struct ls_sim_client {
+    uint8_t state;   /* enum ls_client_state */
+    bool aborted;    /* by a view, with a fragment in flight */
+    uint32_t number; /* the oracle's */
+    uint32_t fragments, sent;
+    uint64_t trx_id;
+    int64_t next_at;
 };
 
 struct ls_sim_taken {
@@ -87,6 +110,8 @@ struct ls_server {
     uint64_t sst_donor_run;
     int64_t sst_at;       /* when it ends */
     int64_t desync_until; /* by the user's wish; 0: not */
+    struct ls_sim_client clients[LS_SIM_CLIENTS];
+    uint64_t last_trx_id;
 };
 
 struct ls_node {
@@ -111,10 +136,12 @@ struct ls_node {
     uint32_t slowness;   /* factor for its apply times, 1 normally */
     int64_t crash_after; /* power or kill strikes after so many more actions, -1: no */
     bool crash_power;
-    bool crash_soon_back; /* it restarts within a moment */
-    bool survives;        /* the last loss of a majority (hands.c) */
-    bool loses_disk;      /* with the crash to come */
+    bool crash_soon_back;      /* it restarts within a moment */
+    bool survives;             /* the last loss of a majority (hands.c) */
+    bool loses_disk;           /* with the crash to come */
+    bool old[LS_SIM_RELEASES]; /* by incarnation: the process is of the old release */
     /* host */
+    bool primary; /* the core takes submissions */
     struct ls_core *core;
     int64_t next_tick;
     int64_t busy_until; /* a loop turn takes time */
@@ -168,6 +195,7 @@ struct ls_sim_stats {
     uint64_t submitted, acked, conflicts, rejected, unknown;
     uint64_t reads, reads_failed;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, elections;
+    uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
 };
 
 struct ls_world {
