@@ -1,0 +1,120 @@
+/* The lowest version of the handshake follows the cluster format (rule 27). */
+#include "test/unit/net/fixture.h"
+
+#include "gcomm/wire/frame.h"
+#include "gcomm/wire/hello.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#define OLD 2
+#define NEW 3
+
+static void set_format(struct node *n, void *format)
+{
+    static struct ls_config config;
+
+    config.format = *(const uint16_t *)format;
+    ls_net_set_members(n->net, &config);
+}
+
+static struct node *start_at(uint8_t id, uint16_t format)
+{
+    struct node *n = node_start_id(id);
+
+    node_call(n, set_format, &format);
+    return n;
+}
+
+/* Connects as a node with the smaller UUID, which knows the versions up to this one. */
+static int greet(const struct node *n, uint8_t version_max)
+{
+    const struct ls_hello h = {.version_min = OLD,
+                               .version_max = version_max,
+                               .id = {.b = {[15] = 1}},
+                               .cluster = "test",
+                               .name = "peer",
+                               .incarnation = 1,
+                               .instance = 999,
+                               .port = 1,
+                               .purpose = LS_HELLO_MAIN};
+    uint8_t buf[LS_FRAME_HEADER_SIZE + LS_FRAME_HELLO_MAX + 64];
+    size_t size = ls_hello_encode(&h, buf, sizeof(buf));
+    int fd = raw_connect(n->port);
+
+    size += ls_signal_encode(LS_FRAME_START, 0, buf + size, sizeof(buf) - size);
+    assert_int_equal(send(fd, buf, size, MSG_NOSIGNAL), size);
+    return fd;
+}
+
+static const struct node peer = {.id = {.b = {[15] = 1}}};
+
+static void ask_version(struct node *n, void *out)
+{
+    *(uint8_t *)out = ls_net_peer_version(n->net, &peer.id);
+}
+
+static uint8_t version_of_peer(struct node *n)
+{
+    uint8_t version = UINT8_MAX;
+
+    node_call(n, ask_version, &version);
+    return version;
+}
+
+static void check_accepted(uint16_t format, uint8_t version)
+{
+    struct node *n = start_at(1, format);
+    int fd = greet(n, version);
+
+    assert_true(node_wait(n, &peer, seen_up));
+    assert_int_equal(version_of_peer(n), version);
+    close(fd);
+    node_stop(n);
+}
+
+static void test_accepted(void **state)
+{
+    check_accepted(OLD, OLD);
+    check_accepted(OLD, NEW);
+    check_accepted(NEW, NEW);
+}
+
+static void test_old_is_refused_after_raise(void **state)
+{
+    struct node *n = start_at(1, NEW);
+    int fd = greet(n, OLD);
+
+    assert_true(log_wait("one node supports 2 to 2, the other 3 to ", 1));
+    assert_int_equal(node_seen(n, &peer).ups, 0);
+    assert_int_equal(version_of_peer(n), 0);
+    close(fd);
+    node_stop(n);
+}
+
+/* A new release that has missed the raise must connect to learn of it. */
+static void test_node_behind_raise_connects(void **state)
+{
+    struct node *raised = start_at(1, NEW), *behind = start_at(2, OLD);
+
+    node_know(behind, raised);
+    assert_true(node_wait(raised, behind, seen_up));
+    node_stop(behind);
+    node_stop(raised);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_accepted),
+        cmocka_unit_test(test_old_is_refused_after_raise),
+        cmocka_unit_test(test_node_behind_raise_connects),
+    };
+    log_reset();
+    return cmocka_run_group_tests_name("format_handshake", tests, NULL, NULL);
+}
