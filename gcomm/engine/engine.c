@@ -127,6 +127,7 @@ void engine_config_changed(struct ls_engine *e)
     }
     ls_net_set_members(e->net, c);
     bool raised = c->format > LS_RECORD_FORMAT_LOWEST;
+    bool lowered = e->identity.raised && !raised;
     if (raised != e->identity.raised || !ls_uuid_equal(&c->group, &e->identity.group) ||
         c->epoch != e->identity.epoch || !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
         ls_mutex_lock(&e->identity_mutex);
@@ -135,7 +136,10 @@ void engine_config_changed(struct ls_engine *e)
         e->identity.epoch = c->epoch;
         e->identity.epoch_id = c->epoch_id;
         ls_mutex_unlock(&e->identity_mutex);
-        engine_recovery_write_identity(e);
+        /* An older release refuses the file if either of its slots is raised. */
+        if (engine_recovery_write_identity(e) && lowered) {
+            engine_recovery_write_identity(e);
+        }
     }
     engine_flow_update(e);
 }
