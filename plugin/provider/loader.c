@@ -1,6 +1,7 @@
 /* wsrep_loader: fills the function table. The server hands it over unzeroed (trap 1). */
 #include "plugin/provider/loader.h"
 
+#include "plugin/provider/client/abort.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/pause.h"
@@ -110,7 +111,7 @@ static const wsrep_t table = {
     .commit_order_leave = ls_commit_order_leave,
     .release = ls_commit_release,
     .replay_trx = ls_commit_replay,
-    .abort_certification = ls_commit_abort_certification,
+    .abort_certification = ls_abort_certification,
     .rollback = ls_fragment_rollback,
     .append_key = ls_commit_append_key,
     .append_data = ls_commit_append_data,

@@ -1,5 +1,5 @@
-/* Certification, commit order, replay and BF aborts of local transactions (states: order/trx.h).
- * Appliers pass the commit order here too. */
+/* Certification, commit order and replay of local transactions (states: order/trx.h). Appliers
+ * pass the commit order here too. */
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
@@ -14,7 +14,6 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/fatal.h"
-#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -149,20 +148,9 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
     }
 }
 
-wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
-                                 uint32_t flags, wsrep_trx_meta_t *meta)
+static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
+                              uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    struct ls_provider *p = ls_node_of(self);
-    struct ls_trx *trx = handle->opaque;
-
-    ls_submit_clear_meta(meta);
-    if (trx == NULL) {
-        trx = ls_trx_find(&p->client->trxs, handle->trx_id);
-        handle->opaque = trx;
-    }
-    if (trx == NULL) {
-        return WSREP_TRX_MISSING;
-    }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
                 trx->append_rc == LS_E_TOOBIG
@@ -185,6 +173,27 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
         return WSREP_SIZE_EXCEEDED;
     }
     return certify_decided(p, trx, meta);
+}
+
+wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                 uint32_t flags, wsrep_trx_meta_t *meta)
+{
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_trx *trx = handle->opaque;
+
+    ls_submit_clear_meta(meta);
+    if (trx == NULL) {
+        trx = ls_trx_find(&p->client->trxs, handle->trx_id);
+        handle->opaque = trx;
+    }
+    if (trx == NULL) {
+        return WSREP_TRX_MISSING;
+    }
+    wsrep_status_t rc = certify(p, trx, conn, flags, meta);
+    if (rc != WSREP_OK && rc != WSREP_BF_ABORT && ls_trx_is_streaming(trx)) {
+        ls_streams_strand(&p->streams, trx);
+    }
+    return rc;
 }
 
 wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
@@ -522,51 +531,4 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         ls_fatal_diverge(p, "replaying a local transaction failed, and the other nodes commit it");
     }
     return rc;
-}
-
-struct abort_call {
-    struct ls_provider *p;
-    int64_t bf_seqno;
-    int64_t victim_seqno;
-    enum ls_abort_action action;
-    bool sent; /* it is under way: its verdict lets it go */
-};
-
-static void abort_one(struct ls_trx *trx, void *arg)
-{
-    struct abort_call *call = arg;
-    ls_mutex_lock(&trx->lock);
-    call->action = ls_trx_abort(trx, call->bf_seqno);
-    call->victim_seqno = trx->seqno;
-    call->sent = call->action == LS_ABORT_DONE && trx->state == LS_TRX_SENT;
-    if (call->sent) {
-        atomic_fetch_add(&call->p->gate.victims, 1);
-    }
-    ls_mutex_unlock(&trx->lock);
-}
-
-wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
-                                             wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno)
-{
-    struct ls_provider *p = ls_node_of(self);
-    struct abort_call call = {.p = p,
-                              .bf_seqno = bf_seqno,
-                              .victim_seqno = WSREP_SEQNO_UNDEFINED,
-                              .action = LS_ABORT_DONE};
-
-    ls_trx_with(&p->client->trxs, victim, abort_one, &call);
-    *victim_seqno = call.victim_seqno;
-    if (call.action == LS_ABORT_KICK_SUBMIT) {
-        ls_streams_kick(&p->streams);
-        struct ls_engine *e = ls_node_use_engine(p);
-        if (e != NULL) {
-            ls_engine_submit_kick(e);
-            ls_node_drop_engine(p);
-        }
-    } else if (call.action == LS_ABORT_KICK_COMMIT) {
-        ls_monitor_kick(&p->commit_order, call.victim_seqno - 1);
-    } else if (call.sent) {
-        ls_gate_go_on(p);
-    }
-    return call.action == LS_ABORT_REFUSED ? WSREP_NOT_ALLOWED : WSREP_OK;
 }

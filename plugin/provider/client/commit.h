@@ -24,7 +24,5 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
                                      const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle);
 wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
-wsrep_status_t ls_commit_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno,
-                                             wsrep_trx_id_t victim, wsrep_seqno_t *victim_seqno);
 
 #endif

@@ -20,7 +20,7 @@ void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx);
 bool ls_fragment_release(struct ls_provider *p, struct ls_trx *trx);
 /* The wsrep call. Appliers make it too, with mutexes of the server held. */
 wsrep_status_t ls_fragment_rollback(wsrep_t *self, wsrep_trx_id_t trx_id, const wsrep_buf_t *data);
-/* Before the context of a transaction is removed. */
+/* Closes the stream of a transaction that ends without a call of ls_fragment_rollback(). */
 void ls_fragment_end(struct ls_provider *p, struct ls_trx *trx, bool committed);
 
 #endif

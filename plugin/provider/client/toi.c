@@ -108,6 +108,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
     ls_running_local_begin(&p->running, toi->seqno);
+    ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
     struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta->gtid.uuid), toi->seqno};
     ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
@@ -169,6 +170,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     /* A lost vote is told in the log, and not to the client: it gets the statement's error. One
      * that has come to its end by a time-out or an administrator is none that the others have, and

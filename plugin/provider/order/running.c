@@ -49,6 +49,18 @@ void ls_running_apply(int64_t seqno)
     }
 }
 
+static _Thread_local bool in_statement;
+
+void ls_running_set_statement(bool on)
+{
+    in_statement = on;
+}
+
+bool ls_running_is_statement(void)
+{
+    return in_statement;
+}
+
 void ls_running_local_begin(struct ls_running *r, int64_t seqno)
 {
     ls_mutex_lock(&r->lock);

@@ -36,6 +36,10 @@ void ls_running_apply(int64_t seqno);
 void ls_running_local_begin(struct ls_running *r, int64_t seqno);
 void ls_running_local_end(struct ls_running *r);
 
+/* Whether this thread executes a TOI statement, as its origin or as an applier. */
+void ls_running_set_statement(bool on);
+bool ls_running_is_statement(void);
+
 /* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
  * in *seqno. */
 bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno);

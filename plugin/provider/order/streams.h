@@ -9,7 +9,7 @@
  * node would commit only the last fragment's rows. It waits until its entry is delivered, or until
  * a view ends its node's streams.
  *
- * Stranded transactions have lost a fragment with the primary component, and are about to roll
+ * Stranded transactions could not replicate a fragment, and are about to roll
  * back. The server's view callback can miss that moment and wait for ever, so the view waits first.
  *
  * The lock is taken outside trx->lock. */
