@@ -58,7 +58,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     }
     do {
         int64_t upto = wait_standing(p);
-        ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this server can stand still");
+        ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this node can pause");
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_info("Provider paused at seqno %lld", (long long)seqno);

@@ -47,7 +47,7 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
     const struct ls_member *m = ls_config_find(c, id);
 
     if (m == NULL) {
-        snprintf(out, LS_MEMBER_TEXT_SIZE, "(left the group)");
+        snprintf(out, LS_MEMBER_TEXT_SIZE, "(left the cluster)");
     } else {
         snprintf(out, LS_MEMBER_TEXT_SIZE, "%d.%u (%s)", ls_config_index_of(c, id), m->segment,
                  m->name);
