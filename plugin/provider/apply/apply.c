@@ -119,9 +119,11 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     }
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
+    ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
     ls_innodb_look_again(&p->innodb);
     bool ok =
         p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
+    ls_running_fragment(false);
     ls_running_set_statement(false);
     free(replacing);
     if (atomic_load(&p->data.ddl_interrupted) && item->seqno >= p->data.ddl_seqno) {

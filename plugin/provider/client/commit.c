@@ -343,6 +343,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
+    ls_running_fragment(false);
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
     return WSREP_OK;
 }

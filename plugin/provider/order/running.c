@@ -4,7 +4,11 @@
 #include "plugin/provider/mariadb/lock_waits.h"
 #include "plugin/provider/mariadb/server.h"
 
+#include "wsrep/os/clock.h"
+
 #include <stddef.h>
+
+#define FRAGMENT_STALLED_US 10000000
 
 static _Thread_local struct ls_runner *this_applier;
 
@@ -49,6 +53,21 @@ void ls_running_apply(int64_t seqno)
     }
 }
 
+void ls_running_fragment(bool on)
+{
+    if (this_applier != NULL) {
+        atomic_store_explicit(&this_applier->fragment_us, on ? ls_clock_us() : 0,
+                              memory_order_relaxed);
+    }
+}
+
+static bool is_stalled_in_fragment(const struct ls_runner *o)
+{
+    int64_t since_us = atomic_load(&o->fragment_us);
+
+    return since_us != 0 && ls_clock_us() - since_us > FRAGMENT_STALLED_US;
+}
+
 static _Thread_local bool in_statement;
 
 void ls_running_set_statement(bool on)
@@ -89,7 +108,8 @@ bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqn
     for (const struct ls_runner *o = r->runners; o != NULL && !found; o = o->next) {
         *seqno = atomic_load(&o->seqno);
         /* The applier may have gone on to a later write-set while the graph was read. */
-        found = *seqno > 0 && *seqno < before && ls_lock_waits_for(o->connection, me) &&
+        found = *seqno > 0 && *seqno < before &&
+                (ls_lock_waits_for(o->connection, me) || is_stalled_in_fragment(o)) &&
                 atomic_load(&o->seqno) == *seqno;
     }
     ls_mutex_unlock(&r->lock);

@@ -13,7 +13,8 @@
 struct ls_runner {
     struct ls_runner *next;
     void *connection;
-    _Atomic int64_t seqno; /* the last one that it began; 0: none yet */
+    _Atomic int64_t seqno;       /* the last one that it began; 0: none yet */
+    _Atomic int64_t fragment_us; /* since when it applies the rows of a fragment; 0: it does not */
 };
 
 struct ls_running {
@@ -31,6 +32,11 @@ void ls_running_join(struct ls_running *r, struct ls_runner *me);
 void ls_running_leave(struct ls_running *r, struct ls_runner *me);
 /* This applier begins a write-set. */
 void ls_running_apply(int64_t seqno);
+
+/* This applier begins the rows of a fragment, or has finished them. The server applies those on a
+ * connection that the provider never sees, so their lock waits cannot be read. A fragment that
+ * takes ten seconds is assumed to wait for whichever LOCK TABLES session asks. */
+void ls_running_fragment(bool on);
 
 /* This thread's connection executes a local TOI statement, or replays a transaction. */
 void ls_running_local_begin(struct ls_running *r, int64_t seqno);
