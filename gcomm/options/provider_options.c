@@ -25,6 +25,7 @@ struct ls_provider_options {
     uint16_t given_port;     /* base_port as given, by the option or by wsrep_node_address */
     uint16_t node_port;      /* of wsrep_node_address; 0: none */
     uint16_t published_port; /* node_port, where it is forwarded to the listening port; 0: none */
+    bool node_port_probed, node_port_unused;
     bool listen_default;
 };
 
@@ -229,9 +230,13 @@ static void derive_published_port(struct ls_provider_options *po)
     read_base_host(po->options, &base);
     po->published_port = 0;
     if (port != 0 && port != ls_options_get_int(po->options, "base_port") &&
-        !ls_options_is_set(po->options, "base_host") && base.host[0] != '\0' &&
-        !ls_listen_is_unused(base.host, port)) {
-        po->published_port = port;
+        !ls_options_is_set(po->options, "base_host") && base.host[0] != '\0') {
+        /* Only once: later the server itself may listen there, if it is the SQL port. */
+        if (!po->node_port_probed) {
+            po->node_port_probed = true;
+            po->node_port_unused = ls_listen_is_unused(base.host, port);
+        }
+        po->published_port = po->node_port_unused ? 0 : port;
     }
 }
 

@@ -143,12 +143,35 @@ static void test_published_port(void **state)
     assert_node(address, options, "tcp://0.0.0.0:4567", "127.0.0.1:4567");
 }
 
+/* A leftover SQL port is unused when the provider loads, and in use at a later connect. */
+static void test_published_port_is_probed_once(void **state)
+{
+    struct ls_provider_settings s;
+    char address[32];
+    uint16_t port;
+    int server;
+
+    assert_int_equal(ls_listen_open("127.0.0.1", 0, 1, &server, &port, NULL), LS_OK);
+    ls_listen_close(server);
+    snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
+    struct ls_provider_options *po = load(address, "gmcast.listen_addr=tcp://0.0.0.0:4567");
+    assert_int_equal(ls_listen_open("127.0.0.1", port, 1, &server, &port, NULL), LS_OK);
+    assert_int_equal(ls_provider_options_load_url(po, "", NULL), LS_OK);
+    ls_provider_options_get(po, &s);
+    assert_string_equal(s.advertise, "127.0.0.1:4567");
+    ls_listen_close(server);
+    ls_provider_options_destroy(po);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_cluster_address), cmocka_unit_test(test_no_usable_entry),
-        cmocka_unit_test(test_default_port),    cmocka_unit_test(test_node_address),
+        cmocka_unit_test(test_cluster_address),
+        cmocka_unit_test(test_no_usable_entry),
+        cmocka_unit_test(test_default_port),
+        cmocka_unit_test(test_node_address),
         cmocka_unit_test(test_published_port),
+        cmocka_unit_test(test_published_port_is_probed_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
