@@ -213,11 +213,8 @@ enum ls_statement_locks ls_statement_locks(const char *text, size_t len)
 }
 
 /* Quotes and comments are searched too: where they end depends on sql_mode. */
-bool ls_statement_opens_others(const char *text, size_t len)
+static bool mentions(const char *text, size_t len, const char *const *words)
 {
-    static const char *const words[] = {"LIKE",    "SELECT",   "UNION",  "EXCHANGE",
-                                        "NEXTVAL", "LASTVAL",  "SETVAL", "CURRVAL",
-                                        "NEXT",    "PREVIOUS", NULL};
     struct words w = {text, text + len, ""};
 
     while (w.at < w.end) {
@@ -228,6 +225,20 @@ bool ls_statement_opens_others(const char *text, size_t len)
         }
     }
     return false;
+}
+
+bool ls_statement_opens_others(const char *text, size_t len)
+{
+    static const char *const always[] = {"UNION",  "EXCHANGE", "NEXTVAL", "LASTVAL",
+                                         "SETVAL", "CURRVAL",  NULL};
+    static const char *const sources[] = {"LIKE", "SELECT", NULL}; /* of CREATE TABLE only */
+    static const char *const steps[] = {"NEXT", "PREVIOUS", NULL};
+    static const char *const value[] = {"VALUE", NULL};
+
+    return mentions(text, len, always) ||
+           (mentions(text, len, steps) && mentions(text, len, value)) ||
+           (ls_statement_locks(text, len) != LS_LOCKS_ALTERED_BY_NAME &&
+            mentions(text, len, sources));
 }
 
 bool ls_statement_names_definer(const char *text, size_t len)
