@@ -424,16 +424,13 @@ static enum ls_rc open_identity(struct ls_engine *e, bool discard, enum ls_rc *s
     return rc;
 }
 
-/* The last process was killed while it had a log set aside. Once the new identity has been a
- * member, its log may hold promises, and must stay. */
+/* The last process was killed while it had a log set aside. It may have been admitted, but only as
+ * a learner, so the new log holds no promise. */
 static enum ls_rc settle_aside(struct ls_engine *e, enum ls_rc *state, struct ls_error *err)
 {
     const char *dir = e->opt.data_dir;
     bool exists = ls_aside_exists(dir);
 
-    if (exists && !ls_uuid_is_zero(&e->identity.group)) {
-        return ls_aside_remove(dir, err);
-    }
     enum ls_rc rc = ls_aside_restore(dir, err);
     return rc == LS_OK && exists ? reopen_identity(e, &e->identity, state, err) : rc;
 }

@@ -1,5 +1,6 @@
 /* See aside.h. The rename of the identity file is the commit point in both directions: while
- * there is a held identity, the segments under their usual names are the new log's. */
+ * there is a held identity, the segments under their usual names are the new log's. Its rename
+ * to DROPPED commits the deletion. */
 #include "gcomm/log/aside.h"
 
 #include "gcomm/log/log.h"
@@ -12,6 +13,7 @@
 
 #define HELD ".held"
 #define IDENTITY LS_LOG_PREFIX "identity" LS_LOG_SUFFIX
+#define DROPPED IDENTITY ".dropped"
 
 enum action { PUT, RESTORE, REMOVE };
 
@@ -76,11 +78,27 @@ bool ls_aside_exists(const char *dir)
     return ls_file_exists(path);
 }
 
+/* Completes a deletion that was committed. */
+static enum ls_rc remove_dropped(const char *dir, struct ls_error *err)
+{
+    char dropped[PATH_MAX];
+
+    snprintf(dropped, sizeof(dropped), "%s/" DROPPED, dir);
+    if (!ls_file_exists(dropped)) {
+        return LS_OK;
+    }
+    enum ls_rc rc = act_on_segments(dir, REMOVE, err);
+    if (rc == LS_OK) {
+        rc = ls_file_unlink(dropped, err);
+    }
+    return rc == LS_OK ? ls_file_sync_dir(dir, err) : rc;
+}
+
 enum ls_rc ls_aside_restore(const char *dir, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
+    enum ls_rc rc = remove_dropped(dir, err);
 
-    if (ls_aside_exists(dir)) {
+    if (rc == LS_OK && ls_aside_exists(dir)) {
         rc = ls_log_remove_all(dir, err);
         if (rc == LS_OK) {
             rc = act_on_identity(dir, RESTORE, err);
@@ -91,7 +109,13 @@ enum ls_rc ls_aside_restore(const char *dir, struct ls_error *err)
 
 enum ls_rc ls_aside_remove(const char *dir, struct ls_error *err)
 {
-    enum ls_rc rc = act_on_segments(dir, REMOVE, err);
+    char held[PATH_MAX], dropped[PATH_MAX];
 
-    return rc == LS_OK ? act_on_identity(dir, REMOVE, err) : rc;
+    snprintf(held, sizeof(held), "%s/" IDENTITY HELD, dir);
+    snprintf(dropped, sizeof(dropped), "%s/" DROPPED, dir);
+    enum ls_rc rc = ls_file_rename(held, dropped, err);
+    if (rc == LS_OK) {
+        rc = ls_file_sync_dir(dir, err);
+    }
+    return rc == LS_OK ? remove_dropped(dir, err) : rc;
 }

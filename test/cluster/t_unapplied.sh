@@ -80,6 +80,15 @@ crashed
 must rm "$state"
 must node_start 2 --wsrep-new-cluster
 refuses "a joiner of another cluster" "Not joining.*$lost"
+rm -f "$(node_dir 1)/started"
+log_forget 1
+node_launch 1
+must wait_until 30 log_says 1 "recovering the position from the storage engine"
+node_kill 1
+refuses_again() { rm -f "$(node_dir 1)/started" && log_forget 1 && node_launch 1 && ends_within 30 1 && log_says 1 "Not joining.*$lost"; }
+expect "also after a kill in the middle of that check" refuses_again
+node_kill 1
+rm -f "$(node_dir 1)/started"
 must node_start 1 --wsrep-provider-options="$options;log.discard=$uuid:$last"
 expect "with log.discard it joins" cluster_wait_size 2 1 2
 expect "and names what is lost" log_says 1 "Discarding commits.*seqnos $first to $last.*They are lost"
