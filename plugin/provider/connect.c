@@ -28,6 +28,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/process.h"
 
 #include <stdlib.h>
 
@@ -374,7 +375,15 @@ static void wait_for_appliers(struct ls_provider *p)
     while (p->link.connected && p->recv->receivers > 0 &&
            ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
+    bool applying = p->link.connected && p->recv->receivers > 0;
     ls_mutex_unlock(&p->lock);
+    if (applying) {
+        ls_logger_write(
+            LS_LOGGER_FATAL,
+            "The server is ending its start while write-sets are still being applied, and would "
+            "skip them. Aborting instead, which loses nothing. The next start continues by IST");
+        ls_process_abort();
+    }
 }
 
 wsrep_status_t ls_connect_close(wsrep_t *self)

@@ -106,8 +106,9 @@ enum ls_rc ls_unapplied_check_bootstrap(struct ls_provider *p, const struct ls_p
         return LS_OK;
     }
     /* Beside the database the log can only be its own. Elsewhere (gcache.dir) it may have outlived
-     * a restore, which applying it would undo. */
-    if (continues && !doubtful && p->data.saved_missing &&
+     * a restore, which applying it would undo. A node that left with write-sets unapplied may have
+     * become inconsistent without a vote, as on a full disk. */
+    if (continues && !doubtful && !l.tail->left && p->data.saved_missing &&
         ls_file_is_same(log_dir, p->server.data_dir)) {
         ls_info("There is no grastate.dat, but %s: applying them, and keeping that cluster state "
                 "UUID. To bootstrap a new cluster without them, set log.discard=%s:%lld",
@@ -159,7 +160,11 @@ enum ls_rc ls_unapplied_check_join(struct ls_provider *p, const struct ls_provid
     /* An operator or a cluster manager has chosen the node that this cluster continues from, and
      * the other nodes must follow it unattended. */
     if (same_cluster && (cluster.seqno > l.tail->last || !p->data.saved_missing)) {
-        describe(&l);
+        if (p->data.saved_missing) {
+            (void)measure(p, s, &l, NULL); /* an SST follows in any case */
+        } else {
+            describe(&l);
+        }
         if (!is_nothing(&l)) {
             ls_logger_write(l.same || cluster.seqno <= l.tail->last ? LS_LOGGER_WARN
                                                                     : LS_LOGGER_INFO,

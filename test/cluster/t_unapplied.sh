@@ -93,6 +93,12 @@ must node_start 1 --wsrep-provider-options="$options;log.discard=$uuid:$last"
 expect "with log.discard it joins" cluster_wait_size 2 1 2
 expect "and names what is lost" log_says 1 "Discarding commits.*seqnos $first to $last.*They are lost"
 
+must node_stop 1
+crashed
+printf 'uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\n' >"$state"
+must node_start 1
+expect "a joiner with a zero UUID names what is lost" log_says 1 "Warning.*commits of seqnos [0-9]+ to $last of cluster $uuid.*They are lost"
+
 must keys_table 2 t.k
 must sql 1 "INSERT INTO t.k VALUES ('the cluster has it')"
 must node_stop 1

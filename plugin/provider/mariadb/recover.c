@@ -157,10 +157,20 @@ static int run_child(char **args, size_t count, const char *output)
     return status;
 }
 
-/* InnoDB also speaks of corruption when innodb_page_size does not fit its files. */
+/* Damage that a crash can leave, in the server's words. InnoDB also speaks of corruption when
+ * innodb_page_size does not fit its files. */
 static bool shows_corruption(const char *errors)
 {
-    return strcasestr(errors, "corrupt") != NULL && strstr(errors, "start-up parameter") == NULL;
+    static const char *const signs[] = {
+        "corrupt",          "Bad magic header in tc log", "Missing FILE_CHECKPOINT",
+        "was not found at", "Aria recovery failed",       "prepared transactions!",
+        "Log scan aborted"};
+    bool found = false;
+
+    for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
+        found = found || strcasestr(errors, signs[i]) != NULL;
+    }
+    return found && strstr(errors, "start-up parameter") == NULL;
 }
 
 /* A child that gave up its start shows that this server will, too, and an SST would then replace

@@ -265,6 +265,13 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
     struct ls_grastate own;
 
     ls_saved_state_get(p->data.saved, &own);
+    if (ls_uuid_is_zero(&own.position.uuid) && tail->last >= 0 && !ls_uuid_is_zero(&tail->group) &&
+        !ls_uuid_equal(&tail->group, group)) {
+        ls_warn("This node's write-set log had the commits of seqnos %lld to %lld of cluster %s, "
+                "and grastate.dat has no position. They are lost on this node: it joins a cluster "
+                "with another state UUID",
+                (long long)tail->base + 1, (long long)tail->last, LS_UUID_STR(&tail->group));
+    }
     if (ls_uuid_is_zero(&own.position.uuid) || ls_uuid_equal(&own.position.uuid, group)) {
         return;
     }
