@@ -75,7 +75,7 @@ static wsrep_uuid_t unused_id(void)
 static wsrep_view_info_t *with_member(wsrep_view_info_t *v, wsrep_uuid_t id)
 {
     for (int i = 0; i < v->memb_num; i++) {
-        if (memcmp(&v->members[i].id, &id, sizeof(id)) == 0) {
+        if (memcmp(v->members[i].id.data, id.data, sizeof(id.data)) == 0) {
             return v;
         }
     }
