@@ -27,7 +27,8 @@ static struct {
     bool initialized; /* the storage engines are up */
     bool primary, synced, disconnected;
     bool connected_called;
-    bool view_seen;             /* since then */
+    bool view_seen; /* since then */
+    bool bootstraps;
     wsrep_seqno_t connected_at; /* view seqno of connected_cb */
     wsrep_uuid_t own_id;
     struct applier appliers[MAX_THREADS];
@@ -213,15 +214,22 @@ static void check_members(const wsrep_view_info_t *v)
     }
 }
 
-/* A restarted server may be shown the last view of its history again, once, before anything new: it
- * learns the members from it. last_committed_id is then the view's own seqno, which keeps the
- * server from setting its checkpoint back. */
+/* A view that brings nothing new: the last one of the history at a restart, or an extra one that
+ * ends streaming transactions. last_committed_id is then the view's own seqno, which keeps the
+ * server from setting its checkpoint back; at a bootstrap it is one less, so that it sets one. */
 static bool is_shown_again(const wsrep_view_info_t *v, const wsrep_gtid_t *position,
                            wsrep_seqno_t last_committed)
 {
-    return !server.view_seen && v->my_idx < 0 && last_committed == v->state_id.seqno &&
-           v->state_id.seqno <= position->seqno + 1 &&
-           memcmp(&position->uuid, &v->state_id.uuid, sizeof(position->uuid)) == 0;
+    wsrep_seqno_t seqno = v->state_id.seqno;
+
+    if (v->my_idx >= 0 || memcmp(&position->uuid, &v->state_id.uuid, sizeof(position->uuid)) != 0) {
+        return false;
+    }
+    if (server.view_seen) {
+        return last_committed == seqno && seqno == position->seqno;
+    }
+    return (last_committed == seqno && seqno <= position->seqno + 1) ||
+           (server.bootstraps && last_committed == seqno - 1 && seqno == position->seqno);
 }
 
 static void take_primary_view(const wsrep_view_info_t *v)
@@ -549,6 +557,7 @@ bool server_connect(bool bootstrap)
     server.disconnected = false;
     server.connected_called = false;
     server.view_seen = false;
+    server.bootstraps = bootstrap;
     st = provider->connect(provider, cfg.cluster, cfg.address, cfg.donor, bootstrap);
     TRACE("main", "connect bootstrap=%d -> %s", bootstrap, status_name(st));
     say("connect status=%s ms=%lld", status_name(st), (long long)(ls_clock_us() - started) / 1000);
