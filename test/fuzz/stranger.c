@@ -162,7 +162,7 @@ uint8_t stranger_draw_hello(struct ls_reader *in, struct ls_hello *h)
     h->incarnation = h->instance;
     h->purpose = odd & 1 ? LS_HELLO_BULK : LS_HELLO_MAIN;
     if ((odd & 0x38) == 0x38) {
-        h->version_min = h->version_max = ls_get_u8(in) % 4;
+        h->version_min = h->version_max = ls_get_u8(in) % (LS_WIRE_VERSION_MAX + 2);
     }
     if ((odd & 0xc0) == 0xc0) {
         h->cluster[0] = (char)('a' + ls_get_u8(in) % 8);
@@ -176,7 +176,8 @@ void stranger_say_hello(int i, const struct ls_hello *h)
     uint8_t id = h->id.b[15];
 
     if (is_heard(&strangers[i]) && h->purpose == LS_HELLO_MAIN &&
-        h->version_min == LS_WIRE_VERSION_MIN && strcmp(h->cluster, NODE_CLUSTER) == 0) {
+        h->version_min <= LS_WIRE_VERSION_MAX && h->version_max >= LS_WIRE_VERSION_MIN &&
+        strcmp(h->cluster, NODE_CLUSTER) == 0) {
         strangers[i].greeted[id] = true;
         node.may_be_up[id] |= id > NODE_SELF; /* the choice is the node's */
     }
