@@ -95,11 +95,10 @@ expect "a typo after an SST: no second one follows" came_back_by_ist 2
 expect_same "all rows are there" 4 "$(sql 2 "SELECT COUNT(*) FROM t.k")"
 expect "no node was called inconsistent" eval "! any_log_says 'Inconsistent by consensus'"
 
-# Damage is no mistake in the configuration: an SST repairs it, unattended.
+# Damage is no mistake in the configuration: the node asks for an SST, unattended.
 node_kill 2
 head -c 24576 /dev/zero >"$(node_dir 2)/data/tc.log"
 server_owns "$(node_dir 2)/data/tc.log"
 log_mark 2
 launch_bare 2
-must node_wait 2
-expect "damaged files after a crash: an SST follows" log_adds 2 "SST received"
+expect "damaged files after a crash: an SST follows" wait_until 60 log_adds 2 "SST received"

@@ -54,7 +54,13 @@ deadlock 2 2 "$create" "ALTER TABLE d.t DISABLE KEYS"
 deadlock 1 2 "$create" "ALTER TABLE d.t ADD COLUMN a INT"
 deadlock 1 2 "INSERT INTO d.t (n) VALUES (2)" "ALTER TABLE d.t ADD COLUMN b INT"
 deadlock 1 2 "INSERT INTO d.t (n) VALUES (2)" "INSERT INTO d.t (n) VALUES (2)"
-deadlock 1 2 "SET wsrep_trx_fragment_size = 1; INSERT INTO d.t (n) VALUES (20)" "INSERT INTO d.t (n) VALUES (20)"
+# The applier of a fragment is in no process list, so that deadlock is only recognised by its duration.
+hold 1 "INSERT INTO d.t (n) VALUES (20)"
+must sql 2 "SET wsrep_trx_fragment_size = 1; INSERT INTO d.t (n) VALUES (20)"
+proceed
+must wait_until 30 ended $holder
+expect "against a fragment: the lock holder gets 1927" grep -q "^ERROR 1927" "$LS_WORK/holder"
+must tables_equal "1 2" d.t
 
 # ordered_first NODE STATEMENT: the holder's statement has its seqno before the deadlock exists. An earlier transaction
 # waits for a third session's lock on d.u, and only then for d.t.
