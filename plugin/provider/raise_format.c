@@ -8,14 +8,6 @@
 #define PATIENCE_US 5000000
 #define REPEAT_US 500000
 
-static unsigned format_in_force(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    unsigned format = p->cluster.config.format;
-    ls_mutex_unlock(&p->lock);
-    return format;
-}
-
 /* Returns when the format is in force, or at the deadline. */
 static void await_format(struct ls_provider *p, unsigned format, int64_t deadline_us)
 {
@@ -50,13 +42,13 @@ enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const cha
     enum ls_rc rc = LS_OK;
 
     (void)ls_option_parse_int(value, &given); /* the option's range was checked */
-    unsigned format = (unsigned)given, before = format_in_force(p);
+    unsigned format = (unsigned)given, before = ls_node_format(p);
     if (format < before) {
         return ls_error_set(err, LS_E_INVAL,
                             "The cluster format is %u, and cannot be lowered to %u", before,
                             format);
     }
-    while (rc == LS_OK && format_in_force(p) < format) {
+    while (rc == LS_OK && ls_node_format(p) < format) {
         if (ls_clock_us() > deadline_us) {
             return ls_error_set(err, LS_E_TIMEOUT,
                                 "The cluster has not confirmed format %u in time. Check "

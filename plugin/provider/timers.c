@@ -1,6 +1,7 @@
 /* The replication engine's timer callbacks, and the checks that belong to no other file. */
 #include "plugin/provider/timers.h"
 
+#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/mariadb/ready.h"
@@ -100,6 +101,7 @@ void ls_timers_often(void *ctx)
     ls_set_option_watch_willing(ctx);
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
+    ls_clearance_send_due(ctx);
 }
 
 void ls_timers_tick(void *ctx, bool minority)

@@ -3,6 +3,7 @@
 # waits for itself there, with galera-4 until the server is killed.
 . "$(dirname "$0")/lib.sh"
 test_begin
+NODE_OPTIONS="cluster.format=2;" # ddl_clearance has format 3
 must cluster_start 2
 must sql 1 "CREATE DATABASE shop; CREATE TABLE shop.a (i INT PRIMARY KEY); CREATE TABLE shop.b (i INT PRIMARY KEY)"
 must sql 1 "CREATE USER u@localhost IDENTIFIED BY 'u'; GRANT ALL ON shop.* TO u@localhost"

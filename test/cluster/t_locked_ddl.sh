@@ -1,8 +1,9 @@
 # DDL in a session that holds LOCK TABLES. The same server without replication (wsrep_on=OFF) is the reference:
-# what it accepts succeeds on all nodes, and what it refuses is not replicated.
+# what it accepts succeeds on all nodes, and what it refuses changes none. At cluster format 2 it is not even replicated.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
+NODE_OPTIONS="cluster.format=${FORMAT:=3};"
 must cluster_start 2
 
 schema() {
@@ -40,6 +41,15 @@ rejected() { # LOCKS STATEMENT
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
     now=$(status 1 wsrep_replicated)
+    if [ "$FORMAT" = 3 ]; then
+        expect_same "refused ($there, here $here), and equal nodes, with $1: $2" \
+            "${there//[0-9]/} $(contents 1)" "${here//[0-9]/} $(contents 2)"
+        [ "$now" = "$replicated" ] || [ "$here" = ok ] ||
+            expect "  node2 skips it" log_says 2 "Skipping the DDL statement with seqno $(status 1 wsrep_last_committed):"
+        replicated=$now
+        [ "$here" != ok ] || reset
+        return
+    fi
     expect "refused ($there, here $here), and not replicated, with $1: $2" grep -qx "[0-9]* [0-9]* $replicated" <<<"$there $here $now"
     [ "$now" = "$replicated" ] || reset
 }

@@ -91,7 +91,9 @@ BEFORE="SET autocommit = 0" ordered_first 1 "INSERT INTO d.t (n) VALUES (4)" # U
 BEFORE="SET autocommit = 0" ordered_first 2 "INSERT INTO d.t (n) VALUES (4); ALTER TABLE d.t ENABLE KEYS"
 expect_same "each of them is committed, once" "7 7" "$(rows 1 4) $(rows 2 4)"
 ordered_first 1 "ALTER TABLE d.t ADD COLUMN c INT"
-expect "so is the DDL" sql 1 "SELECT c FROM d.t LIMIT 0"
+for node in 1 2; do
+    expect "the DDL is withdrawn on node$node" refused 1054 $node "SET wsrep_sync_wait = 15; SELECT c FROM d.t LIMIT 0"
+done
 must sql 1 "INSERT INTO d.t (i, n) VALUES (1000, 8)"
 AND="UPDATE d.t SET n = 9 WHERE i = 1000;" ordered_first 1 "UPDATE d.t SET n = 10 WHERE i = 1000"
 expect_same "one that failed certification is rolled back" "1 0" "$(rows 1 9) $(rows 1 10)"

@@ -40,7 +40,12 @@ enum ls_ws_flag {
     LS_WS_TRX_PREPARE = 0x80,
     LS_WS_SNAPSHOT = 0x100,
     LS_WS_IMPLICIT_DEPS = 0x200,
-    LS_WS_FLAGS_ALL = 0x3ff,
+    LS_WS_SERVER_FLAGS = 0x3ff,
+    /* Our own, from cluster format 3 on; the server never sees them. */
+    LS_WS_HELD = 0x10000,       /* a TOI statement that waits for its clearance (rule 29) */
+    LS_WS_STRICT_ON = 0x20000,  /* innodb_strict_mode of the origin's session */
+    LS_WS_STRICT_OFF = 0x40000, /* neither: the applier's own counts */
+    LS_WS_FLAGS_ALL = LS_WS_SERVER_FLAGS | LS_WS_HELD | LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
 };
 
 /* Whether a write-set with these flags is only a part of its transaction. */

@@ -2,11 +2,13 @@
  * both monitors whatever the outcome. */
 #include "plugin/provider/apply/apply.h"
 
+#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/ctas.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/noop.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -84,6 +86,34 @@ static void count_start(struct ls_provider *p, const struct ls_item *item, bool 
     }
 }
 
+/* The data to apply in place of the write-set's own, for free(); NULL: none. A refused statement
+ * has taken a GTID on its origin, and takes one here by being applied as one that does nothing. */
+static void *rewrite(struct ls_provider *p, const struct ls_item *item, uint32_t flags,
+                     wsrep_buf_t *data)
+{
+    void *copy = NULL;
+    size_t size = 0;
+
+    if ((flags & LS_WS_ISOLATION) == 0) {
+        if (item->seqno <= p->apply->reapply_upto) {
+            copy = ls_ctas_replacing(data->ptr, data->len, &size);
+        }
+    } else if ((flags & LS_WS_HELD) != 0 && ls_clearance_is_refused(p, item->seqno)) {
+        copy = ls_noop_events(data->ptr, data->len, &size);
+    }
+    if (copy != NULL) {
+        *data = (wsrep_buf_t){copy, size};
+    }
+    return copy;
+}
+
+/* Gives this applier the origin's innodb_strict_mode. Returns whether that has changed it. */
+static bool adopt_strict_mode(struct ls_provider *p, uint32_t flags)
+{
+    return (flags & (LS_WS_STRICT_ON | LS_WS_STRICT_OFF)) != 0 &&
+           ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) != 0);
+}
+
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
                         struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
@@ -106,26 +136,25 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.stid.trx = view.header.trx_id;
     meta.stid.conn = view.header.conn_id;
     meta.depends_on = item->depends_on;
+    void *rewritten = rewrite(p, item, flags, &data);
     if (isolated) {
         struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta.gtid.uuid), item->seqno};
         ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
         r->marked = true;
     }
-    void *replacing = NULL;
-    if (!isolated && item->seqno <= p->apply->reapply_upto) {
-        size_t size;
-        replacing = ls_ctas_replacing(data.ptr, data.len, &size);
-        data = replacing != NULL ? (wsrep_buf_t){replacing, size} : data;
-    }
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
     ls_innodb_look_again(&p->innodb);
-    bool ok =
-        p->server.apply(recv_ctx, &handle, flags, &data, &meta, exit_loop) == WSREP_CB_SUCCESS;
+    bool adopted = adopt_strict_mode(p, flags);
+    bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
+                              exit_loop) == WSREP_CB_SUCCESS;
     ls_running_fragment(false);
     ls_running_set_statement(false);
-    free(replacing);
+    if (adopted) {
+        ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
+    }
+    free(rewritten);
     if (atomic_load(&p->data.ddl_interrupted) && item->seqno >= p->data.ddl_seqno) {
         ls_node_settle_ddl(p);
     }

@@ -10,7 +10,7 @@
 
 #define LS_VOTE_SUCCESS 0 /* else the hash of an error */
 
-/* Payload of LS_ENTRY_VOTE. */
+/* Payload of LS_ENTRY_VOTE, unless that is a clearance (order/clearances.h). */
 struct ls_vote {
     bool is_result;
     int64_t seqno;

@@ -18,5 +18,6 @@ struct ls_apply_context *ls_apply_context_create(void)
 void ls_apply_context_destroy(struct ls_apply_context *c)
 {
     free(c->votes.held);
+    ls_clearances_clear(&c->clearances);
     free(c);
 }

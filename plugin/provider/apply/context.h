@@ -3,6 +3,7 @@
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
 #include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/clearances.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -41,6 +42,8 @@ struct ls_votes {
 
 struct ls_apply_context {
     struct ls_votes votes;
+    struct ls_clearances clearances; /* guarded by the provider's `lock`, like the next */
+    uint64_t inherited_log_end;      /* the last index of the log before this connection */
     /* Write-sets up to it may have been partly applied before a crash (ctas.h). Written by the
      * applier that holds the barrier item. */
     int64_t reapply_upto;

@@ -147,10 +147,23 @@ static void count_replicated(struct ls_provider *p, const struct ls_trx *trx)
     atomic_fetch_add(&c->repl_data_bytes, ls_ws_data_bytes(trx->builder));
 }
 
+/* The server's events do not carry innodb_strict_mode, which decides whether a table can be made.
+ * CREATE TABLE ... SELECT is a transaction, and replicated only once it has succeeded. */
+static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
+{
+    bool on;
+
+    if (ls_ws_is_fragment(flags) || !ls_innodb_get_strict(&p->innodb, &on) ||
+        (on && (flags & LS_WS_ISOLATION) == 0) || ls_node_format(p) < LS_FORMAT_CLEARANCES) {
+        return 0;
+    }
+    return on ? LS_WS_STRICT_ON : LS_WS_STRICT_OFF;
+}
+
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
     struct ls_ws_header header = {
-        .flags = flags,
+        .flags = flags | strict_mode_flag(p, flags),
         .last_seen = LS_WS_NOTHING_SEEN,
         .trx_id = trx_id,
         .conn_id = trx->conn,

@@ -2,6 +2,7 @@
  * for the appliers. It never waits for an applier; only the gate stops it. */
 #include "plugin/provider/delivery/delivery.h"
 
+#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/delivery/context.h"
@@ -200,6 +201,9 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
             }
         }
     }
+    if (res.pass && (view.header.flags & LS_WS_HELD) != 0) {
+        ls_clearance_open(p, e);
+    }
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
     struct ls_trx *own = waiting_for(p, ev, &view.header);
@@ -250,7 +254,9 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         deliver_cut(p, e);
         break;
     case LS_ENTRY_VOTE:
-        ls_votes_deliver(p, e);
+        if (!ls_clearance_deliver(p, e, p->delivery->unneeded_upto)) {
+            ls_votes_deliver(p, e);
+        }
         break;
     default: /* NOOP: there for the core alone */
         break;

@@ -56,6 +56,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     if (!ls_lock_waits_known()) {
         add(l, "layout of MDL_wait_for_graph_visitor", LS_FOR_DEADLOCK);
     }
+    if (innodb->strict_mode == NULL) {
+        add(l, "innodb_strict_mode", LS_FOR_REFUSED_DDL);
+    }
     if (innodb->flush_at_commit == NULL) {
         add(l, "innodb_flush_log_at_trx_commit", LS_FOR_DURABILITY);
     }

@@ -1,5 +1,5 @@
-/* Reads the binary log events in a write-set: version 4, little endian, without checksums. They
- * come from other nodes and may be any bytes. */
+/* Reads the binary log events in a write-set: version 4, little endian. They come from other nodes
+ * and may be any bytes. Only those of a TOI statement have checksums, which count as its text. */
 #ifndef LS_PROVIDER_MARIADB_EVENTS_H
 #define LS_PROVIDER_MARIADB_EVENTS_H
 

@@ -17,6 +17,7 @@
 #define FLAGS_UNSIGNED_INT 0x82   /* global, unsigned, int */
 #define FLAGS_UNSIGNED_LONG 0x83  /* global, unsigned, long */
 #define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
+#define FLAGS_OF_SWITCH 0x101     /* one for each connection, bool */
 #define PLUGINS_MAX 100
 #define VARIABLES_MAX 1000
 
@@ -45,6 +46,13 @@ struct ls_server_setting {
     int offset;
     unsigned usual, least, most, step;
     unsigned *(*of)(void *connection, int offset);
+};
+
+struct ls_server_switch {
+    struct server_variable variable;
+    int offset;
+    char usual;
+    char *(*of)(void *connection, int offset);
 };
 
 struct server_plugin {
@@ -133,6 +141,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->flush_at_commit =
             find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
+        innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
     }
 }
 
@@ -170,6 +179,33 @@ void ls_innodb_look_again(const struct ls_innodb *innodb)
     if (timeout != NULL && timeout->of != NULL && connection != NULL) {
         *timeout->of(connection, timeout->offset) = LOOK_AGAIN_SECONDS;
     }
+}
+
+static char *strict_mode(const struct ls_innodb *innodb)
+{
+    const struct ls_server_switch *s = innodb->strict_mode;
+    void *connection = ls_server_connection();
+
+    return s != NULL && s->of != NULL && connection != NULL ? s->of(connection, s->offset) : NULL;
+}
+
+bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on)
+{
+    const char *value = strict_mode(innodb);
+
+    *on = value != NULL && *value != 0;
+    return value != NULL;
+}
+
+bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on)
+{
+    char *value = strict_mode(innodb);
+    bool changes = value != NULL && (*value != 0) != on;
+
+    if (changes) {
+        *value = (char)on;
+    }
+    return changes;
 }
 
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)

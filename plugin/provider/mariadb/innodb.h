@@ -2,13 +2,17 @@
 #ifndef LS_PROVIDER_MARIADB_INNODB_H
 #define LS_PROVIDER_MARIADB_INNODB_H
 
+#include <stdbool.h>
+
 struct ls_server_setting;
+struct ls_server_switch;
 
 /* Where the server keeps these settings; NULL: not found. */
 struct ls_innodb {
     const volatile unsigned *flush_timeout;
     volatile unsigned long *flush_at_commit;
     const struct ls_server_setting *lock_wait_timeout;
+    const struct ls_server_switch *strict_mode;
     unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
@@ -21,6 +25,11 @@ void ls_innodb_find(struct ls_innodb *innodb);
  * out, which is no error for such a connection: after 2 s from here on, instead of
  * innodb_lock_wait_timeout, 50 s. */
 void ls_innodb_look_again(const struct ls_innodb *innodb);
+
+/* innodb_strict_mode of this thread's connection. False: the server does not tell. */
+bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on);
+/* Returns whether that has changed it. */
+bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on);
 
 /* innodb_flush_log_at_timeout as it is now: after so many seconds the storage engine has on disk
  * what was committed, also without a flush at commit. Of a server that does not tell, 1 s is

@@ -1,5 +1,6 @@
 /* Makes the server's checks of LOCK TABLES and DEFINER before a statement is ordered. The kind of
- * statement comes from its text, and its tables from its certification keys. */
+ * statement comes from its text, and its tables from its certification keys. Also reads
+ * whether the server has refused a statement that was ordered. */
 #include "plugin/provider/mariadb/refuse.h"
 
 #include "plugin/provider/mariadb/server.h"
@@ -16,6 +17,9 @@
 #define NAME_SIZE 193 /* 64 characters of three bytes */
 #define REASON_SIZE 512
 #define ER_TABLE_NOT_LOCKED_FOR_WRITE 1099
+/* The server counts these two among the commands that can write rows. */
+#define SQLCOM_CREATE_TABLE 1
+#define SQLCOM_SET_OPTION 31 /* SET PASSWORD, SET DEFAULT ROLE */
 #define ALIAS_WITHIN 64 /* words from the start of the server's TABLE, which is twice as long */
 
 struct name {
@@ -161,7 +165,7 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     return true;
 }
 
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count)
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
 {
     void *connection = ls_server_connection();
     const struct ls_server_text *text =
@@ -171,7 +175,7 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count)
     if (text == NULL || text->str == NULL) {
         return false;
     }
-    if (ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
+    if (!held && ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
         return ls_server_fail_statement(reason);
     }
     if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
@@ -188,4 +192,20 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count)
             "another definer: refused on all nodes. The client gets error 1205 (1227 in SHOW "
             "WARNINGS). Grant SET USER, or omit the DEFINER clause");
     return true;
+}
+
+bool ls_refuse_is_told(void)
+{
+    return ls_server_connection() != NULL && ls_symbols.status != NULL &&
+           ls_symbols.command_kind != NULL && ls_symbols.writes_rows != NULL;
+}
+
+enum ls_refusal ls_refuse_outcome(void)
+{
+    void *connection = ls_server_connection();
+    int kind = ls_symbols.command_kind(connection);
+    bool dml = ls_symbols.writes_rows(connection) && kind != SQLCOM_CREATE_TABLE &&
+               kind != SQLCOM_SET_OPTION;
+
+    return ls_refusal_of((unsigned)ls_symbols.status(connection), dml);
 }

@@ -3,13 +3,22 @@
 #ifndef LS_PROVIDER_MARIADB_REFUSE_H
 #define LS_PROVIDER_MARIADB_REFUSE_H
 
+#include "plugin/provider/mariadb/refusals.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 
 /* For the statement of this thread's connection, whose certification keys these are. True: it must
- * not be ordered, and the client's error is set. */
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count);
+ * not be ordered, and the client's error is set. held: the other nodes will wait for its clearance,
+ * so LOCK TABLES is left to the server. DEFINER never is: a privilege must not depend on whether a
+ * refusal is ordered in time. */
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
+
+/* Whether this server tells how a statement has ended. Only then may the next be called. */
+bool ls_refuse_is_told(void);
+/* For the statement that this thread's connection has just executed. The error that the server
+ * passes to the provider is empty under wsrep_ignore_apply_errors. */
+enum ls_refusal ls_refuse_outcome(void);
 
 #endif

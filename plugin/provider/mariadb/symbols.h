@@ -60,7 +60,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        bool all, void *engine, unsigned long long id)                                              \
     FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
        void *thd, bool all, void *engine, unsigned long long id)                                   \
-    /* DDL that this server would refuse is not replicated */                                      \
+    /* DDL that this server refuses changes no node */                                             \
+    FN(LS_FOR_REFUSED_DDL, status, "thd_current_status", int, void *thd)                           \
+    FN(LS_FOR_REFUSED_DDL, command_kind, "thd_sql_command", int, const void *thd)                  \
+    FN(LS_FOR_REFUSED_DDL, writes_rows, "thd_sqlcom_can_generate_row_events", bool,                \
+       const void *thd)                                                                            \
     FN(LS_FOR_REFUSED_DDL, query, "thd_query_string", const struct ls_server_text *, void *thd)    \
     FN(LS_FOR_REFUSED_DDL, refuses_definer, "_Z18sp_process_definerP3THD", bool, void *thd)        \
     FN(LS_FOR_REFUSED_DDL, find_write_locked, "_Z26find_table_for_mdl_upgradeP3THDPKcS2_Pi",       \

@@ -60,6 +60,14 @@ bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e)
     return e->index < p->cluster.known_upto;
 }
 
+unsigned ls_node_format(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+    return format;
+}
+
 void ls_node_storage_up(struct ls_provider *p)
 {
     ls_innodb_keep_order(&p->innodb);

@@ -37,7 +37,8 @@
      WSREP_CAP_TRX_REPLAY | WSREP_CAP_ISOLATION | WSREP_CAP_PAUSE | WSREP_CAP_CAUSAL_READS |       \
      WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED | WSREP_CAP_STREAMING)
 
-#define LS_FORMAT_STREAMING 3 /* the lowest record format that has fragments */
+#define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
+#define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -229,6 +230,8 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
 /* Whether the entry was ordered before this node was admitted. CONNECTED has already brought the
  * members and states that came of it. */
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);
+/* The cluster format in force. Takes `lock`. */
+unsigned ls_node_format(struct ls_provider *p);
 /* The storage engine is up: from here on the server commits. */
 void ls_node_storage_up(struct ls_provider *p);
 /* Once a second: enforces InnoDB's settings again, and makes the write-set log reach back to what
