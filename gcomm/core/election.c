@@ -499,7 +499,7 @@ void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, con
     }
     if (!c->epoch.reforming && m->u.append.count > 0 &&
         m->u.append.entries[m->u.append.count - 1].term >= c->term) {
-        core_follower_become(c, &ls_uuid_zero); /* somebody has won the term that we stand in */
+        core_follower_become(c, &ls_uuid_zero); /* another node has won this term */
         return;
     }
     core_election_reset(c);

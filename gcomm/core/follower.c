@@ -26,8 +26,7 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
     c->follower.leader_suspected = false;
     c->epoch.reforming = false;
     if (!ls_uuid_is_zero(leader)) {
-        c->epoch.reform_until_us =
-            0; /* somebody has formed a component: the wish for one is over */
+        c->epoch.reform_until_us = 0; /* a component exists: the request for one is over */
         core_ddl_recovery_yield(c);
     }
     c->leader.append_due = false;
@@ -36,7 +35,7 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
     if (changed) {
         c->follower.ack_index = 0;
         c->follower.ack_to_count = 0;
-        c->follower.spare = 0;   /* a word of the leader before; the next one counts anew */
+        c->follower.spare = 0;   /* it came from the previous leader */
         c->submit.sent_term = 0; /* what was handed over while we knew no leader goes out now */
         core_act_role(c);
     }

@@ -274,7 +274,7 @@ struct lease_state {
     int64_t sent_us;
     int64_t confirmed_us;   /* when the last round began that a majority answered; 0: none */
     int64_t sure_until_us;  /* nobody else leads before; 0: there is doubt */
-    int64_t transferred_us; /* when somebody was told to stand for election; 0: never */
+    int64_t transferred_us; /* when a follower was told to start an election; 0: never */
     int64_t asked_us;       /* by our leader, the last time */
     int64_t backed_us;      /* when a majority was last known to follow who leads here */
 };

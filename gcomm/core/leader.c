@@ -500,7 +500,7 @@ void core_leader_tick(struct ls_core *c)
         }
     }
     if (c->params.ack_all) {
-        core_quorum_advance_commit(c); /* somebody may have stood still for too long */
+        core_quorum_advance_commit(c); /* a follower may have stalled for too long */
     }
     core_members_sample_commit(c);
     sample_applied(c);

@@ -356,7 +356,7 @@ struct ls_engine {
     atomic_bool isolate;
     atomic_bool stop;
     atomic_bool consumer_failed; /* it cannot read what comes next for it */
-    atomic_bool log_damaged;     /* corruption.c: nor somebody else what he needs */
+    atomic_bool log_damaged;     /* corruption.c: an entry could not be read */
     _Atomic int64_t applied;
     _Atomic uint64_t delivered;
     atomic_bool applied_option;       /* ack.level=applied */

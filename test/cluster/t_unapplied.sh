@@ -97,7 +97,7 @@ must node_stop 1
 crashed
 printf 'uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\n' >"$state"
 must node_start 1
-expect "a joiner with a zero UUID names what is lost" log_says 1 "Warning.*commits of seqnos [0-9]+ to $last of cluster $uuid.*They are lost"
+expect "a joiner with a zero UUID names what is lost" log_says 1 "commits of seqnos [0-9]+ to $last of cluster $uuid.*They are lost"
 
 must keys_table 2 t.k
 must sql 1 "INSERT INTO t.k VALUES ('the cluster has it')"

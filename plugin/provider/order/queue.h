@@ -43,7 +43,7 @@ struct ls_join {
 struct ls_donation {
     struct ls_uuid joiner;
     int64_t bypass_at; /* position of a joiner that needs no data; LS_SEQNO_UNDEFINED: it does */
-    bool dumps;        /* the delivery thread stands still until it is sent, see node/gate.c */
+    bool dumps;        /* the delivery thread is parked until it is sent, see node/gate.c */
     size_t size;
     uint8_t request[]; /* the server's bytes */
 };
