@@ -328,6 +328,9 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         bootstrap = true;
         rc = check_bootstrap(p, err);
     }
+    if (rc == LS_OK && p->data.recovery_rc != LS_OK) {
+        rc = ls_error_set(err, p->data.recovery_rc, "%s", p->data.recovery_error.text);
+    }
     if (rc == LS_OK) {
         ls_set_option_take_settings(p);
         ls_provider_options_get(p->options, &s);

@@ -101,10 +101,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     if (found.state.position.seqno < 0 && !half &&
         (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||
          !ls_uuid_is_zero(&found.state.ddl.uuid))) {
-        rc = ask_storage(p, err);
-        if (rc != LS_OK) {
-            return rc;
-        }
+        p->data.recovery_rc = ask_storage(p, &p->data.recovery_error);
     }
     *position = ls_grastate_start_position(&found.state, &p->server.start_position);
     p->data.history = ls_grastate_history(&found.state, &p->server.start_position);
@@ -115,6 +112,8 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         /* The DDL had finished before the crash, or the file names no UUID. */
         ls_saved_state_assume(p->data.saved, &position->uuid);
     }
-    tell_position(&found, &p->server.start_position, position, half);
+    if (p->data.recovery_rc == LS_OK) {
+        tell_position(&found, &p->server.start_position, position, half);
+    }
     return LS_OK;
 }

@@ -134,9 +134,12 @@ struct ls_data {
     struct ls_uuid history;    /* cluster state UUID of the data at start; zero: none or unknown */
     struct ls_log_tail unapplied; /* the commits that only the log had at the last connect */
     bool storage_asked;           /* position recovery has run */
-    bool provisioned;             /* an operator put the data there; until the node has joined */
-    bool sst_interrupted;         /* found so at start */
-    bool intact; /* if an SST aborts the process now, the data are still unchanged */
+    /* A failed position recovery fails connect, after the refusal of an unsafe bootstrap. */
+    enum ls_rc recovery_rc;
+    struct ls_error recovery_error;
+    bool provisioned;     /* an operator put the data there; until the node has joined */
+    bool sst_interrupted; /* found so at start */
+    bool intact;          /* if an SST aborts the process now, the data are still unchanged */
     /* The server crashed in the TOI statement ddl_seqno. The database may go on from there only as
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;
