@@ -231,6 +231,9 @@ static void turn_end(void *ctx)
     if (atomic_load_explicit(&e->stop, memory_order_acquire)) {
         ls_loop_stop(e->loop);
     }
+    if (!e->isolated && atomic_load_explicit(&e->isolate, memory_order_relaxed)) {
+        follow_isolation(e); /* before the write-sets that were submitted after the request */
+    }
     take_requests(e);
     engine_admin_take(e);
     engine_sync_collect(e);
@@ -600,7 +603,7 @@ void ls_engine_leave(struct ls_engine *e)
 
 void ls_engine_isolate(struct ls_engine *e, bool on)
 {
-    atomic_store(&e->isolate, on); /* the next tick sees it */
+    atomic_store(&e->isolate, on); /* the next turn sees it */
 }
 
 void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *params)
