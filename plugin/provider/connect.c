@@ -65,12 +65,23 @@ static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
                         "It may not be safe to bootstrap the cluster from this node: %s", why);
 }
 
-/* Before the server's engines are up it cannot read its table, and allows everybody. */
+static bool receives_sst(const struct ls_provider *p)
+{
+    return atomic_load(&p->state.phase) == LS_PHASE_JOINER;
+}
+
+/* The server cannot read its table before its engines are up, nor while an SST by mysqldump
+ * replaces it. Connections are checked once it can. */
 static bool allow_counts(void *ctx)
 {
     struct ls_provider *p = ctx;
 
-    return atomic_load(&p->state.storage_up);
+    return atomic_load(&p->state.storage_up) && !receives_sst(p);
+}
+
+static bool allows(void *ctx, const char *address)
+{
+    return receives_sst(ctx) || ls_services_allow(ctx, address);
 }
 
 static void fill_engine_options(struct ls_provider *p, const struct ls_provider_settings *s,
@@ -94,7 +105,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->incoming = p->server.incoming;
     o->proto_app = (uint8_t)p->server.proto_ver;
     o->recv_queue_limit = UINT32_MAX; /* until synced, see node/state.c */
-    o->allow = ls_services_allow;
+    o->allow = allows;
     o->allow_counts = allow_counts;
     o->allow_ctx = p;
     o->chore = ls_timers_once_a_second;
