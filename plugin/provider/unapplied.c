@@ -86,7 +86,7 @@ enum ls_rc ls_unapplied_check_bootstrap(struct ls_provider *p, const struct ls_p
 {
     struct loss l = {.tail = &p->data.unapplied};
     enum ls_rc rc = measure(p, s, &l, err);
-    char to_keep[300] = "bootstrap a node whose database has them, or that its log continues";
+    char to_keep[400] = "bootstrap a node whose database has them, or that its log continues";
 
     *resume = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
     if (rc != LS_OK || is_nothing(&l)) {
@@ -118,7 +118,8 @@ enum ls_rc ls_unapplied_check_bootstrap(struct ls_provider *p, const struct ls_p
     }
     if (continues || l.stored.seqno < 0) {
         snprintf(to_keep, sizeof(to_keep),
-                 "give grastate.dat the lines 'uuid: %s', 'seqno: -1' and 'safe_to_bootstrap: 1', "
+                 "join that cluster if it is running; otherwise give grastate.dat the lines "
+                 "'uuid: %s', 'seqno: -1' and 'safe_to_bootstrap: 1', "
                  "and bootstrap again%s",
                  LS_UUID_STR(&l.tail->group),
                  continues

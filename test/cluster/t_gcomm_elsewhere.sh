@@ -17,6 +17,11 @@ NODE_OPTIONS="gcache.dir=$LS_WORK/log1" must node_wipe 1
 must sed -i 's#^wsrep-cluster-address=.*#wsrep-cluster-address=gcomm://#' "$(node_dir 1)/my.cnf"
 node_launch 1
 expect "it founds no cluster" ends_within 60 1
+expect "its log has commits, so it is told to join" log_says 1 "would be lost.*join that cluster if it is running"
+discard=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log 1)" | tail -n 1)
+must sed -i "s#gcache.dir=#$discard;&#" "$(node_dir 1)/my.cnf"
+node_launch 1
+expect "nor does it when they may be discarded" ends_within 60 1
 expect "and says whose there is" log_says 1 "from this empty node: node[23] at"
 NODE_OPTIONS="gcache.dir=$LS_WORK/log1" must node_configure 1
 must node_start 1
