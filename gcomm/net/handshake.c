@@ -132,6 +132,25 @@ static bool is_galera(const uint8_t *b, size_t len)
            b[GALERA_HEAD] <= 1 && b[GALERA_HEAD + 1] == 1 && b[GALERA_HEAD + 2] == 0x10;
 }
 
+/* No warning: a node with socket.dynamic tries TLS first, and one without it warns on its side. */
+static void note_tls_attempt(struct conn *c)
+{
+    char key[LS_HOST_SIZE];
+    uint32_t held_back;
+
+    if (c->dialled || c->quiet) {
+        return;
+    }
+    c->quiet = true;
+    snprintf(key, sizeof(key), "tls %s", ls_conn_blamed(c));
+    if (ls_net_may_warn(c->net, key, &held_back)) {
+        ls_info("Refusing the connection from %s: it uses TLS, and this node does not. With "
+                "socket.dynamic it will retry without TLS. Otherwise set socket.ssl_key, "
+                "socket.ssl_cert and socket.ssl_ca on all nodes or on none",
+                c->addr);
+    }
+}
+
 const char *ls_handshake_blame(struct conn *c, const char *why)
 {
     size_t len = c->in_len - c->in_pos;
@@ -142,6 +161,7 @@ const char *ls_handshake_blame(struct conn *c, const char *why)
     }
     b = c->in + c->in_pos;
     if (len >= 2 && b[1] == 3 && (b[0] == TLS_ALERT || b[0] == TLS_HANDSHAKE)) {
+        note_tls_attempt(c);
         return "it uses TLS, and this node does not: set socket.ssl_key, socket.ssl_cert and "
                "socket.ssl_ca on all nodes or on none";
     }

@@ -573,6 +573,8 @@ static void test_dynamic(void **state)
     assert_true(log_count("connection established to 01000000-0000 ssl://") > 0);
     node_know(p.a, c); /* dials with TLS first */
     assert_true(node_wait(p.a, c, seen_up));
+    assert_int_equal(log_count("With socket.dynamic it will retry"), 1);
+    assert_int_equal(log_count("sent invalid data"), 0);
     node_know(c, p.b); /* dials plain */
     assert_true(node_wait(p.b, c, seen_up));
     node_stop(c);
