@@ -15,7 +15,7 @@ lag=$(node_dir 1)/data/lag_sync
 all_vote() { [ "$(status 3 lockstep_members | grep -o 'weight 1\(;\|$\)' | wc -l)" = 3 ]; }
 # Where the database of node 1 is ahead of its log its start says so, long before anybody else is there.
 was_judged() { log_adds 1 "listening at"; }
-is_ahead() { log_adds 1 "the database is at seqno [0-9]+, the write-set log"; }
+is_ahead() { log_adds 1 "database is at seqno [0-9]+, .*the write-set log"; }
 loads=
 # Behind a sync that has just ended the log is as long as the database: again then.
 for round in 1 2 3 4; do
