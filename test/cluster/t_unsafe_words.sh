@@ -39,7 +39,7 @@ expect "nor are his words a line in the log" eval '! log_says 1 "^his own line"'
 at=127.0.0.1:$(node_sst_port 2)/xtrabackup_sst//1
 expect "a request that names a file is refused" eval "! guest backup 'mariabackup:x!!$data/written,creat:secret@$at'"
 expect "and writes none" [ ! -e "$data/written" ]
-expect "which the donor's log has" log_says 1 "state transfer.* is refused"
+expect "which the donor's log has" log_says 1 "Refusing an SST request: its method or address has characters that are unsafe"
 
 # Bytes that are no text are a name like another one.
 expect "a guest whose name is no text is welcome, too" guest $'\xff\xfe\xc3(' trivial
