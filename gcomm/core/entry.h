@@ -22,6 +22,9 @@ enum ls_entry_type {
     LS_ENTRY_VOTE = 7,        /* what came of a write-set somewhere; payload: opaque to the core */
 };
 
+/* The first payload byte of an LS_ENTRY_VOTE that is a clearance (rule 29), not a vote. */
+#define LS_CLEARANCE_VERSION 2
+
 enum ls_entry_flag {
     LS_EF_SEQNO = 1, /* this entry consumed its seqno */
     LS_EF_BIG = 2,   /* the payload travelled apart, origin to all (rule 1) */

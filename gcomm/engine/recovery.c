@@ -284,6 +284,13 @@ static struct ls_log_tail find_tail(struct ls_engine *e)
     return t;
 }
 
+static bool is_inconsistency_vote(const struct ls_entry *entry)
+{
+    const uint8_t *bytes = entry->payload;
+
+    return entry->type == LS_ENTRY_VOTE && (entry->size == 0 || bytes[0] != LS_CLEARANCE_VERSION);
+}
+
 static void find_departure(struct ls_engine *e, struct ls_log_tail *t)
 {
     struct ls_entry entry;
@@ -292,7 +299,7 @@ static void find_departure(struct ls_engine *e, struct ls_log_tail *t)
 
     t->voted = LS_SEQNO_UNDEFINED;
     for (uint64_t i = ls_log_base(e->log).index + 1; ls_log_get(e->log, i, &entry, NULL); i++) {
-        if (entry.type == LS_ENTRY_VOTE) {
+        if (is_inconsistency_vote(&entry)) {
             t->voted = entry.seqno;
         } else if (entry.type == LS_ENTRY_CONFIG &&
                    ls_config_decode(entry.payload, entry.size, &config, NULL) == LS_OK) {

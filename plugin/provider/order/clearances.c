@@ -5,14 +5,13 @@
 
 #include <stdlib.h>
 
-#define VERSION 2 /* 1 is a vote */
 #define FIRST_ROOM 8
 
 void ls_clearance_encode(const struct ls_clearance *c, uint8_t out[LS_CLEARANCE_SIZE])
 {
     struct ls_writer w = ls_writer_init(out, LS_CLEARANCE_SIZE);
 
-    ls_put_u8(&w, VERSION);
+    ls_put_u8(&w, LS_CLEARANCE_VERSION);
     ls_put_u8(&w, c->refused);
     ls_put_i64(&w, c->seqno);
 }
@@ -25,7 +24,8 @@ bool ls_clearance_decode(const void *data, size_t size, struct ls_clearance *out
 
     out->refused = refused == 1;
     out->seqno = ls_get_i64(&r);
-    return size == LS_CLEARANCE_SIZE && version == VERSION && refused <= 1 && out->seqno > 0;
+    return size == LS_CLEARANCE_SIZE && version == LS_CLEARANCE_VERSION && refused <= 1 &&
+           out->seqno > 0;
 }
 
 void ls_clearances_clear(struct ls_clearances *all)
