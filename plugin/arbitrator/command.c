@@ -2,6 +2,7 @@
 #include "plugin/arbitrator/command.h"
 
 #include "gcomm/core/config.h"
+#include "lockstep_version.h"
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -19,7 +20,7 @@
 #define GROUP_MAX_BYTES 255
 #define SST_MAX_BYTES 4096
 
-const char *argp_program_version = "Lockstep arbitrator " LS_VERSION;
+const char *argp_program_version = "Lockstep arbitrator " LS_VERSION_LONG;
 
 static const struct argp_option options[] = {
     {"address", 'a', "URL", 0, "Cluster address, gcomm://host[:port],... (required)", 0},

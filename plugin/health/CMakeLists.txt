@@ -8,4 +8,4 @@ target_link_libraries(ls_health PUBLIC ls_os ls_base PkgConfig::MICROHTTPD PkgCo
 
 add_executable(lockstep-health main.c command.c password.c sql_source.c)
 set_target_properties(lockstep-health PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-target_link_libraries(lockstep-health PRIVATE ls_health ls_service PkgConfig::MARIADB_CLIENT)
+target_link_libraries(lockstep-health PRIVATE ls_health ls_service ls_version PkgConfig::MARIADB_CLIENT)

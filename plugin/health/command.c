@@ -1,6 +1,7 @@
 /* Reads and checks the command line and the configuration file of lockstep-health. */
 #include "plugin/health/command.h"
 
+#include "lockstep_version.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/base/logger.h"
@@ -16,7 +17,7 @@
 #define DEFAULT_USER "lockstep_health"
 #define CONNECTIONS 1024
 
-const char *argp_program_version = "lockstep-health " LS_VERSION;
+const char *argp_program_version = "lockstep-health " LS_VERSION_LONG;
 
 /* Keys above 255: no short form. */
 enum {

@@ -153,5 +153,5 @@ maria_declare_plugin(lockstep_status){
     vars,
     settings,
     LS_VERSION,
-    MariaDB_PLUGIN_MATURITY_GAMMA,
+    MariaDB_PLUGIN_MATURITY_STABLE,
 } maria_declare_plugin_end;
