@@ -503,6 +503,7 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .allow_ctx = e->opt.allow_ctx,
         .tls = e->tls,
         .tls_dynamic = e->opt.tls_dynamic,
+        .sst = e->opt.sst,
     };
     struct ls_net_callbacks cb = engine_peers_callbacks;
     enum ls_rc rc;

@@ -11,6 +11,7 @@
 
 #include "gcomm/core/core.h"
 #include "gcomm/log/log.h"
+#include "gcomm/net/sst.h"
 #include "wsrep/base/error.h"
 #include "wsrep/os/tls.h"
 
@@ -67,6 +68,7 @@ struct ls_engine_options {
      * crash. May be NULL. */
     void (*parted)(void *ctx);
     void *parted_ctx;
+    struct ls_net_sst sst; /* its callbacks run on the loop's thread */
 };
 
 /* The commits in a write-set log that the database may lack. */
@@ -265,8 +267,10 @@ void ls_engine_watch_applied(struct ls_engine *e, bool on);
 int64_t ls_engine_peer_applied(struct ls_engine *e, const struct ls_uuid *peer);
 /* Whether a peer is connected and not silent. [loop] callbacks only. */
 bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer);
-/* With it: returns when every healthy member has applied seqno, or without a primary component.
- * Healthy is who is synced and did not stand still for 1.5 s while it was waited for. */
+/* For the functions of gcomm/net/sst.h. [loop] callbacks only. */
+struct ls_net *ls_engine_net(struct ls_engine *e);
+/* With ack.level=applied: returns when every healthy member has applied seqno, or without a primary
+ * component. Healthy is who is synced and did not stand still for 1.5 s while it was waited for. */
 void ls_engine_await_applied(struct ls_engine *e, int64_t seqno);
 /* Whether that would wait. */
 bool ls_engine_awaits_applied(struct ls_engine *e, int64_t seqno);

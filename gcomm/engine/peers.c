@@ -71,6 +71,11 @@ bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer)
     return ls_core_sees(e->core, peer);
 }
 
+struct ls_net *ls_engine_net(struct ls_engine *e)
+{
+    return e->net;
+}
+
 static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable)
 {
     struct ls_engine *e = ctx;

@@ -179,6 +179,10 @@ static void handle_signal(struct conn *c, const struct ls_frame *f, const uint8_
         ls_conn_signal(c, LS_FRAME_PONG, value);
     } else if (f->type == LS_FRAME_PONG) {
         ls_handshake_pong(c, value);
+    } else if (f->type == LS_FRAME_SST_BYTES) {
+        if (net->sst.reported != NULL) {
+            net->sst.reported(net->sst.ctx, &c->peer->id, value);
+        }
     } else if (net->cb.signal != NULL) {
         net->cb.signal(net->cb.ctx, &c->peer->id, (enum ls_signal)f->type, value);
     }
@@ -187,7 +191,7 @@ static void handle_signal(struct conn *c, const struct ls_frame *f, const uint8_
 static bool is_signal(uint8_t type)
 {
     return (type >= LS_FRAME_PING && type <= LS_FRAME_FLOW) || type == LS_FRAME_WANT_APPLIED ||
-           type == LS_FRAME_APPLIED;
+           type == LS_FRAME_APPLIED || type == LS_FRAME_SST_BYTES;
 }
 
 /* A frame on a connection that is up; its body check was made. */

@@ -192,6 +192,7 @@ struct ls_net {
     uint16_t format; /* of the last configuration; 0: none yet */
     struct ls_loop *loop;
     struct ls_net_callbacks cb;
+    struct ls_net_sst sst;
     char cluster[LS_CLUSTER_NAME_SIZE];
     char name[LS_NAME_SIZE];
     struct ls_uuid id;

@@ -235,6 +235,7 @@ static enum ls_rc take_options(struct ls_net *net, const struct ls_net_options *
         opt->handshake_timeout_us > 0 ? opt->handshake_timeout_us : TIMEOUT_US;
     net->queue_limit_bytes =
         opt->queue_limit_bytes > 0 ? opt->queue_limit_bytes : QUEUE_LIMIT_BYTES;
+    net->sst = opt->sst;
     net->allow = opt->allow;
     net->allow_ctx = opt->allow_ctx;
     ls_short_id(&net->id, net->short_id);

@@ -22,6 +22,7 @@
 #define LS_NET_NET_H
 
 #include "gcomm/core/message.h"
+#include "gcomm/net/sst.h"
 #include "gcomm/wire/frame.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
@@ -45,8 +46,9 @@ struct ls_net_options {
     bool (*allow)(void *ctx, const char *address); /* bare host; off the loop's thread, until the
                                                     * loop is destroyed; NULL: all */
     void *allow_ctx;
-    struct ls_tls *tls; /* the caller's, outlives the net; NULL: plain connections */
-    bool tls_dynamic;   /* with tls: plain ones are taken, too, and tried where TLS fails */
+    struct ls_tls *tls;    /* the caller's, outlives the net; NULL: plain connections */
+    bool tls_dynamic;      /* with tls: plain ones are taken, too, and tried where TLS fails */
+    struct ls_net_sst sst; /* zeroed: this node takes no part in SSTs */
 };
 
 /* Small words between engines, a number each; named by their frames. */

@@ -309,8 +309,14 @@ static void put_transfer(FILE *f, const struct ls_health_sample *s)
 {
     json_t *t = json_of(s, "lockstep_transfer_table");
     const json_t *done = json_object_get(t, "done"), *total = json_object_get(t, "total");
+    const char *kind = json_string_value(json_object_get(t, "kind"));
 
-    if (json_is_number(done) && json_is_number(total)) {
+    if (kind != NULL && strcmp(kind, "SST") == 0) {
+        head(f, "lockstep_sst_done_bytes", "gauge", "Bytes copied so far in the running SST.");
+        fprintf(f, "lockstep_sst_done_bytes %.0f\n", json_number_value(done));
+        head(f, "lockstep_sst_expected_bytes", "gauge", "Estimated size of the running SST.");
+        fprintf(f, "lockstep_sst_expected_bytes %.0f\n", json_number_value(total));
+    } else if (json_is_number(done) && json_is_number(total)) {
         head(f, "lockstep_transfer_done", "gauge", "Write-sets applied so far in the running IST.");
         fprintf(f, "lockstep_transfer_done %.0f\n", json_number_value(done));
         head(f, "lockstep_transfer_total", "gauge", "Write-sets expected in the running IST.");

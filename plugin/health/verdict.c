@@ -159,6 +159,9 @@ static void note_more(const struct ls_health_sample *s, struct ls_health_verdict
 {
     const char *by = text(s, "lockstep_flow_control_by");
 
+    if (text(s, "lockstep_transfer")[0] != '\0') {
+        reason(v, "%s", text(s, "lockstep_transfer"));
+    }
     if (by[0] != '\0') {
         reason(v, "flow control pauses writes: %s", by);
     }

@@ -19,6 +19,7 @@
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/transfer/watch.h"
 #include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
@@ -115,6 +116,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->chore_ctx = p;
     o->parted = ls_joiner_distrust;
     o->parted_ctx = p;
+    o->sst = (struct ls_net_sst){.reported = ls_watch_reported, .ctx = p};
 }
 
 static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap)

@@ -12,6 +12,8 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/ist_sender.h"
+#include "plugin/provider/transfer/watch.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -86,6 +88,8 @@ void ls_timers_once_a_second(void *ctx)
     extend_start(ctx);
     ls_lag_check(ctx);
     ls_ist_log_progress(ctx);
+    ls_ist_sender_once_a_second(ctx);
+    ls_watch_once_a_second(ctx);
     ls_node_storage_watch(ctx);
     watch_index(ctx);
 }

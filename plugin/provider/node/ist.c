@@ -1,5 +1,5 @@
-/* An IST is the ordered stream itself. This file only logs its start, and its progress every ten
- * seconds. */
+/* An IST is the ordered stream itself. This file only logs its start and measures its
+ * progress. */
 #include "plugin/provider/node/ist.h"
 
 #include "plugin/provider/mariadb/services.h"
@@ -9,8 +9,6 @@
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
-
-#define TELL_INTERVAL_US 10000000
 
 void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
 {
@@ -22,8 +20,8 @@ void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
                 (long long)position + 1, (long long)last);
     }
     ls_mutex_lock(&p->lock);
-    p->state.ist = (struct ls_ist){
-        .running = true, .base = position, .next_us = ls_clock_us() + TELL_INTERVAL_US};
+    p->state.ist = (struct ls_ist){.running = true, .base = position};
+    ls_meter_start(&p->state.ist.meter, LS_METER_APPLYING, ls_clock_us());
     ls_mutex_unlock(&p->lock);
 }
 
@@ -35,28 +33,48 @@ bool ls_ist_end(struct ls_provider *p)
     return was;
 }
 
+/* `lock` is held. False: there is nothing to show. */
+static bool update(struct ls_provider *p, int64_t applied)
+{
+    struct ls_ist *ist = &p->state.ist;
+    int64_t all = p->cluster.joined_seqno - ist->base, done = applied - ist->base;
+
+    if (!ist->running || all <= 0 || done < 0) {
+        return false;
+    }
+    ist->meter.total = (uint64_t)all;
+    ist->meter.done = (uint64_t)(done < all ? done : all);
+    return true;
+}
+
+void ls_ist_get(struct ls_provider *p, struct ls_meter *out)
+{
+    int64_t applied = ls_monitor_position(&p->apply_order);
+
+    ls_mutex_lock(&p->lock);
+    *out = update(p, applied) ? p->state.ist.meter : (struct ls_meter){.phase = LS_METER_OFF};
+    ls_mutex_unlock(&p->lock);
+}
+
 void ls_ist_log_progress(struct ls_provider *p)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
-    int64_t now_us = ls_clock_us();
 
     ls_mutex_lock(&p->lock);
-    int64_t all = p->cluster.joined_seqno - p->state.ist.base;
-    int64_t done = applied - p->state.ist.base;
-    bool due = p->state.ist.running && now_us >= p->state.ist.next_us && done >= 0 && done < all;
-    if (due) {
-        p->state.ist.next_us = now_us + TELL_INTERVAL_US;
-    }
+    bool due = update(p, applied) && ls_meter_sample(&p->state.ist.meter, ls_clock_us());
+    struct ls_meter m = p->state.ist.meter;
     ls_mutex_unlock(&p->lock);
-    if (due) {
-        char json[160];
+    if (due && m.done < m.total) {
+        long long done = (long long)m.done, all = (long long)m.total;
+        char json[160], text[LS_METER_TEXT_SIZE];
 
-        ls_info("Receiving IST... %.1f%% (%lld/%lld events) complete.",
-                100.0 * (double)done / (double)all, (long long)done, (long long)all);
+        /* The first sentence is Galera's, which log analysers read. */
+        ls_info("Receiving IST... %.1f%% (%lld/%lld events) complete. %s",
+                100.0 * (double)done / (double)all, done, all, ls_meter_text(&m, text));
         /* for wsrep_status_file, of MariaDB 11 */
         snprintf(json, sizeof(json),
                  "{\"from\": %d, \"to\": %d, \"total\": %lld, \"done\": %lld, \"undefined\": -1}",
-                 WSREP_MEMBER_JOINER, WSREP_MEMBER_JOINED, (long long)all, (long long)done);
+                 WSREP_MEMBER_JOINER, WSREP_MEMBER_JOINED, all, done);
         ls_services_event("progress", json);
     }
 }

@@ -26,6 +26,7 @@
 #include "plugin/provider/order/running.h"
 #include "plugin/provider/order/streams.h"
 #include "sst/state/grastate.h"
+#include "sst/transport/meter.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdatomic.h>
@@ -68,8 +69,8 @@ struct ls_transfer {
 /* What was missed comes from the group's log, see ist.c. Guarded by `lock`. */
 struct ls_ist {
     bool running;
-    int64_t base;    /* the seqno that the database had */
-    int64_t next_us; /* when to tell again how far it is */
+    int64_t base; /* the seqno that the database had */
+    struct ls_meter meter;
 };
 
 struct ls_counters {

@@ -5,7 +5,9 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/stats/wsrep.h"
+#include "plugin/provider/transfer/watch.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -190,22 +192,6 @@ static json_t *commit_histogram(const struct ls_engine_stats *s)
                      (json_int_t)s->latency_buckets[LS_LATENCY_BUCKETS], "sum", s->latency_sum_s);
 }
 
-/* What this node is missing and gets from the log; null: nothing. */
-static json_t *transfer_table(struct ls_provider *p)
-{
-    int64_t applied = ls_monitor_position(&p->apply_order);
-
-    ls_mutex_lock(&p->lock);
-    bool running = p->state.ist.running;
-    int64_t total = p->cluster.joined_seqno - p->state.ist.base, done = applied - p->state.ist.base;
-    ls_mutex_unlock(&p->lock);
-    if (!running || total <= 0 || done < 0) {
-        return json_null();
-    }
-    return json_pack("{s:s,s:I,s:I}", "kind", "IST", "done",
-                     (json_int_t)(done < total ? done : total), "total", (json_int_t)total);
-}
-
 static void add_certificate(struct text *t, struct ls_engine *e)
 {
     int64_t end_s;
@@ -240,7 +226,7 @@ static void add_tables(struct ls_provider *p, struct text *t, const struct ls_en
     add_json(t, "conflict_table", conflict_table(p));
     add_json(t, "flow_control_table", culprit_table(s));
     add_json(t, "commit_histogram", commit_histogram(s));
-    add_json(t, "transfer_table", transfer_table(p));
+    add_json(t, "transfer_table", ls_transfer_table(p));
 }
 
 static void add_stall(struct ls_provider *p, struct text *t)
@@ -353,9 +339,20 @@ static void add_format(struct ls_provider *p, struct text *t)
     free(stats);
 }
 
+static void add_transfer(struct ls_provider *p, struct text *t)
+{
+    struct ls_meter m;
+    char line[LS_METER_TEXT_SIZE];
+
+    ls_watch_get(p, &m);
+    begin(t, "transfer");
+    more(t, "%s", ls_meter_text(&m, line));
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     add_format(p, t);
+    add_transfer(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");

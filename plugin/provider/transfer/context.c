@@ -21,5 +21,8 @@ void ls_transfer_context_reset(struct ls_transfer_context *c, const char *donors
 
 void ls_transfer_context_destroy(struct ls_transfer_context *c)
 {
+    if (c->watch.estimates) {
+        ls_thread_join(c->watch.estimator);
+    }
     free(c);
 }

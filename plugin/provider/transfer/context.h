@@ -3,7 +3,9 @@
 #define LS_PROVIDER_TRANSFER_CONTEXT_H
 
 #include "plugin/provider/transfer/sst_state.h"
+#include "sst/transport/meter.h"
 #include "wsrep/base/uuid.h"
+#include "wsrep/os/thread.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -21,8 +23,28 @@ struct ls_sst_wait {
     char failure[200]; /* not empty: why the SST can no longer succeed */
 };
 
+/* See watch.h. Guarded by `lock`. */
+struct ls_sst_watch {
+    struct ls_meter meter;
+    struct ls_uuid peer; /* zero: no donor yet */
+    int64_t since_ms;    /* joiner: files written after this wall-clock time belong to the SST */
+    int64_t measure_us;  /* joiner: when its applier measures them next */
+    bool estimates;      /* donor: the thread has to be joined */
+    ls_thread estimator;
+};
+
+/* See ist_sender.h. Guarded by `lock`. */
+struct ls_ist_sent {
+    struct ls_uuid id;
+    uint64_t incarnation;
+    int64_t base; /* the first applied seqno that the member reported */
+    struct ls_meter meter;
+};
+
 struct ls_transfer_context {
     struct ls_sst_wait sst;
+    struct ls_sst_watch watch;
+    struct ls_ist_sent sent[LS_MAX_MEMBERS];
     char donor_list[512]; /* wsrep_sst_donor, as connect gave it */
     uint64_t copied_at;   /* index of the request for the last SST; 0: there was none */
     bool donation_ended;  /* the latest donation. Guarded by `lock`. */

@@ -7,6 +7,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/watch.h"
 
 #include "sst/donor/request.h"
 #include "wsrep/base/logger.h"
@@ -18,6 +19,7 @@
  * there is no donation, which is for the server to know. */
 static bool end_donation(struct ls_provider *p, int64_t seqno)
 {
+    ls_watch_end(p, seqno >= 0);
     ls_mutex_lock(&p->lock);
     bool donating = p->state.donations > 0;
     p->state.donations -= donating;
@@ -82,6 +84,9 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     ls_mutex_unlock(&p->lock);
     bool bypass = d->bypass_at != LS_SEQNO_UNDEFINED;
     at.seqno = bypass ? d->bypass_at : seqno;
+    if (!bypass) {
+        ls_watch_begin_donor(p, (const char *)d->request, &d->joiner);
+    }
     item->donation->dumps = false; /* from here on end_donation() has the delivery thread go on */
     if (p->server.sst_donate(p->server.app_ctx, recv_ctx, &req, &at, &state, bypass) !=
         WSREP_CB_SUCCESS) {

@@ -9,6 +9,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/watch.h"
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/logger.h"
@@ -229,6 +230,9 @@ static bool wait_received(struct ls_provider *p, const struct ls_join *join, str
 {
     ls_mutex_lock(&p->lock);
     for (bool last = false; !last;) {
+        ls_mutex_unlock(&p->lock);
+        ls_watch_measure(p);
+        ls_mutex_lock(&p->lock);
         last = over(p);
         if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 &&
             has_script_succeeded(ask)) {
@@ -351,7 +355,12 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
                     struct ls_sst_wait *got)
 {
     find_donor(p, ask);
+    ls_mutex_lock(&p->lock);
+    struct ls_uuid donor = p->transfer->sst.donor;
+    ls_mutex_unlock(&p->lock);
+    ls_watch_granted(p, ask->request, &donor);
     bool received = wait_received(p, join, ask, got);
+    ls_watch_end(p, received && got->rcode >= 0);
     if (!received && got->failure[0] != '\0') {
         ls_fatal_abort(p, got->failure);
     }
@@ -472,6 +481,7 @@ static void wait_for_donor(struct ls_provider *p)
 
 static void end_wait(struct ls_provider *p)
 {
+    ls_watch_end(p, false);
     ls_mutex_lock(&p->lock);
     ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
     ls_mutex_unlock(&p->lock);
@@ -488,6 +498,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
             (long long)ls_monitor_position(&p->apply_order), (long long)join->base.seqno + 1);
     tell_if_foreign(p, &join->config.group);
     begin_wait(p);
+    ls_watch_begin_joiner(p);
     wait_for_room(p);
     if (!atomic_load(&p->state.storage_up)) { /* else it cannot take one */
         wait_for_former_donor(p);

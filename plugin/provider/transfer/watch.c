@@ -1,0 +1,178 @@
+/* Each side of an SST knows half of its progress, and reports that to the other once a second: the
+ * donor the size of its data, the joiner what has arrived. */
+#include "plugin/provider/transfer/watch.h"
+
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/ist.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/context.h"
+
+#include "gcomm/net/sst.h"
+#include "sst/transport/data_size.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <string.h>
+
+#define MEASURE_US 1000000
+#define MEASURE_SHARE 20 /* with very many files, measuring takes at most 1/20 of the time */
+#define BYTES_MAX ((uint64_t)1 << 62) /* JSON's integers are signed */
+
+/* `lock` is held. */
+static void set_peer(struct ls_provider *p, const char *method, const struct ls_uuid *peer)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+    const struct ls_member *m = ls_config_find(&p->cluster.config, peer);
+
+    w->peer = *peer;
+    ls_text_copy(w->meter.peer, sizeof(w->meter.peer), m != NULL ? m->name : "");
+    ls_text_copy(w->meter.method, sizeof(w->meter.method), method);
+    w->meter.transport = "script";
+}
+
+void ls_watch_begin_joiner(struct ls_provider *p)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+
+    ls_mutex_lock(&p->lock);
+    ls_meter_start(&w->meter, LS_METER_WAITING, ls_clock_us());
+    w->peer = ls_uuid_zero;
+    w->since_ms = ls_clock_wall_ms();
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_watch_granted(struct ls_provider *p, const char *method, const struct ls_uuid *donor)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+
+    ls_mutex_lock(&p->lock);
+    if (w->meter.phase != LS_METER_OFF) {
+        ls_meter_start(&w->meter, LS_METER_WAITING, ls_clock_us());
+        set_peer(p, method, donor);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_watch_measure(struct ls_provider *p)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+    int64_t begin_us = ls_clock_us();
+
+    ls_mutex_lock(&p->lock);
+    bool copying = w->meter.phase == LS_METER_WAITING || w->meter.phase == LS_METER_COPYING;
+    bool sent = p->transfer->sst.delivered || p->transfer->sst.state == LS_SST_RECEIVED;
+    ls_mutex_unlock(&p->lock);
+    if (!copying || (!sent && begin_us < w->measure_us)) {
+        return;
+    }
+    uint64_t bytes = ls_data_size_received(p->server.data_dir, w->since_ms);
+    w->measure_us = begin_us + MEASURE_US + MEASURE_SHARE * (ls_clock_us() - begin_us);
+    ls_mutex_lock(&p->lock);
+    w->meter.done = bytes > w->meter.done ? bytes : w->meter.done;
+    if (sent) {
+        w->meter.phase = LS_METER_PREPARING;
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+/* On a thread of its own, because commits would wait for an applier that did this. */
+static void *estimate(void *arg)
+{
+    struct ls_provider *p = arg;
+    struct ls_meter *m = &p->transfer->watch.meter;
+    char method[LS_METER_METHOD_SIZE];
+
+    ls_mutex_lock(&p->lock);
+    memcpy(method, m->method, sizeof(method));
+    ls_mutex_unlock(&p->lock);
+    uint64_t bytes = ls_data_size_to_send(p->server.data_dir, method);
+    ls_mutex_lock(&p->lock);
+    m->total = bytes;
+    ls_mutex_unlock(&p->lock);
+    return NULL;
+}
+
+void ls_watch_begin_donor(struct ls_provider *p, const char *method, const struct ls_uuid *joiner)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+
+    ls_watch_end(p, false);
+    ls_mutex_lock(&p->lock);
+    ls_meter_start(&w->meter, LS_METER_WAITING, ls_clock_us());
+    w->meter.sends = true;
+    set_peer(p, method, joiner);
+    w->estimates = ls_thread_start(&w->estimator, "ls-sst-size", estimate, p);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_watch_end(struct ls_provider *p, bool succeeded)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+    char bytes[LS_METER_BYTES_SIZE];
+
+    ls_mutex_lock(&p->lock);
+    struct ls_sst_watch was = *w;
+    w->meter.phase = LS_METER_OFF;
+    w->estimates = false;
+    ls_mutex_unlock(&p->lock);
+    if (was.estimates) {
+        ls_thread_join(was.estimator);
+    }
+    const struct ls_meter *m = &was.meter;
+    if (!succeeded || m->phase == LS_METER_OFF) {
+        return;
+    }
+    ls_info("SST %s %s: about %s in %.1f s", m->sends ? "to" : "from", m->peer,
+            ls_meter_bytes((double)(m->sends ? m->total : m->done), bytes),
+            (double)(ls_clock_us() - m->started_us) / 1e6);
+}
+
+void ls_watch_once_a_second(struct ls_provider *p)
+{
+    struct ls_sst_watch *w = &p->transfer->watch;
+    char text[LS_METER_TEXT_SIZE];
+
+    ls_mutex_lock(&p->lock);
+    bool due = ls_meter_sample(&w->meter, ls_clock_us());
+    struct ls_meter m = w->meter;
+    struct ls_uuid peer = w->peer;
+    ls_mutex_unlock(&p->lock);
+    if (m.phase == LS_METER_OFF || ls_uuid_is_zero(&peer)) {
+        return; /* a joiner that waits for a donor logs why */
+    }
+    ls_meter_text(&m, text);
+    if (due) {
+        ls_info("%s", text);
+    }
+    if (!m.sends && !atomic_load(&p->state.storage_up) && m.phase == LS_METER_COPYING) {
+        ls_server_tell_manager(text);
+    }
+    struct ls_engine *e = ls_node_use_engine(p);
+    if (e != NULL) {
+        ls_net_sst_report(ls_engine_net(e), &peer, m.sends ? m.total : m.done);
+        ls_node_drop_engine(p);
+    }
+}
+
+void ls_watch_reported(void *ctx, const struct ls_uuid *peer, uint64_t bytes)
+{
+    struct ls_provider *p = ctx;
+    struct ls_sst_watch *w = &p->transfer->watch;
+
+    ls_mutex_lock(&p->lock);
+    if (w->meter.phase != LS_METER_OFF && ls_uuid_equal(peer, &w->peer) && bytes < BYTES_MAX) {
+        *(w->meter.sends ? &w->meter.done : &w->meter.total) = bytes;
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_watch_get(struct ls_provider *p, struct ls_meter *out)
+{
+    ls_mutex_lock(&p->lock);
+    *out = p->transfer->watch.meter;
+    ls_mutex_unlock(&p->lock);
+    if (out->phase == LS_METER_OFF) {
+        ls_ist_get(p, out);
+    }
+}

@@ -1,0 +1,1 @@
+ls_library(transport LINK ls_os ls_base)
