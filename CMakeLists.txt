@@ -68,6 +68,7 @@ foreach(dir wsrep/base wsrep/os wsrep/service wsrep/writeset
             certification/index sst/state sst/donor sst/transport plugin/provider plugin/arbitrator plugin/health plugin/status)
   add_subdirectory(${dir})
 endforeach()
+add_subdirectory(plugin/ctl)
 if(BUILD_TESTING)
   pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
   enable_testing()

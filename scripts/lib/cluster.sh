@@ -6,6 +6,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/server.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/arbitrator.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/health.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/ctl.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/session.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/haproxy.sh"
 

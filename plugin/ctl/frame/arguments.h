@@ -1,0 +1,28 @@
+/* Parses the command line and the client groups of the option files. For the frame only. */
+#ifndef LS_CTL_ARGUMENTS_H
+#define LS_CTL_ARGUMENTS_H
+
+#include "plugin/ctl/frame/command.h"
+
+extern const struct ls_ctl_option ls_ctl_general_options[], ls_ctl_change_options[];
+
+struct ls_ctl_invocation {
+    const struct ls_ctl_command *command; /* NULL only with help or version */
+    const char *family;                   /* "tls" for "lockstepctl tls --help" */
+    struct ls_ctl_list arguments;
+    bool help, version;
+};
+
+/* Stores the options in their targets, and prints what is invalid. Overwrites a password in argv.
+ */
+enum ls_ctl_exit ls_ctl_parse(int argc, char **argv, struct ls_ctl_invocation *out);
+
+/* The tables of options that a command takes, ended by NULL. Without a command: the frame's. */
+#define LS_CTL_MAX_TABLES 5
+void ls_ctl_option_tables(const struct ls_ctl_command *command,
+                          const struct ls_ctl_option *out[LS_CTL_MAX_TABLES]);
+
+/* The command's name is this word followed by a second. */
+bool ls_ctl_in_family(const struct ls_ctl_command *command, const char *word);
+
+#endif

@@ -1,0 +1,33 @@
+/* The connection options, and the login with them. For the frame only. */
+#ifndef LS_CTL_LOGIN_H
+#define LS_CTL_LOGIN_H
+
+#include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/frame/node.h"
+
+struct ls_ctl_login {
+    const char *host, *socket, *protocol, *user, *password;
+    int64_t port;
+    bool ask_password;
+    bool ssl, ssl_given, verify;
+    const char *ssl_ca, *ssl_capath, *ssl_cert, *ssl_key, *ssl_cipher, *ssl_crl, *ssl_crlpath;
+    const char *tls_version, *plugin_dir, *default_auth;
+    struct ls_ctl_list nodes;
+};
+extern struct ls_ctl_login ls_ctl_login;
+extern const struct ls_ctl_option ls_ctl_login_options[];
+
+/* After parsing: checks the options, asks for the password and starts the client library. */
+enum ls_ctl_exit ls_ctl_login_prepare(void);
+
+/* The address of the server that the options name. */
+void ls_ctl_login_address(char *out, size_t size);
+/* The port for an address that has none. */
+uint16_t ls_ctl_login_port(void);
+
+/* Sets n->mysql, or else n->error and n->error_number, within --connect-timeout. */
+bool ls_ctl_log_in(struct ls_ctl_node *n);
+/* The server has refused the account, so that another attempt would only fill its log. */
+bool ls_ctl_login_refused(const struct ls_ctl_node *n);
+
+#endif

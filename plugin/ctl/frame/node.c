@@ -1,0 +1,281 @@
+/* Queries on one server, each under a deadline, and its status and variables. */
+#include "plugin/ctl/frame/node.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "wsrep/base/text.h"
+
+#include <ctype.h>
+#include <errmsg.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+struct ls_ctl_node *ls_ctl_node_new(const char *address)
+{
+    struct ls_ctl_node *n = ls_ctl_alloc(sizeof(*n));
+
+    if (address != NULL) {
+        ls_text_copy(n->address, sizeof(n->address), address);
+    } else {
+        ls_ctl_login_address(n->address, sizeof(n->address));
+    }
+    ls_text_copy(n->name, sizeof(n->name), n->address);
+    n->timeout_us = ls_ctl_common.timeout_us;
+    n->member_index = -1;
+    return n;
+}
+
+void ls_ctl_disconnect(struct ls_ctl_node *n)
+{
+    mysql_close(n->mysql);
+    n->mysql = NULL;
+}
+
+void ls_ctl_node_free(struct ls_ctl_node *n)
+{
+    if (n != NULL) {
+        ls_ctl_disconnect(n);
+        json_decref(n->status);
+        json_decref(n->variables);
+        free(n);
+    }
+}
+
+static void note_failure(struct ls_ctl_node *n, enum ls_rc broken)
+{
+    n->error_number = broken != LS_OK ? CR_SERVER_LOST : mysql_errno(n->mysql);
+    if (broken == LS_E_TIMEOUT) {
+        snprintf(n->error, sizeof(n->error), "no answer from %s within %s", n->address,
+                 ls_ctl_duration(n->timeout_us).text);
+    } else if (broken == LS_E_INTERRUPTED) {
+        snprintf(n->error, sizeof(n->error), "interrupted");
+    } else {
+        snprintf(n->error, sizeof(n->error), "%s (error %u)", mysql_error(n->mysql),
+                 n->error_number);
+    }
+    if ((n->error_number >= CR_MIN_ERROR && n->error_number <= CR_MAX_ERROR) ||
+        n->error_number == ER_CONNECTION_KILLED || n->error_number == ER_SERVER_SHUTDOWN) {
+        ls_ctl_disconnect(n);
+    }
+}
+
+/* *result stays NULL for a statement without one. */
+static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, const char *fmt,
+                                    va_list args)
+{
+    struct ls_ctl_buf sql = {0};
+    struct ls_ctl_guard guard;
+    enum ls_rc broken;
+    bool ok;
+
+    *result = NULL;
+    if (n->mysql == NULL) {
+        if (n->error_number == 0) {
+            n->error_number = CR_SERVER_GONE_ERROR;
+            snprintf(n->error, sizeof(n->error), "not connected");
+        }
+        return false;
+    }
+    ls_ctl_buf_vsql(&sql, fmt, args);
+    ls_ctl_guard_begin(&guard, (int)mysql_get_socket(n->mysql), n->timeout_us);
+    ok = mysql_real_query(n->mysql, sql.text, sql.size) == 0;
+    if (ok && mysql_field_count(n->mysql) > 0) {
+        *result = mysql_store_result(n->mysql);
+        ok = *result != NULL;
+    }
+    broken = ls_ctl_guard_end(&guard);
+    ls_ctl_buf_free(&sql);
+    n->error_number = 0;
+    n->error[0] = '\0';
+    if (!ok || broken != LS_OK) {
+        mysql_free_result(*result);
+        *result = NULL;
+        note_failure(n, broken);
+        return false;
+    }
+    return true;
+}
+
+#define RUN(ok, n, result, fmt)                                                                    \
+    do {                                                                                           \
+        va_list args;                                                                              \
+        va_start(args, fmt);                                                                       \
+        (ok) = run(n, result, fmt, args);                                                          \
+        va_end(args);                                                                              \
+    } while (0)
+
+bool ls_ctl_exec(struct ls_ctl_node *n, const char *fmt, ...)
+{
+    MYSQL_RES *result;
+    bool ok;
+
+    RUN(ok, n, &result, fmt);
+    mysql_free_result(result);
+    return ok;
+}
+
+MYSQL_RES *ls_ctl_query(struct ls_ctl_node *n, const char *fmt, ...)
+{
+    MYSQL_RES *result;
+    bool ok;
+
+    RUN(ok, n, &result, fmt);
+    if (ok && result == NULL) {
+        n->error_number = CR_UNKNOWN_ERROR;
+        snprintf(n->error, sizeof(n->error), "the statement returned no result");
+    }
+    return result;
+}
+
+json_t *ls_ctl_rows(struct ls_ctl_node *n, const char *fmt, ...)
+{
+    MYSQL_RES *result;
+    MYSQL_ROW row;
+    json_t *rows;
+    bool ok;
+
+    RUN(ok, n, &result, fmt);
+    rows = ok ? json_array() : NULL;
+    while (result != NULL && (row = mysql_fetch_row(result)) != NULL) {
+        const MYSQL_FIELD *fields = mysql_fetch_fields(result);
+        json_t *object = json_object();
+
+        for (unsigned i = 0; i < mysql_num_fields(result); i++) {
+            json_object_set_new(object, fields[i].name, ls_ctl_json_text(row[i]));
+        }
+        json_array_append_new(rows, object);
+    }
+    mysql_free_result(result);
+    return rows;
+}
+
+char *ls_ctl_value(struct ls_ctl_node *n, const char *fmt, ...)
+{
+    MYSQL_RES *result;
+    MYSQL_ROW row;
+    char *value = NULL;
+    bool ok;
+
+    RUN(ok, n, &result, fmt);
+    if (ok && result != NULL && (row = mysql_fetch_row(result)) != NULL && row[0] != NULL) {
+        value = ls_ctl_format("%s", row[0]);
+    }
+    mysql_free_result(result);
+    return value;
+}
+
+/* Replaces *pairs with the names and values of a SHOW statement, which a server answers even
+ * without quorum. */
+static bool read_pairs(struct ls_ctl_node *n, json_t **pairs, const char *statement)
+{
+    MYSQL_RES *result = ls_ctl_query(n, "%s", statement);
+    MYSQL_ROW row;
+
+    if (result == NULL) {
+        return false;
+    }
+    json_decref(*pairs);
+    *pairs = json_object();
+    while (mysql_num_fields(result) == 2 && (row = mysql_fetch_row(result)) != NULL) {
+        for (char *p = row[0]; p != NULL && *p != '\0'; p++) {
+            *p = (char)tolower((unsigned char)*p);
+        }
+        json_object_set_new(*pairs, row[0], ls_ctl_json_text(row[1] != NULL ? row[1] : ""));
+    }
+    mysql_free_result(result);
+    return true;
+}
+
+bool ls_ctl_refresh(struct ls_ctl_node *n)
+{
+    const char *provider;
+
+    /* Not GLOBAL: these variables are the same, and nothing is added up over all connections. */
+    if (!read_pairs(n, &n->status,
+                    "SHOW STATUS WHERE Variable_name LIKE 'wsrep\\_%' OR "
+                    "Variable_name LIKE 'lockstep\\_%'")) {
+        return false;
+    }
+    provider = ls_ctl_status(n, "wsrep_provider_name");
+    n->provider = strcasestr(provider, "lockstep") != NULL ? LS_CTL_LOCKSTEP
+                  : strcasestr(provider, "galera") != NULL ? LS_CTL_GALERA
+                                                           : LS_CTL_NO_PROVIDER;
+    n->has_plugin = ls_ctl_status(n, "lockstep_version")[0] != '\0';
+    return true;
+}
+
+bool ls_ctl_connect(struct ls_ctl_node *n)
+{
+    ls_ctl_disconnect(n);
+    if (n->address[0] == '\0') {
+        n->error_number = CR_UNKNOWN_HOST;
+        snprintf(n->error, sizeof(n->error),
+                 "it announces no address for clients. Set wsrep_node_incoming_address on it, or "
+                 "name all nodes with --node");
+        return false;
+    }
+    if (!ls_ctl_log_in(n) || !read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") ||
+        !ls_ctl_refresh(n)) {
+        ls_ctl_disconnect(n);
+        return false;
+    }
+    if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {
+        ls_text_copy(n->name, sizeof(n->name), ls_ctl_variable(n, "wsrep_node_name"));
+    }
+    return true;
+}
+
+const char *ls_ctl_status(const struct ls_ctl_node *n, const char *name)
+{
+    return ls_ctl_json_get(n->status, name);
+}
+
+int64_t ls_ctl_status_number(const struct ls_ctl_node *n, const char *name, int64_t fallback)
+{
+    return ls_ctl_json_number(n->status, name, fallback);
+}
+
+bool ls_ctl_status_is(const struct ls_ctl_node *n, const char *name, const char *value)
+{
+    return strcasecmp(ls_ctl_status(n, name), value) == 0;
+}
+
+json_t *ls_ctl_status_json(const struct ls_ctl_node *n, const char *name)
+{
+    return json_loads(ls_ctl_status(n, name), 0, NULL);
+}
+
+const char *ls_ctl_variable(const struct ls_ctl_node *n, const char *name)
+{
+    return ls_ctl_json_get(n->variables, name);
+}
+
+char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name)
+{
+    const char *text = ls_ctl_variable(n, "wsrep_provider_options");
+    size_t size = strlen(name);
+
+    /* Providers print "name = value; ", and a value may be empty. */
+    for (const char *end; *text != '\0'; text = end + (*end != '\0')) {
+        text += strspn(text, " ");
+        for (end = text; *end != '\0' && *end != ';'; end++) {
+            end += *end == '\\' && end[1] != '\0';
+        }
+        if (strncmp(text, name, size) == 0 && strncmp(text + size, " =", 2) == 0) {
+            text += size + 2;
+            text += *text == ' ';
+            return ls_ctl_format("%.*s", (int)(end - text), text);
+        }
+    }
+    return NULL;
+}
+
+bool ls_ctl_is_synced(const struct ls_ctl_node *n)
+{
+    return n->mysql != NULL && ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") &&
+           ls_ctl_status_is(n, "wsrep_local_state_comment", "Synced") &&
+           ls_ctl_status_is(n, "wsrep_ready", "ON");
+}

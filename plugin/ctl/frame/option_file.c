@@ -1,0 +1,270 @@
+/* Parses MariaDB's option files. Connector/C has a parser too, but it reads only client groups,
+ * lets the files override the caller, and takes a byte-order mark for a syntax error. */
+#include "plugin/ctl/frame/option_file.h"
+
+#include "plugin/ctl/frame/text.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/input.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MAX_FILE_BYTES (4 << 20)
+#define MAX_DEPTH 10
+
+struct ls_ctl_file_choice ls_ctl_file_choice;
+
+struct reader {
+    ls_ctl_setting_fn *fn;
+    void *ctx;
+    struct ls_error *err;
+};
+
+static enum ls_rc read_file(const struct reader *r, const char *path, bool required, int depth);
+
+/* A '#' outside quotes begins a comment. */
+static void cut_comment(char *line)
+{
+    char quote = '\0';
+
+    for (; *line != '\0'; line++) {
+        if (*line == '\\' && quote != '\0' && line[1] != '\0') {
+            line++;
+        } else if (*line == quote) {
+            quote = '\0';
+        } else if (quote == '\0' && (*line == '"' || *line == '\'')) {
+            quote = *line;
+        } else if (quote == '\0' && *line == '#') {
+            *line = '\0';
+            return;
+        }
+    }
+}
+
+static char *unescape(char *value)
+{
+    static const char letters[] = "ntrbs\"'\\", meanings[] = "\n\t\r\b \"'\\";
+    char *out = value;
+
+    for (const char *p = value; *p != '\0'; p++) {
+        const char *known = *p == '\\' && p[1] != '\0' ? strchr(letters, p[1]) : NULL;
+
+        *out++ = known != NULL ? meanings[known - letters] : *p;
+        p += known != NULL;
+    }
+    *out = '\0';
+    return value;
+}
+
+static char *normalize(char *name)
+{
+    name = ls_text_trim(name);
+    for (char *p = name; *p != '\0'; p++) {
+        *p = *p == '_' ? '-' : (char)tolower((unsigned char)*p);
+    }
+    return name;
+}
+
+static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (ls_file_list_dir(dir, "", ".cnf", &list, NULL) != LS_OK) {
+        return LS_OK;
+    }
+    for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
+        char *path = ls_ctl_format("%s/%s", dir, list.names[i]);
+
+        rc = read_file(r, path, false, depth);
+        free(path);
+    }
+    ls_file_list_free(&list);
+    return rc;
+}
+
+static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, char *line, int depth)
+{
+    char *mark;
+
+    if (strncmp(line, "!includedir", 11) == 0) {
+        return include_dir(r, ls_text_trim(line + 11), depth + 1);
+    }
+    if (strncmp(line, "!include", 8) == 0) {
+        return read_file(r, ls_text_trim(line + 8), false, depth + 1);
+    }
+    if (*line == '[') {
+        mark = strchr(line, ']');
+        if (mark == NULL) {
+            return ls_error_set(r->err, LS_E_INVAL, "%.300s, line %d: the group name lacks its ']'",
+                                s->path, s->line);
+        }
+        *mark = '\0';
+        s->group = normalize(line + 1);
+        return LS_OK;
+    }
+    if (s->group == NULL) {
+        return ls_error_set(r->err, LS_E_INVAL,
+                            "%.300s, line %d: an option stands before the first group. Put a line "
+                            "such as [client] above it",
+                            s->path, s->line);
+    }
+    cut_comment(line);
+    mark = strchr(line, '=');
+    s->value = NULL;
+    if (mark != NULL) {
+        *mark = '\0';
+        s->value = unescape(ls_text_unquote(ls_text_trim(mark + 1)));
+    }
+    s->name = normalize(line);
+    s->name += strncmp(s->name, "loose-", 6) == 0 ? 6 : 0;
+    r->fn(s, r->ctx);
+    return LS_OK;
+}
+
+/* The files named on the command line are kept once read, since a pipe, as in
+ * --defaults-extra-file=<(...), has its text only once. The copy is for free(). */
+static enum ls_rc load(const char *path, char **text, size_t *size, struct ls_error *err)
+{
+    static json_t *loaded;
+    const json_t *kept = json_object_get(loaded, path);
+    enum ls_rc rc;
+
+    if (kept != NULL) {
+        *size = json_string_length(kept);
+        *text = memcpy(ls_ctl_alloc(*size + 1), json_string_value(kept), *size);
+        return LS_OK;
+    }
+    rc = ls_service_read_input(path, MAX_FILE_BYTES, text, size, err);
+    if (rc == LS_OK && (path == ls_ctl_file_choice.only || path == ls_ctl_file_choice.extra)) {
+        loaded = loaded != NULL ? loaded : json_object();
+        json_object_set_new_nocheck(loaded, path, json_stringn_nocheck(*text, *size));
+    }
+    return rc;
+}
+
+/* Like MariaDB's programs, skips a file that it cannot open unless the user named it, and one that
+ * every user can write to. */
+static enum ls_rc read_file(const struct reader *r, const char *path, bool required, int depth)
+{
+    struct ls_ctl_setting s = {.path = path};
+    char *text, *cursor, *line;
+    size_t size;
+    enum ls_rc rc;
+
+    if (depth > MAX_DEPTH) {
+        return ls_error_set(r->err, LS_E_INVAL, "%.300s: option files include each other in a loop",
+                            path);
+    }
+    if (ls_service_is_world_writable(path)) {
+        return !required ? LS_OK
+                         : ls_error_set(r->err, LS_E_INVAL,
+                                        "every user can write to the option file %.300s, so it is "
+                                        "not trusted. Restrict it with chmod o-w",
+                                        path);
+    }
+    rc = load(path, &text, &size, r->err);
+    if (rc != LS_OK) {
+        return required ? ls_error_wrap(r->err, rc, "cannot read the option file") : LS_OK;
+    }
+    if (ls_text_is_utf16(text, size)) {
+        rc =
+            ls_error_set(r->err, LS_E_INVAL, "%.300s is encoded in UTF-16: save it as UTF-8", path);
+    }
+    cursor = text;
+    while (rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL) {
+        s.line++;
+        line = ls_text_trim(line);
+        if (*line != '\0' && *line != '#' && *line != ';') {
+            rc = read_line(r, &s, line, depth);
+        }
+    }
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void *ctx,
+                                   struct ls_error *err)
+{
+    return read_file(&(struct reader){fn, ctx, err}, path, true, 0);
+}
+
+static enum ls_rc read_in(const struct reader *r, const char *dir, const char *name)
+{
+    char *path;
+    enum ls_rc rc;
+
+    if (dir == NULL) {
+        return LS_OK;
+    }
+    path = ls_ctl_format("%s/%s", dir, name);
+    rc = read_file(r, path, false, 0);
+    free(path);
+    return rc;
+}
+
+enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_error *err)
+{
+    const struct ls_ctl_file_choice *choice = &ls_ctl_file_choice;
+    const char *home = getenv("MARIADB_HOME") != NULL ? "MARIADB_HOME" : "MYSQL_HOME";
+    struct reader r = {fn, ctx, err};
+    enum ls_rc rc;
+
+    if (choice->none) {
+        return LS_OK;
+    }
+    if (choice->only != NULL) {
+        return read_file(&r, choice->only, true, 0);
+    }
+    rc = read_in(&r, "/etc", "my.cnf");
+    rc = rc != LS_OK ? rc : read_in(&r, "/etc/mysql", "my.cnf");
+    rc = rc != LS_OK ? rc : read_in(&r, getenv(home), "my.cnf");
+    if (rc == LS_OK && choice->extra != NULL) {
+        rc = read_file(&r, choice->extra, true, 0);
+    }
+    return rc != LS_OK ? rc : read_in(&r, getenv("HOME"), ".my.cnf");
+}
+
+bool ls_ctl_is_server_group(const char *group)
+{
+    static const char *const groups[] = {"mysqld",   "server",        "mariadb",
+                                         "mariadbd", "client-server", "galera"};
+
+    for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
+        size_t size = strlen(groups[i]);
+
+        if (strncmp(group, groups[i], size) == 0 &&
+            (group[size] == '\0' ||
+             (group[size] == '-' && isdigit((unsigned char)group[size + 1])))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct search {
+    const char *name;
+    char *value;
+};
+
+static void keep_last(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct search *search = ctx;
+
+    if (ls_ctl_is_server_group(s->group) && strcmp(s->name, search->name) == 0) {
+        free(search->value);
+        search->value = ls_ctl_format("%s", s->value != NULL ? s->value : "");
+    }
+}
+
+char *ls_ctl_server_setting(const char *name)
+{
+    char *copy = ls_ctl_format("%s", name);
+    struct search search = {.name = normalize(copy)};
+
+    (void)ls_ctl_option_files_read(keep_last, &search, NULL); /* main() has reported errors */
+    free(copy);
+    return search.value;
+}

@@ -1,0 +1,51 @@
+/* lockstepctl: parses the command line and runs one command of the table. */
+#include "lockstep_version.h"
+#include "plugin/ctl/frame/arguments.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/manual.h"
+#include "plugin/ctl/frame/output.h"
+
+#include <locale.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static enum ls_ctl_exit run(int argc, char **argv)
+{
+    static struct ls_ctl_invocation in;
+    struct ls_error err;
+    enum ls_ctl_exit code;
+
+    /* For the build only, and so not in the help. */
+    if (argc == 3 && strcmp(argv[1], "--generate") == 0 && ls_ctl_print_generated(argv[2])) {
+        return LS_CTL_OK;
+    }
+    code = ls_ctl_parse(argc, argv, &in);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (in.help) {
+        ls_ctl_print_help(in.command, in.family);
+        return LS_CTL_OK;
+    }
+    if (in.version) {
+        puts("lockstepctl " LS_VERSION_LONG);
+        return LS_CTL_OK;
+    }
+    if (ls_ctl_interrupt_start(&err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if ((in.command->flags & LS_CTL_CONNECTS) != 0) {
+        code = ls_ctl_login_prepare();
+    }
+    code = code != LS_CTL_OK ? code : in.command->run(&in.arguments);
+    return code != LS_CTL_OK && ls_ctl_interrupted() ? LS_CTL_STOPPED : code;
+}
+
+int main(int argc, char **argv)
+{
+    setlocale(LC_CTYPE, "C.UTF-8"); /* for the widths of characters; names are UTF-8 everywhere */
+    /* Without exit handlers: OpenSSL's would free what an abandoned login still uses. */
+    _Exit((int)ls_ctl_output_finish(run(argc, argv)));
+}

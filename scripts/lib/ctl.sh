@@ -1,0 +1,17 @@
+# shellcheck shell=bash
+# lockstepctl against the nodes of server.sh.
+
+# The program that was built with the provider under test.
+ctl_program() {
+    local program
+    program=$(dirname "$PROVIDER")/lockstepctl
+    [ -x "$program" ] || program=$LS_ROOT/build/lockstepctl
+    echo "$program"
+}
+
+# ctl I ARG...: through the socket of node I, as an account that the other nodes accept over TCP.
+ctl() {
+    local i=$1
+    shift
+    in_space "$i" "$(ctl_program)" --no-defaults --user=app --socket="$(node_dir "$i")/sock" "$@" </dev/null
+}
