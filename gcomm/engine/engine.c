@@ -21,6 +21,7 @@
 #include "gcomm/engine/purge.h"
 #include "gcomm/engine/read_index.h"
 #include "gcomm/engine/recovery.h"
+#include "gcomm/engine/reports.h"
 #include "gcomm/engine/stats.h"
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/submit.h"
@@ -126,6 +127,7 @@ void engine_config_changed(struct ls_engine *e)
         return;
     }
     ls_net_set_members(e->net, c);
+    engine_reports_changed(e);
     bool raised = c->format > LS_RECORD_FORMAT_LOWEST;
     bool lowered = e->identity.raised && !raised;
     if (raised != e->identity.raised || !ls_uuid_equal(&c->group, &e->identity.group) ||
@@ -339,6 +341,7 @@ static void tick(void *ctx)
         engine_flow_update(e);
         engine_peer_applied_update(e);
         engine_stats_publish_applied(e);
+        engine_reports_tick(e);
         engine_bulk_send_retry(e);
         update_guard(e);
         engine_minority_tick(e);

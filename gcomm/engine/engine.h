@@ -12,6 +12,7 @@
 #include "gcomm/core/core.h"
 #include "gcomm/log/log.h"
 #include "gcomm/net/sst.h"
+#include "gcomm/wire/report.h"
 #include "wsrep/base/error.h"
 #include "wsrep/os/tls.h"
 
@@ -60,6 +61,8 @@ struct ls_engine_options {
     /* as the chore, every 10 ms; minority: no majority can be reached, though the component may
      * still be primary (minority.c) */
     void (*tick)(void *ctx, bool minority);
+    /* As the chore: adds to this node's report what only the caller knows. May be NULL. */
+    void (*report)(void *ctx, struct ls_report *out);
     void *chore_ctx;
     /* At the start, now and then while a long log is read. */
     void (*reading)(void *ctx);
@@ -372,6 +375,24 @@ void ls_engine_log_view(const struct ls_config *c, const struct ls_uuid *self, b
 void ls_engine_log_gone(const struct ls_config *before, const struct ls_config *now);
 void ls_engine_get_stats(struct ls_engine *e, struct ls_engine_stats *out);
 void ls_engine_reset_stats(struct ls_engine *e);
+
+/* What this node knows of a member beyond the configuration. */
+struct ls_member_report {
+    struct ls_uuid id;
+    bool connected;
+    int64_t heard_us;      /* when it last sent anything; 0: never */
+    int64_t round_trip_us; /* -1: unknown */
+    int64_t reported_us;   /* when `report` came; 0: never, as from release 0.1.0 */
+    int64_t lag;           /* write-sets that it had not applied then; -1: unknown */
+    struct ls_report report;
+};
+struct ls_member_reports {
+    struct ls_report own;
+    uint32_t count;
+    struct ls_member_report others[LS_MAX_MEMBERS];
+};
+/* At most a quarter of a second old, while the loop runs. */
+void ls_engine_get_reports(struct ls_engine *e, struct ls_member_reports *out);
 /* Less room than a database needs to go on, so little that its node stands aside. */
 bool ls_engine_disk_is_short(const char *database_dir);
 

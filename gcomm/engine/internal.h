@@ -100,7 +100,8 @@ struct sync {
     uint64_t served; /* all up to this one */
     bool failed;
     struct ls_error error;
-    int64_t since_us; /* of the sync under way; 0: none */
+    int64_t since_us;         /* of the sync under way; 0: none */
+    _Atomic uint32_t mean_us; /* of the recent syncs; 0: there was none */
 };
 
 struct watchdog {
@@ -132,6 +133,9 @@ struct engine_peer {
     int64_t applied;          /* what it has told, -1: nothing yet */
     int64_t applied_moved_us; /* when, or when it was last not waited for */
     bool applied_lost;        /* it stood still: not waited for until it has caught up */
+    /* reports.c */
+    struct ls_member_report known;
+    uint64_t received_bytes; /* at the last look */
 };
 
 struct own_index {
@@ -258,6 +262,12 @@ struct admin {
     size_t count;
 };
 
+/* reports.c */
+struct reports {
+    int64_t look_us, send_us;           /* when each is due; loop thread */
+    struct ls_member_reports published; /* under mutex; the loop thread writes it */
+};
+
 struct ls_engine {
     struct ls_engine_options opt;
     char *strings[7];
@@ -371,6 +381,7 @@ struct ls_engine {
     struct bulk bulk;
     struct submit submit;
     struct admin admin;
+    struct reports reports;
     struct stream stream;
     struct sync sync;
     struct watchdog watchdog;

@@ -8,6 +8,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peer_applied.h"
+#include "gcomm/engine/reports.h"
 #include "gcomm/engine/submit.h"
 
 #include <stdio.h>
@@ -64,6 +65,7 @@ static void on_peer_up(void *ctx, const struct ls_uuid *peer, uint64_t incarnati
     engine_step(e, &ev);
     engine_flow_peer_up(e, peer);
     engine_peer_applied_up(e, p);
+    engine_reports_changed(e);
 }
 
 bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer)
@@ -86,6 +88,7 @@ static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable
         p->up = false;
         p->pause = LS_FLOW_GO;
         engine_peer_applied_down(e, p);
+        engine_reports_changed(e);
         engine_flow_update(e);
     }
     ev.u.peer.peer = *peer;
@@ -196,6 +199,15 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     }
 }
 
+static void on_report(void *ctx, const struct ls_uuid *peer, const struct ls_report *report)
+{
+    struct engine_peer *p = engine_peers_find(ctx, peer);
+
+    if (p != NULL) {
+        engine_reports_received(ctx, p, report);
+    }
+}
+
 const struct ls_net_callbacks engine_peers_callbacks = {
     .peer_up = on_peer_up,
     .peer_down = on_peer_down,
@@ -203,6 +215,7 @@ const struct ls_net_callbacks engine_peers_callbacks = {
     .arriving = on_arriving,
     .chunk = on_chunk,
     .signal = on_signal,
+    .report = on_report,
 };
 
 /* ---- waiting for the primary component (rule 18) ---- */

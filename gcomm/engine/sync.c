@@ -5,6 +5,8 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 
+#define MEAN_SYNCS 16
+
 /* The durable mark in the identity file follows within a second, off the loop's thread. What was
  * acknowledged with log.sync=none may not be durable: a sync that was under way when the option
  * changed says nothing of it. */
@@ -26,6 +28,16 @@ static void write_mark(struct ls_engine *e)
     ls_mutex_unlock(&e->identity_mutex);
 }
 
+/* A moving average, in which the last MEAN_SYNCS syncs weigh most. */
+static void note_duration(struct sync *s, int64_t took_us)
+{
+    int64_t mean_us = atomic_load_explicit(&s->mean_us, memory_order_relaxed);
+
+    took_us = took_us < 1 ? 1 : took_us > UINT32_MAX ? UINT32_MAX : took_us;
+    mean_us = mean_us == 0 ? took_us : mean_us + (took_us - mean_us) / MEAN_SYNCS;
+    atomic_store_explicit(&s->mean_us, (uint32_t)mean_us, memory_order_relaxed);
+}
+
 static void run_sync(struct ls_engine *e)
 {
     struct sync *s = &e->sync;
@@ -37,6 +49,7 @@ static void run_sync(struct ls_engine *e)
     ls_mutex_unlock(&s->mutex);
     rc = ls_log_sync(e->log, &err);
     ls_mutex_lock(&s->mutex);
+    note_duration(s, ls_clock_us() - s->since_us);
     s->since_us = 0;
     if (rc != LS_OK) {
         s->failed = true; /* no second try: the kernel may have dropped the pages */

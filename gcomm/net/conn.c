@@ -178,6 +178,7 @@ static void handle_signal(struct conn *c, const struct ls_frame *f, const uint8_
     } else if (f->type == LS_FRAME_PING) {
         ls_conn_signal(c, LS_FRAME_PONG, value);
     } else if (f->type == LS_FRAME_PONG) {
+        ls_report_pong(c, value);
         ls_handshake_pong(c, value);
     } else if (f->type == LS_FRAME_SST_BYTES) {
         if (net->sst.reported != NULL) {
@@ -208,6 +209,10 @@ static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t
         ls_bulk_chunk(c, f, body);
     } else if (!bulk && is_signal(f->type)) {
         handle_signal(c, f, body);
+    } else if (!bulk && f->type == LS_FRAME_REPORT) {
+        if (!ls_report_frame(c, f, body)) {
+            protocol_error(c, "a report is invalid");
+        }
     } else if (!bulk && f->type >= 1 && f->type <= LS_MSG_MAX && f->version == c->version) {
         handle_message(c, f, body);
     } else {
@@ -305,6 +310,7 @@ static bool read_some(struct conn *c, size_t max, size_t *got)
     room = c->in_capacity - c->in_len;
     rc = ls_tcp_read(c->tcp, c->in + c->in_len, room < max ? room : max, got, &err);
     c->in_len += *got;
+    c->received_bytes += *got;
     c->net->stats.received_bytes += *got;
     if (rc == LS_OK) {
         ls_conn_parse(c);

@@ -29,6 +29,7 @@
     1000000 /* between two attempts at one address; bootstrap.c counts on it */
 #define LS_NET_PAUSE_REFUSED_US 3000000 /* where asking again soon is no use */
 #define LS_NET_SHORT_ID_SIZE 14
+#define ROUND_TRIPS 5
 
 enum conn_state {
     CONN_CONNECTING,
@@ -107,6 +108,9 @@ struct conn {
     uint64_t acked_bytes;  /* by the other machine, see ls_net_reaches(); */
     int64_t acked_us;      /* when that last grew, or nothing was owed */
     int64_t pinged_us;
+    uint64_t received_bytes;
+    int64_t round_trips_us[ROUND_TRIPS]; /* a ring, see report.c */
+    size_t round_trip_count;
     struct stall stall;
     struct ls_outq out;
 };
@@ -337,6 +341,11 @@ void ls_ipv6_destroy(struct ls_net *net);
 void ls_stall_tick(struct ls_net *net, int64_t now_us);
 /* A new main connection has brought this peer's HELLO: closes the old one if it is stalled. */
 void ls_stall_replace(struct peer *p);
+
+/* ---- report.c: reports and round trips ---- */
+void ls_report_pong(struct conn *c, uint64_t value);
+/* False if the frame is invalid. */
+bool ls_report_frame(struct conn *c, const struct ls_frame *f, const uint8_t *body);
 
 /* ---- bulk.c ---- */
 void ls_bulk_up(struct conn *c);

@@ -24,6 +24,7 @@
 #include "gcomm/core/message.h"
 #include "gcomm/net/sst.h"
 #include "gcomm/wire/frame.h"
+#include "gcomm/wire/report.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/loop.h"
@@ -86,6 +87,7 @@ struct ls_net_callbacks {
                   uint64_t total, uint64_t payload_hash, uint64_t offset, const void *data,
                   size_t len);
     void (*signal)(void *ctx, const struct ls_uuid *peer, enum ls_signal signal, uint64_t value);
+    void (*report)(void *ctx, const struct ls_uuid *peer, const struct ls_report *report);
     void *ctx;
 };
 
@@ -155,6 +157,14 @@ bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to);
  * what it was sent. A peer whose process stands still is reached. To be called at each tick while
  * the answer matters: the time counts from the first call, and a quiet connection gets a PING. */
 bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us);
+/* Starts a measurement of the round trip, and sends the report if the peer's version has those. */
+void ls_net_send_report(struct ls_net *net, const struct ls_uuid *to, const struct ls_report *r);
+struct ls_net_link {
+    uint64_t received_bytes; /* on the main connection */
+    int64_t round_trip_us;   /* the least of the last few; -1: none was measured */
+};
+/* False: the peer is not connected. */
+bool ls_net_get_link(struct ls_net *net, const struct ls_uuid *peer, struct ls_net_link *out);
 /* The version agreed with a peer; 0: it is not connected. */
 uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer);
 

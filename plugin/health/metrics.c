@@ -12,6 +12,7 @@ enum kind {
     NUMBER = 1,
     ON_OFF,      /* ON, YES, TRUE, 1: 1 */
     NANOSECONDS, /* shown in seconds */
+    MILLISECONDS,
 };
 
 static const struct row {
@@ -35,6 +36,8 @@ static const struct row {
      "View number; increases with every membership change."},
     {"lockstep_majority_heard", "gauge", "lockstep_majority_heard", ON_OFF,
      "1 if a quorum has answered recently; writes are blocked while it is 0."},
+    {"lockstep_members_stale", "gauge", "lockstep_members_stale", ON_OFF,
+     "1 if this node cannot know the current membership, and shows the last known one."},
     {"lockstep_other_component", "gauge", "lockstep_other_component", ON_OFF,
      "1 if this node is the leader and has found another primary component with the same cluster "
      "name."},
@@ -54,6 +57,8 @@ static const struct row {
     {"lockstep_log_first_seqno", "gauge", "lockstep_log_first_seqno", NUMBER,
      "Oldest seqno in the write-set log; a joiner that needs an older one gets an SST."},
     {"lockstep_log_bytes", "gauge", "lockstep_log_bytes", NUMBER, "Size of the write-set log."},
+    {"lockstep_log_sync_seconds", "gauge", "lockstep_log_sync_ms", MILLISECONDS,
+     "Mean time of the recent syncs of the write-set log."},
     {"lockstep_log_disk_full", "gauge", "lockstep_log_disk_full", ON_OFF,
      "1 if the disk of the write-set log is nearly full and new write-sets are blocked."},
 
@@ -167,7 +172,9 @@ static void put_row(FILE *f, const struct row *r, const struct ls_health_sample 
         if (end == text || *end != '\0' || !isfinite(value)) {
             return;
         }
-        value = r->kind == NANOSECONDS ? value / 1e9 : value;
+        value = r->kind == NANOSECONDS    ? value / 1e9
+                : r->kind == MILLISECONDS ? value / 1e3
+                                          : value;
     }
     head(f, r->name, r->type, r->help);
     fprintf(f, "%s ", r->name);
@@ -201,8 +208,20 @@ static json_t *json_of(const struct ls_health_sample *s, const char *name)
     return text != NULL ? json_loads(text, 0, NULL) : NULL;
 }
 
+/* How many members before this one have its name. */
+static size_t namesakes(const json_t *members, size_t at)
+{
+    const json_t *name = json_object_get(json_array_get(members, at), "name");
+    size_t count = 0;
+
+    for (size_t i = 0; i < at; i++) {
+        count += json_equal(name, json_object_get(json_array_get(members, i), "name")) != 0;
+    }
+    return count;
+}
+
 static void member_series(FILE *f, const json_t *members, const char *name, const char *field,
-                          const char *help)
+                          double scale, const char *help)
 {
     bool headed = false;
 
@@ -210,7 +229,7 @@ static void member_series(FILE *f, const json_t *members, const char *name, cons
         const json_t *m = json_array_get(members, i);
         const char *who = json_string_value(json_object_get(m, "name"));
         const json_t *value = json_object_get(m, field);
-        if (who == NULL || !json_is_number(value)) {
+        if (who == NULL || !(json_is_number(value) || json_is_boolean(value))) {
             continue;
         }
         if (!headed) {
@@ -219,8 +238,12 @@ static void member_series(FILE *f, const json_t *members, const char *name, cons
         }
         fprintf(f, "%s{member=\"", name);
         label(f, who);
+        size_t duplicate = namesakes(members, i);
+        if (duplicate > 0) { /* Prometheus rejects a series that appears twice */
+            fprintf(f, "\",duplicate=\"%zu", duplicate);
+        }
         fputs("\"} ", f);
-        number(f, json_number_value(value));
+        number(f, json_is_true(value) ? 1 : json_number_value(value) * scale);
         fputc('\n', f);
     }
 }
@@ -229,11 +252,20 @@ static void put_members(FILE *f, const struct ls_health_sample *s)
 {
     json_t *members = json_of(s, "lockstep_member_table");
 
-    member_series(f, members, "lockstep_member_state", "state",
+    member_series(f, members, "lockstep_member_state", "state", 1,
                   "State of each node, numbered as in lockstep_local_state.");
-    member_series(f, members, "lockstep_member_votes", "votes", "1 if the node counts for quorum.");
-    member_series(f, members, "lockstep_member_lag_write_sets", "lag",
+    member_series(f, members, "lockstep_member_votes", "votes", 1,
+                  "1 if the node counts for quorum.");
+    member_series(f, members, "lockstep_member_lag_write_sets", "lag", 1,
                   "Write-sets that each node has not applied yet; only the leader reports it.");
+    json_decref(members);
+    members = ls_health_sample_rows(s, "lockstep_member_row");
+    member_series(f, members, "lockstep_member_reachable", "reachable", 1,
+                  "1 for each node that this node has heard from in the last 3 s.");
+    member_series(f, members, "lockstep_member_drained", "drained", 1,
+                  "1 for each node that is drained.");
+    member_series(f, members, "lockstep_member_round_trip_seconds", "rtt_ms", 1e-3,
+                  "Round-trip time from this node to each other node.");
     json_decref(members);
 }
 

@@ -1,6 +1,7 @@
 /* Chooses the HTTP status of each route, and renders the text and JSON bodies. */
 #include "plugin/health/internal.h"
 #include "plugin/health/metrics.h"
+#include "wsrep/os/clock.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -81,6 +82,76 @@ static void set_json(json_t *o, const char *key, const struct ls_health_sample *
     }
 }
 
+static void set_flag(json_t *o, const char *key, const struct ls_health_sample *s, const char *name)
+{
+    if (ls_health_sample_find(s, name) != NULL) {
+        json_object_set_new(o, key, json_boolean(ls_health_sample_is_on(s, name)));
+    }
+}
+
+static void set_real(json_t *o, const char *key, const struct ls_health_sample *s, const char *name)
+{
+    const char *value = ls_health_sample_find(s, name);
+    json_t *number = value != NULL ? json_loads(value, JSON_DECODE_ANY, NULL) : NULL;
+
+    if (json_is_number(number)) {
+        json_object_set(o, key, number);
+    }
+    json_decref(number);
+}
+
+/* Left out if the provider has no such list. */
+static void set_rows(json_t *o, const char *key, const struct ls_health_sample *s,
+                     const char *prefix)
+{
+    json_t *rows = ls_health_sample_rows(s, prefix);
+
+    if (json_array_size(rows) > 0) {
+        json_object_set(o, key, rows);
+    }
+    json_decref(rows);
+}
+
+static void set_latency(json_t *o, const struct ls_health_sample *s)
+{
+    set_json(o, "commit_latency", s, "lockstep_commit_histogram");
+    json_t *histogram = json_object_get(o, "commit_latency");
+    const json_t *buckets = json_object_get(histogram, "buckets");
+    double count = json_number_value(json_object_get(histogram, "over"));
+
+    for (size_t i = 0; i < json_array_size(buckets); i++) {
+        count += json_number_value(json_array_get(json_array_get(buckets, i), 1));
+    }
+    if (count >= 0 && count < (double)INT64_MAX) {
+        json_object_set_new(histogram, "count", json_integer((json_int_t)count));
+    }
+}
+
+/* What tools show beside the verdict. Conflict rows are left out on purpose: they have keys. */
+static void set_details(json_t *o, const struct ls_health_sample *s)
+{
+    set_text(o, "version", s, "lockstep_version");
+    set_text(o, "cluster_name", s, "wsrep_cluster_name");
+    set_text(o, "server_missing", s, "lockstep_server_missing");
+    set_flag(o, "server_tested", s, "lockstep_server_tested");
+    set_flag(o, "majority_heard", s, "lockstep_majority_heard");
+    set_text(o, "waiting_for", s, "lockstep_waiting_for");
+    set_number(o, "ordered_seqno", s, "lockstep_ordered_seqno");
+    set_number(o, "local_commits", s, "wsrep_local_commits");
+    set_number(o, "replicated", s, "wsrep_replicated");
+    set_number(o, "received", s, "wsrep_received");
+    set_number(o, "cert_failures", s, "wsrep_local_cert_failures");
+    set_number(o, "bf_aborts", s, "wsrep_local_bf_aborts");
+    set_json(o, "conflicts", s, "lockstep_conflict_table");
+    set_flag(o, "flow_control_active", s, "wsrep_flow_control_active");
+    set_text(o, "flow_control_by", s, "lockstep_flow_control_by");
+    set_number(o, "flow_control_paused_ns", s, "wsrep_flow_control_paused_ns");
+    set_real(o, "log_sync_ms", s, "lockstep_log_sync_ms");
+    set_latency(o, s);
+    set_flag(o, "members_stale", s, "lockstep_members_stale");
+    set_rows(o, "member_rows", s, "lockstep_member_row");
+}
+
 static json_t *reasons_of(const struct ls_health_verdict *v)
 {
     json_t *list = json_array();
@@ -103,6 +174,7 @@ static void report_page(const struct ls_health_sample *s, const struct ls_health
     json_object_set_new(o, "disabled", json_boolean(disabled));
     json_object_set_new(o, "answers", json_boolean(v->answers));
     json_object_set_new(o, "reasons", reasons_of(v));
+    json_object_set_new(o, "time_ms", json_integer(ls_clock_wall_ms()));
     if (v->answers) {
         set_text(o, "node", s, "wsrep_node_name");
         set_text(o, "state", s, "wsrep_local_state_comment");
@@ -116,9 +188,10 @@ static void report_page(const struct ls_health_sample *s, const struct ls_health
         set_text(o, "flow_control_last", s, "lockstep_flow_control_last");
         set_json(o, "transfer", s, "lockstep_transfer_table");
         json_object_set_new(o, "read_only", json_boolean(ls_health_sample_is_on(s, "read_only")));
+        set_details(o, s);
     }
     out->type = "application/json";
-    out->body = json_dumps(o, JSON_INDENT(2));
+    out->body = json_dumps(o, JSON_INDENT(2) | JSON_REAL_PRECISION(12));
     out->size = out->body != NULL ? strlen(out->body) : 0;
     json_decref(o);
 }

@@ -129,3 +129,23 @@ int64_t ls_health_sample_number(const struct ls_health_sample *s, const char *na
     n = strtoll(value, &end, 10);
     return errno == 0 && end != value && *end == '\0' ? n : other;
 }
+
+json_t *ls_health_sample_rows(const struct ls_health_sample *s, const char *prefix)
+{
+    json_t *rows = json_array();
+    char name[100];
+
+    for (unsigned i = 0; i < VALUES_MAX; i++) {
+        snprintf(name, sizeof(name), "%s_%02u", prefix, i);
+        const char *text = ls_health_sample_find(s, name);
+        if (text == NULL) {
+            break;
+        }
+        json_t *row = json_loads(text, 0, NULL);
+        if (json_is_object(row)) {
+            json_array_append(rows, row);
+        }
+        json_decref(row);
+    }
+    return rows;
+}

@@ -3,6 +3,7 @@
 #ifndef LS_HEALTH_SAMPLE_H
 #define LS_HEALTH_SAMPLE_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -30,5 +31,7 @@ const char *ls_health_sample_find(const struct ls_health_sample *s, const char *
 bool ls_health_sample_is_on(const struct ls_health_sample *s, const char *name);
 /* A whole number, or other when there is none. */
 int64_t ls_health_sample_number(const struct ls_health_sample *s, const char *name, int64_t other);
+/* A list: the objects in the variables PREFIX_00, PREFIX_01 and so on, as a new array. */
+json_t *ls_health_sample_rows(const struct ls_health_sample *s, const char *prefix);
 
 #endif

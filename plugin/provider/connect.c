@@ -113,6 +113,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->reading = ls_timers_reading;
     o->watch = ls_timers_often;
     o->tick = ls_timers_tick;
+    o->report = ls_timers_report;
     o->chore_ctx = p;
     o->parted = ls_joiner_distrust;
     o->parted_ctx = p;

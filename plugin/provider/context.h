@@ -8,6 +8,7 @@
 struct ls_root_context {
     bool was_primary; /* at some time since the start */
     bool unwilling;   /* to lead: the server is read-only or drained. Written under `lock`. */
+    bool disabled;    /* the disabled file exists; the replication engine's thread only */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
     int64_t index_log_us; /* when the index's size was last logged */

@@ -136,7 +136,8 @@ void ls_set_option_watch_willing(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
     ls_mutex_unlock(&p->lock);
-    now = ls_server_is_read_only() || (file[0] != '\0' && ls_file_exists(file));
+    p->root->disabled = file[0] != '\0' && ls_file_exists(file);
+    now = ls_server_is_read_only() || p->root->disabled;
     if (now == p->root->unwilling) {
         return;
     }

@@ -11,6 +11,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
+#include "plugin/provider/stats/export.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/ist_sender.h"
 #include "plugin/provider/transfer/watch.h"
@@ -106,6 +107,18 @@ void ls_timers_often(void *ctx)
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
     ls_clearance_send_due(ctx);
+}
+
+void ls_timers_report(void *ctx, struct ls_report *out)
+{
+    struct ls_provider *p = ctx;
+
+    if (atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
+        out->applied = ls_monitor_position(&p->apply_order);
+    }
+    out->drained = p->root->disabled || ls_server_rejects_queries();
+    out->sql_port = (uint16_t)ls_server_port();
+    out->health_port = ls_export_health_port();
 }
 
 void ls_timers_tick(void *ctx, bool minority)

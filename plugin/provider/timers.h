@@ -12,5 +12,8 @@ void ls_timers_often(void *ctx);
 /* Every few milliseconds. minority: the node has lost
  * quorum. */
 void ls_timers_tick(void *ctx, bool minority);
+/* Completes this node's report to the other members. */
+struct ls_report;
+void ls_timers_report(void *ctx, struct ls_report *out);
 
 #endif

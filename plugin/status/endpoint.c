@@ -5,6 +5,7 @@
 
 #include <dlfcn.h>
 #include <mysql_version.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -19,6 +20,16 @@ typedef char read_only_value;
 #endif
 
 static struct ls_health *health;
+static atomic_uint unannounced_port; /* 0: the provider has it, or there is none */
+
+void endpoint_announce(void)
+{
+    unsigned port = atomic_load(&unannounced_port);
+
+    if (port != 0 && status_announce_health_port(port) == 0) {
+        atomic_store(&unannounced_port, 0);
+    }
+}
 
 static void add_variable(void *ctx, const char *name, const char *value)
 {
@@ -92,10 +103,25 @@ static void add_alias(struct ls_health_sample *out, const char *name, const char
     }
 }
 
+static void add_own(void *ctx, const char *name, const char *value)
+{
+    char full[100];
+
+    snprintf(full, sizeof(full), "lockstep_%s", name);
+    ls_health_sample_add(ctx, full, value);
+    add_alias(ctx, name, value);
+}
+
+static void add_status(struct ls_health_sample *out, const struct lockstep_status *status)
+{
+    for (size_t i = 0; i < status->count; i++) {
+        add_own(out, status->vars[i].name, status->vars[i].value);
+    }
+}
+
 static void ask(void *ctx, struct ls_health_sample *out)
 {
     static __thread struct lockstep_status status;
-    char name[100];
 
     (void)ctx;
     if (status_read(&status) != 0 || status_each_variable(add_variable, out) != 0) {
@@ -104,12 +130,13 @@ static void ask(void *ctx, struct ls_health_sample *out)
             "the server has not loaded the Lockstep provider: check wsrep_provider and wsrep_on");
         return;
     }
-    for (size_t i = 0; i < status.count; i++) {
-        snprintf(name, sizeof(name), "lockstep_%s", status.vars[i].name);
-        ls_health_sample_add(out, name, status.vars[i].value);
-        add_alias(out, status.vars[i].name, status.vars[i].value);
-    }
+    add_status(out, &status);
     add_server(out);
+    if (status_read_more(&status) == 0) {
+        add_status(out, &status);
+    }
+    status_each_row(LOCKSTEP_ROWS_MEMBERS, add_own, out);
+    endpoint_announce();
 }
 
 int endpoint_start(const struct endpoint_options *o, char *why, size_t why_size)
@@ -140,11 +167,15 @@ int endpoint_start(const struct endpoint_options *o, char *why, size_t why_size)
         snprintf(why, why_size, "%s", err.text);
         return 1;
     }
+    atomic_store(&unannounced_port, o->port);
+    endpoint_announce();
     return 0;
 }
 
 void endpoint_stop(void)
 {
     ls_health_stop(health);
+    atomic_store(&unannounced_port, 0);
+    status_announce_health_port(0);
     health = NULL;
 }

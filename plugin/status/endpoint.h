@@ -16,5 +16,7 @@ struct endpoint_options {
 /* 0, or 1 with a text that says why. */
 int endpoint_start(const struct endpoint_options *options, char *why, size_t why_size);
 void endpoint_stop(void);
+/* Gives the port to a provider that was loaded after the endpoint had started. */
+void endpoint_announce(void);
 
 #endif

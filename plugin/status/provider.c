@@ -76,6 +76,7 @@ int status_read_more(struct lockstep_status *out)
 struct each {
     void (*fn)(void *ctx, const char *name, const char *value);
     void *ctx;
+    enum lockstep_rows which;
 };
 
 static int use_variables(void *fn, void *ctx)
@@ -92,4 +93,34 @@ int status_each_variable(void (*fn)(void *ctx, const char *name, const char *val
     struct each each = {.fn = fn, .ctx = ctx};
 
     return ask(LOCKSTEP_VARIABLES_SYMBOL, use_variables, &each);
+}
+
+static int use_rows(void *fn, void *ctx)
+{
+    const struct each *each = ctx;
+    lockstep_rows_fn read = NULL;
+
+    memcpy(&read, &fn, sizeof(fn));
+    return read(each->which, each->fn, each->ctx);
+}
+
+int status_each_row(enum lockstep_rows which,
+                    void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    struct each each = {.fn = fn, .ctx = ctx, .which = which};
+
+    return ask(LOCKSTEP_ROWS_SYMBOL, use_rows, &each);
+}
+
+static int use_health_port(void *fn, void *ctx)
+{
+    lockstep_health_port_fn announce = NULL;
+
+    memcpy(&announce, &fn, sizeof(fn));
+    return announce(*(const unsigned *)ctx);
+}
+
+int status_announce_health_port(unsigned port)
+{
+    return ask(LOCKSTEP_HEALTH_PORT_SYMBOL, use_health_port, &port);
 }

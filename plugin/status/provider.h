@@ -9,5 +9,9 @@
 int status_read(struct lockstep_status *out);
 int status_read_more(struct lockstep_status *out); /* the rest; -1 with an older provider too */
 int status_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+/* As lockstep_rows_fn and lockstep_health_port_fn; -1 with an older provider too. */
+int status_each_row(enum lockstep_rows which,
+                    void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+int status_announce_health_port(unsigned port);
 
 #endif

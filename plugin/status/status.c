@@ -13,6 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX)
+
 static struct st_mysql_show_var *add_rows(struct st_mysql_show_var *row,
                                           const struct lockstep_status *status)
 {
@@ -24,13 +26,39 @@ static struct st_mysql_show_var *add_rows(struct st_mysql_show_var *row,
     return row;
 }
 
+/* The rows that one statement shows. Their texts are in the statement's memory. */
+struct list {
+    MYSQL_THD thd;
+    struct st_mysql_show_var *next, *end;
+};
+
+static void add_list_row(void *ctx, const char *name, const char *value)
+{
+    struct list *l = ctx;
+    struct st_mysql_show_var row = {thd_strdup(l->thd, name), thd_strdup(l->thd, value), SHOW_CHAR};
+
+    if (l->next < l->end && row.name != NULL && row.value != NULL) {
+        *l->next++ = row;
+    }
+}
+
+/* The connection that asks. The performance schema passes the connection that it reports on. */
+static MYSQL_THD asking_connection(void)
+{
+    void *symbol = dlsym(RTLD_DEFAULT, "_current_thd");
+    MYSQL_THD (*current)(void) = NULL;
+
+    memcpy(&current, &symbol, sizeof(symbol));
+    return current != NULL ? current() : NULL;
+}
+
 /* The server may load the provider later than the plugin, or change it: looked for each time. */
 static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
                     struct system_status_var *totals, enum enum_var_type scope)
 {
     /* Read by the same thread before it asks again. */
     static __thread struct lockstep_status status[2];
-    static __thread struct st_mysql_show_var rows[2 * LOCKSTEP_STATUS_VARS + 1];
+    static __thread struct st_mysql_show_var rows[ROWS_MAX + 1];
     struct st_mysql_show_var *next = rows;
 
     (void)thd;
@@ -42,8 +70,13 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
         next = add_rows(next, &status[0]);
     }
     if (status_read_more(&status[1]) == 0) {
-        add_rows(next, &status[1]);
+        next = add_rows(next, &status[1]);
     }
+    struct list list = {asking_connection(), next, rows + ROWS_MAX};
+    if (list.thd != NULL) {
+        status_each_row(LOCKSTEP_ROWS_MEMBERS, add_list_row, &list);
+    }
+    endpoint_announce();
     var->type = SHOW_ARRAY;
     var->value = (char *)rows;
     return 0;

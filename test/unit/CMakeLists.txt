@@ -53,6 +53,7 @@ ls_test(test_names SOURCES net/test_names.c net/fixture.c LINK ls_net PkgConfig:
 ls_test(test_process SOURCES os/test_process.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_address SOURCES os/test_address.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_loop SOURCES os/test_loop.c LINK ls_os PkgConfig::CMOCKA)
+ls_test(test_report SOURCES wire/test_report.c LINK ls_wire PkgConfig::CMOCKA)
 ls_test(test_order SOURCES provider/test_order.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_trx SOURCES provider/test_trx.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_trx_fragments SOURCES provider/test_trx_fragments.c LINK ls_provider PkgConfig::CMOCKA)

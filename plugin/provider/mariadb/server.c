@@ -47,6 +47,16 @@ bool ls_server_is_read_only(void)
     return on;
 }
 
+bool ls_server_rejects_queries(void)
+{
+    return ls_symbols.reject_queries != NULL && *ls_symbols.reject_queries != 0;
+}
+
+unsigned ls_server_port(void)
+{
+    return ls_symbols.port != NULL ? *ls_symbols.port : 0;
+}
+
 void ls_server_tell_manager(const char *status)
 {
     char text[LS_WAITING_TEXT_SIZE + 16];

@@ -15,6 +15,9 @@ bool ls_server_restarts_replica(void);
 bool ls_server_skips_foreign_keys(void);
 /* read_only is anything but OFF. */
 bool ls_server_is_read_only(void);
+/* wsrep_reject_queries is anything but NONE. */
+bool ls_server_rejects_queries(void);
+unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */

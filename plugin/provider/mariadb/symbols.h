@@ -122,6 +122,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *thd)                                                                            \
     FN(LS_FOR_WAITS, lock, "wsrep_thd_LOCK", void, const void *thd)                                \
     FN(LS_FOR_WAITS, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                            \
+    /* shown to the other members */                                                               \
+    VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
+    VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
     /* libsystemd, if the server was built with it */                                              \
     FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
 

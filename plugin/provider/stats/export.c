@@ -5,6 +5,8 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/stats/members.h"
+#include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/stats/wsrep.h"
 #include "plugin/provider/transfer/watch.h"
@@ -27,10 +29,15 @@ LS_EXPORT int lockstep_status_v1(struct lockstep_status *out);
 LS_EXPORT int lockstep_more_status_v1(struct lockstep_status *out);
 LS_EXPORT int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value),
                                     void *ctx);
+LS_EXPORT int lockstep_rows_v1(enum lockstep_rows which,
+                               void (*fn)(void *ctx, const char *name, const char *value),
+                               void *ctx);
+LS_EXPORT int lockstep_health_port_v1(unsigned port);
 
 /* The server loads one provider at a time. */
 static ls_mutex gate = LS_MUTEX_STATIC;
 static struct ls_provider *in_use;
+static _Atomic uint16_t health_port;
 
 void ls_export_open(struct ls_provider *p)
 {
@@ -46,6 +53,17 @@ void ls_export_close(struct ls_provider *p)
         in_use = NULL;
     }
     ls_mutex_unlock(&gate);
+}
+
+uint16_t ls_export_health_port(void)
+{
+    return atomic_load(&health_port);
+}
+
+int lockstep_health_port_v1(unsigned port)
+{
+    atomic_store(&health_port, (uint16_t)port);
+    return 0;
 }
 
 struct text {
@@ -81,20 +99,22 @@ static void begin(struct text *t, const char *name)
     t->out->vars[t->out->count++].value = t->out->text + t->used;
 }
 
-static const char *state_name(uint8_t state)
-{
-    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
-                                        "Joined",    "Synced",  "Error"};
-    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
-}
-
-static void add_members(struct text *t, const struct ls_config *c)
+static void add_members(struct text *t, const struct ls_members *all)
 {
     begin(t, "members");
-    for (uint32_t i = 0; i < c->count; i++) {
-        const struct ls_member *m = &c->members[i];
-        more(t, "%s%s: %s, weight %u%s", i > 0 ? "; " : "", m->name, state_name(m->state),
-             m->weight, m->role == LS_MEMBER_VOTER ? "" : ", does not vote yet");
+    for (uint32_t i = 0; i < all->config.count; i++) {
+        const struct ls_member *m = &all->config.members[i];
+        const char *state = ls_members_state_name(m->state);
+
+        more(t, "%s%s: ", i > 0 ? "; " : "", m->name);
+        if (ls_members_is_stale(all, m)) {
+            more(t, "%s (last known as %s)",
+                 ls_members_reaches(all, m) ? "out of date" : "unreachable", state);
+        } else {
+            more(t, "%s", state);
+        }
+        more(t, ", weight %u%s", m->weight,
+             m->role == LS_MEMBER_VOTER ? "" : ", does not vote yet");
     }
 }
 
@@ -135,18 +155,23 @@ static void add_json(struct text *t, const char *name, json_t *value)
     json_decref(value);
 }
 
-static json_t *member_table(const struct ls_config *c, const struct ls_engine_stats *s,
-                            int64_t ordered)
+static json_t *member_table(const struct ls_members *all)
 {
+    const struct ls_config *c = &all->config;
+    const struct ls_engine_stats *s = &all->stats;
+    int64_t ordered = all->ordered;
     json_t *list = json_array();
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
         json_t *o = json_object();
-        json_object_set_new(o, "name", json_string(m->name));
+        json_object_set_new(o, "name", ls_rows_string(m->name));
         json_object_set_new(o, "state", json_integer(m->state));
         json_object_set_new(o, "votes", json_integer(m->role == LS_MEMBER_VOTER));
         json_object_set_new(o, "no_data", json_integer(m->no_data));
+        if (ls_members_is_stale(all, m)) {
+            json_object_set_new(o, "stale", json_integer(1));
+        }
         for (uint32_t k = 0; k < s->applied_count; k++) {
             if (ls_uuid_equal(&s->applied[k].id, &m->id) && ordered >= s->applied[k].seqno) {
                 json_object_set_new(o, "lag", json_integer(ordered - s->applied[k].seqno));
@@ -175,7 +200,9 @@ static json_t *culprit_table(const struct ls_engine_stats *s)
     json_t *o = json_object();
 
     for (uint32_t i = 0; i < s->culprit_count; i++) {
-        json_object_set_new(o, s->culprits[i].name, json_real((double)s->culprits[i].ns / 1e9));
+        json_t *name = ls_rows_string(s->culprits[i].name);
+        json_object_set_new(o, json_string_value(name), json_real((double)s->culprits[i].ns / 1e9));
+        json_decref(name);
     }
     return o;
 }
@@ -215,14 +242,13 @@ static void add_log(struct text *t, struct ls_engine *e)
     more(t, "%llu", (unsigned long long)log.bytes);
 }
 
-static void add_tables(struct ls_provider *p, struct text *t, const struct ls_engine_stats *s,
-                       const struct ls_config *c)
+static void add_tables(struct ls_provider *p, struct text *t, const struct ls_members *all)
 {
-    int64_t ordered = atomic_load(&p->delivered_seqno);
+    const struct ls_engine_stats *s = &all->stats;
 
     begin(t, "ordered_seqno");
-    more(t, "%lld", (long long)ordered);
-    add_json(t, "member_table", member_table(c, s, ordered));
+    more(t, "%lld", (long long)all->ordered);
+    add_json(t, "member_table", member_table(all));
     add_json(t, "conflict_table", conflict_table(p));
     add_json(t, "flow_control_table", culprit_table(s));
     add_json(t, "commit_histogram", commit_histogram(s));
@@ -242,24 +268,21 @@ static void add_stall(struct ls_provider *p, struct text *t)
 /* It has all LOCKSTEP_STATUS_VARS in use: new variables go into fill_more(). */
 static void fill(struct ls_provider *p, struct text *t)
 {
-    struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
-    struct ls_config *config = calloc(1, sizeof(*config));
+    struct ls_members *all = ls_members_read(p);
+
+    if (all == NULL) {
+        return;
+    }
+    const struct ls_engine_stats *stats = &all->stats;
+    const struct ls_config *config = &all->config;
     struct ls_engine *e = ls_node_use_engine(p);
 
-    if (stats == NULL || config == NULL) {
-        goto out;
-    }
-    if (e != NULL) {
-        ls_engine_get_stats(e, stats);
-    }
     ls_mutex_lock(&p->lock);
-    *config = p->cluster.config;
     const char *sync = p->settings.log_sync_majority ? "majority" : "none";
     const char *ack = p->settings.ack_all       ? "all"
                       : p->settings.ack_applied ? "applied"
                                                 : "majority";
     bool lagging = p->state.lag.out;
-    struct ls_uuid self = p->cluster.self;
     ls_mutex_unlock(&p->lock);
 
     const struct ls_member *leader = ls_config_find(config, &stats->leader);
@@ -283,7 +306,7 @@ static void fill(struct ls_provider *p, struct text *t)
     more(t, "%s", leader != NULL ? leader->name : "");
     begin(t, "term");
     more(t, "%llu", (unsigned long long)stats->term);
-    add_members(t, config);
+    add_members(t, all);
     begin(t, "majority_heard");
     more(t, "%s", stats->majority ? "ON" : "OFF");
     begin(t, "other_component");
@@ -303,31 +326,21 @@ static void fill(struct ls_provider *p, struct text *t)
     begin(t, "log_disk_full");
     more(t, "%s", stats->log_full ? "ON" : "OFF");
     begin(t, "writer");
-    more(t, "%s", is_writer(stats, config, &self) ? "ON" : "OFF");
+    more(t, "%s", is_writer(stats, config, &all->self.id) ? "ON" : "OFF");
     add_stall(p, t);
     add_log(t, e);
     add_certificate(t, e);
-    add_tables(p, t, stats, config);
-out:
+    add_tables(p, t, all);
     if (e != NULL) {
         ls_node_drop_engine(p);
     }
-    free(stats);
-    free(config);
+    free(all);
 }
 
-static void add_format(struct ls_provider *p, struct text *t)
+static void add_format(struct text *t, const struct ls_members *all)
 {
-    struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
-    struct ls_engine *e = stats != NULL ? ls_node_use_engine(p) : NULL;
+    unsigned format = all->config.format;
 
-    if (e != NULL) {
-        ls_engine_get_stats(e, stats);
-        ls_node_drop_engine(p);
-    }
-    ls_mutex_lock(&p->lock);
-    unsigned format = p->cluster.config.format;
-    ls_mutex_unlock(&p->lock);
     begin(t, "format");
     more(t, "%u", format);
     begin(t, "format_supported");
@@ -335,8 +348,7 @@ static void add_format(struct ls_provider *p, struct text *t)
     begin(t, "format_enables");
     more(t, "%s", format > 0 && format < LS_FORMAT_STREAMING ? "streaming replication" : "");
     begin(t, "format_obstacle");
-    more(t, "%s", e != NULL ? stats->format_obstacle : "");
-    free(stats);
+    more(t, "%s", all->stats.format_obstacle);
 }
 
 static void add_transfer(struct ls_provider *p, struct text *t)
@@ -351,7 +363,19 @@ static void add_transfer(struct ls_provider *p, struct text *t)
 
 static void fill_more(struct ls_provider *p, struct text *t)
 {
-    add_format(p, t);
+    struct ls_members *all = ls_members_read(p);
+
+    if (all == NULL) {
+        return;
+    }
+    add_format(t, all);
+    begin(t, "members_stale");
+    more(t, "%s", all->stale ? "ON" : "OFF");
+    begin(t, "log_sync_ms");
+    if (all->reports.own.sync_us != 0) {
+        more(t, "%.3f", all->reports.own.sync_us / 1000.0);
+    }
+    free(all);
     add_transfer(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
@@ -381,6 +405,36 @@ int lockstep_status_v1(struct lockstep_status *out)
 int lockstep_more_status_v1(struct lockstep_status *out)
 {
     return export_status(out, fill_more);
+}
+
+static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_rows *rows)
+{
+    struct ls_members *all;
+
+    switch (which) {
+    case LOCKSTEP_ROWS_MEMBERS:
+        rows->prefix = "member_row";
+        all = ls_members_read(p);
+        if (all != NULL) {
+            ls_members_add_rows(all, rows);
+        }
+        free(all);
+        break;
+    }
+}
+
+int lockstep_rows_v1(enum lockstep_rows which,
+                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    struct ls_rows rows = {.fn = fn, .ctx = ctx};
+
+    ls_mutex_lock(&gate);
+    bool open = in_use != NULL;
+    if (open) {
+        add_rows(in_use, which, &rows);
+    }
+    ls_mutex_unlock(&gate);
+    return open ? 0 : -1;
 }
 
 static void show_variable(const struct wsrep_stats_var *v,

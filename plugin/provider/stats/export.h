@@ -5,6 +5,7 @@
 #define LS_PROVIDER_STATS_EXPORT_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 #define LOCKSTEP_STATUS_SYMBOL "lockstep_status_v1"
 #define LOCKSTEP_STATUS_VARS 32
@@ -33,9 +34,27 @@ typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 typedef int (*lockstep_variables_fn)(void (*fn)(void *ctx, const char *name, const char *value),
                                      void *ctx);
 
+/* The lists (rows.h). */
+enum lockstep_rows {
+    LOCKSTEP_ROWS_MEMBERS = 1,
+};
+#define LOCKSTEP_ROWS_MAX 100 /* of one list */
+
+/* Calls fn for each row of a list, with a name without a prefix and a JSON object; both are valid
+ * during the call only. Returns as above; older providers lack it. */
+#define LOCKSTEP_ROWS_SYMBOL "lockstep_rows_v1"
+typedef int (*lockstep_rows_fn)(enum lockstep_rows which,
+                                void (*fn)(void *ctx, const char *name, const char *value),
+                                void *ctx);
+
+/* Gives the provider the port of the plugin's health endpoint, for its reports; 0: none. */
+#define LOCKSTEP_HEALTH_PORT_SYMBOL "lockstep_health_port_v1"
+typedef int (*lockstep_health_port_fn)(unsigned port);
+
 /* The provider's side: these symbols answer for `p` from open to close. */
 struct ls_provider;
 void ls_export_open(struct ls_provider *p);
 void ls_export_close(struct ls_provider *p);
+uint16_t ls_export_health_port(void);
 
 #endif

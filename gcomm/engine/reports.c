@@ -1,0 +1,93 @@
+/* Sends this node's report to the other members once a second, and publishes theirs for the status
+ * variables. Nothing here is ordered, and nothing depends on it. */
+#include "gcomm/engine/reports.h"
+
+#include "gcomm/engine/internal.h"
+
+#define LOOK_US 200000
+#define SEND_US 1000000
+
+void engine_reports_changed(struct ls_engine *e)
+{
+    e->reports.look_us = 0;
+}
+
+void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const struct ls_report *r)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    p->known.report = *r;
+    p->known.reported_us = ls_clock_us();
+    /* Compared now: later, everything ordered since would count as lag. */
+    p->known.lag = r->applied < 0 ? -1 : 0;
+    if (r->applied >= 0 && st.last.seqno > r->applied) {
+        p->known.lag = st.last.seqno - r->applied;
+    }
+}
+
+static struct ls_report own_report(struct ls_engine *e)
+{
+    struct ls_report r = {.applied = LS_SEQNO_UNDEFINED,
+                          .sync_us = e->sync_on ? atomic_load(&e->sync.mean_us) : 0,
+                          .format = LS_RECORD_FORMAT,
+                          .version = LS_VERSION};
+
+    if (e->opt.report != NULL) {
+        e->opt.report(e->opt.chore_ctx, &r);
+    }
+    return r;
+}
+
+static void look_at(struct ls_engine *e, struct engine_peer *p)
+{
+    struct ls_net_link link = {.round_trip_us = -1};
+
+    p->known.id = p->id;
+    p->known.connected = p->up && ls_net_get_link(e->net, &p->id, &link);
+    p->known.round_trip_us = link.round_trip_us;
+    if (p->known.connected && link.received_bytes != p->received_bytes) {
+        p->received_bytes = link.received_bytes;
+        p->known.heard_us = e->now_us;
+    }
+}
+
+void engine_reports_tick(struct ls_engine *e)
+{
+    struct reports *r = &e->reports;
+    struct ls_member_reports now;
+    struct ls_core_status st;
+
+    if (e->now_us < r->look_us) {
+        return;
+    }
+    r->look_us = e->now_us + LOOK_US;
+    now = (struct ls_member_reports){.own = own_report(e)};
+    bool due = e->now_us >= r->send_us || now.own.drained != r->published.own.drained;
+    if (due) {
+        r->send_us = e->now_us + SEND_US;
+    }
+    ls_core_get_status(e->core, &st);
+    for (size_t i = 0; st.config != NULL && i < e->peer_count; i++) {
+        struct engine_peer *p = &e->peers[i];
+
+        if (ls_config_find(st.config, &p->id) == NULL) {
+            continue;
+        }
+        look_at(e, p);
+        if (p->known.connected && (due || p->known.round_trip_us < 0)) {
+            ls_net_send_report(e->net, &p->id, &now.own);
+        }
+        now.others[now.count++] = p->known;
+    }
+    ls_mutex_lock(&e->mutex);
+    r->published = now;
+    ls_mutex_unlock(&e->mutex);
+}
+
+void ls_engine_get_reports(struct ls_engine *e, struct ls_member_reports *out)
+{
+    ls_mutex_lock(&e->mutex);
+    *out = e->reports.published;
+    ls_mutex_unlock(&e->mutex);
+}

@@ -1,0 +1,45 @@
+/* Encodes and decodes the REPORT frame. */
+#include "gcomm/wire/report.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/cursor.h"
+#include "wsrep/base/text.h"
+
+size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX])
+{
+    struct ls_writer w =
+        ls_writer_init(out + LS_FRAME_HEADER_SIZE, LS_REPORT_FRAME_MAX - LS_FRAME_HEADER_SIZE);
+
+    ls_put_i64(&w, r->applied);
+    ls_put_u32(&w, r->sync_us);
+    ls_put_u16(&w, r->sql_port);
+    ls_put_u16(&w, r->health_port);
+    ls_put_u16(&w, r->format);
+    ls_put_u8(&w, r->drained);
+    ls_put_str(&w, r->version);
+    LS_ASSERT(!w.failed);
+    size_t size = (size_t)(w.pos - out);
+    ls_frame_seal(out, LS_FRAME_VERSION, LS_FRAME_REPORT, (uint32_t)(size - LS_FRAME_HEADER_SIZE),
+                  0);
+    return size;
+}
+
+bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
+{
+    struct ls_reader r = ls_reader_init(body, size);
+
+    *out = (struct ls_report){0};
+    out->applied = ls_get_i64(&r);
+    out->sync_us = ls_get_u32(&r);
+    out->sql_port = ls_get_u16(&r);
+    out->health_port = ls_get_u16(&r);
+    out->format = ls_get_u16(&r);
+    out->drained = ls_get_u8(&r) != 0;
+    ls_get_str(&r, out->version, sizeof(out->version));
+    for (const char *c = out->version; *c != '\0'; c++) {
+        if (ls_text_is_control(*c)) {
+            return false;
+        }
+    }
+    return !r.failed && out->applied >= -1;
+}

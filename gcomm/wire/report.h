@@ -1,0 +1,37 @@
+/* The REPORT frame (wire version 3): what a node tells its peers about itself once a second. It is
+ * shown to operators and decides nothing.
+ *
+ *   offset size
+ *        0    8  seqno that the node has applied; -1: none
+ *        8    4  mean time of a sync of its write-set log, in microseconds; 0: unknown
+ *       12    2  its SQL port; 0: unknown
+ *       14    2  its health port; 0: unknown
+ *       16    2  the newest cluster format that it supports
+ *       18    1  1 if it is drained
+ *       19       its version, a string
+ *
+ * A later release may append fields; a reader ignores them. */
+#ifndef LS_WIRE_REPORT_H
+#define LS_WIRE_REPORT_H
+
+#include "gcomm/wire/frame.h"
+
+#define LS_REPORT_WIRE_VERSION 3
+#define LS_REPORT_VERSION_SIZE 48
+#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 21 + LS_REPORT_VERSION_SIZE)
+
+struct ls_report {
+    int64_t applied;
+    uint32_t sync_us;
+    uint16_t sql_port, health_port;
+    uint16_t format;
+    bool drained;
+    char version[LS_REPORT_VERSION_SIZE];
+};
+
+/* Writes the whole frame, and returns its size. */
+size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX]);
+/* False if the body is invalid. */
+bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out);
+
+#endif

@@ -1,0 +1,214 @@
+/* Joins the ordered configuration with the members' own reports into lockstep_member_row_%. */
+#include "plugin/provider/stats/members.h"
+
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/text.h"
+#include "wsrep/os/address.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#define SILENT_US 3000000 /* members exchange a PING every second */
+
+struct ls_members *ls_members_read(struct ls_provider *p)
+{
+    struct ls_members *all = calloc(1, sizeof(*all));
+    struct ls_engine *e = all != NULL ? ls_node_use_engine(p) : NULL;
+
+    if (all == NULL) {
+        return NULL;
+    }
+    if (e != NULL) {
+        ls_engine_get_stats(e, &all->stats);
+        ls_engine_get_reports(e, &all->reports);
+        ls_node_drop_engine(p);
+    }
+    ls_mutex_lock(&p->lock);
+    all->config = p->cluster.config;
+    all->self.id = p->cluster.self;
+    bool paused = p->gate.parked; /* changes of the membership wait too */
+    ls_mutex_unlock(&p->lock);
+
+    const struct ls_member *self = ls_config_find(&all->config, &all->self.id);
+    if (self != NULL) {
+        all->self = *self;
+    } else {
+        ls_text_copy(all->self.name, sizeof(all->self.name), p->server.node_name);
+        ls_text_copy(all->self.incoming, sizeof(all->self.incoming), p->server.incoming);
+    }
+    int phase = atomic_load(&p->state.phase);
+    all->inconsistent = atomic_load(&p->state.inconsistent);
+    all->applied = phase == LS_PHASE_JOINER || all->inconsistent
+                       ? LS_SEQNO_UNDEFINED
+                       : ls_monitor_position(&p->apply_order);
+    all->ordered = atomic_load(&p->delivered_seqno);
+    all->now_us = ls_clock_us();
+    all->stale = self == NULL || paused || all->inconsistent || phase < LS_PHASE_PRIMARY ||
+                 !all->stats.primary || !all->stats.majority;
+    return all;
+}
+
+static bool is_self(const struct ls_members *all, const struct ls_member *m)
+{
+    return ls_uuid_equal(&m->id, &all->self.id);
+}
+
+/* NULL: this node was never connected to it. */
+static const struct ls_member_report *known_of(const struct ls_members *all,
+                                               const struct ls_member *m)
+{
+    for (uint32_t i = 0; i < all->reports.count; i++) {
+        if (ls_uuid_equal(&all->reports.others[i].id, &m->id)) {
+            return &all->reports.others[i];
+        }
+    }
+    return NULL;
+}
+
+bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m)
+{
+    const struct ls_member_report *k = known_of(all, m);
+
+    return is_self(all, m) || (k != NULL && k->connected && all->now_us - k->heard_us < SILENT_US);
+}
+
+bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m)
+{
+    return all->stale || !ls_members_reaches(all, m);
+}
+
+const char *ls_members_state_name(uint8_t state)
+{
+    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
+                                        "Joined",    "Synced",  "Error"};
+    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
+}
+
+static const char *role_name(const struct ls_members *all, const struct ls_member *m)
+{
+    if (m->no_data) {
+        return "arbitrator";
+    }
+    if (ls_uuid_equal(&m->id, &all->stats.leader)) {
+        return "leader";
+    }
+    return m->role == LS_MEMBER_VOTER ? "voter" : "learner";
+}
+
+static void set_ms(json_t *row, const char *field, int64_t us)
+{
+    json_object_set_new(row, field, json_real((double)us / 1000));
+}
+
+/* The server announces "AUTO", or port 0, when it has not worked out its own address. */
+static void set_sql_address(json_t *row, const struct ls_member *m, uint16_t reported_port)
+{
+    struct ls_address sql = {0}, group = {0};
+    char text[LS_ADDR_SIZE];
+
+    if (ls_address_parse(m->incoming, 0, &sql, NULL) != LS_OK) {
+        sql = (struct ls_address){0};
+    }
+    const char *host = sql.host;
+    if (ls_address_is_any(host) || strcasecmp(host, "AUTO") == 0) {
+        host = ls_address_parse(m->addr, 0, &group, NULL) == LS_OK ? group.host : "";
+    }
+    uint16_t port = sql.port != 0 ? sql.port : reported_port;
+    if (port != 0 && !ls_address_is_any(host) &&
+        ls_address_format(host, port, text, sizeof(text))) {
+        ls_rows_set_text(row, "sql_address", text);
+    }
+}
+
+static void set_report(json_t *row, const struct ls_member *m, const struct ls_report *r)
+{
+    ls_rows_set_text(row, "version", r->version);
+    ls_rows_set_number(row, "format_supported", r->format);
+    if (!m->no_data) {
+        json_object_set_new(row, "drained", json_boolean(r->drained));
+    }
+    if (r->health_port != 0) {
+        ls_rows_set_number(row, "health_port", r->health_port);
+    }
+    if (r->sync_us != 0) {
+        set_ms(row, "sync_ms", r->sync_us);
+    }
+}
+
+static void set_position(json_t *row, int64_t applied, int64_t ordered)
+{
+    if (applied >= 0) {
+        ls_rows_set_number(row, "lag", ordered > applied ? ordered - applied : 0);
+        ls_rows_set_number(row, "applied", applied);
+    }
+}
+
+static void set_other(json_t *row, const struct ls_members *all, const struct ls_member *m,
+                      const struct ls_member_report *k)
+{
+    bool reachable = ls_members_reaches(all, m);
+
+    if (k->reported_us == 0) { /* an older release reports its position to the leader alone */
+        for (uint32_t i = 0; i < all->stats.applied_count; i++) {
+            if (ls_uuid_equal(&all->stats.applied[i].id, &m->id)) {
+                set_position(row, all->stats.applied[i].seqno, all->ordered);
+            }
+        }
+    } else if (!reachable || all->now_us - k->reported_us < SILENT_US) {
+        /* Otherwise its reports wait behind write-sets, and the last one is not marked as stale. */
+        set_position(row, k->report.applied, k->report.applied + k->lag);
+    }
+    if (reachable && k->round_trip_us >= 0) {
+        set_ms(row, "rtt_ms", k->round_trip_us);
+    }
+    if (!reachable && k->heard_us != 0) {
+        ls_rows_set_number(row, "silent_seconds", (all->now_us - k->heard_us) / 1000000);
+    }
+}
+
+static json_t *row_of(const struct ls_members *all, const struct ls_member *m, bool is_member)
+{
+    const struct ls_member_report *k = known_of(all, m);
+    const struct ls_report *report = k != NULL && k->reported_us != 0 ? &k->report : NULL;
+    bool self = is_self(all, m);
+    json_t *row = json_object();
+
+    json_object_set_new(row, "name", ls_rows_string(m->name));
+    ls_rows_set_text(row, "uuid", ls_uuid_is_zero(&m->id) ? "" : LS_UUID_STR(&m->id));
+    json_object_set_new(row, "self", json_boolean(self));
+    ls_rows_set_text(row, "role", is_member ? role_name(all, m) : "");
+    ls_rows_set_text(row, "state",
+                     ls_members_state_name(self && all->inconsistent ? LS_NODE_ERROR : m->state));
+    json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
+    json_object_set_new(row, "stale", json_boolean(ls_members_is_stale(all, m)));
+    if (self) {
+        report = all->reports.own.format != 0 ? &all->reports.own : NULL;
+        set_position(row, all->applied, all->ordered);
+    } else if (k != NULL) {
+        set_other(row, all, m, k);
+    }
+    if (report != NULL) {
+        set_report(row, m, report);
+    }
+    if (is_member) {
+        ls_rows_set_number(row, "weight", m->weight);
+        ls_rows_set_number(row, "segment", m->segment);
+    }
+    if (!m->no_data) {
+        set_sql_address(row, m, report != NULL ? report->sql_port : 0);
+    }
+    ls_rows_set_text(row, "group_address", m->addr);
+    return row;
+}
+
+void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows)
+{
+    for (uint32_t i = 0; i < all->config.count; i++) {
+        ls_rows_add(rows, row_of(all, &all->config.members[i], true));
+    }
+    if (ls_config_find(&all->config, &all->self.id) == NULL) {
+        ls_rows_add(rows, row_of(all, &all->self, false));
+    }
+}

@@ -1,0 +1,34 @@
+/* The members as this node sees them, and which of that is out of date. */
+#ifndef LS_PROVIDER_STATS_MEMBERS_H
+#define LS_PROVIDER_STATS_MEMBERS_H
+
+#include "plugin/provider/stats/rows.h"
+
+#include "gcomm/engine/engine.h"
+
+struct ls_provider;
+
+/* One consistent reading. */
+struct ls_members {
+    struct ls_engine_stats stats;
+    struct ls_member_reports reports;
+    struct ls_config config;
+    struct ls_member self; /* as in config; if it is not there, only id, name and incoming */
+    int64_t ordered, applied;
+    int64_t now_us;
+    bool inconsistent;
+    bool stale; /* this node cannot know the current membership */
+};
+
+/* For free(); NULL: no memory. */
+struct ls_members *ls_members_read(struct ls_provider *p);
+
+bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m);
+/* Whether the member's state and role are only the last known ones. */
+bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m);
+const char *ls_members_state_name(uint8_t state);
+
+/* A row for each member, and one for this node if it is none. */
+void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows);
+
+#endif

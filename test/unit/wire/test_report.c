@@ -1,0 +1,74 @@
+/* The REPORT frame: its round trip, later fields, and invalid bodies. */
+#include "gcomm/wire/report.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static const struct ls_report sent = {.applied = 77,
+                                      .sync_us = 1400,
+                                      .sql_port = 3306,
+                                      .health_port = 9200,
+                                      .format = 3,
+                                      .drained = true,
+                                      .version = "1.2.3"};
+
+static void test_round_trip_with_later_fields(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX] = {0};
+    struct ls_report got;
+    struct ls_frame f;
+    size_t size = ls_report_encode(&sent, frame);
+
+    assert_int_equal(ls_frame_open(frame, &f, NULL), LS_OK);
+    assert_int_equal(f.type, LS_FRAME_REPORT);
+    assert_int_equal(ls_frame_total(&f), size);
+    for (size_t more = 0; more < 9; more += 8) {
+        assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, f.body_size + more, &got));
+        assert_true(got.applied == 77 && got.sync_us == 1400 && got.sql_port == 3306 &&
+                    got.health_port == 9200 && got.format == 3 && got.drained);
+        assert_string_equal(got.version, "1.2.3");
+    }
+}
+
+static void test_invalid(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX];
+    const uint8_t *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = sent, got;
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+    for (size_t cut = 0; cut < size; cut++) {
+        assert_false(ls_report_decode(body, cut, &got));
+    }
+    r.version[1] = '\n';
+    ls_report_encode(&r, frame);
+    assert_false(ls_report_decode(body, size, &got));
+    r = sent;
+    r.applied = -2;
+    ls_report_encode(&r, frame);
+    assert_false(ls_report_decode(body, size, &got));
+}
+
+static void test_longest_version(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX];
+    struct ls_report r = sent, got;
+
+    memset(r.version, 'v', sizeof(r.version) - 1);
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
+    assert_string_equal(got.version, r.version);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_invalid),
+        cmocka_unit_test(test_longest_version),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
