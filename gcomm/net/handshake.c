@@ -52,6 +52,13 @@ static unsigned lowest_version(const struct ls_net *net)
     return net->format > LS_WIRE_VERSION_MIN ? net->format : LS_WIRE_VERSION_MIN;
 }
 
+/* A node that is told its own address would dial itself. */
+static bool leads_to(const struct conn *c, const char *addr)
+{
+    return strcmp(c->shown, addr) == 0 ||
+           (c->endpoint != NULL && strcmp(c->endpoint->addr, addr) == 0);
+}
+
 static void send_hello(struct conn *c)
 {
     struct ls_net *net = c->net;
@@ -70,7 +77,7 @@ static void send_hello(struct conn *c)
     snprintf(h.name, sizeof(h.name), "%s", net->name);
     snprintf(h.host, sizeof(h.host), "%s", net->advertise_host);
     for (const struct peer *p = net->peers; p != NULL; p = p->next) {
-        if (p->main != NULL || p->member) {
+        if ((p->main != NULL || p->member) && !leads_to(c, p->shown)) {
             add_gossip(&h, p->shown);
         }
     }

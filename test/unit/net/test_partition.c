@@ -2,12 +2,15 @@
  * network, so the kernel retransmits and backs off as it does in a real partition. */
 #include "fixture.h"
 
+#include "gcomm/net/internal.h"
+
 #include <arpa/inet.h>
 #include <linux/filter.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -152,6 +155,17 @@ static void count_attempts(struct node *n, void *arg)
     }
 }
 
+static void find_own_address(struct node *n, void *arg)
+{
+    bool *found = arg;
+    char own[LS_ADDR_SIZE];
+
+    snprintf(own, sizeof(own), "127.0.0.1:%u", n->port);
+    for (const struct endpoint *e = n->net->endpoints; e != NULL; e = e->next) {
+        *found = *found || strcmp(e->addr, own) == 0;
+    }
+}
+
 /* A second socket sends a fresh SYN while the first waits for the kernel to repeat its own. */
 static void test_silent_member_gets_fresh_syns(void **state)
 {
@@ -159,6 +173,7 @@ static void test_silent_member_gets_fresh_syns(void **state)
     struct node *b = node_start_id(2);
     struct ls_config *config = calloc(1, sizeof(*config));
     struct attempts attempts = {.port = b->port};
+    bool dials_itself = false;
 
     assert_non_null(config);
     cut_listener(b, true);
@@ -173,6 +188,8 @@ static void test_silent_member_gets_fresh_syns(void **state)
     assert_int_equal(attempts.count, 2);
     cut_listener(b, false);
     assert_true(node_wait(a, b, seen_up));
+    node_call(b, find_own_address, &dials_itself);
+    assert_false(dials_itself);
     node_call(a, count_attempts, &attempts);
     assert_true(attempts.count <= 1);
     free(config);
