@@ -9,6 +9,8 @@
 #define CONFIG_VERSION 1
 #define IS_BOOTSTRAP 1
 #define IS_BARE 2
+#define MEMBER_NO_DATA 1
+#define MEMBER_STATELESS 2
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -20,7 +22,8 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w, m->state);
     ls_put_u8(w, m->weight);
     ls_put_u8(w, m->segment);
-    ls_put_u8(w, m->no_data);
+    ls_put_u8(w,
+              (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
@@ -31,6 +34,8 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
 
 bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
 {
+    uint8_t flags;
+
     memset(out, 0, sizeof(*out));
     ls_get_bytes(r, out->id.b, sizeof(out->id.b));
     out->incarnation = ls_get_u64(r);
@@ -38,14 +43,16 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     out->state = ls_get_u8(r);
     out->weight = ls_get_u8(r);
     out->segment = ls_get_u8(r);
-    out->no_data = ls_get_u8(r);
+    flags = ls_get_u8(r);
+    out->no_data = (flags & MEMBER_NO_DATA) != 0;
+    out->stateless = (flags & MEMBER_STATELESS) != 0;
     out->proto_app = ls_get_u8(r);
     out->joined_index = ls_get_u64(r);
     ls_get_str(r, out->name, sizeof(out->name));
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
-    if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR || out->no_data > 1 ||
-        ls_uuid_is_zero(&out->id)) {
+    if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
+        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS)) != 0 || ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }
     return !r->failed;
@@ -63,7 +70,10 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
-        ls_member_encode(&c->members[i], w);
+        struct ls_member m = c->members[i];
+
+        m.stateless = m.stateless && c->format >= LS_FORMAT_STATELESS;
+        ls_member_encode(&m, w);
     }
     return !w->failed;
 }

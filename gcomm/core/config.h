@@ -51,6 +51,9 @@ static inline bool ls_node_state_counts(uint8_t now, uint8_t reported)
     return reported != LS_NODE_SYNCED || now == LS_NODE_JOINED;
 }
 
+/* The first format that has a member's flag `stateless`. Older nodes refuse it (rule 27). */
+#define LS_FORMAT_STATELESS 3
+
 struct ls_member {
     struct ls_uuid id;
     uint64_t incarnation;
@@ -59,6 +62,7 @@ struct ls_member {
     uint8_t weight;        /* quorum weight, pc.weight, 0 to 255 */
     uint8_t segment;       /* gmcast.segment */
     uint8_t no_data;       /* 1: an arbitrator */
+    uint8_t stateless;     /* 1: never a donor, gcs.stateless */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];

@@ -32,6 +32,7 @@ struct ls_engine_options {
     bool listen_default;     /* as in struct ls_net_options */
     const char *advertise;   /* host[:port] others reach us by; NULL: as seen by them */
     uint8_t segment;
+    bool stateless;
     uint8_t weight;
     uint16_t format;   /* of a cluster that this node starts; 0: the newest */
     uint8_t no_data;   /* arbitrator */

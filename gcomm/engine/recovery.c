@@ -640,6 +640,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     me->incarnation = e->identity.incarnation;
     me->weight = e->opt.weight;
     me->segment = e->opt.segment;
+    me->stateless = e->opt.stateless;
     me->no_data = e->opt.no_data;
     me->proto_app = e->opt.proto_app;
     snprintf(me->name, sizeof(me->name), "%s", e->opt.node_name);

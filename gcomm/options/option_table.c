@@ -85,7 +85,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"gcs.max_throttle", LS_OPT_DOUBLE, DYN | UNUSED | LAX, "0.25", RANGE(0, 0.999999)},
     {"gcs.recv_q_hard_limit", LS_OPT_SIZE, DYN | UNUSED | UNSETTABLE, "9223372036854775807", ANY},
     {"gcs.recv_q_soft_limit", LS_OPT_DOUBLE, DYN | UNUSED | LAX, "0.25", RANGE(0, 0.999999)},
-    {"gcs.stateless", LS_OPT_BOOL, QUIET | UNUSED, "no", ANY},
+    {"gcs.stateless", LS_OPT_BOOL, QUIET, "no", ANY},
     {"gcs.sync_donor", LS_OPT_BOOL, DYN | UNUSED, "no", ANY},
     {"gcs.vote_policy", LS_OPT_INT, QUIET | UNSETTABLE, "0", AT_LEAST(0)},
 

@@ -22,7 +22,7 @@ struct rank {
 /* Could be one, now or after it has become SYNCED. */
 static bool is_eligible(const struct choice_input *in, const struct ls_member *m)
 {
-    return m != in->joiner && m->no_data == 0;
+    return m != in->joiner && m->no_data == 0 && m->stateless == 0;
 }
 
 static bool is_ready(const struct choice_input *in, const struct ls_member *m)
@@ -160,11 +160,13 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
         ls_config_index_of(c, &in->joiner->id), in->joiner->segment, in->joiner->name, wish);
 
     if (d == NULL) {
-        snprintf(out->line + n, sizeof(out->line) - (size_t)n,
-                 ", but it is impossible to select State Transfer donor: %s",
-                 exists ? "Resource temporarily unavailable, since no suitable member is Synced "
-                          "now; it will be tried again"
-                        : "no member has a name from this list, check wsrep_sst_donor");
+        snprintf(
+            out->line + n, sizeof(out->line) - (size_t)n,
+            ", but it is impossible to select State Transfer donor: %s",
+            exists
+                ? "Resource temporarily unavailable, since no suitable member is Synced "
+                  "now; it will be tried again"
+                : "no member that can be a donor has a name from this list, check wsrep_sst_donor");
         return;
     }
     r = rank_member(in, (uint32_t)found);

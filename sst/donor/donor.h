@@ -21,11 +21,11 @@ struct ls_donor_choice {
 /* config: member states in force at the request. facts: one per member, or NULL. leader: zero uuid
  * when not known.
  *
- * Donors are SYNCED members with data, other than the joiner. First the ones named in the request,
- * in that order, by their names or, as with Galera, by how these begin (`db1` is db1.example.com);
- * an empty name (a trailing comma, an empty list) stands for any. Among any: who can serve IST if
- * that is wanted, who is in the joiner's segment, who is not the leader, who has less to do, who
- * comes first.
+ * Donors are SYNCED members with data, not stateless, other than the joiner. First the ones named
+ * in the request, in that order, by their names or, as with Galera, by how these begin (`db1` is
+ * db1.example.com); an empty name (a trailing comma, an empty list) stands for any. Among any: who
+ * can serve IST if that is wanted, who is in the joiner's segment, who is not the leader, who has
+ * less to do, who comes first.
  *
  * LS_E_BUSY: nobody can now, ask again later. LS_E_NOTFOUND: none of the named is a member, or the
  * joiner is not. */
