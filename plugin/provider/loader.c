@@ -137,7 +137,7 @@ static const wsrep_t table = {
     .is_locked = is_locked,
     .provider_name = "Lockstep",
     /* The server's suites read a.b.c and ask for Galera's 26.4.x: the interface we keep up with. */
-    .provider_version = "26.4.23(Lockstep " LS_VERSION ")",
+    .provider_version = "26.4.27(Lockstep " LS_VERSION ")",
     .provider_vendor = "Lockstep project",
     .free = ls_init_free,
 };

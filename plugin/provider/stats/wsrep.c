@@ -17,7 +17,7 @@
 #define VARS_MAX 96
 #define TEXT_BYTES (LS_MAX_MEMBERS * (LS_INCOMING_SIZE + 1) + 4096)
 #define REPL_PROTOCOL 11 /* of Galera's write-sets and group channel: what we take the place of */
-#define GCS_PROTOCOL 5
+#define GCS_PROTOCOL 6
 
 /* One answer; the array is handed out, the rest lives as long. */
 struct answer {
