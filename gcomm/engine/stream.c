@@ -177,7 +177,7 @@ static enum ls_rc decode_config(struct ls_stream_event *out)
 }
 
 static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *out,
-                                 const struct ls_log_held *held)
+                                 struct ls_log_held *held)
 {
     const struct ls_sub_id *sub = &out->entry.sub;
 

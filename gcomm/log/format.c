@@ -1,5 +1,6 @@
 #include "gcomm/log/format.h"
 
+#include "gcomm/log/seal.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
@@ -8,6 +9,7 @@
 
 #define CHECKSUM_AT 16
 #define CHECKED_AT 24
+#define WRAPPED_BYTES (uint32_t)(sizeof(uint32_t) + sizeof(struct ls_wrapped_key))
 
 /* Far apart from each other and from zero, so that no flipped bit makes one of another. */
 #define VERDICT_PASS_CODE 0x5a
@@ -15,7 +17,8 @@
 
 uint32_t ls_log_context_start(uint16_t format)
 {
-    return LS_SEGMENT_HEADER_BYTES + (format >= LS_LOG_FORMAT_KEYED ? LS_SEGMENT_KEY_BYTES : 0);
+    return LS_SEGMENT_HEADER_BYTES + (format >= LS_LOG_FORMAT_KEYED ? LS_SEGMENT_KEY_BYTES : 0) +
+           (format == LS_LOG_FORMAT_ENCRYPTED ? WRAPPED_BYTES : 0);
 }
 
 uint32_t ls_log_data_start(uint16_t format, uint32_t context_size)
@@ -43,6 +46,7 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
 {
     struct ls_writer w = ls_writer_init(buf, h->data_start);
     uint32_t key_bytes = ls_log_context_start(h->format) - LS_SEGMENT_HEADER_BYTES;
+    bool encrypted = h->format == LS_LOG_FORMAT_ENCRYPTED;
 
     LS_ASSERT(h->data_start == ls_log_data_start(h->format, h->context_size));
     memset(buf, 0, h->data_start);
@@ -55,15 +59,19 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
     ls_put_u64(&w, h->base.index);
     ls_put_u64(&w, h->base.term);
     ls_put_i64(&w, h->base.seqno);
-    ls_put_u64(&w, h->base.chain.lo);
-    ls_put_u64(&w, h->base.chain.hi);
+    ls_put_u64(&w, encrypted ? 0 : h->base.chain.lo);
+    ls_put_u64(&w, encrypted ? 0 : h->base.chain.hi);
     ls_put_u32(&w, h->generation);
     ls_put_u32(&w, key_bytes + h->context_size);
     ls_put_u32(&w, h->data_start);
-    ls_put_u32(&w, 0);
+    ls_put_u32(&w, h->begun_s);
     ls_put_u64(&w, h->durable);
     if (key_bytes > 0) {
         ls_put_u64(&w, h->log_key);
+    }
+    if (encrypted) {
+        ls_put_u32(&w, h->key_id);
+        ls_put_bytes(&w, &h->wrapped, sizeof(h->wrapped));
     }
     ls_put_bytes(&w, context, h->context_size);
     LS_ASSERT(!w.failed);
@@ -82,6 +90,14 @@ static bool decode_key(struct ls_reader *r, struct ls_segment_header *out)
         }
         out->context_size -= LS_SEGMENT_KEY_BYTES;
         out->log_key = ls_get_u64(r);
+    }
+    if (out->format == LS_LOG_FORMAT_ENCRYPTED) {
+        out->key_id = ls_get_u32(r);
+        ls_get_bytes(r, &out->wrapped, sizeof(out->wrapped));
+        if (out->context_size < WRAPPED_BYTES || out->key_id == 0) {
+            return false;
+        }
+        out->context_size -= WRAPPED_BYTES;
     }
     return !r->failed && out->context_size <= LS_LOG_CONTEXT_CAP;
 }
@@ -107,23 +123,23 @@ enum ls_rc ls_segment_header_decode(const uint8_t *data, size_t size, struct ls_
     out->generation = ls_get_u32(&r);
     out->context_size = ls_get_u32(&r);
     out->data_start = ls_get_u32(&r);
-    (void)ls_get_u32(&r);
+    out->begun_s = ls_get_u32(&r);
     out->durable = ls_get_u64(&r);
 
     if (r.failed || memcmp(magic, LS_LOG_MAGIC, 8) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "no segment header");
     }
-    if (out->context_size > LS_SEGMENT_KEY_BYTES + LS_LOG_CONTEXT_CAP ||
+    if (out->context_size > LS_SEGMENT_KEY_BYTES + WRAPPED_BYTES + LS_LOG_CONTEXT_CAP ||
         out->context_size > ls_reader_left(&r) ||
         header_checksum(data, out->context_size) != checksum) {
         return ls_error_set(err, LS_E_CORRUPT, "wrong checksum of the segment header");
     }
-    if (out->needs > LS_LOG_FORMAT_CURRENT || out->format < LS_LOG_FORMAT_LOWEST) {
+    if (out->needs > LS_LOG_FORMAT_NEWEST || out->format < LS_LOG_FORMAT_LOWEST) {
         return ls_error_set(
             err, LS_E_VERSION,
             "written in format %u, which needs a reader of version %u; this one reads %u to %u. "
             "Start the version of Lockstep that wrote it, or remove grastate.dat to receive an SST",
-            out->format, out->needs, LS_LOG_FORMAT_LOWEST, LS_LOG_FORMAT_CURRENT);
+            out->format, out->needs, LS_LOG_FORMAT_LOWEST, LS_LOG_FORMAT_NEWEST);
     }
     /* Numbers near the end of their range are none that a cluster could have reached. */
     if (!decode_key(&r, out) ||
@@ -182,10 +198,26 @@ void ls_end_mark_encode(const struct ls_log_pos *last, uint32_t generation, uint
     out->checksum = entry_checksum(out, key);
 }
 
-bool ls_entry_header_check(const struct ls_entry_header *h, uint64_t key)
+uint64_t ls_entry_head_checksum(const struct ls_entry_head *head, uint64_t key)
 {
-    return h->magic == LS_LOG_ENTRY_MAGIC && h->generation < LS_LOG_GENERATION_CAP &&
-           h->checksum == entry_checksum(h, key);
+    if (head->h.magic == LS_LOG_SEALED_MAGIC) {
+        key = ls_hash64_seeded((const uint8_t *)head + LS_ENTRY_HEADER_BYTES,
+                               sizeof(*head) - LS_ENTRY_HEADER_BYTES, key);
+    }
+    return entry_checksum(&head->h, key);
+}
+
+bool ls_entry_head_read(const uint8_t *bytes, bool encrypted, uint64_t key,
+                        struct ls_entry_head *out)
+{
+    if (encrypted) {
+        memcpy(out, bytes, sizeof(*out));
+    } else {
+        memcpy(&out->h, bytes, sizeof(out->h));
+    }
+    return out->h.magic == (encrypted ? LS_LOG_SEALED_MAGIC : LS_LOG_ENTRY_MAGIC) &&
+           out->h.generation < LS_LOG_GENERATION_CAP &&
+           out->h.checksum == ls_entry_head_checksum(out, key);
 }
 
 void ls_entry_header_decode(const struct ls_entry_header *h, struct ls_entry *out)
@@ -243,6 +275,12 @@ void ls_scan_init(struct ls_scan *s, const uint8_t *data, size_t size,
     };
 }
 
+void ls_scan_decrypt(struct ls_scan *s, struct ls_cipher *cipher, uint8_t *data)
+{
+    s->cipher = cipher;
+    s->plain = data;
+}
+
 static bool scan_stop(struct ls_scan *s, enum ls_scan_end end, const char *why)
 {
     s->end = end;
@@ -293,34 +331,56 @@ static bool scan_accept(struct ls_scan *s, const struct ls_entry_header *h, stru
     return true;
 }
 
+/* Leaves the clear header and payload where the entry stands. */
+static bool decrypt_in_place(struct ls_scan *s, struct ls_entry_head *stored)
+{
+    uint8_t *payload = s->plain + s->offset + sizeof(*stored);
+
+    if (!ls_seal_open(s->cipher, stored, payload, payload) ||
+        ls_hash64(payload, stored->h.size) != stored->h.payload_hash) {
+        return false;
+    }
+    memcpy(s->plain + s->offset, &stored->h, sizeof(stored->h));
+    return true;
+}
+
 bool ls_scan_next(struct ls_scan *s, struct ls_entry *out, size_t *at)
 {
-    struct ls_entry_header h;
+    bool encrypted = s->cipher != NULL;
+    struct ls_entry_head stored;
     uint64_t left = s->size - s->offset;
 
     LS_ASSERT(s->end == LS_SCAN_RUNNING);
-    if (left < sizeof(h)) {
+    if (left < ls_log_head_bytes(encrypted)) {
         return scan_stop(s, LS_SCAN_CLEAN, NULL);
     }
-    memcpy(&h, s->data + s->offset, sizeof(h));
-    if (!ls_entry_header_check(&h, s->key)) {
-        if (all_zero(s->data + s->offset, sizeof(h))) {
+    if (!ls_entry_head_read(s->data + s->offset, encrypted, s->key, &stored)) {
+        if (all_zero(s->data + s->offset, LS_ENTRY_HEADER_BYTES)) {
             return scan_stop(s, LS_SCAN_CLEAN, NULL);
         }
         return scan_stop(s, LS_SCAN_TORN, "no valid entry header there");
     }
+    struct ls_entry_header h = stored.h;
+    if (encrypted) {
+        struct ls_entry_head clear = stored;
+        if (!ls_seal_open_header(s->cipher, &clear)) {
+            return scan_stop(s, LS_SCAN_TORN, "the entry there cannot be decrypted");
+        }
+        h = clear.h;
+    }
     if (!scan_accept(s, &h, out)) {
         return false;
     }
-    if (ls_log_entry_stride(h.size) > left) {
+    if (ls_log_stride(encrypted, h.size) > left) {
         return scan_stop(s, LS_SCAN_TORN, "the entry there passes the end of the file");
     }
-    out->payload = s->data + s->offset + sizeof(h);
-    if (ls_hash64(out->payload, out->size) != out->payload_hash) {
+    out->payload = s->data + s->offset + ls_log_head_bytes(encrypted);
+    if (encrypted ? !decrypt_in_place(s, &stored)
+                  : ls_hash64(out->payload, out->size) != out->payload_hash) {
         return scan_stop(s, LS_SCAN_TORN, "wrong checksum of the payload of the entry there");
     }
     *at = s->offset;
-    s->offset += ls_log_entry_stride(h.size);
+    s->offset += ls_log_stride(encrypted, h.size);
     s->pos = ls_entry_pos(out);
     s->generation = h.generation;
     if (h.durable > s->durable) {
@@ -331,24 +391,29 @@ bool ls_scan_next(struct ls_scan *s, struct ls_entry *out, size_t *at)
 
 size_t ls_scan_behind(struct ls_scan *s, const uint8_t *data, size_t size, size_t from)
 {
-    struct ls_entry_header h;
+    struct ls_entry_head head;
     uint32_t floor = s->generation;
     size_t found = 0;
 
     LS_ASSERT(from % LS_LOG_ALIGN == 0);
-    for (size_t at = from; at + sizeof(h) <= size; at += LS_LOG_ALIGN) {
+    for (size_t at = from; at + LS_ENTRY_HEADER_BYTES <= size; at += LS_LOG_ALIGN) {
         uint32_t magic;
 
         memcpy(&magic, data + at + offsetof(struct ls_entry_header, magic), sizeof(magic));
-        if (magic != LS_LOG_ENTRY_MAGIC) {
+        bool encrypted = magic == LS_LOG_SEALED_MAGIC && at + sizeof(head) <= size;
+        if ((magic != LS_LOG_ENTRY_MAGIC && !encrypted) ||
+            !ls_entry_head_read(data + at, encrypted, s->key, &head)) {
             continue;
         }
-        memcpy(&h, data + at, sizeof(h));
-        if (!ls_entry_header_check(&h, s->key) || h.generation < floor || h.index <= s->pos.index ||
-            h.type == 0) {
+        bool here = data == s->data && at == s->offset;
+        if (here && encrypted) {
+            here = s->cipher != NULL && ls_seal_open_header(s->cipher, &head);
+        }
+        const struct ls_entry_header h = head.h;
+        if (h.generation < floor || h.index <= s->pos.index || h.type == 0) {
             continue;
         }
-        if (data != s->data || at != s->offset || !continues(s, &h)) {
+        if (!here || !continues(s, &h)) {
             found++;
         } else { /* the torn one that the scan stopped at: what is older was cut off before it */
             floor = h.generation;

@@ -5,17 +5,21 @@
 
 #include "gcomm/core/entry.h"
 #include "wsrep/base/error.h"
+#include "wsrep/os/cipher.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_LOG_FORMAT_LOWEST 1  /* oldest that we read */
-#define LS_LOG_FORMAT_KEYED 2   /* from here on the checksums of entries have a key */
-#define LS_LOG_FORMAT_CURRENT 2 /* what we write, and the newest that we read */
+#define LS_LOG_FORMAT_LOWEST 1    /* oldest that we read */
+#define LS_LOG_FORMAT_KEYED 2     /* from here on the checksums of entries have a key */
+#define LS_LOG_FORMAT_CURRENT 2   /* what we write without a key */
+#define LS_LOG_FORMAT_ENCRYPTED 3 /* and with one, see seal.c */
+#define LS_LOG_FORMAT_NEWEST 3    /* that we read */
 
 #define LS_LOG_MAGIC "LOCKSTEP"
 #define LS_LOG_ENTRY_MAGIC 0x3145534cu    /* "LSE1" */
+#define LS_LOG_SEALED_MAGIC 0x3245534cu   /* "LSE2" */
 #define LS_LOG_PAYLOAD_CAP 0x7fffffffu    /* the server's largest write-set */
 #define LS_LOG_GENERATION_CAP 0x7fffffffu /* no log is cut so often */
 #define LS_LOG_ALIGN 8u
@@ -27,6 +31,14 @@ enum ls_segment_flag {
 #define LS_SEGMENT_HEADER_BYTES 96 /* without the key */
 #define LS_SEGMENT_KEY_BYTES 8
 #define LS_LOG_CONTEXT_CAP (1024u * 1024u - LS_SEGMENT_KEY_BYTES)
+#define LS_SEGMENT_START_MAX (LS_LOG_CONTEXT_CAP + 256u) /* no first entry stands further on */
+
+struct ls_wrapped_key {
+    uint8_t nonce[LS_CIPHER_NONCE_BYTES];
+    uint8_t secret[LS_CIPHER_KEY_BYTES + sizeof(struct ls_hash128)];
+    uint8_t tag[LS_CIPHER_TAG_BYTES];
+};
+_Static_assert(sizeof(struct ls_wrapped_key) == 76, "wrapped key layout");
 
 struct ls_segment_header {
     uint16_t format;
@@ -39,6 +51,10 @@ struct ls_segment_header {
     uint32_t data_start; /* offset of the first entry */
     uint64_t durable;
     uint64_t log_key; /* random, the same in all segments of a log; 0 before LS_LOG_FORMAT_KEYED */
+    uint32_t begun_s; /* Unix time; 0: not stored */
+    uint32_t key_id;  /* 0: not encrypted */
+    struct ls_wrapped_key wrapped;
+    uint8_t data_key[LS_CIPHER_KEY_BYTES]; /* this and base.chain: after ls_seal_unwrap() */
 };
 
 /* As it stands on disk: naturally aligned, no padding, little endian (cursor.h refuses others). */
@@ -66,11 +82,30 @@ _Static_assert(sizeof(struct ls_entry_header) == 112, "entry header layout");
 #define LS_ENTRY_HEADER_BYTES sizeof(struct ls_entry_header)
 #define LS_ENTRY_VERDICT_OFFSET 111
 
-/* Bytes that an entry takes. */
+/* What stands before a payload. An entry in clear has only the header. */
+struct ls_entry_head {
+    struct ls_entry_header h;
+    uint8_t nonce[LS_CIPHER_NONCE_BYTES];
+    uint8_t tag[LS_CIPHER_TAG_BYTES];
+    uint32_t zero;
+};
+_Static_assert(sizeof(struct ls_entry_head) == 144, "encrypted entry layout");
+
+static inline size_t ls_log_head_bytes(bool encrypted)
+{
+    return encrypted ? sizeof(struct ls_entry_head) : LS_ENTRY_HEADER_BYTES;
+}
+
+/* Bytes that an entry in clear takes. */
 static inline uint64_t ls_log_entry_stride(uint32_t size)
 {
     return LS_ENTRY_HEADER_BYTES +
            (((uint64_t)size + LS_LOG_ALIGN - 1) & ~(uint64_t)(LS_LOG_ALIGN - 1));
+}
+
+static inline uint64_t ls_log_stride(bool encrypted, uint32_t size)
+{
+    return ls_log_entry_stride(size) - LS_ENTRY_HEADER_BYTES + ls_log_head_bytes(encrypted);
 }
 
 /* Offsets of the context and of the first entry. */
@@ -92,8 +127,11 @@ void ls_entry_header_encode(const struct ls_entry *e, uint32_t generation, uint6
 /* The mark behind the last entry, after a cut. */
 void ls_end_mark_encode(const struct ls_log_pos *last, uint32_t generation, uint64_t durable,
                         uint64_t key, struct ls_entry_header *out);
-/* Magic, checksum, and a generation that can rise. */
-bool ls_entry_header_check(const struct ls_entry_header *h, uint64_t key);
+uint64_t ls_entry_head_checksum(const struct ls_entry_head *head, uint64_t key);
+/* Copies the head at `bytes`, as it is stored. False unless it has the magic of its kind, its
+ * checksum, and a generation that can rise. */
+bool ls_entry_head_read(const uint8_t *bytes, bool encrypted, uint64_t key,
+                        struct ls_entry_head *out);
 /* payload is set to NULL. */
 void ls_entry_header_decode(const struct ls_entry_header *h, struct ls_entry *out);
 
@@ -110,11 +148,13 @@ enum ls_scan_end {
 struct ls_scan {
     const uint8_t *data;
     size_t size;
-    uint64_t key;          /* of the segment */
-    size_t offset;         /* of the next entry; at the end: where the next one belongs */
-    struct ls_log_pos pos; /* of the last entry seen */
-    uint32_t generation;   /* highest seen */
-    uint64_t durable;      /* highest mark seen, see log.c */
+    uint64_t key;             /* of the segment */
+    struct ls_cipher *cipher; /* NULL: it is in clear */
+    uint8_t *plain;           /* = data, to decrypt in place */
+    size_t offset;            /* of the next entry; at the end: where the next one belongs */
+    struct ls_log_pos pos;    /* of the last entry seen */
+    uint32_t generation;      /* highest seen */
+    uint64_t durable;         /* highest mark seen, see log.c */
     enum ls_scan_end end;
     const char *why; /* static text for TORN */
     bool marked;     /* it ended at an end mark: nothing behind counts */
@@ -123,6 +163,9 @@ struct ls_scan {
 /* pos is the position before the first entry: the segment's base. */
 void ls_scan_init(struct ls_scan *s, const uint8_t *data, size_t size,
                   const struct ls_segment_header *h);
+/* For an encrypted segment, whose data must be writable: each entry passed is decrypted in place.
+ */
+void ls_scan_decrypt(struct ls_scan *s, struct ls_cipher *cipher, uint8_t *data);
 /* The next entry, *at is its offset; its payload points into data. False at the end. */
 bool ls_scan_next(struct ls_scan *s, struct ls_entry *out, size_t *at);
 

@@ -1,4 +1,4 @@
-/* The write-set log on disk: format and the writing side.
+/* The write-set log on disk: its format, and its life from open to close.
  *
  * FORMAT 2. All integers little endian. A log is a row of segment files with consecutive numbers,
  *
@@ -19,7 +19,7 @@
  *     72      4   generation (below)
  *     76      4   size of log key and context together, at most 1 MiB
  *     80      4   offset of the first entry: behind the context, rounded up to 64
- *     84      4   zero
+ *     84      4   when the segment was begun, in Unix seconds; 0: not stored
  *     88      8   durable mark (below)
  *     96      8   log key (below)
  *    104      -   context: what the core needs to start here; zeros up to the first entry
@@ -62,6 +62,8 @@
  * format 1 only refuses a log with segments of format 2, and its words say so: header and checksum
  * are where it looks for them.
  *
+ * FORMAT 3 is written in place of format 2 while the log is encrypted; see seal.c.
+ *
  * The durable mark is the highest index known to be synced when the bytes were written. If entries
  * are missing at or below the highest mark found, what was acknowledged is lost; above it, a power
  * failure explains a gap. When damage was found, the end mark that is put before it (or the header
@@ -73,6 +75,7 @@
  */
 #include "gcomm/log/log_internal.h"
 
+#include "gcomm/log/rotate.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -81,11 +84,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BUFFER_BYTES (1024u * 1024)        /* written out when this much has gathered */
-#define DIRECT_BYTES (128u * 1024)         /* larger payloads are not copied to the buffer */
-#define GROW_BYTES ((uint64_t)1024 * 1024) /* a segment grows in steps of at most this */
-#define AHEAD_BYTES ((uint64_t)128 * 1024) /* see zeros_behind() */
-#define PIECES_MAX 16
+#define BUFFER_BYTES (1024u * 1024) /* written out when this much has gathered */
 
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err)
 {
@@ -122,212 +121,11 @@ enum ls_rc ls_log_fail(struct ls_log *log, const struct ls_error *why, struct ls
     return ls_log_check_failed(log, err);
 }
 
-/* ---- append ---- */
-
-static enum ls_rc ensure_room(struct ls_log *log, struct ls_segment *s, uint64_t bytes,
-                              struct ls_error *err)
-{
-    uint64_t need = s->used + bytes + LS_ENTRY_HEADER_BYTES; /* and an end mark, see truncate */
-    uint64_t step = log->segment_bytes / 4 < GROW_BYTES ? log->segment_bytes / 4 : GROW_BYTES;
-    uint64_t to = (need + step - 1) / step * step;
-    enum ls_rc rc;
-
-    if (need <= s->allocated) {
-        return LS_OK;
-    }
-    rc = ls_file_allocate(s->fd, s->allocated, to, s->path, err);
-    if (rc == LS_E_NOSPC && log->have_spare) {
-        ls_log_spare_drop(log); /* a next segment is of no use when this one cannot be ended */
-        rc = ls_file_allocate(s->fd, s->allocated, to, s->path, err);
-    }
-    if (rc == LS_OK) {
-        ls_mutex_lock(&log->lock);
-        rc = ls_segment_map(s, to, err);
-        if (rc == LS_OK) {
-            s->allocated = to;
-        }
-        ls_mutex_unlock(&log->lock);
-    }
-    return rc;
-}
-
-/* From the end of a write to the end of its unit, if it is the first one in there. */
-static uint64_t rest_of(uint64_t unit, uint64_t begin, uint64_t end)
-{
-    return end / unit != (begin - 1) / unit ? (unit - end % unit) % unit : 0;
-}
-
-/* Zeros behind a write. Up to the end of its page: a used file is written anew, and the kernel
- * reads a page that is written in part from the disk first, when it has it in memory no more.
- * Further behind a small one: the first sync of a block that was only reserved has the file system
- * write its own records as well, which it then does once for many syncs. */
-static struct ls_piece zeros_behind(const struct ls_segment *s, uint64_t bytes)
-{
-    static const uint8_t zeros[AHEAD_BYTES];
-    uint64_t end = s->used + bytes;
-    uint64_t rest = bytes < AHEAD_BYTES / 4 ? rest_of(AHEAD_BYTES, s->used, end) : 0;
-
-    rest = rest > 0 ? rest : rest_of(LS_LOG_PAGE, s->used, end);
-    rest = rest < s->allocated - end ? rest : s->allocated - end;
-    return (struct ls_piece){.data = zeros, .len = rest};
-}
-
-/* Writes the buffer and the pieces behind it, and publishes what is now complete. */
-static enum ls_rc write_out(struct ls_log *log, const struct ls_piece *more, size_t more_count,
-                            struct ls_error *err)
-{
-    struct ls_segment *s = ls_log_active(log);
-    struct ls_piece pieces[PIECES_MAX + 4];
-    struct ls_error why;
-    uint64_t bytes = log->buf_used;
-    enum ls_rc rc;
-
-    pieces[0] = (struct ls_piece){.data = log->buf, .len = log->buf_used};
-    LS_ASSERT(more_count <= PIECES_MAX + 2);
-    for (size_t i = 0; i < more_count; i++) {
-        pieces[i + 1] = more[i];
-        bytes += more[i].len;
-    }
-    if (bytes == 0) {
-        return LS_OK;
-    }
-    rc = ensure_room(log, s, bytes, &why);
-    if (rc == LS_OK) {
-        pieces[more_count + 1] = zeros_behind(s, bytes);
-        rc = ls_file_write_pieces_at(s->fd, pieces, more_count + 2, s->used, s->path, &why);
-    }
-    if (rc != LS_OK) {
-        return ls_log_fail(log, &why, err);
-    }
-    ls_mutex_lock(&log->lock);
-    s->used += bytes;
-    s->count += log->pending;
-    s->writes++;
-    log->last = log->tail;
-    ls_mutex_unlock(&log->lock);
-    log->buf_used = 0;
-    log->pending = 0;
-    log->end_marked = false;
-    return LS_OK;
-}
-
-static enum ls_rc check_entry(const struct ls_log *log, const struct ls_entry *e,
-                              const struct ls_piece *pieces, size_t count, struct ls_error *err)
-{
-    uint64_t size = 0;
-
-    for (size_t i = 0; i < count; i++) {
-        size += pieces[i].len;
-    }
-    if (size != e->size || e->size > LS_LOG_PAYLOAD_CAP || count > PIECES_MAX) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "log entry %" PRIu64 " says %u bytes and has %" PRIu64 " in %zu pieces",
-                            e->index, e->size, size, count);
-    }
-    if (e->index != log->tail.index + 1 || e->seqno < log->tail.seqno || e->type == 0) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "log entry %" PRIu64 " (seqno %" PRId64 ", type %u) cannot follow "
-                            "entry %" PRIu64 " (seqno %" PRId64 ")",
-                            e->index, e->seqno, e->type, log->tail.index, log->tail.seqno);
-    }
-    if (!ls_hash128_equal(e->chain, ls_entry_chain(log->tail.chain, e))) {
-        return ls_error_set(err, LS_E_CORRUPT,
-                            "the chain hash of log entry %" PRIu64 " does not follow from entry "
-                            "%" PRIu64 " as this node has it",
-                            e->index, log->tail.index);
-    }
-    return LS_OK;
-}
-
-static enum ls_rc wrong_payload(const struct ls_entry *e, struct ls_error *err)
-{
-    return ls_error_set(err, LS_E_CORRUPT,
-                        "the payload of log entry %" PRIu64
-                        " does not match its hash: it was corrupted in transit",
-                        e->index);
-}
-
-/* Large payloads go from where they are to the page cache, behind what the buffer holds. */
-static enum ls_rc append_direct(struct ls_log *log, const struct ls_entry *e,
-                                const struct ls_piece *pieces, size_t count, struct ls_error *err)
-{
-    static const uint8_t zeros[LS_LOG_ALIGN];
-    struct ls_piece all[PIECES_MAX + 2];
-    struct ls_entry_header h;
-
-    if (ls_hash64_pieces(pieces, count) != e->payload_hash) {
-        return wrong_payload(e, err);
-    }
-    ls_entry_header_encode(e, log->generation, atomic_load(&log->durable), ls_log_active(log)->key,
-                           &h);
-    all[0] = (struct ls_piece){.data = &h, .len = sizeof(h)};
-    memcpy(all + 1, pieces, count * sizeof(*pieces));
-    all[count + 1] = (struct ls_piece){
-        .data = zeros, .len = (size_t)(ls_log_entry_stride(e->size) - sizeof(h) - e->size)};
-    log->pending++;
-    log->tail = ls_entry_pos(e);
-    return write_out(log, all, count + 2, err);
-}
-
-static enum ls_rc append_buffered(struct ls_log *log, const struct ls_entry *e,
-                                  const struct ls_piece *pieces, size_t count, struct ls_error *err)
-{
-    struct ls_entry_header h;
-    uint8_t *start = log->buf + log->buf_used;
-    uint8_t *at = start + sizeof(h);
-
-    for (size_t i = 0; i < count; i++) {
-        if (pieces[i].len > 0) {
-            memcpy(at, pieces[i].data, pieces[i].len);
-            at += pieces[i].len;
-        }
-    }
-    if (ls_hash64(start + sizeof(h), e->size) != e->payload_hash) {
-        return wrong_payload(e, err);
-    }
-    ls_entry_header_encode(e, log->generation, atomic_load(&log->durable), ls_log_active(log)->key,
-                           &h);
-    memcpy(start, &h, sizeof(h));
-    memset(at, 0, (size_t)(start + ls_log_entry_stride(e->size) - at));
-    log->buf_used += ls_log_entry_stride(e->size);
-    log->pending++;
-    log->tail = ls_entry_pos(e);
-    return LS_OK;
-}
-
-enum ls_rc ls_log_append(struct ls_log *log, const struct ls_entry *entry,
-                         const struct ls_piece *pieces, size_t count, struct ls_error *err)
-{
-    struct ls_segment *s = ls_log_active(log);
-    enum ls_rc rc = ls_log_check_failed(log, err);
-    uint64_t stride = ls_log_entry_stride(entry->size);
-
-    if (rc == LS_OK) {
-        rc = check_entry(log, entry, pieces, count, err);
-    }
-    if (rc == LS_OK && log->buf_used + stride > log->buf_room) {
-        rc = write_out(log, NULL, 0, err);
-    }
-    if (rc != LS_OK) {
-        return rc;
-    }
-    if (s->count + log->pending == s->offsets_room) {
-        bool ok;
-        ls_mutex_lock(&log->lock);
-        ok = ls_segment_reserve_offsets(s, s->count + log->pending + 1);
-        ls_mutex_unlock(&log->lock);
-        if (!ok) {
-            return ls_error_set(err, LS_E_NOMEM, "no memory for the index of the write-set log");
-        }
-    }
-    LS_ASSERT((s->used + log->buf_used) / LS_LOG_ALIGN <= UINT32_MAX);
-    s->offsets[s->count + log->pending] = (uint32_t)((s->used + log->buf_used) / LS_LOG_ALIGN);
-    return entry->size >= DIRECT_BYTES ? append_direct(log, entry, pieces, count, err)
-                                       : append_buffered(log, entry, pieces, count, err);
-}
+/* ---- flush ---- */
 
 static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
 {
+    const struct ls_segment *active = ls_log_active(log);
     struct ls_segment_header h = {.flags = 0};
     struct ls_segment *s;
     size_t size = 0;
@@ -335,7 +133,9 @@ static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
     struct ls_error why;
     enum ls_rc rc = LS_OK;
 
-    if (log->context != NULL) {
+    if (active->count == 0) { /* the position is still that of its own context */
+        size = active->context_size;
+    } else if (log->context != NULL) {
         context = malloc(log->context_max);
         size = context != NULL ? log->context(log->context_ctx, context, log->context_max) : 0;
         LS_ASSERT(size <= log->context_max);
@@ -344,10 +144,12 @@ static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
             return LS_OK;
         }
     }
-    h.number = ls_log_active(log)->number + 1;
+    h.number = active->number + 1;
     h.base = log->last;
     h.context_size = (uint32_t)size;
-    rc = ls_log_segment_create(log, &h, context, &s, &why);
+    rc = ls_log_segment_create(
+        log, &h, context != NULL ? context : active->map + ls_log_context_start(active->format), &s,
+        &why);
     free(context);
     if (rc == LS_E_NOSPC || rc == LS_E_NOFILES || rc == LS_E_NOMEM) {
         return LS_OK; /* nothing is lost: the present segment goes on as long as it can grow */
@@ -370,22 +172,41 @@ static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
     return LS_OK;
 }
 
+static bool has_other_key(const struct ls_log *log, const struct ls_segment *s)
+{
+    return s->key_id != atomic_load_explicit(&log->write_key, memory_order_relaxed);
+}
+
 enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err)
 {
     const struct ls_segment *s = ls_log_active(log);
     enum ls_rc rc = ls_log_check_failed(log, err);
 
     if (rc == LS_OK) {
-        rc = write_out(log, NULL, 0, err);
+        rc = ls_log_write_out(log, err);
     }
+    ls_log_forget_plain(log);
     /* An eighth is left so that the batch that crosses the line rarely makes the file longer. What
      * an older version began is ended at once: its checksums have no key. */
     if (rc == LS_OK && s->count > 0 &&
         (s->used >= log->segment_bytes - log->segment_bytes / 8 ||
-         s->format < LS_LOG_FORMAT_CURRENT)) {
+         s->format < LS_LOG_FORMAT_CURRENT || has_other_key(log, s))) {
         rc = roll(log, err);
     }
     return rc;
+}
+
+enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err)
+{
+    enum ls_rc rc = ls_log_flush(log, err);
+    const struct ls_segment *s = ls_log_active(log);
+
+    ls_archive_rest(&log->archive);
+    if (rc == LS_OK &&
+        (has_other_key(log, s) || (s->count > 0 && s->begun_s <= log->limits.end_s))) {
+        rc = roll(log, err);
+    }
+    return rc == LS_OK ? ls_rotate_step(log, err) : rc;
 }
 
 /* ---- sync ---- */
@@ -562,7 +383,7 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
     enum ls_rc rc = ls_log_check_failed(log, err);
 
     if (rc == LS_OK) {
-        rc = write_out(log, NULL, 0, err);
+        rc = ls_log_write_out(log, err);
     }
     if (rc != LS_OK || index > log->last.index) {
         return rc;
@@ -574,7 +395,7 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
                             index, last.index);
     }
     if (index > last.index + 1) {
-        if (!ls_log_get(log, index - 1, &e, NULL)) {
+        if (!ls_log_peek(log, index - 1, &e)) {
             ls_error_set(&why, LS_E_CORRUPT, "entry %" PRIu64 " cannot be read", index - 1);
             return ls_log_fail(log, &why, err);
         }
@@ -596,6 +417,7 @@ static void replace_table(struct ls_log *log, struct ls_segment *s, struct ls_se
     log->segments = fresh;
     log->segment_count = 1;
     log->segment_room = 1;
+    log->archive.lost = log->archive.count;
     log->last = s->base;
     log->dir_writes++;
     log->generation++;
@@ -660,6 +482,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
         return ls_log_fail(log, &why, err);
     }
     replace_table(log, s, fresh, &old, &old_count);
+    /* The archive, which may be thousands of files, goes with the next purges. */
     rc = drop_old_segments(log, old, old_count, &why);
     return rc == LS_OK ? LS_OK : ls_log_fail(log, &why, err);
 }
@@ -671,6 +494,9 @@ static void free_log(struct ls_log *log)
     for (size_t i = 0; i < log->segment_count; i++) {
         ls_segment_unref(log->segments[i]);
     }
+    ls_archive_free(&log->archive);
+    ls_log_forget_plain(log);
+    ls_cipher_wipe(&log->keys, sizeof(log->keys));
     free(log->segments);
     free(log->buf);
     ls_file_close(log->dir_fd);
@@ -709,6 +535,9 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
         rc = ls_file_open_dir(log->dir, &log->dir_fd, err);
     }
     if (rc == LS_OK) {
+        rc = ls_log_set_keys(log, opt->key_file, opt->decrypt_only, err);
+    }
+    if (rc == LS_OK) {
         rc = ls_log_recover(log, opt, damaged, err);
     }
     if (rc != LS_OK) {
@@ -727,7 +556,7 @@ void ls_log_close(struct ls_log *log)
     }
     /* The mark spares the next start a search for what may stand behind. Failures have been logged,
      * or do no harm. A mark of damage stays unless something was written over it. */
-    if (!log->failed && write_out(log, NULL, 0, NULL) == LS_OK && !log->end_marked) {
+    if (!log->failed && ls_log_write_out(log, NULL) == LS_OK && !log->end_marked) {
         (void)ls_log_mark_end(log, log->durable, NULL);
     }
     free_log(log);

@@ -6,6 +6,9 @@
  * log.c. Written with pwritev into preallocated segments (a full disk is an error, not a SIGBUS),
  * read through shared read-only mappings.
  *
+ * The *recent* segments are open, and any thread reads them. Those that this node no longer needs
+ * go to the *archive* (archive.h), within the limits, and only the writer reads those.
+ *
  * Threads: one writer (the engine's loop) calls everything marked [W]. Functions marked [R] may be
  * called from any thread at any time. An entry got with a pin stays readable, whatever is purged or
  * truncated, until ls_log_unpin(). */
@@ -25,7 +28,7 @@ struct ls_log_pin;
 
 struct ls_log_options {
     const char *dir;        /* data directory; copied */
-    uint64_t max_bytes;     /* gcache.size: history kept beyond what is pinned, default 128 MiB */
+    uint64_t max_bytes;     /* of recent segments that are kept although they are not needed */
     uint64_t segment_bytes; /* 0: max_bytes / 8 between 1 MiB and 32 MiB; a larger entry gets a
                               segment of its own size */
     /* Gives the bytes that the head of a new segment stores (ls_core_context_encode), [W]. 0: not
@@ -39,6 +42,19 @@ struct ls_log_options {
     uint64_t durable;
     void (*reading)(void *ctx); /* at the start, for each segment: it may take minutes; or NULL */
     void *reading_ctx;
+    bool recent_only; /* check only the segments that a database at `position` needs; the older */
+    int64_t position; /* ones are the archive. Negative: not known */
+    bool read_only;   /* change no file, and refuse every write. LS_E_NOTFOUND: there is no log */
+    const char *key_file; /* keys.h; NULL or "": none. A missing or wrong key is LS_E_INVAL */
+    bool decrypt_only;    /* new segments are in clear although there are keys */
+};
+
+/* What the log keeps of what is not needed. All zero: max_bytes. Times are Unix times. */
+struct ls_log_limits {
+    uint64_t bytes;     /* of the whole log; less than max_bytes counts as that */
+    uint32_t expired_s; /* segments that had ended by then go, down to max_bytes, */
+    bool strict;        /* or even below it */
+    uint32_t end_s;     /* the active segment ends if it had begun by then, so that it can expire */
 };
 
 /* Opens or creates. A torn tail is cut (logged, with what was lost); damage before the tail is
@@ -57,8 +73,10 @@ enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err);
 /* [R] position before the oldest entry held, and of the newest flushed (= base when empty). */
 struct ls_log_pos ls_log_base(struct ls_log *log);
 struct ls_log_pos ls_log_last(struct ls_log *log);
+/* [R] position before the oldest recent entry. */
+struct ls_log_pos ls_log_recent_base(struct ls_log *log);
 
-/* Context stored at the head of the oldest segment; valid until the next [W] call. */
+/* Context stored at the head of the oldest recent segment; valid until the next [W] call. */
 const void *ls_log_context(struct ls_log *log, size_t *size);
 /* The same of the newest one, whose entries begin behind *base. */
 const void *ls_log_newest_context(struct ls_log *log, uint64_t *base, size_t *size);
@@ -86,9 +104,24 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
 /* [W] Drops everything; the log starts behind pos, with this context. */
 enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const void *context,
                         size_t context_size, struct ls_error *err);
-/* [W] Removes whole old segments while more than max_bytes are held, never an entry >= keep_from,
- * never a pinned one. Some at a time, since each takes a while: true when there is more to do. */
+/* [W] Moves whole old segments to the archive while more than max_bytes are recent, and removes
+ * what is beyond the limits. Never touches an entry >= keep_from or a pinned one. Some at a time,
+ * since each takes a while: true when there is more to do. */
 bool ls_log_purge(struct ls_log *log, uint64_t keep_from);
+/* [W] The same, but it leaves the recent segments alone. */
+bool ls_log_purge_archive(struct ls_log *log, uint64_t keep_from);
+void ls_log_set_limits(struct ls_log *log, const struct ls_log_limits *limits); /* [W] */
+/* [W] Often, and where ls_log_flush() may be called: frees what reading left in memory, ends the
+ * active segment if its time or its key is outdated, and advances a rotation. Fails as a flush. */
+enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err);
+
+/* [R] Reads the key file again; ls_log_tend() then moves the log to its newest key. LS_E_INVAL,
+ * and nothing changes, if the file is invalid or lacks a key that is still in use. */
+enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decrypt_only,
+                           struct ls_error *err);
+/* [R] The IDs of the keys in use, as in "none,1,2"; "none" stands for segments in clear. */
+void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
+
 /* [W] Reserves the file of the next segment, unless there is one, once the present segment is a
  * quarter full, or `now`: the rest is for what comes until somebody has acted on it. LS_E_NOSPC:
  * the log cannot go on behind the present segment; nothing has failed yet. */
@@ -97,10 +130,19 @@ enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *er
 void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes);
 
 /* [R] entry by index. Without pin (pin NULL) the payload pointer is valid only on the writer
- * thread, until the next [W] call. With pin, *pin must be given back. False when not held, or when
- * it has gone bad, which is logged. */
+ * thread, until the next [W] call. With pin, *pin must be given back, and only recent entries are
+ * found. False when not held, or when it is corrupt, which is logged. Corruption in the archive
+ * moves the log's base past it. */
 bool ls_log_get(struct ls_log *log, uint64_t index, struct ls_entry *out, struct ls_log_pin **pin);
 void ls_log_unpin(struct ls_log_pin *pin);
+/* [W] ls_log_get() without a pin, for a caller that needs no write-set's payload: it may be NULL.
+ */
+bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out);
+/* For a pin that waits in a queue: a decrypted payload takes memory, unlike a mapped one. After
+ * shed() the payload is invalid until regain() returns its address. NULL: it is corrupt by now, or
+ * there is no memory for it. */
+void ls_log_shed(struct ls_log_pin *pin);
+const void *ls_log_regain(struct ls_log_pin *pin, const void *payload);
 /* [R] ls_log_get() in two steps, for who holds a lock that nobody may have while he waits for the
  * disk: hold() finds the entry and reads nothing of it, load() reads. After a load() that failed
  * there is no pin to give back. */
@@ -110,7 +152,7 @@ struct ls_log_held {
     uint64_t index;
 };
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out);
-bool ls_log_load(struct ls_log *log, const struct ls_log_held *held, struct ls_entry *out);
+bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *out);
 /* [R] the payload is what was written: for who applies or sends it, since a page may have been read
  * from the disk anew (what was written a moment ago need not be looked at before it is sent: the
  * receiver does). Logs the reason when it is not. Takes as long as its bytes do: not under a
@@ -121,8 +163,10 @@ bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e);
 void ls_log_read_ahead(struct ls_log *log, uint64_t index);
 
 /* [R] highest index whose seqno in force is at or below seqno, among what is flushed; the base
- * counts as well. False when the log starts later. */
+ * counts as well. False when the recent segments start later. */
 bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
+/* [W] The same in the archive, for a seqno below that of ls_log_recent_base(). */
+bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 /* [R] lowest seqno held (LS_SEQNO_UNDEFINED when none). */
 int64_t ls_log_first_seqno(struct ls_log *log);
 
@@ -134,7 +178,10 @@ struct ls_log_stats {
     uint64_t bytes;       /* on disk, with the spare */
     uint64_t spare_bytes; /* reserved for the next segment, whatever max_bytes says; 0: none */
     uint64_t segments;
-    uint64_t pins; /* on segments that are part of the log */
+    uint64_t recent_segments;
+    uint32_t begun_s; /* Unix time at the log's base */
+    bool encrypted;   /* the active segment */
+    uint64_t pins;    /* on segments that are part of the log */
 };
 void ls_log_get_stats(struct ls_log *log, struct ls_log_stats *out);
 

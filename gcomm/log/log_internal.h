@@ -1,4 +1,4 @@
-/* The log's state, shared by log.c (writing), read.c, recover.c and space.c. Not for others.
+/* The log's state, shared by the files of this folder. Not for others.
  *
  * One lock guards the table of segments, what each says is published (count, offsets, used, maps),
  * `last` and the failure. Only the writer changes the table and what is published, so it reads them
@@ -7,6 +7,8 @@
 #ifndef LS_LOG_INTERNAL_H
 #define LS_LOG_INTERNAL_H
 
+#include "gcomm/log/archive.h"
+#include "gcomm/log/keys.h"
 #include "gcomm/log/log.h"
 #include "gcomm/log/segment.h"
 #include "wsrep/os/thread.h"
@@ -18,6 +20,8 @@
 #define LS_LOG_SPARE "lockstep-spare.log"
 #define LS_LOG_TEMP "lockstep-temp.log"
 #define LS_LOG_PAGE 4096u /* what the kernel reads from the disk to have a part of it changed */
+
+struct ls_log_plain;
 
 struct ls_log {
     char *dir;
@@ -33,9 +37,13 @@ struct ls_log {
     struct ls_segment **segments; /* oldest first, the last one is written to; never empty */
     size_t segment_count;
     size_t segment_room;
-    uint64_t key;           /* the log key, see log.c */
-    struct ls_log_pos last; /* newest published */
-    uint32_t generation;    /* rises with each cut and each start */
+    struct ls_archive archive; /* the closed segments before those */
+    struct ls_log_keys keys;
+    _Atomic uint32_t write_key; /* ID of the key for new segments; 0: they are in clear */
+    atomic_bool rotating;       /* some segment may have another key than the newest */
+    uint64_t key;               /* the log key, see log.c */
+    struct ls_log_pos last;     /* newest published */
+    uint32_t generation;        /* rises with each cut and each start */
     _Atomic uint64_t durable;
     uint64_t dir_writes; /* names changed, see segment.writes */
     uint64_t dir_synced;
@@ -50,6 +58,10 @@ struct ls_log {
     size_t buf_room;
     size_t pending;  /* entries in it */
     bool end_marked; /* nothing was written behind the last end mark */
+    struct ls_log_limits limits;
+    struct ls_log_plain *plain; /* decrypted payloads that ls_log_get() gave out without a pin */
+    uint8_t nonce[LS_CIPHER_NONCE_BYTES]; /* the last one used */
+    int64_t rotate_us;                    /* no step of a rotation before this time */
     bool have_spare;
     _Atomic uint64_t spare_bytes; /* also shown in the statistics */
 };
@@ -84,6 +96,12 @@ uint64_t ls_log_table_bytes(const struct ls_log *log);
 uint64_t ls_log_default_segment_bytes(uint64_t max_bytes);
 /* Writes the end mark behind the last entry, with this durable mark in it. */
 enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error *err);
+
+/* read.c: frees log->plain. */
+void ls_log_forget_plain(struct ls_log *log);
+
+/* append.c: writes what is buffered, and publishes it. */
+enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err);
 
 /* recover.c: fills the table from the directory, or starts a new log in it. */
 enum ls_rc ls_log_recover(struct ls_log *log, const struct ls_log_options *opt, bool *damaged,

@@ -1,16 +1,31 @@
 /* The reading side of the log: any thread, concurrent with the writer. */
 #include "gcomm/log/log_internal.h"
 
+#include "gcomm/log/seal.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define TELL_US 5000000
 #define AHEAD_BYTES ((size_t)8 << 20)
+
+/* The pin of an encrypted entry. It holds one reference to the segment. */
+struct entry_pin {
+    struct ls_log_pin pin;
+    struct ls_segment *segment;
+    const uint8_t *bytes; /* as stored */
+    uint8_t *payload;     /* decrypted; NULL: shed */
+};
+
+struct ls_log_plain {
+    struct ls_log_plain *next;
+    uint8_t *payload;
+};
 
 /* Highest segment whose base lies before index, which must be held. Under the lock, or writer. */
 static struct ls_segment *find_segment(const struct ls_log *log, uint64_t index)
@@ -61,14 +76,14 @@ static bool may_tell_bad(struct ls_log *log)
 }
 
 /* Parses what was checked when it was read or written; checked again since the page may have been
- * read from the disk anew. */
+ * read from the disk anew. An encrypted payload is left out. */
 static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uint8_t *bytes,
                        uint64_t index, struct ls_entry *out)
 {
-    struct ls_entry_header h;
+    struct ls_entry_head head;
 
-    memcpy(&h, bytes, sizeof(h));
-    if (!ls_entry_header_check(&h, s->key) || h.index != index) {
+    if (!ls_entry_head_read(bytes, s->cipher != NULL, s->key, &head) || head.h.index != index ||
+        (s->cipher != NULL && !ls_seal_open_header(s->cipher, &head))) {
         if (may_tell_bad(log)) {
             ls_error_log("write-set log: the header of entry %" PRIu64
                          " in %s is corrupt. Check the disk; after a restart this node receives "
@@ -77,40 +92,96 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
         }
         return false;
     }
-    ls_entry_header_decode(&h, out);
-    out->payload = bytes + sizeof(h);
+    ls_entry_header_decode(&head.h, out);
+    out->payload = s->cipher == NULL ? bytes + LS_ENTRY_HEADER_BYTES : NULL;
     return true;
 }
 
-bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e)
+static bool tell_corrupt(struct ls_log *log, uint64_t index, const char *or_else)
 {
-    if (ls_hash64(e->payload, e->size) == e->payload_hash) {
-        return true;
-    }
     if (may_tell_bad(log)) {
         ls_error_log("write-set log: entry %" PRIu64
-                     " is corrupt. Check the disk; after a restart this node receives what it "
+                     " is corrupt%s. Check the disk; after a restart this node receives what it "
                      "lacks by IST or SST",
-                     e->index);
+                     index, or_else);
     }
     return false;
 }
 
-/* The writer's view: published entries without a reference, and those not yet written. */
-static bool get_unpinned(struct ls_log *log, uint64_t index, struct ls_entry *out)
+bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e)
 {
-    const struct ls_segment *s;
-    uint64_t offset;
+    return ls_hash64(e->payload, e->size) == e->payload_hash || tell_corrupt(log, e->index, "");
+}
 
-    if (index <= log->segments[0]->base.index || index > log->tail.index) {
+/* The payload of an encrypted entry, for free(); NULL if it is corrupt or there is no memory. */
+static uint8_t *decrypt(const struct ls_segment *s, const uint8_t *bytes)
+{
+    struct ls_entry_head head;
+    uint8_t *payload =
+        ls_entry_head_read(bytes, true, s->key, &head) ? malloc((size_t)head.h.size + 1) : NULL;
+
+    if (payload != NULL && !ls_seal_open(s->cipher, &head, bytes + sizeof(head), payload)) {
+        free(payload);
+        return NULL;
+    }
+    return payload;
+}
+
+static bool tell_undecrypted(struct ls_log *log, uint64_t index)
+{
+    return tell_corrupt(log, index, ", or there is no memory to decrypt it");
+}
+
+static bool decrypt_unpinned(struct ls_log *log, const struct ls_segment *s, const uint8_t *bytes,
+                             struct ls_entry *out)
+{
+    struct ls_log_plain *plain = malloc(sizeof(*plain));
+
+    if (plain == NULL || (plain->payload = decrypt(s, bytes)) == NULL) {
+        free(plain);
+        return tell_undecrypted(log, out->index);
+    }
+    plain->next = log->plain;
+    log->plain = plain;
+    out->payload = plain->payload;
+    return true;
+}
+
+void ls_log_forget_plain(struct ls_log *log)
+{
+    while (log->plain != NULL) {
+        struct ls_log_plain *plain = log->plain;
+
+        log->plain = plain->next;
+        free(plain->payload);
+        free(plain);
+    }
+}
+
+/* The writer's view: published entries without a reference, those not yet written, the archive. */
+static bool get_unpinned(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out)
+{
+    if (index <= log->segments[0]->base.index) {
+        return ls_archive_get(log, index, out);
+    }
+    if (index > log->tail.index) {
         return false;
     }
-    s = find_segment(log, index);
-    offset = ls_segment_offset(s, index - s->base.index - 1);
-    if (index > log->last.index) {
-        return load_entry(log, s, log->buf + (offset - s->used), index, out);
+    const struct ls_segment *s = find_segment(log, index);
+    uint64_t offset = ls_segment_offset(s, index - s->base.index - 1);
+    const uint8_t *bytes =
+        index > log->last.index ? log->buf + (offset - s->used) : s->map + offset;
+
+    if (!load_entry(log, s, bytes, index, out)) {
+        return false;
     }
-    return load_entry(log, s, s->map + offset, index, out);
+    return s->cipher == NULL || (peek && out->type == LS_ENTRY_WRITESET) ||
+           decrypt_unpinned(log, s, bytes, out);
+}
+
+bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out)
+{
+    return get_unpinned(log, index, true, out);
 }
 
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out)
@@ -123,11 +194,30 @@ bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out)
     return s != NULL;
 }
 
-bool ls_log_load(struct ls_log *log, const struct ls_log_held *held, struct ls_entry *out)
+/* Puts an entry's pin in place of the segment's. */
+static bool decrypt_pinned(struct ls_log *log, struct ls_log_held *held, struct ls_entry *out)
+{
+    struct ls_segment *s = (struct ls_segment *)held->pin;
+    struct entry_pin *p = calloc(1, sizeof(*p));
+
+    if (p == NULL || (p->payload = decrypt(s, held->bytes)) == NULL) {
+        free(p);
+        return tell_undecrypted(log, out->index);
+    }
+    p->pin.of_entry = true;
+    p->segment = s;
+    p->bytes = held->bytes;
+    held->pin = &p->pin;
+    out->payload = p->payload;
+    return true;
+}
+
+bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *out)
 {
     /* The pin is the first member of its segment. */
     struct ls_segment *s = (struct ls_segment *)held->pin;
-    bool ok = load_entry(log, s, held->bytes, held->index, out);
+    bool ok = load_entry(log, s, held->bytes, held->index, out) &&
+              (s->cipher == NULL || decrypt_pinned(log, held, out));
 
     if (!ok) {
         ls_segment_unref(s);
@@ -140,7 +230,7 @@ bool ls_log_get(struct ls_log *log, uint64_t index, struct ls_entry *out, struct
     struct ls_log_held held;
 
     if (pin == NULL) {
-        return get_unpinned(log, index, out);
+        return get_unpinned(log, index, false, out);
     }
     *pin = NULL;
     if (!ls_log_hold(log, index, &held) || !ls_log_load(log, &held, out)) {
@@ -175,10 +265,48 @@ void ls_log_read_ahead(struct ls_log *log, uint64_t index)
 
 void ls_log_unpin(struct ls_log_pin *pin)
 {
-    ls_segment_unref((struct ls_segment *)pin);
+    if (!pin->of_entry) {
+        ls_segment_unref((struct ls_segment *)pin);
+        return;
+    }
+    struct entry_pin *p = (struct entry_pin *)pin;
+    ls_segment_unref(p->segment);
+    free(p->payload);
+    free(p);
+}
+
+void ls_log_shed(struct ls_log_pin *pin)
+{
+    if (pin->of_entry) {
+        struct entry_pin *p = (struct entry_pin *)pin;
+        free(p->payload);
+        p->payload = NULL;
+    }
+}
+
+const void *ls_log_regain(struct ls_log_pin *pin, const void *payload)
+{
+    if (!pin->of_entry) {
+        return payload;
+    }
+    struct entry_pin *p = (struct entry_pin *)pin;
+    if (p->payload == NULL) {
+        p->payload = decrypt(p->segment, p->bytes);
+    }
+    return p->payload;
 }
 
 struct ls_log_pos ls_log_base(struct ls_log *log)
+{
+    struct ls_log_pos pos;
+
+    ls_mutex_lock(&log->lock);
+    pos = ls_archive_base(log, log->archive.lost);
+    ls_mutex_unlock(&log->lock);
+    return pos;
+}
+
+struct ls_log_pos ls_log_recent_base(struct ls_log *log)
 {
     struct ls_log_pos pos;
 
@@ -286,6 +414,11 @@ bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out
     return ok;
 }
 
+bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
+{
+    return seqno < log->segments[0]->base.seqno && ls_archive_find_seqno(log, seqno, out);
+}
+
 /* Numbers have no gaps. Nothing of the entries is read: the oldest ones are those that the disk
  * would be asked for, and the status has to answer when it does not. */
 int64_t ls_log_first_seqno(struct ls_log *log)
@@ -294,7 +427,7 @@ int64_t ls_log_first_seqno(struct ls_log *log)
     int64_t last;
 
     ls_mutex_lock(&log->lock);
-    base = log->segments[0]->base.seqno;
+    base = ls_archive_base(log, log->archive.lost).seqno;
     last = log->last.seqno;
     ls_mutex_unlock(&log->lock);
     return last > base ? base + 1 : LS_SEQNO_UNDEFINED;
@@ -328,8 +461,11 @@ void ls_log_get_stats(struct ls_log *log, struct ls_log_stats *out)
     *out = (struct ls_log_stats){0};
     ls_mutex_lock(&log->lock);
     out->spare_bytes = log->spare_bytes;
-    out->bytes = ls_log_table_bytes(log) + out->spare_bytes;
-    out->segments = log->segment_count;
+    out->bytes = ls_log_table_bytes(log) + log->archive.bytes + out->spare_bytes;
+    out->segments = log->segment_count + log->archive.count;
+    out->recent_segments = log->segment_count;
+    out->begun_s = ls_archive_begun(log, log->archive.lost);
+    out->encrypted = ls_log_active(log)->cipher != NULL;
     for (size_t i = 0; i < log->segment_count; i++) {
         out->pins += ls_segment_pins(log->segments[i]);
     }

@@ -1,5 +1,6 @@
-/* From the files of a directory to a log that goes on: every entry is checked, what cannot be used
- * is named and removed. Only when that is done the first new byte is written.
+/* From the files of a directory to a log that goes on. Every entry is checked, except in the
+ * segments that go to the archive; what cannot be used is named and removed. Only when that is done
+ * is the first new byte written.
  *
  * The walk stops at the first place that is not valid. Whether that is the end of the log, a torn
  * tail, or damage is told by what stands behind: entries of this log that are newer than the last
@@ -7,6 +8,7 @@
  * that a client wrote, is known by the key of their checksums. */
 #include "gcomm/log/log_internal.h"
 
+#include "gcomm/log/found.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -16,20 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct found_file {
-    uint64_t number;
-    char *path;
-    bool valid; /* its header */
-    struct ls_segment_header header;
-    char why[160]; /* not valid */
-};
-
 struct recovery {
     struct ls_log *log;
     const struct ls_log_options *opt;
-    struct found_file *files; /* by number */
+    struct ls_found_file *files; /* by number */
     size_t count;
     size_t first;          /* the log starts with it */
+    size_t loaded;         /* files [first, loaded) go to the archive */
     size_t used;           /* files [first, used) are part of the log, the others go */
     struct ls_log_pos pos; /* last valid entry */
     uint64_t log_key;      /* of the newest header that has one; 0: none has */
@@ -39,122 +34,6 @@ struct recovery {
     bool torn;       /* something is there that is not an entry */
     char where[512]; /* the place, for people */
 };
-
-static int compare_numbers(const void *a, const void *b)
-{
-    uint64_t x = ((const struct found_file *)a)->number;
-    uint64_t y = ((const struct found_file *)b)->number;
-
-    return x < y ? -1 : x > y;
-}
-
-static enum ls_rc list_files(struct recovery *r, struct ls_error *err)
-{
-    struct ls_file_list list;
-    enum ls_rc rc = ls_file_list_dir(r->log->dir, LS_LOG_PREFIX, LS_LOG_SUFFIX, &list, err);
-
-    if (rc != LS_OK) {
-        return rc;
-    }
-    r->files = calloc(list.count + 1, sizeof(*r->files));
-    for (size_t i = 0; r->files != NULL && i < list.count && rc == LS_OK; i++) {
-        struct found_file *f = &r->files[r->count];
-
-        if (!ls_log_parse_name(list.names[i], &f->number)) {
-            continue;
-        }
-        f->path = ls_log_path(r->log, list.names[i]);
-        r->count++;
-        if (f->path == NULL) {
-            rc = ls_error_set(err, LS_E_NOMEM, "no memory for a path");
-        }
-    }
-    ls_file_list_free(&list);
-    if (r->files == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a list of files");
-    }
-    if (r->count > 1) {
-        qsort(r->files, r->count, sizeof(*r->files), compare_numbers);
-    }
-    return rc;
-}
-
-/* The first `size` bytes of a file, less when it is shorter. */
-static enum ls_rc read_start(int fd, const char *path, uint64_t size, uint8_t **out, size_t *got,
-                             struct ls_error *err)
-{
-    enum ls_rc rc;
-
-    /* One byte at least, and zeros behind a short file. */
-    *out = calloc(1, (size_t)size + 1);
-    if (*out == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "no memory to read %" PRIu64 " bytes of %s", size,
-                            path);
-    }
-    rc = ls_file_read_at(fd, *out, (size_t)size, 0, got, path, err);
-    if (rc != LS_OK) {
-        free(*out);
-        *out = NULL;
-    }
-    return rc;
-}
-
-/* Fixed part and context. A wrong header is no error here, an unreadable one is. */
-static enum ls_rc read_header(struct found_file *f, struct ls_error *err)
-{
-    const uint64_t most = LS_SEGMENT_HEADER_BYTES + (uint64_t)LS_LOG_CONTEXT_CAP + 64;
-    struct ls_error why;
-    uint64_t size = 0;
-    uint8_t *data = NULL;
-    size_t got;
-    int fd;
-    enum ls_rc rc = ls_file_open(f->path, LS_FILE_READ, &fd, err);
-
-    if (rc != LS_OK) {
-        return rc;
-    }
-    rc = ls_file_size(fd, &size, f->path, err);
-    if (rc == LS_OK) {
-        rc = read_start(fd, f->path, size < most ? size : most, &data, &got, err);
-    }
-    ls_file_close(fd);
-    if (rc != LS_OK) {
-        return rc;
-    }
-    rc = ls_segment_header_decode(data, got, &f->header, &why);
-    free(data);
-    if (rc == LS_E_VERSION) {
-        return ls_error_set(err, rc, "%s: %s", f->path, why.text);
-    }
-    if (rc == LS_OK && f->header.number != f->number) {
-        rc = ls_error_set(&why, LS_E_CORRUPT, "its header is that of segment %" PRIu64,
-                          f->header.number);
-    }
-    f->valid = rc == LS_OK;
-    if (rc != LS_OK) {
-        snprintf(f->why, sizeof(f->why), "%.150s", why.text);
-    }
-    return LS_OK;
-}
-
-static enum ls_rc read_headers(struct recovery *r, struct ls_error *err)
-{
-    enum ls_rc rc = LS_OK;
-
-    for (size_t i = 0; i < r->count && rc == LS_OK; i++) {
-        rc = read_header(&r->files[i], err);
-        if (!r->files[i].valid) {
-            continue;
-        }
-        if ((r->files[i].header.flags & LS_SEGMENT_RESET) != 0) {
-            r->first = i;
-        }
-        if (r->files[i].header.log_key != 0) {
-            r->log_key = r->files[i].header.log_key;
-        }
-    }
-    return rc;
-}
 
 /* The oldest files may have no header of their own: after a power failure the name of a purged
  * segment may be back while its blocks hold what its second life wrote. Older history is no loss,
@@ -196,13 +75,13 @@ static enum ls_rc scan_segment(struct recovery *r, struct ls_segment *s, struct 
 /* True when the file's segment begins where the log ends so far. */
 static bool file_continues(const struct recovery *r, size_t i)
 {
-    const struct found_file *f = &r->files[i];
+    const struct ls_found_file *f = &r->files[i];
     const struct ls_log_pos *base = &f->header.base;
 
     if (!f->valid) {
         return false;
     }
-    return i == r->first ||
+    return i == r->loaded ||
            (f->number == r->files[i - 1].number + 1 && base->index == r->pos.index &&
             base->seqno == r->pos.seqno && ls_hash128_equal(base->chain, r->pos.chain) &&
             f->header.generation >= r->generation);
@@ -213,7 +92,7 @@ static bool file_continues(const struct recovery *r, size_t i)
  * more. */
 static void note_scan(struct recovery *r, size_t i, struct ls_scan *scan)
 {
-    const struct found_file *f = &r->files[i];
+    const struct ls_found_file *f = &r->files[i];
 
     r->pos = scan->pos;
     r->generation = scan->generation;
@@ -231,30 +110,28 @@ static void note_scan(struct recovery *r, size_t i, struct ls_scan *scan)
  * synced. */
 static bool is_doubtful(const struct recovery *r, size_t i)
 {
-    return r->opt->reread && (i + 1 >= r->count || !r->files[i + 1].valid ||
-                              r->files[i + 1].header.base.index > r->opt->durable);
+    return r->opt->reread && !r->opt->read_only &&
+           (i + 1 >= r->count || !r->files[i + 1].valid ||
+            r->files[i + 1].header.base.index > r->opt->durable);
 }
 
 static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *err)
 {
-    const struct found_file *f = &r->files[i];
+    const struct ls_found_file *f = &r->files[i];
     struct ls_segment *s = NULL;
     struct ls_scan scan;
-    uint64_t size = 0;
     uint8_t *data;
     size_t got;
     int fd;
-    enum ls_rc rc = ls_file_open(f->path, LS_FILE_WRITE, &fd, err);
+    enum ls_rc rc =
+        ls_file_open(f->path, r->opt->read_only ? LS_FILE_READ : LS_FILE_WRITE, &fd, err);
 
     if (rc != LS_OK) {
         return rc;
     }
     rc = is_doubtful(r, i) ? ls_file_reread(fd, f->path, err) : LS_OK;
     if (rc == LS_OK) {
-        rc = ls_file_size(fd, &size, f->path, err);
-    }
-    if (rc == LS_OK) {
-        rc = read_start(fd, f->path, size, &data, &got, err);
+        rc = ls_found_read_all(fd, f->path, &data, &got, err);
     }
     if (rc == LS_OK && got < f->header.data_start) {
         rc = ls_error_set(err, LS_E_IO, "%s was truncated while it was read", f->path);
@@ -267,6 +144,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
     rc = ls_segment_open(fd, f->path, &f->header, got, &s, err);
     if (rc == LS_OK) {
         ls_scan_init(&scan, data, got, &f->header);
+        ls_scan_decrypt(&scan, s->cipher, data);
         if (scan.generation < r->generation) {
             scan.generation = r->generation;
         }
@@ -284,7 +162,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
 }
 
 /* Signs of lost entries in a file that is not part of the log. */
-static enum ls_rc look_into_rest(struct recovery *r, const struct found_file *f,
+static enum ls_rc look_into_rest(struct recovery *r, const struct ls_found_file *f,
                                  struct ls_error *err)
 {
     /* The key of a segment follows from its name when its own header is gone. */
@@ -294,7 +172,6 @@ static enum ls_rc look_into_rest(struct recovery *r, const struct found_file *f,
         .generation = r->generation,
         .durable = r->durable,
         .data = NULL};
-    uint64_t size = 0;
     uint8_t *data = NULL;
     size_t got;
     int fd;
@@ -307,10 +184,7 @@ static enum ls_rc look_into_rest(struct recovery *r, const struct found_file *f,
     if (rc != LS_OK) {
         return rc;
     }
-    rc = ls_file_size(fd, &size, f->path, err);
-    if (rc == LS_OK) {
-        rc = read_start(fd, f->path, size, &data, &got, err);
-    }
+    rc = ls_found_read_all(fd, f->path, &data, &got, err);
     ls_file_close(fd);
     if (rc != LS_OK) {
         return rc;
@@ -329,13 +203,53 @@ static enum ls_rc look_into_rest(struct recovery *r, const struct found_file *f,
     return LS_OK;
 }
 
+static bool leads_to(const struct ls_found_file *f, const struct ls_found_file *next)
+{
+    return f->valid && f->number + 1 == next->number &&
+           f->header.base.index <= next->header.base.index &&
+           f->header.base.seqno <= next->header.base.seqno;
+}
+
+/* Puts the files before `loaded` into the archive, as far back as their headers form a row. */
+static enum ls_rc fill_archive(struct recovery *r, struct ls_error *err)
+{
+    size_t i = r->loaded;
+
+    while (i > r->first && leads_to(&r->files[i - 1], &r->files[i])) {
+        i--;
+    }
+    if (i > r->first) {
+        ls_warn("write-set log: the segment before %s is missing or corrupt. The write-sets up to "
+                "seqno %" PRId64 " are discarded from this node's log; its database is not "
+                "affected. A node that needs them receives them from another node, or an SST",
+                r->files[i].path, r->files[i].header.base.seqno);
+    }
+    for (r->first = i; i < r->loaded; i++) {
+        const struct ls_found_file *f = &r->files[i];
+        struct ls_archived segment = {.number = f->number,
+                                      .bytes = f->bytes,
+                                      .base = f->header.base,
+                                      .begun_s = f->header.begun_s,
+                                      .key_id = f->header.key_id};
+
+        if (!ls_archive_push(&r->log->archive, &segment)) {
+            return ls_error_set(err, LS_E_NOMEM, "no memory for the table of log segments");
+        }
+    }
+    return LS_OK;
+}
+
 static enum ls_rc load_segments(struct recovery *r, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
     size_t i;
 
     skip_headless(r);
-    i = r->first;
+    struct ls_found usable = {.files = r->files, .count = r->count, .first = r->first};
+    r->loaded = r->opt->recent_only
+                    ? ls_found_first_needed(&usable, r->opt->position, r->log->max_bytes)
+                    : r->first;
+    enum ls_rc rc = fill_archive(r, err);
+    i = r->loaded;
     while (i < r->count && rc == LS_OK && file_continues(r, i)) {
         r->behind = 0; /* the segment that follows stands behind as it should */
         if (r->opt->reading != NULL) {
@@ -346,7 +260,7 @@ static enum ls_rc load_segments(struct recovery *r, struct ls_error *err)
     }
     r->used = i;
     if (rc == LS_OK && i < r->count && !r->torn) {
-        const struct found_file *f = &r->files[i];
+        const struct ls_found_file *f = &r->files[i];
         snprintf(r->where, sizeof(r->where), "%.300s: %s", f->path,
                  f->valid ? "the segment does not follow the one before it" : f->why);
         r->torn = true;
@@ -482,24 +396,41 @@ static enum ls_rc settle(struct recovery *r, bool *damaged, struct ls_error *err
     return rc == LS_OK ? remove_rest(r, err) : rc;
 }
 
+/* In place of settle(), for a log that is only read. */
+static enum ls_rc freeze(struct recovery *r, bool *damaged, struct ls_error *err)
+{
+    struct ls_log *log = r->log;
+
+    if (log->segment_count == 0) {
+        return r->count == 0 ? ls_error_set(err, LS_E_NOTFOUND, "there is none")
+                             : ls_error_set(err, LS_E_CORRUPT, "%s", r->where);
+    }
+    *damaged = report(r);
+    log->last = r->pos;
+    atomic_store(&log->durable, r->durable < r->pos.index ? r->durable : r->pos.index);
+    (void)ls_error_set(&log->failure, LS_E_INVAL, "the write-set log is open for reading only");
+    atomic_store(&log->failed, true);
+    return LS_OK;
+}
+
 enum ls_rc ls_log_recover(struct ls_log *log, const struct ls_log_options *opt, bool *damaged,
                           struct ls_error *err)
 {
-    struct recovery r = {.log = log, .opt = opt};
-    enum ls_rc rc = list_files(&r, err);
+    struct ls_found found;
+    enum ls_rc rc = ls_found_list(log, &found, err);
+    struct recovery r = {.log = log,
+                         .opt = opt,
+                         .files = found.files,
+                         .count = found.count,
+                         .first = found.first,
+                         .log_key = found.log_key};
 
-    if (rc == LS_OK) {
-        rc = read_headers(&r, err);
-    }
     if (rc == LS_OK) {
         rc = load_segments(&r, err);
     }
     if (rc == LS_OK) {
-        rc = settle(&r, damaged, err);
+        rc = opt->read_only ? freeze(&r, damaged, err) : settle(&r, damaged, err);
     }
-    for (size_t i = 0; i < r.count; i++) {
-        free(r.files[i].path);
-    }
-    free(r.files);
+    ls_found_free(&found);
     return rc;
 }

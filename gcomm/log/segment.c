@@ -58,7 +58,11 @@ enum ls_rc ls_segment_open(int fd, const char *path, const struct ls_segment_hea
     s->used = h->data_start;
     s->writes = 1; /* at least its header */
     s->path = strdup(path);
-    if (s->path == NULL) {
+    s->begun_s = h->begun_s;
+    s->key_id = h->key_id;
+    memcpy(s->data_key, h->data_key, sizeof(s->data_key));
+    s->cipher = h->key_id != 0 ? ls_cipher_create(h->data_key) : NULL;
+    if (s->path == NULL || (h->key_id != 0 && s->cipher == NULL)) {
         rc = ls_error_set(err, LS_E_NOMEM, "no memory to open %s", path);
     } else {
         rc = ls_segment_map(s, allocated, err);
@@ -103,6 +107,8 @@ void ls_segment_unref(struct ls_segment *s)
         ls_file_unmap(s->maps[i].at, s->maps[i].size);
     }
     ls_file_close(s->fd);
+    ls_cipher_destroy(s->cipher);
+    ls_cipher_wipe(s->data_key, sizeof(s->data_key));
     free(s->offsets);
     free(s->path);
     free(s);

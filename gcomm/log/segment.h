@@ -14,6 +14,7 @@
 
 struct ls_log_pin {
     atomic_uint refs;
+    bool of_entry; /* not a segment's own: it holds a decrypted payload too, see read.c */
 };
 
 struct ls_segment {
@@ -27,8 +28,12 @@ struct ls_segment {
     uint16_t format;
     uint64_t log_key;
     uint64_t key; /* of its entries' checksums */
+    uint32_t begun_s;
+    struct ls_cipher *cipher; /* NULL: it is in clear */
+    uint8_t data_key[LS_CIPHER_KEY_BYTES];
 
     /* Changed by the writer under the log's lock, read under it by others. */
+    uint32_t key_id;
     uint64_t allocated;
     uint64_t used; /* where the next entry belongs */
     size_t count;

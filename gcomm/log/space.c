@@ -1,4 +1,4 @@
-/* Files come and go here: new segments, the spare one, private copies, purge.
+/* Files come and go here: new segments, the spare one, private copies.
  *
  * A segment gets its final name only when its header is written, so that a process killed in
  * between leaves no half-made segment. The spare is a purged segment kept for the next one: its
@@ -6,6 +6,8 @@
  * first use). What it still holds has the key of an earlier number and is never taken for new. */
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log_internal.h"
+#include "gcomm/log/rotate.h"
+#include "gcomm/log/seal.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -20,8 +22,8 @@
 #define SEGMENT_MIN_BYTES (1024u * 1024)
 #define SEGMENT_MAX_BYTES (32u * 1024 * 1024)
 #define COPY_CHUNK_BYTES (1024u * 1024)
-#define PURGE_MOST 4 /* segments a call */
 #define SEGMENTS_MANY 1024
+#define ARCHIVED_MANY 256
 
 uint64_t ls_log_default_segment_bytes(uint64_t max_bytes)
 {
@@ -256,7 +258,7 @@ static enum ls_rc finish_file(struct ls_log *log, int fd, char *from, uint64_t b
 }
 
 /* Each segment has a descriptor and a mapping: a log that holds much more than it was made for goes
- * on in larger ones. */
+ * on in larger ones. So does one with a long archive, since a start reads each header. */
 static void choose_segment_bytes(struct ls_log *log)
 {
     uint64_t held = ls_log_table_bytes(log);
@@ -265,6 +267,9 @@ static void choose_segment_bytes(struct ls_log *log)
         return;
     }
     log->segment_bytes = ls_log_default_segment_bytes(log->max_bytes);
+    if (log->archive.count >= ARCHIVED_MANY) {
+        log->segment_bytes = SEGMENT_MAX_BYTES;
+    }
     while (held / log->segment_bytes >= SEGMENTS_MANY) {
         log->segment_bytes *= 2;
     }
@@ -281,10 +286,13 @@ enum ls_rc ls_log_segment_create(struct ls_log *log, struct ls_segment_header *h
     *out = NULL;
     choose_segment_bytes(log);
     bytes = log->segment_bytes;
-    h->format = LS_LOG_FORMAT_CURRENT;
-    h->needs = LS_LOG_FORMAT_CURRENT;
     h->generation = log->generation;
     h->log_key = log->key;
+    h->begun_s = (uint32_t)(ls_clock_wall_ms() / 1000);
+    rc = ls_rotate_prepare(log, h, err);
+    if (h->key_id != 0 && log->segment_count > 0 && ls_log_active(log)->key_id == 0) {
+        ls_log_spare_drop(log); /* it may hold rows in clear */
+    }
     h->data_start = ls_log_data_start(h->format, h->context_size);
     h->durable = atomic_load(&log->durable);
     if (log->segment_count > 0 && h->durable > h->base.index) {
@@ -293,10 +301,13 @@ enum ls_rc ls_log_segment_create(struct ls_log *log, struct ls_segment_header *h
     if (bytes < 2 * (uint64_t)h->data_start) {
         bytes = 2 * (uint64_t)h->data_start;
     }
-    rc = obtain_file(log, bytes, &from, &fd, err);
+    if (rc == LS_OK) {
+        rc = obtain_file(log, bytes, &from, &fd, err);
+    }
     if (rc == LS_OK) {
         rc = finish_file(log, fd, from, bytes, h, context, out, err);
     }
+    ls_cipher_wipe(h->data_key, sizeof(h->data_key));
     if (rc != LS_OK) {
         return ls_error_wrap(err, rc, "cannot start a new segment of the write-set log");
     }
@@ -321,6 +332,8 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
 {
     struct ls_segment_header h = {.format = s->format,
                                   .log_key = s->log_key,
+                                  .begun_s = s->begun_s,
+                                  .key_id = s->key_id,
                                   .number = s->number,
                                   .base = s->base,
                                   .data_start = s->data_start,
@@ -333,6 +346,7 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
     if (temp == NULL) {
         return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
     }
+    memcpy(h.data_key, s->data_key, sizeof(h.data_key));
     rc = make_temp(log, temp, s->allocated, &fd, err);
     if (rc == LS_OK) {
         rc = copy_bytes(fd, temp, s, used, err);
@@ -347,6 +361,7 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
         }
     }
     free(temp);
+    ls_cipher_wipe(h.data_key, sizeof(h.data_key));
     if (rc == LS_OK && !ls_segment_reserve_offsets(*out, count)) {
         rc = ls_error_set(err, LS_E_NOMEM, "no memory to copy %s", s->path);
         ls_segment_unref(*out);
@@ -365,67 +380,24 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
 enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error *err)
 {
     struct ls_segment *s = ls_log_active(log);
-    struct ls_entry_header mark;
+    struct ls_entry_head mark;
     enum ls_rc rc;
 
-    ls_end_mark_encode(&log->last, log->generation, durable, s->key, &mark);
-    rc = ls_file_write_at(s->fd, &mark, sizeof(mark), s->used, s->path, err);
+    ls_end_mark_encode(&log->last, log->generation, durable, s->key, &mark.h);
+    if (s->cipher != NULL) {
+        ls_cipher_random(mark.nonce, sizeof(mark.nonce));
+        struct ls_cipher_run run = ls_seal_begin(s->cipher, &mark);
+        if (!ls_seal_end(&run, &mark, s->key)) {
+            return ls_error_set(err, LS_E_NOMEM, "OpenSSL cannot encrypt with AES-256-GCM");
+        }
+    }
+    rc =
+        ls_file_write_at(s->fd, &mark, ls_log_head_bytes(s->cipher != NULL), s->used, s->path, err);
     ls_mutex_lock(&log->lock);
     s->writes++;
     ls_mutex_unlock(&log->lock);
     log->end_marked = true;
     return rc;
-}
-
-/* Gives the file a new life as the spare, or removes it. */
-static void retire(struct ls_log *log, struct ls_segment *s, bool pinned)
-{
-    char *spare = NULL;
-
-    if (!pinned && !log->have_spare && s->allocated == log->segment_bytes) {
-        spare = ls_log_path(log, LS_LOG_SPARE);
-    }
-    if (spare != NULL && ls_file_rename(s->path, spare, NULL) == LS_OK) {
-        log->have_spare = true;
-        log->spare_bytes = s->allocated;
-    } else {
-        struct ls_error err;
-        if (ls_file_unlink(s->path, &err) != LS_OK) {
-            ls_warn("write-set log: %s. The purged segment still takes disk space; remove the file",
-                    err.text);
-        }
-    }
-    free(spare);
-    ls_segment_unref(s);
-}
-
-bool ls_log_purge(struct ls_log *log, uint64_t keep_from)
-{
-    uint64_t held = ls_log_table_bytes(log);
-    unsigned count = 0;
-
-    while (log->segment_count > 1 && held > log->max_bytes) {
-        struct ls_segment *s = log->segments[0];
-        bool pinned;
-
-        ls_mutex_lock(&log->lock);
-        pinned = ls_segment_pins(s) > 0;
-        if (pinned || log->segments[1]->base.index >= keep_from) {
-            ls_mutex_unlock(&log->lock);
-            return false;
-        }
-        if (count++ == PURGE_MOST) {
-            ls_mutex_unlock(&log->lock);
-            return true;
-        }
-        log->segment_count--;
-        memmove(log->segments, log->segments + 1, log->segment_count * sizeof(*log->segments));
-        log->dir_writes++;
-        ls_mutex_unlock(&log->lock);
-        held -= s->allocated;
-        retire(log, s, pinned);
-    }
-    return false;
 }
 
 void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes)

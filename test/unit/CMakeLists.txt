@@ -30,6 +30,8 @@ ls_test(test_log_damage SOURCES log/test_log_damage.c log/fixture.c LINK ls_log 
 ls_test(test_log_key SOURCES log/test_log_key.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_threads SOURCES log/test_log_threads.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_full SOURCES log/test_log_full.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
+ls_test(test_log_archive SOURCES log/test_log_archive.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
+ls_test(test_log_encrypted SOURCES log/test_log_encrypted.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_identity SOURCES log/test_identity.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_identity_raised SOURCES log/test_identity_raised.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine PkgConfig::CMOCKA)

@@ -197,13 +197,22 @@ enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what
 
 enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error *err)
 {
+    uint64_t total;
+
+    return ls_file_space(dir, bytes, &total, err);
+}
+
+enum ls_rc ls_file_space(const char *dir, uint64_t *free_bytes, uint64_t *total_bytes,
+                         struct ls_error *err)
+{
     struct statvfs fs;
 
-    *bytes = 0;
+    *free_bytes = *total_bytes = 0;
     if (statvfs(dir, &fs) != 0) {
         return ls_error_errno(err, errno, "cannot get the free space of %s", dir);
     }
-    *bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
+    *free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
+    *total_bytes = (uint64_t)fs.f_blocks * fs.f_frsize;
     return LS_OK;
 }
 
@@ -290,6 +299,11 @@ void ls_file_read_ahead(const uint8_t *at, size_t size)
     uintptr_t from = (uintptr_t)at & ~(page - 1);
 
     (void)madvise((void *)from, size + ((uintptr_t)at - from), MADV_WILLNEED);
+}
+
+void ls_file_expect_read(int fd, uint64_t offset, uint64_t size)
+{
+    (void)posix_fadvise(fd, (off_t)offset, (off_t)size, POSIX_FADV_WILLNEED);
 }
 
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)

@@ -47,6 +47,10 @@ enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what
 /* What a write to the file system of this directory may still take. */
 enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error *err);
 
+/* The same, and the size of that file system. */
+enum ls_rc ls_file_space(const char *dir, uint64_t *free_bytes, uint64_t *total_bytes,
+                         struct ls_error *err);
+
 /* Everything on the file system of this directory, whoever wrote it. */
 enum ls_rc ls_file_sync_all(const char *dir, struct ls_error *err);
 enum ls_rc ls_file_sync_data(int fd, const char *what, struct ls_error *err);
@@ -66,6 +70,8 @@ enum ls_rc ls_file_map(int fd, size_t size, const uint8_t **out, const char *wha
 void ls_file_unmap(const uint8_t *map, size_t size);
 /* A part of a mapping is read soon: the disk is asked for it, and nobody waits. */
 void ls_file_read_ahead(const uint8_t *at, size_t size);
+/* The same for a part of a file. */
+void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
 
 /* Exclusive advisory lock, held until the descriptor is closed; LS_E_BUSY when another has had it
  * for a second. A lock can outlive its owner for a moment: in a child between fork and exec, in a

@@ -372,8 +372,8 @@ static void test_newer_format(void **state)
     uint8_t *image = image_of(f, 3, 50, &size);
 
     assert_int_equal(ls_segment_header_decode(image, size, &h, NULL), LS_OK);
-    h.format = LS_LOG_FORMAT_CURRENT + 1;
-    h.needs = LS_LOG_FORMAT_CURRENT + 1;
+    h.format = LS_LOG_FORMAT_NEWEST + 1;
+    h.needs = LS_LOG_FORMAT_NEWEST + 1;
     ls_segment_header_encode(&h, NULL, image);
     fixture_write_file(f, FIRST, image, size);
     assert_int_equal(fixture_try_open(f, &err), LS_E_VERSION);
