@@ -11,6 +11,7 @@
 #define IS_BARE 2
 #define MEMBER_NO_DATA 1
 #define MEMBER_STATELESS 2
+#define HAS_LINK 0x80 /* since format 3: view_seqno and previous follow the members */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -58,6 +59,33 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     return !r->failed;
 }
 
+static void put_link(const struct ls_config *c, struct ls_writer *w)
+{
+    ls_put_i64(w, c->view_seqno);
+    ls_put_i64(w, c->previous.view);
+    ls_put_i64(w, c->previous.seqno);
+    ls_put_u32(w, c->previous.count);
+    ls_put_u32(w, c->previous.witness);
+    ls_put_u64(w, c->previous.sum);
+    ls_put_u8(w, c->previous.imported);
+}
+
+static bool get_link(struct ls_reader *r, struct ls_config *c)
+{
+    struct ls_view_link *link = &c->previous;
+
+    c->view_seqno = ls_get_i64(r);
+    link->view = ls_get_i64(r);
+    link->seqno = ls_get_i64(r);
+    link->count = ls_get_u32(r);
+    link->witness = ls_get_u32(r);
+    link->sum = ls_get_u64(r);
+    link->imported = ls_get_u8(r);
+    return !r->failed && c->view_seqno > 0 && c->view_seqno <= LS_COUNT_MAX && link->view >= 0 &&
+           link->view <= LS_COUNT_MAX && link->seqno >= 0 && link->seqno < c->view_seqno &&
+           link->count <= LS_MAX_MEMBERS && link->imported <= 1;
+}
+
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
     ls_put_u8(w, CONFIG_VERSION);
@@ -66,7 +94,8 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_bytes(w, c->epoch_id.b, sizeof(c->epoch_id.b));
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
-    ls_put_u8(w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->bare ? IS_BARE : 0)));
+    ls_put_u8(w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->bare ? IS_BARE : 0) |
+                           (c->view_seqno != 0 ? HAS_LINK : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -74,6 +103,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 
         m.stateless = m.stateless && c->format >= LS_FORMAT_STATELESS;
         ls_member_encode(&m, w);
+    }
+    if (c->view_seqno != 0) {
+        put_link(c, w);
     }
     return !w->failed;
 }
@@ -112,8 +144,9 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         out->count = 0;
         return newer(out->format, LS_RECORD_FORMAT, err);
     }
-    if (r.failed || (flags & ~(IS_BOOTSTRAP | IS_BARE)) != 0 || out->count > LS_MAX_MEMBERS ||
-        out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 || out->view > LS_COUNT_MAX) {
+    if (r.failed || (flags & ~(IS_BOOTSTRAP | IS_BARE | HAS_LINK)) != 0 ||
+        out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
+        out->view > LS_COUNT_MAX) {
         out->count = 0;
         return ls_error_set(err, LS_E_CORRUPT,
                             "configuration record is truncated, too large or invalid");
@@ -125,6 +158,10 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         if (i > 0 && ls_uuid_compare(&out->members[i - 1].id, &out->members[i].id) >= 0) {
             return ls_error_set(err, LS_E_CORRUPT, "configuration record: members out of order");
         }
+    }
+    if ((flags & HAS_LINK) != 0 && !get_link(&r, out)) {
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "configuration record: the link to the previous view is corrupt");
     }
     if (ls_reader_left(&r) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record has trailing bytes");

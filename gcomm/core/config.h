@@ -70,6 +70,17 @@ struct ls_member {
     char addr[LS_ADDR_SIZE];
 };
 
+/* Identifies a view, so that it can be compared with the one that a database has stored (rule 31).
+ */
+struct ls_view_link {
+    int64_t view;
+    int64_t seqno;
+    uint32_t count;   /* of its members; 0: the view is unknown */
+    uint32_t witness; /* the hash of one member's id */
+    uint64_t sum;     /* of all those hashes */
+    uint8_t imported; /* it is in no log: the bootstrap node's database had it */
+};
+
 /* Who is in the group, from the log entry that holds it on. */
 struct ls_config {
     struct ls_uuid group; /* uuid of the history, the server's cluster state uuid */
@@ -80,6 +91,8 @@ struct ls_config {
     uint8_t is_bootstrap; /* first of its epoch */
     uint8_t bare;         /* this history was founded by a node that had nothing */
     uint16_t format;      /* version that records of the group may use (rule 27) */
+    int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
+    struct ls_view_link previous; /* the view before that; only with view_seqno */
     uint32_t count;
     struct ls_member members[LS_MAX_MEMBERS]; /* sorted by id */
 };

@@ -62,6 +62,8 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     c->params = start->params;
     c->log = start->log;
     c->keep = start->keep;
+    c->stores_views = start->stores_views;
+    c->lineage = start->lineage;
     /* the clock may be wrong, and others have to believe it */
     c->first_term = start->first_term < TERM_LEAP_MAX ? start->first_term : 0;
     c->term = start->term > start->last.term ? start->term : start->last.term;

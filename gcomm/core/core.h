@@ -98,8 +98,10 @@ struct ls_core_start {
     int64_t position; /* seqno that the database stands at; -1: not known. After a power cut it may
                          be ahead of what the log knows for committed */
     struct ls_uuid keep; /* history that is not given up for another one; zero: none is kept */
-    const void *context; /* what ls_core_context_encode gave when the log stood at base */
-    size_t context_size; /* 0 when base.index is 0 */
+    bool stores_views;   /* the database stores its last view, so views are linked (rule 31) */
+    struct ls_lineage lineage; /* of a database that the log does not continue */
+    const void *context;       /* what ls_core_context_encode gave when the log stood at base */
+    size_t context_size;       /* 0 when base.index is 0 */
     uint64_t seed;
     struct ls_core_params params;
     struct ls_core_log log;
@@ -215,6 +217,14 @@ enum ls_action_type {
     LS_ACT_LOG,  /* a line for people */
 };
 
+/* What becomes of the database when the log is reset (rule 31). */
+enum ls_data_fate {
+    LS_DATA_UNDECIDED = 0, /* the host decides by its position */
+    LS_DATA_CONTINUED,     /* it lacks no write-set up to the base, even if its seqno is lower */
+    LS_DATA_REPLACED, /* its seqno fits the new log, but proves nothing: the host must invalidate it
+                         durably before the reset, and receive an SST */
+};
+
 struct ls_action {
     uint8_t type; /* enum ls_action_type */
     union {
@@ -230,6 +240,7 @@ struct ls_action {
             size_t context_size;
             uint8_t parted; /* the database has what the group never committed: whatever its
                                position, it is no part of the new history */
+            uint8_t fate;   /* enum ls_data_fate */
         } reset;
         struct {
             uint64_t term;
@@ -245,6 +256,7 @@ struct ls_action {
         } spread;
         struct {
             uint8_t from_log;
+            uint8_t fate; /* enum ls_data_fate */
             struct ls_log_pos base;
             int64_t base_cut;
             struct ls_log_pos joined;

@@ -17,6 +17,7 @@
 #include "gcomm/core/follower.h"
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/lineage.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
@@ -263,6 +264,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     me.role = LS_MEMBER_VOTER;
     me.state = LS_NODE_JOINED;
 
+    core_lineage_link(c, &first);
     if (c->last.seqno != seqno) {
         struct ls_log_pos base = c->last;
         struct ls_config none = {0};
@@ -270,6 +272,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
         base.chain.lo ^= ls_prng_next(&c->prng); /* another history: no old entry fits behind it */
         base.chain.hi ^= ls_prng_next(&c->prng);
         core_store_reset_log(c, &base, seqno, &none, base.index);
+        core_lineage_link_database(c, &first, seqno);
     }
     me.joined_index = c->last.index + 1;
     ls_config_add(&first, &me);
@@ -558,6 +561,7 @@ void core_epoch_reform_lead(struct ls_core *c)
     }
     next.epoch = (next.epoch > c->epoch.overridden ? next.epoch : c->epoch.overridden) + 1;
     next.epoch_id = ls_uuid_generate(&c->prng);
+    core_lineage_link(c, &next);
     core_store_adopt_config(c, &next,
                             c->config_index); /* nothing that was pending counts any more */
     core_log(c, LS_LOGGER_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,

@@ -57,6 +57,7 @@ struct peer_join {
     bool need_state;
     struct ls_log_pos pos;
     struct ls_member member;
+    struct ls_lineage lineage; /* count 0: it offered none */
     bool heard;
     bool heard_need_state;      /* it cannot be the origin of the data */
     bool heard_ddl_interrupted; /* unless nobody can */
@@ -395,6 +396,9 @@ struct ls_core {
     struct ls_uuid keep;      /* history of the data here, zero: none */
     struct ls_uuid kept_from; /* the one that was last told not to get them */
     bool parted;              /* what is committed here is not what the group has committed */
+    bool stores_views;
+    struct ls_lineage lineage; /* of the database at the start, until this node is admitted */
+    enum ls_data_fate fate;    /* while a WELCOME is handled */
     bool leaving;
     bool removed;     /* the committed configuration has no place for us */
     int64_t leave_us; /* leaving since then */

@@ -16,6 +16,7 @@
 #include "gcomm/core/internal.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
+#include "gcomm/core/lineage.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
@@ -38,6 +39,9 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     next->is_view = is_view;
     next->is_bootstrap = is_bootstrap;
     next->view += is_view;
+    if (is_view) {
+        next->view_seqno = core_lineage_is_recorded(c, next) ? c->last.seqno + 1 : 0;
+    }
     ok = ls_config_encode(next, &w);
     LS_ASSERT(ok);
     size = (uint32_t)(w.pos - buf);
@@ -65,6 +69,9 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     c->quorum_seen_us = c->now_us;
     a = core_act(c, LS_ACT_WELCOME);
     a->u.welcome.from_log = from_log;
+    a->u.welcome.fate = (uint8_t)c->fate;
+    c->fate = LS_DATA_UNDECIDED;
+    c->lineage = (struct ls_lineage){0};
     a->u.welcome.base = *base;
     a->u.welcome.base_cut = base_cut;
     a->u.welcome.joined = *joined;
@@ -192,6 +199,9 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     }
     m = welcome_to(c, p, from_log, &base, joined, config);
     m->flags = !from_log && has_parted(c, p) ? LS_WELCOME_PARTED : 0;
+    if (!from_log && core_lineage_wanted(c, p) >= 0) {
+        core_lineage_answer(c, p, m);
+    }
     p->join.wanted = false;
     p->join.welcomed_us = c->now_us;
     p->progress.match = 0;
@@ -401,6 +411,8 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     p->join.member = m->u.join.me;
     p->join.pos = m->u.join.pos;
     p->join.need_state = m->u.join.need_state != 0;
+    p->join.lineage =
+        (m->flags & LS_JOIN_LINEAGE) != 0 ? m->u.join.lineage : (struct ls_lineage){0};
     p->join.wanted = true;
     core_reconfigure_propose(c);
 }
@@ -512,6 +524,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
             core_store_catch_up_config(c, config, m->u.welcome.joined_index);
         }
     } else {
+        c->fate = core_lineage_on_welcome(c, m);
         c->verdicts_upto = m->u.welcome.joined_index;
         c->joined_term = m->u.welcome.joined_pos.term; /* kept with the log that begins */
         core_store_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,
@@ -662,6 +675,7 @@ static void send_join(struct ls_core *c)
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = c->need_state;
         m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_HALF : 0;
+        core_lineage_offer(c, p, m);
     }
 }
 

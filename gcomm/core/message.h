@@ -37,11 +37,34 @@ enum ls_vote_flag {
 
 enum ls_join_flag {
     LS_JOIN_HALF = 1, /* died in the middle of a statement in total order, see ddl_recovery.c */
+    LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
 };
 
 enum ls_welcome_flag {
     LS_WELCOME_PARTED = 1, /* what the joiner knows for committed is not what the group committed */
     LS_WELCOME_VOTER = 2,  /* not let in yet: its log begins anew, so that its vote counts */
+    LS_WELCOME_LINEAGE = 0x80, /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
+};
+
+/* What a database without a write-set log records of its history (rule 31). */
+struct ls_lineage {
+    struct ls_gtid position; /* the storage engine's; zero UUID: there is no such database */
+    int64_t view;            /* the last view that the server stored */
+    int64_t view_seqno;
+    uint32_t count;                   /* 0: that view is unknown */
+    uint32_t members[LS_MAX_MEMBERS]; /* hashes of their ids */
+};
+
+/* False: there are too many. */
+bool ls_lineage_add_member(struct ls_lineage *l, const struct ls_uuid *id);
+
+enum ls_lineage_result {
+    LS_LINEAGE_PROVEN = 1,     /* the database continues after the WELCOME's base */
+    LS_LINEAGE_AHEAD = 2,      /* the cluster has not reached its seqno */
+    LS_LINEAGE_DIVERGED = 3,   /* the cluster had another view there */
+    LS_LINEAGE_BEHIND = 4,     /* it lacks write-sets from before the first log */
+    LS_LINEAGE_PURGED = 5,     /* the leader's log starts later */
+    LS_LINEAGE_UNRECORDED = 6, /* the view at its seqno is from before format 3 */
 };
 
 enum ls_epoch_flag {
@@ -117,6 +140,7 @@ struct ls_msg {
             struct ls_log_pos pos; /* last entry that I can go on from; index 0: none */
             uint64_t epoch;        /* highest epoch seen */
             uint8_t need_state;    /* a snapshot whatever the log says */
+            struct ls_lineage lineage;
         } join;
         struct {
             uint8_t from_log; /* 1: go on after your own position; 0: start a log behind `base` */
@@ -125,6 +149,7 @@ struct ls_msg {
             uint64_t joined_index; /* the entry that admitted you, its view's seqno is in pos */
             struct ls_log_pos joined_pos;
             const struct ls_config *config; /* as of joined_index; in: lives as the step call */
+            uint8_t lineage;                /* enum ls_lineage_result */
         } welcome;
         struct {
             uint8_t reason; /* enum ls_refuse_reason */

@@ -7,6 +7,7 @@
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/lineage.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
@@ -470,6 +471,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     if (is_view) {
         doubt_unmet(c, &next);
+        core_lineage_link(c, &next);
     }
     log_removals(c, &next);
     core_members_propose_config(c, &next, is_view, false);

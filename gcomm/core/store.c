@@ -545,4 +545,5 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     a->u.reset.context = context;
     a->u.reset.context_size = size;
     a->u.reset.parted = c->parted;
+    a->u.reset.fate = (uint8_t)c->fate;
 }

@@ -368,6 +368,7 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
         .type = LS_STREAM_CONNECTED,
         .bootstrap = e->bootstrap.announce,
         .from_log = a->u.welcome.from_log,
+        .proven = a->u.welcome.fate == LS_DATA_CONTINUED,
         .base = a->u.welcome.base,
         .base_cut = a->u.welcome.base_cut,
         .joined = a->u.welcome.joined,
@@ -455,6 +456,8 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
     case LS_ACT_RESET:
         if (a->u.reset.parted && e->opt.parted != NULL) {
             e->opt.parted(e->opt.parted_ctx);
+        } else if (a->u.reset.fate == LS_DATA_REPLACED && e->opt.unproven != NULL) {
+            e->opt.unproven(e->opt.parted_ctx);
         }
         reset_log(e, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
         break;

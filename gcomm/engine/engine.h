@@ -71,6 +71,8 @@ struct ls_engine_options {
      * group never committed, and is no part of its history whatever its position. To be kept over a
      * crash. May be NULL. */
     void (*parted)(void *ctx);
+    /* The same where the database could not be shown to be part of it (rule 31). */
+    void (*unproven)(void *ctx);
     void *parted_ctx;
     struct ls_net_sst sst; /* its callbacks run on the loop's thread */
 };
@@ -100,6 +102,7 @@ struct ls_engine_state {
     struct ls_gtid position; /* of the database; zero uuid: none */
     struct ls_uuid keep;     /* the database's history, also without a position; zero: none */
     bool half;               /* it died in the middle of a statement in total order after that */
+    bool clean;              /* it was shut down cleanly */
     bool empty;              /* a log that is there was left by a first start that failed */
     enum ls_log_guard guard;
     struct ls_log_tail *tail; /* with a guard: receives what the log held, also on LS_E_EXISTS */
@@ -118,6 +121,7 @@ struct ls_stream_event {
     struct ls_config *config;  /* CONNECTED, NONPRIMARY, and ENTRY of type CONFIG: decoded */
     bool bootstrap;            /* CONNECTED: by our own bootstrap */
     bool from_log;             /* CONNECTED: our log is continued; else it starts behind base */
+    bool proven;               /* CONNECTED: the database lacks no write-set up to base (rule 31) */
     struct ls_log_pos base;    /* CONNECTED: the stream goes on behind it, but for one from_log
                                   that is not the first: that goes on where it was */
     int64_t base_cut;          /* commit cut in force at base */
@@ -284,6 +288,10 @@ void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *para
  * it was no member: the epoch that its database belongs to. Zero: it was not, or that is not known.
  */
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e);
+/* Between creation and connecting. The database has a position that the log does not continue, so
+ * only its lineage can spare it an SST (rule 31). */
+bool ls_engine_wants_lineage(const struct ls_engine *e);
+void ls_engine_set_lineage(struct ls_engine *e, const struct ls_lineage *lineage);
 /* This node is empty: it has never been in a cluster. */
 bool ls_engine_is_fresh(const struct ls_engine *e);
 /* The former log and identity were set aside. They come back when the engine is destroyed, or at

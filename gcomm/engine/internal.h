@@ -281,10 +281,11 @@ struct ls_engine {
     struct ls_gtid position; /* of the database */
     struct ls_uuid keep;     /* its history, see ls_engine_state */
     bool aside;              /* the former log is set aside (gcomm/log/aside.h) */
-    bool log_usable;         /* it belongs to the position */
-    bool half;               /* see struct ls_engine_state */
-    bool fresh;              /* there was no state of any kind */
-    bool empty;              /* nor data, for all that is known */
+    struct ls_lineage lineage;
+    bool log_usable; /* it belongs to the position */
+    bool half;       /* see struct ls_engine_state */
+    bool fresh;      /* there was no state of any kind */
+    bool empty;      /* nor data, for all that is known */
 
     /* loop thread */
     struct ls_core *core;

@@ -10,6 +10,7 @@
  * because it starts an epoch of its own; the node only takes a new member id. */
 #include "gcomm/engine/recovery.h"
 
+#include "gcomm/engine/copied.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
@@ -169,8 +170,10 @@ static bool judge_position(struct ls_engine *e, bool rebooted, char why[WHY_SIZE
         return false;
     }
     if (ls_uuid_is_zero(&p->uuid) || p->seqno < 0 || (same && p->seqno < base.seqno)) {
-        ls_info("The position of the database is %s: this node needs an SST",
-                p->seqno < 0 ? "unknown" : "older than the write-set log");
+        ls_info("The position of the database is %s",
+                p->seqno < 0 ? "unknown: this node needs an SST"
+                             : "older than the write-set log: this node needs an SST, unless "
+                               "another node's log reaches back to it");
         return false;
     }
     if (!same) {
@@ -402,6 +405,18 @@ struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e)
     return ls_uuid_is_zero(&e->identity.group) ? e->identity.epoch_id : ls_uuid_zero;
 }
 
+bool ls_engine_wants_lineage(const struct ls_engine *e)
+{
+    return !e->log_usable && !e->half && e->position.seqno >= 0 &&
+           !ls_uuid_is_zero(&e->position.uuid) &&
+           (ls_log_last(e->log).index == 0 || e->position.seqno < ls_log_base(e->log).seqno);
+}
+
+void ls_engine_set_lineage(struct ls_engine *e, const struct ls_lineage *lineage)
+{
+    e->lineage = *lineage;
+}
+
 int64_t ls_engine_given_upto(const struct ls_engine *e)
 {
     struct ls_log_pos last = ls_log_last(e->log);
@@ -481,6 +496,10 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
     rc = open_and_judge(e, state, identity_state, boot_id, err);
     if (rc != LS_OK) {
         return rc;
+    }
+    if (engine_copied_check(e, state->clean)) {
+        e->identity.id = new_member_id();
+        e->identity.vote = ls_uuid_zero;
     }
     e->incarnation_before = e->identity.incarnation;
     e->identity.incarnation = next_incarnation(e->identity.incarnation);
@@ -647,6 +666,8 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     snprintf(me->incoming, sizeof(me->incoming), "%s", e->opt.incoming);
     fill_address(e, me->addr);
     start.keep = e->keep;
+    start.stores_views = true;
+    start.lineage = e->lineage;
     start.context = ls_log_context(e->log, &start.context_size);
     e->core = ls_core_create(&start, err);
     return e->core != NULL ? LS_OK : err != NULL ? err->code : LS_E_NOMEM;

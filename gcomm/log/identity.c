@@ -17,7 +17,8 @@
  *    120     40   boot id, zero-padded
  *    160      8   durable index
  *    168      8   seqno of a database that a power cut left ahead of the log
- *    176          zeros
+ *    176     24   home: name, address, file. Older releases ignore it and write zeros
+ *    200          zeros
  *
  * Formats 1 and 2 have the same layout. 2 is written while the cluster format is 3, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
@@ -86,6 +87,9 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     ls_put_bytes(&w, id->boot_id, sizeof(id->boot_id));
     ls_put_u64(&w, id->durable_index);
     ls_put_i64(&w, id->ahead_seqno);
+    ls_put_u64(&w, id->home.name);
+    ls_put_u64(&w, id->home.address);
+    ls_put_u64(&w, id->home.file);
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -118,6 +122,9 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     ls_get_bytes(&r, out->id.boot_id, sizeof(out->id.boot_id));
     out->id.durable_index = ls_get_u64(&r);
     out->id.ahead_seqno = ls_get_i64(&r);
+    out->id.home.name = ls_get_u64(&r);
+    out->id.home.address = ls_get_u64(&r);
+    out->id.home.file = ls_get_u64(&r);
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||
@@ -293,6 +300,11 @@ enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_iden
     file->sequence = sequence;
     file->wipe = false;
     return LS_OK;
+}
+
+uint64_t ls_identity_file_id(const struct ls_identity_file *file)
+{
+    return ls_file_fingerprint(file->fd);
 }
 
 void ls_identity_close(struct ls_identity_file *file)

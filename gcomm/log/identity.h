@@ -11,6 +11,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Where the identity was last used, as hashes; 0: unknown. It tells a copy from the original. */
+struct ls_identity_home {
+    uint64_t name;    /* of the node */
+    uint64_t address; /* of the node */
+    uint64_t file;    /* ls_identity_file_id() */
+};
+
 struct ls_identity {
     struct ls_uuid id;    /* member uuid, the voter id */
     uint64_t incarnation; /* rises with each start of the process */
@@ -23,6 +30,7 @@ struct ls_identity {
     uint64_t durable_index; /* log.sync=majority: durable up to here */
     int64_t ahead_seqno;    /* the same: a power cut left the database here, ahead of the log */
     bool raised;            /* the cluster format is 3 or more */
+    struct ls_identity_home home;
 };
 
 struct ls_identity_file;
@@ -35,6 +43,8 @@ enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
 /* Writes the other slot and syncs it. */
 enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_identity *id,
                              struct ls_error *err);
+/* Differs between the file and a copy that was made file by file; 0: unknown. */
+uint64_t ls_identity_file_id(const struct ls_identity_file *file);
 void ls_identity_close(struct ls_identity_file *file);
 /* There is such a file, whatever it holds. */
 bool ls_identity_is_in(const char *dir);

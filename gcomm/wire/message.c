@@ -299,6 +299,34 @@ static enum ls_rc get_submit(struct ls_reader *r, const uint8_t *payload, uint32
     return LS_OK;
 }
 
+static void put_lineage(struct ls_writer *w, const struct ls_lineage *l)
+{
+    ls_put_bytes(w, l->position.uuid.b, sizeof(l->position.uuid.b));
+    ls_put_i64(w, l->position.seqno);
+    ls_put_i64(w, l->view);
+    ls_put_i64(w, l->view_seqno);
+    ls_put_u32(w, l->count);
+    for (uint32_t i = 0; i < l->count; i++) {
+        ls_put_u32(w, l->members[i]);
+    }
+}
+
+static void get_lineage(struct ls_reader *r, struct ls_lineage *l)
+{
+    ls_get_bytes(r, l->position.uuid.b, sizeof(l->position.uuid.b));
+    l->position.seqno = (int64_t)get_count(r);
+    l->view = (int64_t)get_count(r);
+    l->view_seqno = (int64_t)get_count(r);
+    l->count = ls_get_u32(r);
+    if (l->count > LS_MAX_MEMBERS) {
+        r->failed = true;
+        l->count = 0;
+    }
+    for (uint32_t i = 0; i < l->count; i++) {
+        l->members[i] = ls_get_u32(r);
+    }
+}
+
 static void put_join(struct ls_writer *w, const struct ls_msg *m)
 {
     put_pos(w, &m->u.join.pos);
@@ -306,6 +334,9 @@ static void put_join(struct ls_writer *w, const struct ls_msg *m)
     ls_put_u8(w, m->u.join.need_state != 0);
     if (!ls_member_encode(&m->u.join.me, w)) {
         w->failed = true;
+    }
+    if ((m->flags & LS_JOIN_LINEAGE) != 0) {
+        put_lineage(w, &m->u.join.lineage);
     }
 }
 
@@ -317,6 +348,9 @@ static void get_join(struct ls_reader *r, struct ls_msg *m)
     if (!ls_member_decode(r, &m->u.join.me)) {
         r->failed = true;
     }
+    if ((m->flags & LS_JOIN_LINEAGE) != 0) {
+        get_lineage(r, &m->u.join.lineage);
+    }
 }
 
 /* The configuration takes the rest of the body. */
@@ -327,6 +361,9 @@ static void put_welcome(struct ls_writer *w, const struct ls_msg *m)
     ls_put_i64(w, m->u.welcome.base_cut);
     ls_put_u64(w, m->u.welcome.joined_index);
     put_pos(w, &m->u.welcome.joined_pos);
+    if ((m->flags & LS_WELCOME_LINEAGE) != 0) {
+        ls_put_u8(w, m->u.welcome.lineage);
+    }
     ls_put_u8(w, m->u.welcome.config != NULL);
     if (m->u.welcome.config != NULL && !ls_config_encode(m->u.welcome.config, w)) {
         w->failed = true;
@@ -345,6 +382,9 @@ static enum ls_rc get_welcome(struct ls_wire_decoder *d, struct ls_reader *r, st
     m->u.welcome.base_cut = get_seqno(r);
     m->u.welcome.joined_index = get_count(r);
     m->u.welcome.joined_pos = get_pos(r);
+    if ((m->flags & LS_WELCOME_LINEAGE) != 0) {
+        m->u.welcome.lineage = ls_get_u8(r);
+    }
     m->u.welcome.config = NULL;
     if (!get_bool(r)) {
         r->failed = true; /* nobody is let in without */
@@ -372,7 +412,7 @@ size_t ls_wire_message_bound(const struct ls_msg *msg, uint32_t entry_count)
     if (msg->type == LS_MSG_WELCOME) {
         fixed += LS_CONFIG_MAX_BYTES;
     } else if (msg->type == LS_MSG_JOIN) {
-        fixed += sizeof(struct ls_member);
+        fixed += sizeof(struct ls_member) + sizeof(struct ls_lineage);
     }
     return fixed + (size_t)entry_count * LS_WIRE_ENTRY_SIZE;
 }

@@ -16,6 +16,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
+#include "plugin/provider/start_position.h"
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
@@ -85,6 +86,12 @@ static bool allows(void *ctx, const char *address)
     return receives_sst(ctx) || ls_services_allow(ctx, address);
 }
 
+/* The core has logged why. */
+static void give_up_unproven(void *ctx)
+{
+    (void)ls_joiner_give_up_data(ctx);
+}
+
 static void fill_engine_options(struct ls_provider *p, const struct ls_provider_settings *s,
                                 const char *cluster_name, struct ls_engine_options *o)
 {
@@ -116,6 +123,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->report = ls_timers_report;
     o->chore_ctx = p;
     o->parted = ls_joiner_distrust;
+    o->unproven = give_up_unproven;
     o->parted_ctx = p;
     o->sst = (struct ls_net_sst){.reported = ls_watch_reported, .ctx = p};
 }
@@ -134,6 +142,7 @@ static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap
         .position = {position >= 0 ? saved.position.uuid : ls_uuid_zero, position},
         .keep = p->data.history,
         .half = atomic_load(&p->data.ddl_interrupted),
+        .clean = p->data.ended_clean,
         .empty = p->data.saved_missing && p->data.saved_never,
         .guard = bootstrap ? LS_GUARD_BOOTSTRAP : LS_GUARD_JOIN,
         .tail = &p->data.unapplied,
@@ -176,6 +185,35 @@ static enum ls_rc open_engine(struct ls_provider *p, const struct ls_provider_se
     return ls_engine_create(o, &state, e, err);
 }
 
+/* Rule 31. Without a log, grastate.dat may have been written by hand, so the storage engine is
+ * asked too. The log was checked against the file's seqno: if that is wrong, the check is repeated.
+ */
+static enum ls_rc offer_lineage(struct ls_provider *p, const struct ls_provider_settings *s,
+                                const struct ls_engine_options *o, bool bootstrap,
+                                struct ls_engine **e, struct ls_error *err)
+{
+    struct ls_lineage lineage;
+    enum ls_rc rc = ls_start_position_lineage(p, &lineage, err);
+
+    if (rc != LS_OK) {
+        ls_engine_destroy(*e);
+        return rc;
+    }
+    if (lineage.position.seqno != ls_monitor_position(&p->apply_order)) {
+        ls_engine_destroy(*e);
+        resume_at(p, &lineage.position);
+        rc = open_engine(p, s, o, bootstrap, e, err);
+    }
+    /* A node that knows the epoch of its discarded log can do without the view. */
+    if (rc == LS_OK && ls_engine_wants_lineage(*e)) {
+        struct ls_uuid epoch = ls_engine_lost_epoch(*e);
+        if (lineage.count > 0 || ls_uuid_is_zero(&epoch)) {
+            ls_engine_set_lineage(*e, &lineage);
+        }
+    }
+    return rc;
+}
+
 static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_settings *s,
                                 const char *cluster_name, bool bootstrap, struct ls_error *err)
 {
@@ -185,6 +223,9 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
 
     fill_engine_options(p, s, cluster_name, &o);
     enum ls_rc rc = open_engine(p, s, &o, bootstrap, &e, err);
+    if (rc == LS_OK && ls_engine_wants_lineage(e)) {
+        rc = offer_lineage(p, s, &o, bootstrap, &e, err);
+    }
     if (rc != LS_OK) {
         return rc;
     }

@@ -2,6 +2,7 @@
 #include "plugin/provider/start_position.h"
 
 #include "plugin/provider/mariadb/recover.h"
+#include "plugin/provider/mariadb/stored_view.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -79,6 +80,39 @@ enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
         *out = p->server.start_position;
     }
     return rc;
+}
+
+enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *out,
+                                     struct ls_error *err)
+{
+    const struct ls_gtid *stored = &p->server.start_position;
+    struct ls_grastate saved;
+
+    ls_saved_state_get(p->data.saved, &saved);
+    *out = (struct ls_lineage){
+        .position = {saved.position.uuid, ls_monitor_position(&p->apply_order)}};
+    if (ls_recover_storage_is_open()) {
+        ls_info("The server has opened its storage engine already, as it does with "
+                "wsrep_sst_method=mysqldump or skip, so the last view stored there cannot be read");
+        return LS_OK;
+    }
+    enum ls_rc rc = ask_storage(p, err);
+    if (rc != LS_OK || stored->seqno < 0) {
+        return rc;
+    }
+    if (!ls_uuid_equal(&stored->uuid, &saved.position.uuid)) {
+        ls_warn("grastate.dat has the cluster state UUID %s, but the database has %s: one of them "
+                "is another cluster's. This node cannot join without an SST",
+                LS_UUID_STR(&saved.position.uuid), LS_UUID_STR(&stored->uuid));
+        return LS_OK;
+    }
+    if (stored->seqno != out->position.seqno) {
+        ls_info("grastate.dat has seqno %lld, the database is at %lld: using the database's",
+                (long long)out->position.seqno, (long long)stored->seqno);
+        out->position.seqno = stored->seqno;
+    }
+    ls_stored_view_read(out);
+    return LS_OK;
 }
 
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,

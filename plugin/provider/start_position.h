@@ -15,5 +15,11 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
  * The seqno is undefined if that is unknown. Fails if the server cannot start as configured. */
 enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
                                     struct ls_error *err);
+/* For a database that no log continues (rule 31): the storage engine's position, else the file's,
+ * and the last view that it has stored, if that can be read. Fails if the server cannot start as it
+ * is configured. */
+struct ls_lineage;
+enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *out,
+                                     struct ls_error *err);
 
 #endif

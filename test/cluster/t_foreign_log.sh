@@ -111,6 +111,7 @@ must node_stop 4
 # A copy of a living node's directory.
 must node_stop 3
 rm -rf "$other" && cp -a "$data" "$other"
+sed -i 's/^seqno:.*/seqno: -1/' "$other/grastate.dat" # after a clean shutdown the copy would take a new id
 must node_start 3
 log_forget 4
 node_launch 4

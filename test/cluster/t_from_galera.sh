@@ -32,6 +32,8 @@ expect "Galera 4 runs" provider_is 1 Galera
 must keys_table 1 t.k
 write 3
 history=$(status 1 wsrep_cluster_state_uuid)
+log_mark 2 3
 change_to Lockstep "$LS_WORK/lockstep.so" 6
+expect "Lockstep: no node needed an SST" came_back_by_ist 2 3
 change_to Galera "$galera" 9
 expect "the same rows everywhere" tables_equal "1 2 3" t.k

@@ -8,4 +8,5 @@ target_link_libraries(ls-sim PRIVATE ls_simkit)
 
 add_test(NAME sim_seeds COMMAND ls-sim --file ${CMAKE_CURRENT_SOURCE_DIR}/seeds.txt --failures 99)
 add_test(NAME sim_all COMMAND ls-sim --seeds 1..200)
+add_test(NAME sim_backups COMMAND ls-sim --seeds 1..30 --profile backups)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)

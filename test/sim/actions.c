@@ -1,4 +1,5 @@
 /* Performing the core's actions, in their order (the duties at the top of core.h). */
+#include "test/sim/backups.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
@@ -275,6 +276,7 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         n->sync_done_at = LS_SIM_NEVER;
         ls_disk_reset(&n->disk, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
         ls_server_reset(n, &a->u.reset.base);
+        ls_backups_settle(n, a);
         break;
     case LS_ACT_PERSIST:
         if (n->world->plant != LS_PLANT_FORGET_VOTE) {

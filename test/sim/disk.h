@@ -34,7 +34,8 @@ struct ls_open_stream {
 struct ls_database {
     int64_t seqno;
     uint64_t hash;
-    bool valid; /* false: none, or a state transfer that did not end */
+    bool valid;             /* false: none, or a state transfer that did not end */
+    struct ls_lineage view; /* the last one that it applied */
     uint32_t stream_count;
     struct ls_open_stream streams[LS_SIM_OPEN_STREAMS];
 };

@@ -1,5 +1,6 @@
 #include "test/sim/fault.h"
 
+#include "test/sim/backups.h"
 #include "test/sim/hands.h"
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
@@ -261,6 +262,7 @@ static void wipe(struct ls_world *w)
     if (w->plant == LS_PLANT_AMNESIA) {
         n->disk.id = id;
     }
+    ls_backups_restore(n);
     restart_in(n, 100000, 5000000);
 }
 
@@ -452,6 +454,7 @@ static const struct kind {
     {RATE(evictions), ls_hands_evict, false},
     {RATE(raises), ls_releases_raise, true},
     {RATE(upgrades), ls_releases_restart, false},
+    {RATE(backups), ls_backups_take, true},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

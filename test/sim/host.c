@@ -1,5 +1,6 @@
 #include "test/sim/host.h"
 
+#include "test/sim/backups.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
 #include "test/sim/streams.h"
@@ -97,6 +98,8 @@ static struct ls_core *make_core(struct ls_node *n)
                               .last = ls_disk_last(d),
                               .commit = committed(n),
                               .position = d->db.valid && !n->arbiter ? d->db.seqno : -1,
+                              .stores_views = w->profile.backups > 0,
+                              .lineage = ls_backups_lineage(n),
                               .context = d->segments[0].context,
                               .context_size = d->segments[0].context_size,
                               .seed = ls_prng_next(&w->rng),

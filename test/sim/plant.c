@@ -24,6 +24,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_OVERTAKE_ROLLBACK] = "overtake-rollback",
     [LS_PLANT_RAISE_EARLY] = "raise-early",
     [LS_PLANT_ADMIT_OLD] = "admit-old",
+    [LS_PLANT_FORGET_VIEW] = "forget-view",
 };
 
 const char *ls_plant_name(enum ls_plant p)

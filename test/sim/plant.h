@@ -26,6 +26,7 @@ enum ls_plant {
     LS_PLANT_OVERTAKE_ROLLBACK, /* write-sets do not wait for rollback fragments */
     LS_PLANT_RAISE_EARLY,       /* every peer counts as of the new release */
     LS_PLANT_ADMIT_OLD,         /* neither handshake nor core turns an old joiner away */
+    LS_PLANT_FORGET_VIEW,       /* a database that diverged has not stored the view of that */
     LS_PLANT__COUNT
 };
 

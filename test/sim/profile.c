@@ -205,6 +205,23 @@ static const struct ls_profile profiles[] = {
      .upgrades = 0.5,
      .nodes_max = 5,
      .sync_majority = 0.5},
+    {.name = "backups",
+     LAN,
+     LOAD,
+     .spike = 0.002,
+     .spite = 0.05,
+     .breaks = 0.1,
+     .cuts = 0.03,
+     .cut_max_us = 8000000,
+     .crashes = 0.05,
+     .crash_all = 0.01,
+     .leaves = 0.1,
+     .wipes = 0.3,
+     .lost_majorities = 0.03,
+     .backups = 0.3,
+     .nodes_min = 3,
+     .nodes_max = 5,
+     .sync_majority = 0.5},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))

@@ -23,6 +23,7 @@ struct ls_profile {
     double power_cuts, power_all, slow_disks, disk_errors, full_disks;
     /* people (hands.c) */
     double evictions, reweighs, lost_databases, lost_majorities;
+    double backups;          /* wiped nodes are seeded from the last one (backups.h) */
     double raises, upgrades; /* with mixed releases (releases.h) */
     double sync_majority;    /* chance that a run has log.sync=majority */
     double option_changes;   /* of one node, while it runs */

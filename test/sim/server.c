@@ -1,5 +1,6 @@
 #include "test/sim/server.h"
 
+#include "test/sim/backups.h"
 #include "test/sim/host.h"
 #include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
@@ -209,6 +210,9 @@ void ls_server_apply(struct ls_node *n)
         }
         s->apply_busy_until = done;
         apply_one(s, a);
+        if (n->world->profile.backups > 0) {
+            ls_backups_store_view(n, a->index);
+        }
         if (n->world->profile.streams) {
             ls_stream_apply(n, a);
         }

@@ -114,11 +114,18 @@ struct ls_server {
     uint64_t last_trx_id;
 };
 
+struct ls_backup {
+    struct ls_database db;   /* not valid: there is none */
+    int64_t next_view_seqno; /* of the cluster's first view after it; 0: none yet */
+    bool diverged;
+};
+
 struct ls_node {
     struct ls_world *world;
     int slot;
     struct ls_disk disk;
-    bool used; /* takes part in this run */
+    struct ls_backup restored; /* on its disk, until the leader has answered */
+    bool used;                 /* takes part in this run */
     bool arbiter;
     uint8_t weight; /* pc.weight */
     /* machine and process */
@@ -194,7 +201,7 @@ struct ls_sim_stats {
     uint64_t steps, actions, messages, turns;
     uint64_t submitted, acked, conflicts, rejected, unknown;
     uint64_t reads, reads_failed;
-    uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, elections;
+    uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;
     uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
 };
 
@@ -227,6 +234,7 @@ struct ls_world {
     int64_t help_at;         /* a majority was lost: somebody comes (hands.c) */
     struct ls_config config; /* last one delivered anywhere */
     uint64_t config_index;
+    struct ls_backup backup;
     uint64_t next_tag; /* makes every payload unlike all others */
     struct ls_ws_builder *builder;
     struct ls_sim_stats stats;

@@ -38,6 +38,7 @@ ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine Pk
 ls_test(test_gather SOURCES engine/test_gather.c log/fixture.c LINK ls_options PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_log_sync)
 ls_test(test_meter SOURCES sst/test_meter.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_file SOURCES os/test_file.c LINK ls_os PkgConfig::CMOCKA)
+ls_test(test_lineage SOURCES core/test_lineage.c LINK ls_simkit ls_provider PkgConfig::CMOCKA)
 ls_test(test_wire SOURCES wire/test_wire.c wire/samples.c LINK ls_wire PkgConfig::CMOCKA)
 ls_test(test_outq SOURCES net/test_outq.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_net SOURCES net/test_net.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)

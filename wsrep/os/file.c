@@ -340,6 +340,19 @@ bool ls_file_is_at(int fd, const char *path)
            a.st_ino == b.st_ino;
 }
 
+uint64_t ls_file_fingerprint(int fd)
+{
+    struct statx s;
+
+    if (statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &s) != 0) {
+        return 0;
+    }
+    bool born = (s.stx_mask & STATX_BTIME) != 0;
+    const uint64_t parts[] = {s.stx_ino, born ? (uint64_t)s.stx_btime.tv_sec : 0,
+                              born ? s.stx_btime.tv_nsec : 0};
+    return ls_hash64(parts, sizeof(parts));
+}
+
 bool ls_file_is_below(const char *path, const char *dir)
 {
     char *real = realpath(path, NULL);

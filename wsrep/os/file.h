@@ -79,6 +79,9 @@ void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err);
 /* False when the name was unlinked or replaced since fd was opened. */
 bool ls_file_is_at(int fd, const char *path);
+/* A hash of inode number and time of creation, which a rename keeps and a copy does not; 0:
+ * unknown. */
+uint64_t ls_file_fingerprint(int fd);
 
 /* It is below the directory dir, whatever links lead there. False also when one of them is not
  * there. */

@@ -137,15 +137,16 @@ const char *ls_process_directory(char *out, size_t size)
 }
 
 /* In the child, where only what is safe behind fork() in a process with threads may be called. */
-static _Noreturn void become(const char *const argv[], const char *dir, int output, pid_t parent)
+static _Noreturn void become(const char *const argv[], const char *dir, const char *input,
+                             int output, pid_t parent)
 {
     sigset_t none;
-    int nothing = open("/dev/null", O_RDONLY);
+    int source = open(input, O_RDONLY);
 
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() == parent && nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 &&
+    if (getppid() == parent && source >= 0 && dup2(source, STDIN_FILENO) >= 0 &&
         dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
         if (dir != NULL && chdir(dir) != 0) {
             errno = 0; /* it is gone or closed to us: only relative paths need it */
@@ -191,6 +192,12 @@ static int wait_for(pid_t child, const char *output, bool (*told)(const char *ou
 int ls_process_run_self(const char *const argv[], const char *output,
                         bool (*told)(const char *output), int64_t grace_ms)
 {
+    return ls_process_run_self_on(argv, "/dev/null", output, told, grace_ms);
+}
+
+int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
+                           bool (*told)(const char *output), int64_t grace_ms)
+{
     int fd = open(output, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     pid_t parent = getpid(), child;
     const char *socket = getenv("NOTIFY_SOCKET");
@@ -204,7 +211,7 @@ int ls_process_run_self(const char *const argv[], const char *output,
     const char *dir = getenv("PWD");
     child = fork();
     if (child == 0) {
-        become(argv, dir, fd, parent);
+        become(argv, dir, input, fd, parent);
     }
     if (manager != NULL) {
         setenv("NOTIFY_SOCKET", manager, 1);

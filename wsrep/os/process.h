@@ -38,6 +38,9 @@ const char *ls_process_directory(char *out, size_t size);
 #define LS_PROCESS_DENIED (-3) /* the kernel refused the exec: permissions, AppArmor or SELinux */
 int ls_process_run_self(const char *const argv[], const char *output,
                         bool (*told)(const char *output), int64_t grace_ms);
+/* The same with the file `input` as its standard input. */
+int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
+                           bool (*told)(const char *output), int64_t grace_ms);
 
 /* The machine has this name. */
 bool ls_process_host_is(const char *name);

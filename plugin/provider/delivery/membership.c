@@ -194,6 +194,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     LS_ASSERT(join != NULL && ev->config != NULL);
     join->bootstrap = ev->bootstrap;
     join->from_log = ev->from_log;
+    join->proven = ev->proven;
     join->continues = p->delivery->cert != NULL && ev->from_log;
     /* What was ordered behind the last that we have and up to the base is not in the stream. */
     bool missed = !join->continues && ev->base.seqno > atomic_load(&p->delivered_seqno);

@@ -123,15 +123,15 @@ static bool has_told(const char *output)
     return read_position(output, &position);
 }
 
-/* The child's exit status, as ls_process_run_self() returns it. */
-static int run_child(char **args, size_t count, const char *output)
+static int run_child(char **args, size_t count, const struct ls_recover_job *job)
 {
     /* Relative to the data directory: a socket's path has 107 bytes at most. */
-    static const char *const own[] = {"--wsrep-recover", "--disable-log-error", "--skip-networking",
+    static const char *const own[] = {"--disable-log-error", "--skip-networking",
                                       "--socket=lockstep-recovery.sock",
                                       "--pid-file=lockstep-recovery.pid"};
     const size_t own_count = sizeof(own) / sizeof(own[0]);
-    const char **argv = calloc(count + PATH_COUNT + own_count + 1, sizeof(*argv));
+    const char **argv =
+        calloc(count + PATH_COUNT + own_count + job->option_count + 1, sizeof(*argv));
     struct paths paths;
     size_t n = 0;
 
@@ -152,8 +152,24 @@ static int run_child(char **args, size_t count, const char *output)
     for (size_t i = 0; i < own_count; i++) {
         argv[n++] = own[i];
     }
-    int status = ls_process_run_self(argv, output, has_told, GRACE_MS);
+    for (size_t i = 0; i < job->option_count; i++) {
+        argv[n++] = job->options[i];
+    }
+    int status = ls_process_run_self_on(argv, job->input, job->output, job->is_done, GRACE_MS);
     free(argv);
+    return status;
+}
+
+int ls_recover_run(const struct ls_recover_job *job)
+{
+    char **args;
+    size_t count;
+
+    if (!ls_process_arguments(&args, &count)) {
+        return -1;
+    }
+    int status = run_child(args, count, job);
+    ls_process_arguments_free(args);
     return status;
 }
 
@@ -213,19 +229,17 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
 {
     char output[PATH_MAX];
     struct ls_gtid found;
-    char **args;
-    size_t count;
+    static const char *const options[] = {"--wsrep-recover"};
+    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_told};
 
     /* An open storage engine has locked its files. */
-    if (ls_symbols.engines_up == NULL || ls_recover_storage_is_open() ||
-        !ls_process_arguments(&args, &count)) {
+    if (ls_symbols.engines_up == NULL || ls_recover_storage_is_open()) {
         return LS_E_NOTFOUND;
     }
     snprintf(output, sizeof(output), "%s/" OUTPUT_NAME, dir);
-    ls_info("Neither grastate.dat nor --wsrep_start_position has a seqno: recovering the position "
+    ls_info("The server was started without --wsrep_start_position: recovering the position "
             "from the storage engine, as galera_recovery does");
-    int status = run_child(args, count, output);
-    ls_process_arguments_free(args);
+    int status = ls_recover_run(&job);
     if ((status == 0 || status == LS_PROCESS_KILLED) && read_position(output, &found) &&
         found.seqno >= 0 && !ls_uuid_is_zero(&found.uuid)) {
         ls_info("The storage engine is at %s:%lld", LS_UUID_STR(&found.uuid),

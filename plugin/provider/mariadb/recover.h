@@ -6,6 +6,17 @@
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
+#include <stddef.h>
+
+/* A run of this server's program with its own options, and without a port or an error log. */
+struct ls_recover_job {
+    const char *const *options; /* added to the command line */
+    size_t option_count;
+    const char *input, *output;          /* paths */
+    bool (*is_done)(const char *output); /* from then on a child that hangs is killed */
+};
+/* Only while the storage engine is closed. Returns as ls_process_run_self() does. */
+int ls_recover_run(const struct ls_recover_job *job);
 
 /* dir: where the output goes. LS_E_NOTFOUND: the storage engine cannot be asked, is corrupt or has
  * no position. LS_E_INVAL: the server cannot start as it is configured; err says why. */

@@ -33,6 +33,7 @@ enum ls_item_type {
 struct ls_join {
     bool bootstrap;
     bool from_log;  /* its own log is good: what it lacks is not taken from another one's data */
+    bool proven;    /* the database lacks no write-set up to base, whatever its seqno (rule 31) */
     bool continues; /* the stream goes on behind what was delivered before */
     struct ls_log_pos base;
     struct ls_log_pos joined;

@@ -203,7 +203,7 @@ static void keep_position(struct ls_provider *p, int64_t seqno)
  * in the file until there is a copy: by the next start the node has a log again, of the group. */
 static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
 {
-    if (join->from_log || join->bootstrap || ls_uuid_is_zero(&p->data.lost_epoch) ||
+    if (join->from_log || join->bootstrap || join->proven || ls_uuid_is_zero(&p->data.lost_epoch) ||
         ls_uuid_equal(&p->data.lost_epoch, &join->config.epoch_id)) {
         return;
     }
@@ -229,7 +229,7 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
         return false; /* the origin has the statement whole, or runs it again: its data count */
     }
     /* A copy that was asked for after this return to the group may stand behind it. */
-    return join->continues ||
+    return join->continues || join->proven ||
            (have >= join->base.seqno &&
             (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
 }
@@ -312,6 +312,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         if (!ls_joiner_greet(p, join, &position)) {
             p->recv->no_state = true;
             return;
+        }
+        if (join->proven && position < join->base.seqno) {
+            position = join->base.seqno; /* only views lie between */
         }
         if (atomic_load(&p->state.storage_up)) {
             save_seqno(p, LS_SEQNO_UNDEFINED);

@@ -171,7 +171,7 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     } else if (!ls_uuid_equal(&got->position.uuid, &join->config.group)) {
         snprintf(why, sizeof(why), "The SST has the cluster state UUID %s, the cluster has %s",
                  LS_UUID_STR(&got->position.uuid), LS_UUID_STR(&join->config.group));
-    } else if (got->position.seqno < join->base.seqno) {
+    } else if (got->position.seqno < join->base.seqno && !join->proven) {
         snprintf(why, sizeof(why),
                  "The SST is at seqno %lld, but this node has the write-sets only after %lld",
                  (long long)got->position.seqno, (long long)join->base.seqno);

@@ -1,0 +1,25 @@
+/* Decides whether a database without a write-set log is part of the cluster's history (rule 31). */
+#ifndef LS_CORE_LINEAGE_H
+#define LS_CORE_LINEAGE_H
+
+#include "gcomm/core/internal.h"
+
+/* Whether a view of this configuration carries its seqno and a link to the view before. */
+bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *config);
+/* Makes the next view point to the one in force. Call it before `next` is adopted. */
+void core_lineage_link(const struct ls_core *c, struct ls_config *next);
+/* The same for the first view of a log that starts at this node's database. */
+void core_lineage_link_database(const struct ls_core *c, struct ls_config *first, int64_t seqno);
+
+/* The seqno after which the joiner needs the log; -1 if it offered no position in this cluster. */
+int64_t core_lineage_wanted(const struct ls_core *c, const struct peer *p);
+/* Leader: adds the result to a WELCOME without from_log, and moves its base back to the joiner's
+ * database if that is proven. */
+void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welcome);
+
+/* Joiner: adds its lineage to a JOIN, if it has one and the peer understands it. */
+void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join);
+/* Joiner: logs the leader's answer, and returns what becomes of the database. */
+enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m);
+
+#endif
