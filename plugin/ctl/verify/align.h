@@ -1,0 +1,26 @@
+/* Runs a step while all nodes are at the same seqno. Only what such a step reads can prove a
+ * difference: nodes that are read at two seqnos differ in every row that was written in between,
+ * and reading again does not help, because a row can change and change back.
+ *
+ * A quiet cluster is aligned by itself, which the seqnos before and after the step show. A busy one
+ * is stopped by a barrier: each node's control connection locks the name of a table that does not
+ * exist (BACKUP LOCK, which appliers do not break), and DROP TABLE IF EXISTS of that name is sent.
+ * As a TOI statement, it begins on each node after all earlier seqnos and holds back all later
+ * ones until the locks are released. If lockstepctl is frozen or cut off meanwhile, wait_timeout
+ * makes the servers release them. */
+#ifndef LS_CTL_VERIFY_ALIGN_H
+#define LS_CTL_VERIFY_ALIGN_H
+
+#include "plugin/ctl/verify/peers.h"
+
+enum ls_verify_alignment {
+    LS_VERIFY_ALIGNED, /* the last run of the step was at v->seqno on all nodes */
+    LS_VERIFY_BUSY,    /* writes go on, and no barrier was possible */
+    LS_VERIFY_FAILED,  /* as after ls_verify_each() */
+};
+
+/* The step may run several times. It must use only the reader, and be short if may_pause. */
+enum ls_verify_alignment ls_verify_aligned(struct ls_verify *v, ls_verify_step *step, void *ctx,
+                                           bool may_pause);
+
+#endif

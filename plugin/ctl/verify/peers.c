@@ -1,0 +1,263 @@
+/* Opens two connections to each node, runs steps on them, and leaves out nodes that fail. */
+#include "plugin/ctl/verify/peers.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/os/thread.h"
+
+#include <errmsg.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void report_left_out(struct ls_verify *v, const struct ls_ctl_node *n, const char *label,
+                            const char *reason)
+{
+    ls_ctl_warn("%s is not compared: %s", label, reason);
+    json_array_append_new(v->left_out, json_pack("{s:o,s:o,s:o}", "node", ls_ctl_json_text(n->name),
+                                                 "address", ls_ctl_json_text(n->address), "reason",
+                                                 ls_ctl_json_text(reason)));
+}
+
+static void free_peer(struct ls_verify_peer *p)
+{
+    ls_ctl_node_free(p->control);
+    ls_ctl_disconnect(p->reader);
+    json_decref(p->found);
+    free(p->label);
+    free(p->uuid);
+}
+
+static const struct ls_ctl_node *failed_connection(const struct ls_verify_peer *p)
+{
+    return p->control->error[0] != '\0' ? p->control : p->reader;
+}
+
+/* Connects if need be. An address behind a proxy can lead to another server each time. */
+static bool attach(const struct ls_verify_peer *p, struct ls_ctl_node *n)
+{
+    n->timeout_us = ls_ctl_common.timeout_us;
+    if (!(n->mysql != NULL && ls_ctl_exec(n, "ROLLBACK")) && !ls_ctl_connect(n)) {
+        return false;
+    }
+    n->error[0] = '\0';
+    if (!ls_ctl_status_is(n, "wsrep_gcomm_uuid", p->uuid)) {
+        snprintf(n->error, sizeof(n->error),
+                 "it was restarted, or its address leads to several servers. Name each node "
+                 "with --node");
+        return false;
+    }
+    return true;
+}
+
+static bool prepare(struct ls_verify_peer *p, void *ctx)
+{
+    const struct ls_verify *v = ctx;
+
+    if (!attach(p, p->reader) || !attach(p, p->control) || !ls_ctl_chunks_session(p->reader) ||
+        !ls_ctl_exec(p->reader, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") ||
+        !ls_ctl_exec(p->reader,
+                     "SET SESSION sql_quote_show_create = 1, sql_select_limit = ~0, "
+                     "sql_big_selects = 1, completion_type = 0, wait_timeout = 86400, "
+                     "max_statement_time = %.3f",
+                     (double)v->timeout_us / 1e6) ||
+        !ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 1, wait_timeout = 86400")) {
+        return false;
+    }
+    /* The server ends a slow query first, which tells it from a node that hangs. */
+    p->reader->timeout_us = v->timeout_us > 0 ? v->timeout_us + ls_ctl_common.timeout_us : 0;
+    p->control->timeout_us = v->timeout_us;
+    return ls_verify_catch_up(p, NULL);
+}
+
+bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
+{
+    MYSQL_RES *result = ls_ctl_query(p->control, "SELECT 1");
+
+    mysql_free_result(result);
+    if (p->control->error_number == ER_LOCK_WAIT_TIMEOUT) {
+        snprintf(p->control->error, sizeof(p->control->error),
+                 "it does not catch up with the cluster within repl.causal_read_timeout");
+    }
+    return result != NULL;
+}
+
+bool ls_verify_goes_on(const struct ls_verify *v)
+{
+    return v->count >= 2 && !ls_ctl_interrupted();
+}
+
+struct job {
+    struct ls_verify_peer *peer;
+    ls_verify_step *step;
+    void *ctx;
+    ls_thread thread;
+    bool on_thread;
+};
+
+static void *run_job(void *arg)
+{
+    struct job *j = arg;
+
+    j->peer->reader->error[0] = '\0';
+    j->peer->control->error[0] = '\0';
+    j->peer->reader->error_number = 0;
+    j->peer->control->error_number = 0;
+    j->peer->failed = !j->step(j->peer, j->ctx);
+    return NULL;
+}
+
+bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
+{
+    size_t count = v->count;
+    struct job *jobs = ls_ctl_alloc((count + 1) * sizeof(*jobs));
+    bool ok = true;
+
+    for (size_t i = 0; i < count; i++) {
+        jobs[i] = (struct job){.peer = &v->peers[i], .step = step, .ctx = ctx};
+        jobs[i].on_thread =
+            i + 1 < count && ls_thread_start(&jobs[i].thread, "verify", run_job, &jobs[i]);
+        if (!jobs[i].on_thread) {
+            run_job(&jobs[i]);
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (jobs[i].on_thread) {
+            ls_thread_join(jobs[i].thread);
+        }
+        if (ok && v->peers[i].failed) {
+            ok = ls_verify_failed(v, &v->peers[i], failed_connection(&v->peers[i]));
+        }
+    }
+    free(jobs);
+    return ok;
+}
+
+bool ls_verify_failed(struct ls_verify *v, struct ls_verify_peer *p, const struct ls_ctl_node *n)
+{
+    v->error_number = n->error_number;
+    snprintf(v->error, sizeof(v->error), "%s: %s%s", p->label, n->error,
+             n->error_number == ER_STATEMENT_TIMEOUT ? ". Raise --timeout" : "");
+    return false;
+}
+
+bool ls_verify_recover(struct ls_verify *v)
+{
+    char error[sizeof(v->error)];
+    unsigned error_number = v->error_number;
+    size_t kept = 0;
+
+    if (ls_ctl_interrupted()) {
+        return false;
+    }
+    memcpy(error, v->error, sizeof(error));
+    if (!ls_verify_each(v, prepare, v) && !ls_ctl_interrupted()) {
+        for (size_t i = 0; i < v->count; i++) {
+            struct ls_verify_peer *p = &v->peers[i];
+            if (p->failed) {
+                report_left_out(v, p->reader, p->label, failed_connection(p)->error);
+                free_peer(p);
+            } else {
+                v->peers[kept++] = *p;
+            }
+        }
+        v->count = kept;
+        error_number = CR_SERVER_LOST; /* whatever failed may work without those nodes */
+    }
+    memcpy(v->error, error, sizeof(error));
+    v->error_number = error_number;
+    return ls_verify_goes_on(v);
+}
+
+bool ls_verify_may_retry(const struct ls_verify *v)
+{
+    switch (v->error_number) {
+    case ER_LOCK_DEADLOCK:
+    case ER_QUERY_INTERRUPTED:
+    case ER_CONNECTION_KILLED:
+    case ER_TABLE_DEF_CHANGED:
+    case ER_NO_SUCH_TABLE:
+    case ER_BAD_DB_ERROR:
+    case ER_BAD_FIELD_ERROR:
+    case ER_KEY_DOES_NOT_EXISTS:
+    case ER_UNKNOWN_COM_ERROR:
+    case CR_SERVER_GONE_ERROR:
+    case CR_SERVER_LOST:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* Why the node cannot be compared with those before it, for free(); NULL if it can. */
+static char *obstacle(const struct ls_verify *v, const struct ls_ctl_node *n)
+{
+    if (n->mysql == NULL) {
+        return ls_ctl_format("%s", n->error);
+    }
+    if (n->provider == LS_CTL_NO_PROVIDER) {
+        return ls_ctl_format("it is not a cluster node: no wsrep provider is loaded");
+    }
+    if (!ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") ||
+        !ls_ctl_status_is(n, "wsrep_ready", "ON")) {
+        return ls_ctl_format("it takes no queries (%s, %s)",
+                             ls_ctl_status(n, "wsrep_cluster_status"),
+                             ls_ctl_status(n, "wsrep_local_state_comment"));
+    }
+    if (v->count > 0 &&
+        !ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
+                          ls_ctl_status(v->peers[0].reader, "wsrep_cluster_state_uuid"))) {
+        return ls_ctl_format("it is in another cluster than %s", v->peers[0].label);
+    }
+    return NULL;
+}
+
+static char *label_of(const struct ls_ctl_cluster *c, const struct ls_ctl_node *n)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->nodes[i] != n && strcmp(c->nodes[i]->name, n->name) == 0) {
+            return ls_ctl_format("%s (%s)", n->name, n->address);
+        }
+    }
+    return ls_ctl_format("%s", n->name);
+}
+
+void ls_verify_open(struct ls_verify *v)
+{
+    v->differences = json_array();
+    v->not_compared = json_array();
+    v->left_out = json_array();
+    ls_ctl_cluster_open(&v->cluster);
+    v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
+    for (size_t i = 0; i < v->cluster.count; i++) {
+        struct ls_ctl_node *n = v->cluster.nodes[i];
+        char *label = label_of(&v->cluster, n);
+        char *reason = obstacle(v, n);
+        if (reason != NULL) {
+            report_left_out(v, n, label, reason);
+            free(reason);
+            free(label);
+            continue;
+        }
+        v->peers[v->count++] = (struct ls_verify_peer){
+            .reader = n,
+            .control = ls_ctl_node_new(n->address),
+            .label = label,
+            .uuid = ls_ctl_format("%s", ls_ctl_status(n, "wsrep_gcomm_uuid")),
+        };
+    }
+    ls_verify_recover(v);
+}
+
+void ls_verify_close(struct ls_verify *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        free_peer(&v->peers[i]);
+    }
+    free(v->peers);
+    ls_ctl_cluster_close(&v->cluster);
+    json_decref(v->differences);
+    json_decref(v->not_compared);
+    json_decref(v->left_out);
+}

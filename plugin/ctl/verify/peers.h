@@ -1,0 +1,64 @@
+/* The nodes that `verify` compares, and how it runs one step on all of them at once. */
+#ifndef LS_CTL_VERIFY_PEERS_H
+#define LS_CTL_VERIFY_PEERS_H
+
+#include "plugin/ctl/chunks/chunks.h"
+#include "plugin/ctl/frame/cluster.h"
+
+struct ls_verify_peer {
+    struct ls_ctl_node *reader;  /* reads definitions and rows, and holds the snapshot */
+    struct ls_ctl_node *control; /* stays outside any transaction: causal reads, the barrier */
+    char *label;                 /* its name; with its address if another node has that name */
+    char *uuid;
+
+    /* What the last step found. */
+    bool failed;
+    int64_t seqno;
+    struct ls_ctl_sum sum;
+    json_t *found;
+};
+
+struct ls_verify {
+    int64_t chunk_rows, max_pause_us, timeout_us;
+
+    struct ls_ctl_cluster cluster;
+    struct ls_verify_peer *peers; /* those that still take part */
+    size_t count;
+
+    /* Why the last step failed, with the node's name. */
+    char error[1200];
+    unsigned error_number;
+
+    /* See align.h. */
+    int64_t seqno;
+    char no_barrier[1400]; /* why no barrier is tried any more; "" while they work */
+    int64_t pauses, longest_pause_us;
+
+    /* For the report. */
+    json_t *differences, *not_compared, *left_out;
+    int64_t tables, rows, rows_expected;
+};
+
+/* Connects to the cluster. Nodes that cannot take part are reported and left out. */
+void ls_verify_open(struct ls_verify *v);
+void ls_verify_close(struct ls_verify *v);
+/* At least two nodes are left, and the user has not interrupted. */
+bool ls_verify_goes_on(const struct ls_verify *v);
+
+/* Runs the step for every peer, each on a thread of its own. False: it failed on some; see
+ * v->error, and call ls_verify_recover() before the next step. */
+typedef bool ls_verify_step(struct ls_verify_peer *p, void *ctx);
+bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx);
+/* Notes the failure of a query that was made outside a step, in the same way. Returns false. */
+bool ls_verify_failed(struct ls_verify *v, struct ls_verify_peer *p, const struct ls_ctl_node *n);
+
+/* A step: waits until the node has applied all that is ordered by now. */
+bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx);
+
+/* Ends all transactions, reconnects, and waits for all nodes to catch up. A node that cannot is
+ * left out. Returns ls_verify_goes_on(), and keeps v->error. */
+bool ls_verify_recover(struct ls_verify *v);
+/* The last failure can come from concurrent DDL, so the same work may succeed next time. */
+bool ls_verify_may_retry(const struct ls_verify *v);
+
+#endif

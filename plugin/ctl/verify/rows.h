@@ -1,0 +1,10 @@
+/* Compares the rows of tables on all nodes, chunk by chunk. */
+#ifndef LS_CTL_VERIFY_ROWS_H
+#define LS_CTL_VERIFY_ROWS_H
+
+#include "plugin/ctl/verify/peers.h"
+
+/* tables is the result of ls_verify_schemas(). */
+void ls_verify_rows(struct ls_verify *v, const json_t *tables);
+
+#endif

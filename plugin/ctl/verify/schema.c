@@ -1,0 +1,417 @@
+/* Compares definitions. They are first read while DDL may be in flight; those that differ are read
+ * again with all nodes at one seqno. An object is a JSON object with "kind", "db" and "name". */
+#include "plugin/ctl/verify/schema.h"
+
+#include "plugin/ctl/frame/privileges.h"
+#include "plugin/ctl/verify/align.h"
+#include "plugin/ctl/verify/report.h"
+
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BATCH 20 /* definitions that are read in one step, and so within one pause */
+#define TRIES 5
+
+/* Objects that information_schema describes in one row. What a node sets for itself is left out:
+ * times of creation, and an event's status and originator. */
+static const struct program_kind {
+    const char *kind, *privilege, *table, *db_column, *name_column, *columns;
+    bool global; /* the privilege is needed on *.* */
+} program_kinds[] = {
+    {"trigger", "TRIGGER", "TRIGGERS", "TRIGGER_SCHEMA", "TRIGGER_NAME",
+     "DEFINER, ACTION_TIMING, EVENT_MANIPULATION, EVENT_OBJECT_TABLE, ACTION_ORDER, SQL_MODE, "
+     "ACTION_STATEMENT",
+     false},
+    {"routine", "SELECT", "ROUTINES", "ROUTINE_SCHEMA", "ROUTINE_NAME",
+     "ROUTINE_TYPE, DEFINER, SECURITY_TYPE, IS_DETERMINISTIC, SQL_MODE, DTD_IDENTIFIER, "
+     "(SELECT CONVERT(param_list USING utf8mb4) FROM mysql.proc WHERE db = ROUTINE_SCHEMA AND "
+     "name = ROUTINE_NAME AND type = ROUTINE_TYPE), ROUTINE_DEFINITION",
+     true},
+    {"event", "EVENT", "EVENTS", "EVENT_SCHEMA", "EVENT_NAME",
+     "DEFINER, EVENT_TYPE, INTERVAL_VALUE, INTERVAL_FIELD, SQL_MODE, EVENT_DEFINITION", false},
+};
+#define PROGRAM_KINDS (sizeof(program_kinds) / sizeof(program_kinds[0]))
+
+static struct ls_verify_object object_of(const json_t *o)
+{
+    return (struct ls_verify_object){ls_ctl_json_get(o, "kind"), ls_ctl_json_get(o, "db"),
+                                     ls_ctl_json_get(o, "name")};
+}
+
+/* Runs a step again if it failed because of DDL or a node that is left out since. */
+static bool each_again(struct ls_verify *v, ls_verify_step *step, void *ctx)
+{
+    for (int i = 1; !ls_verify_each(v, step, ctx); i++) {
+        if (!ls_verify_recover(v) || !ls_verify_may_retry(v) || i == TRIES) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- definitions ---- */
+
+/* Each node has its own auto-increment counter. */
+static void remove_counter(char *definition)
+{
+    char *options = NULL;
+
+    for (char *at = definition; (at = strstr(at, "\n) ENGINE=")) != NULL; at++) {
+        options = at;
+    }
+    char *counter = options != NULL ? strchr(options + 3, ' ') : NULL;
+    counter = counter != NULL ? strstr(counter, " AUTO_INCREMENT=") : NULL;
+    if (counter != NULL && memchr(options, '\'', (size_t)(counter - options)) == NULL) {
+        char *end = counter + 16 + strspn(counter + 16, "0123456789");
+        memmove(counter, end, strlen(end) + 1);
+    }
+}
+
+/* JSON null if the object is missing; NULL after an error. */
+static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
+{
+    const struct program_kind *k = NULL;
+    struct ls_ctl_buf text = {0};
+    MYSQL_RES *result;
+    MYSQL_ROW row;
+
+    for (size_t i = 0; i < PROGRAM_KINDS; i++) {
+        k = strcmp(o->kind, program_kinds[i].kind) == 0 ? &program_kinds[i] : k;
+    }
+    if (k != NULL) { /* a function and a procedure can share a name */
+        result = ls_ctl_query(n,
+                              "SELECT 0, CONCAT_WS(CHAR(10 USING utf8mb4), %s) FROM "
+                              "information_schema.%s WHERE %s = '%s' AND BINARY %s = '%s' AND "
+                              "BINARY %s = '%s' ORDER BY 2",
+                              k->columns, k->table, k->db_column, o->db, k->db_column, o->db,
+                              k->name_column, o->name);
+    } else if (o->name[0] == '\0') {
+        result = ls_ctl_query(n, "SHOW CREATE DATABASE `%s`", o->db);
+    } else {
+        result = ls_ctl_query(n, "SHOW CREATE TABLE `%s`.`%s`", o->db, o->name);
+    }
+    if (result == NULL) {
+        bool missing = n->error_number == ER_NO_SUCH_TABLE || n->error_number == ER_BAD_DB_ERROR;
+        return missing ? json_null() : NULL;
+    }
+    while ((row = mysql_fetch_row(result)) != NULL) {
+        ls_ctl_buf_add(&text, "%s%s", text.size > 0 ? "\n" : "", row[1] != NULL ? row[1] : "");
+    }
+    mysql_free_result(result);
+    if (text.text != NULL && k == NULL) {
+        remove_counter(text.text);
+    }
+    json_t *definition = ls_ctl_json_text(text.text);
+    ls_ctl_buf_free(&text);
+    return definition;
+}
+
+/* Leaves an array in p->found: for each object its definition, null, or {"error": ...}. */
+static bool read_definitions(struct ls_verify_peer *p, void *ctx)
+{
+    const json_t *objects = ctx;
+
+    json_decref(p->found);
+    p->found = json_array();
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        struct ls_verify_object o = object_of(json_array_get(objects, i));
+        json_t *definition = read_definition(p->reader, &o);
+        unsigned error = p->reader->error_number;
+        if (definition == NULL &&
+            (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
+             error == ER_QUERY_INTERRUPTED || error == ER_UNKNOWN_COM_ERROR)) {
+            return false;
+        }
+        json_array_append_new(
+            p->found, definition != NULL
+                          ? definition
+                          : json_pack("{s:o}", "error", ls_ctl_json_text(p->reader->error)));
+    }
+    return true;
+}
+
+/* Judges the object at `place` in what the peers found, and marks it "equal" if all have it alike.
+ * False: they differ, and this reading cannot prove it. */
+static bool settle(struct ls_verify *v, json_t *object, size_t place, bool aligned)
+{
+    struct ls_verify_object o = object_of(object);
+    const json_t *first = json_array_get(v->peers[0].found, place);
+    json_t *definitions = json_array();
+    bool same = true;
+
+    for (size_t i = 0; i < v->count; i++) {
+        json_t *definition = json_array_get(v->peers[i].found, place);
+        if (json_is_object(definition)) {
+            ls_verify_report_not_compared(v, &o, "%s: %s", v->peers[i].label,
+                                          ls_ctl_json_get(definition, "error"));
+            json_decref(definitions);
+            return true;
+        }
+        same = same && json_equal(definition, first);
+        json_array_append(definitions, definition);
+    }
+    if (same && json_is_string(first)) {
+        json_object_set_new(object, "equal", json_true());
+    }
+    if (!same && aligned) {
+        ls_verify_report_definition(v, &o, definitions);
+    }
+    json_decref(definitions);
+    return same || aligned;
+}
+
+static void report_all(struct ls_verify *v, const json_t *objects, const char *reason,
+                       const char *detail)
+{
+    for (size_t i = 0; i < json_array_size(objects) && ls_verify_goes_on(v); i++) {
+        struct ls_verify_object o = object_of(json_array_get(objects, i));
+        ls_verify_report_not_compared(v, &o, "%s%s", reason, detail);
+    }
+}
+
+static void confirm(struct ls_verify *v, json_t *suspects)
+{
+    enum ls_verify_alignment result;
+    int tries = 0;
+
+    do {
+        result = ls_verify_aligned(v, read_definitions, suspects, true);
+    } while (result == LS_VERIFY_FAILED && ls_verify_recover(v) && ls_verify_may_retry(v) &&
+             ++tries < TRIES);
+    if (result == LS_VERIFY_FAILED) {
+        report_all(v, suspects, "", v->error);
+    } else if (result == LS_VERIFY_BUSY) {
+        report_all(v, suspects, "the definition differs, but DDL may have been in flight, and ",
+                   v->no_barrier);
+    }
+    for (size_t i = 0; result == LS_VERIFY_ALIGNED && i < json_array_size(suspects); i++) {
+        settle(v, json_array_get(suspects, i), i, true);
+    }
+}
+
+static void compare(struct ls_verify *v, const json_t *objects)
+{
+    for (size_t from = 0; from < json_array_size(objects) && ls_verify_goes_on(v); from += BATCH) {
+        json_t *batch = json_array();
+        json_t *suspects = json_array();
+        for (size_t i = from; i < from + BATCH && i < json_array_size(objects); i++) {
+            json_array_append(batch, json_array_get(objects, i));
+        }
+        if (!each_again(v, read_definitions, batch)) {
+            report_all(v, batch, "", v->error);
+            json_array_clear(batch);
+        }
+        for (size_t i = 0; i < json_array_size(batch); i++) {
+            if (!settle(v, json_array_get(batch, i), i, false)) {
+                json_array_append(suspects, json_array_get(batch, i));
+            }
+        }
+        if (json_array_size(suspects) > 0) {
+            confirm(v, suspects);
+        }
+        json_decref(batch);
+        json_decref(suspects);
+    }
+}
+
+/* ---- lists ---- */
+
+static bool read_list(struct ls_verify_peer *p, void *ctx)
+{
+    json_decref(p->found);
+    p->found = ls_ctl_rows(p->reader, "%s", (const char *)ctx);
+    return p->found != NULL;
+}
+
+/* The objects that the query finds on any node, each once. Frees the query. */
+static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *db)
+{
+    json_t *objects = json_array();
+    json_t *seen = json_object();
+    bool listed = ls_verify_goes_on(v) && each_again(v, read_list, query->text);
+
+    if (!listed && ls_verify_goes_on(v)) {
+        ls_verify_report_not_compared(v, &(struct ls_verify_object){"database", db, ""}, "%s",
+                                      v->error);
+    }
+    for (size_t i = 0; listed && i < v->count; i++) {
+        for (size_t j = 0; j < json_array_size(v->peers[i].found); j++) {
+            json_t *row = json_array_get(v->peers[i].found, j);
+            const char *name = ls_ctl_json_get(row, db[0] == '\0' ? "db" : "name");
+            if (json_object_get(seen, name) == NULL) {
+                json_object_set_new(seen, name, json_true());
+                json_array_append(objects, row);
+            }
+        }
+    }
+    json_decref(seen);
+    ls_ctl_buf_free(query);
+    return objects;
+}
+
+/* Reports the first node on which the account could not see everything of this kind. */
+static bool may_see(struct ls_verify *v, const char *what, const char *privilege, const char *db,
+                    bool global)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        struct ls_ctl_node *n = v->peers[i].reader;
+        if (!ls_ctl_has_privilege(n, privilege, global ? NULL : db) && n->mysql != NULL) {
+            ls_verify_report_not_compared(v, &(struct ls_verify_object){"database", db, ""},
+                                          "%ss that this account cannot see on %s. Grant it %s ON "
+                                          "%s.*",
+                                          what, v->peers[i].label, privilege, global ? "*" : db);
+            return false;
+        }
+    }
+    return true;
+}
+
+struct scope {
+    struct ls_verify_target *targets;
+    size_t count;
+};
+
+/* A target names this table, or with NULL the whole database. */
+static bool is_named(const struct scope *s, const char *db, const char *table)
+{
+    bool named = false;
+
+    for (size_t i = 0; i < s->count; i++) {
+        struct ls_verify_target *t = &s->targets[i];
+        if (strcmp(t->db, db) == 0 &&
+            (table == NULL ? t->table == NULL : t->table != NULL && strcmp(t->table, table) == 0)) {
+            t->found = named = true;
+        }
+    }
+    return named;
+}
+
+static bool wants_database(const struct scope *s, const char *db)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        if (strcmp(s->targets[i].db, db) == 0) {
+            return true;
+        }
+    }
+    return s->count == 0 && strcmp(db, "mysql") != 0 && strcmp(db, "sys") != 0;
+}
+
+/* Tables of the database mysql that each node writes for itself. */
+static bool is_local(const char *db, const char *table)
+{
+    static const char *const parts[] = {"wsrep_", "_stats", "_log", "gtid_slave_pos",
+                                        "transaction_registry"};
+
+    for (size_t i = 0; strcmp(db, "mysql") == 0 && i < sizeof(parts) / sizeof(parts[0]); i++) {
+        if (strstr(table, parts[i]) != NULL) {
+            return true;
+        }
+    }
+    return strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 || strcmp(table, "proc") == 0);
+}
+
+static void compare_tables(struct ls_verify *v, const struct scope *s, const char *db, bool whole,
+                           json_t *tables)
+{
+    struct ls_ctl_buf query = {0};
+    json_t *wanted = json_array();
+
+    ls_ctl_buf_sql(&query,
+                   "SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table') AS kind, TABLE_SCHEMA AS db, "
+                   "TABLE_NAME AS name, TABLE_TYPE AS type, ENGINE AS engine, TABLE_ROWS AS `rows` "
+                   "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
+                   db);
+    json_t *all = list(v, &query, db);
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const char *name = ls_ctl_json_get(json_array_get(all, i), "name");
+        if (is_named(s, db, name) || (whole && !is_local(db, name))) {
+            json_array_append(wanted, json_array_get(all, i));
+        }
+    }
+    compare(v, wanted);
+    for (size_t i = 0; i < json_array_size(wanted); i++) {
+        json_t *table = json_array_get(wanted, i);
+        const char *type = ls_ctl_json_get(table, "type");
+        /* Each node takes its own block of a sequence's values. */
+        if (json_object_get(table, "equal") != NULL && strcmp(type, "VIEW") != 0 &&
+            strcmp(type, "SEQUENCE") != 0) {
+            json_array_append(tables, table);
+        }
+    }
+    json_decref(all);
+    json_decref(wanted);
+}
+
+static void compare_programs(struct ls_verify *v, const char *db, const struct program_kind *k)
+{
+    struct ls_ctl_buf query = {0};
+
+    if (!ls_verify_goes_on(v) || !may_see(v, k->kind, k->privilege, db, k->global)) {
+        return;
+    }
+    ls_ctl_buf_sql(&query,
+                   "SELECT '%s' AS kind, %s AS db, %s AS name FROM information_schema.%s "
+                   "WHERE %s = '%s' AND BINARY %s = '%s' ORDER BY 3",
+                   k->kind, k->db_column, k->name_column, k->table, k->db_column, db, k->db_column,
+                   db);
+    json_t *objects = list(v, &query, db);
+    compare(v, objects);
+    json_decref(objects);
+}
+
+static bool all_have(const struct ls_verify *v, const char *db)
+{
+    bool all = true;
+
+    for (size_t i = 0; i < v->count && all; i++) {
+        json_t *definition =
+            read_definition(v->peers[i].reader, &(struct ls_verify_object){"database", db, ""});
+        all = !json_is_null(definition);
+        json_decref(definition);
+    }
+    return all;
+}
+
+json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count)
+{
+    const struct scope s = {targets, count};
+    struct ls_ctl_buf query = {0};
+    json_t *tables = json_array();
+
+    if (count == 0) {
+        may_see(v, "table", "SELECT", "", true);
+    }
+    /* Directories such as lost+found show as databases whose names begin with #mysql50#. */
+    ls_ctl_buf_add(&query, "SELECT 'database' AS kind, SCHEMA_NAME AS db FROM "
+                           "information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN "
+                           "('information_schema', 'performance_schema') AND SCHEMA_NAME NOT LIKE "
+                           "'#mysql50#%%' ORDER BY 2");
+    json_t *databases = list(v, &query, "");
+    for (size_t i = 0; i < json_array_size(databases) && ls_verify_goes_on(v); i++) {
+        json_t *database = json_array_get(databases, i);
+        const char *db = ls_ctl_json_get(database, "db");
+        if (!wants_database(&s, db)) {
+            continue;
+        }
+        bool whole = is_named(&s, db, NULL) || count == 0;
+        if (whole) {
+            json_t *one = json_pack("[O]", database);
+            compare(v, one);
+            json_decref(one);
+            /* A database that a node lacks is one finding, not one for each of its tables. */
+            if (json_object_get(database, "equal") == NULL && !all_have(v, db)) {
+                continue;
+            }
+        }
+        if (whole && count > 0) {
+            may_see(v, "table", "SELECT", db, false);
+        }
+        compare_tables(v, &s, db, whole, tables);
+        for (size_t k = 0; whole && k < PROGRAM_KINDS; k++) {
+            compare_programs(v, db, &program_kinds[k]);
+        }
+    }
+    json_decref(databases);
+    return tables;
+}

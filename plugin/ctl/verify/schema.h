@@ -1,0 +1,19 @@
+/* Lists the databases and their objects on all nodes, and compares their definitions. */
+#ifndef LS_CTL_VERIFY_SCHEMA_H
+#define LS_CTL_VERIFY_SCHEMA_H
+
+#include "plugin/ctl/verify/peers.h"
+
+/* An argument of the command: a database, or one table of it. */
+struct ls_verify_target {
+    const char *argument;
+    char *db, *table; /* table may be NULL */
+    bool found;       /* on some node */
+};
+
+/* Without targets, takes all but the system databases. Returns the tables that have one definition
+ * on all nodes, for json_decref(): objects with "db", "name", "engine" and an estimate of "rows".
+ */
+json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count);
+
+#endif

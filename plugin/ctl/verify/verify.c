@@ -1,0 +1,133 @@
+/* lockstepctl verify: its arguments, and the order of its work. */
+#include "plugin/ctl/verify/verify.h"
+
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/verify/report.h"
+#include "plugin/ctl/verify/rows.h"
+#include "plugin/ctl/verify/schema.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static int64_t chunk_rows = 10000;
+static int64_t max_pause_us = 1000000;
+static int64_t timeout_us = 60000000;
+
+static const struct ls_ctl_option options[] = {
+    {"chunk-rows", "N", "Rows that one query checksums. Default: 10000.", .number = &chunk_rows},
+    {"max-pause", "TIME",
+     "Longest time for which commits are paused to take snapshots at one seqno. With 0 they never "
+     "are, and chunks that are being written may stay undecided. Default: 1s.",
+     .duration_us = &max_pause_us},
+    {"timeout", "TIME",
+     "Limit for each query, 0 for none. A table without a usable key is read by one query. "
+     "Default: 60s.",
+     .duration_us = &timeout_us},
+    {0}};
+
+/* Cuts off a name, bare up to the next dot or in backticks. NULL: it is empty or not closed. */
+static char *take_name(const char **cursor)
+{
+    struct ls_ctl_buf name = {0};
+    const char *at = *cursor;
+    bool quoted = *at == '`';
+
+    for (at += quoted; *at != '\0' && (quoted ? *at != '`' || at[1] == '`' : *at != '.'); at++) {
+        at += quoted && *at == '`';
+        ls_ctl_buf_bytes(&name, at, 1);
+    }
+    if (quoted && *at++ != '`') {
+        ls_ctl_buf_free(&name);
+        return NULL;
+    }
+    *cursor = at;
+    return name.text;
+}
+
+static bool parse_target(const char *text, struct ls_verify_target *t)
+{
+    t->argument = text;
+    t->db = take_name(&text);
+    if (t->db != NULL && *text == '.') {
+        text++;
+        t->table = take_name(&text);
+        return t->table != NULL && *text == '\0';
+    }
+    return t->db != NULL && *text == '\0';
+}
+
+static enum ls_ctl_exit verify(struct ls_verify_target *targets, size_t count)
+{
+    struct ls_verify v = {
+        .chunk_rows = chunk_rows, .max_pause_us = max_pause_us, .timeout_us = timeout_us};
+
+    if (max_pause_us == 0) {
+        snprintf(v.no_barrier, sizeof(v.no_barrier), "--max-pause is 0");
+    }
+    ls_verify_open(&v);
+    if (ls_verify_goes_on(&v)) {
+        json_t *tables = ls_verify_schemas(&v, targets, count);
+        for (size_t i = 0; i < count && ls_verify_goes_on(&v); i++) {
+            const struct ls_verify_target *t = &targets[i];
+            const struct ls_verify_object o = {t->table != NULL ? "table" : "database", t->db,
+                                               t->table != NULL ? t->table : ""};
+            if (!t->found) {
+                ls_verify_report_not_compared(&v, &o,
+                                              "no node has it, or this account cannot see it");
+            }
+        }
+        ls_verify_rows(&v, tables);
+        json_decref(tables);
+    }
+    enum ls_ctl_exit code = ls_verify_report_end(&v);
+    ls_verify_close(&v);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_verify_target *targets = ls_ctl_alloc((arguments->count + 1) * sizeof(*targets));
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (chunk_rows == 0) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
+    }
+    for (size_t i = 0; i < arguments->count && code == LS_CTL_OK; i++) {
+        if (!parse_target(arguments->items[i], &targets[i])) {
+            code = ls_ctl_fail(LS_CTL_USAGE,
+                               "'%s' is not DB or DB.TABLE. Put a name that contains a dot in "
+                               "backticks",
+                               arguments->items[i]);
+        }
+    }
+    if (code == LS_CTL_OK) {
+        code = verify(targets, arguments->count);
+    }
+    for (size_t i = 0; i < arguments->count; i++) {
+        free(targets[i].db);
+        free(targets[i].table);
+    }
+    free(targets);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_verify_command = {
+    .name = "verify",
+    .arguments = "[DB[.TABLE]...]",
+    .max_arguments = SIZE_MAX,
+    .summary = "Compare the schemas and rows of all nodes while writes go on",
+    .description =
+        "Compares the definitions of databases, tables, views, triggers, routines and events, and "
+        "the rows of each table in chunks. Names the table and the key or key range of each "
+        "difference. Without arguments it takes all databases but `mysql` and `sys`. It changes "
+        "no data, and also works on a Galera cluster.\n\n"
+        "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
+        "cluster, commits are paused briefly to take such snapshots.\n\n"
+        "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
+        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist.\n\n"
+        "Exits with 0 if the nodes are equal, with 1 if they differ, and with 3 if no difference "
+        "was found but a node or an object could not be compared.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};
