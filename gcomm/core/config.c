@@ -12,8 +12,21 @@
 #define MEMBER_NO_DATA 1
 #define MEMBER_STATELESS 2
 #define HAS_LINK 0x80 /* since format 3: view_seqno and previous follow the members */
+#define MEMBER_READER 4
+#define FORMAT_MEMBER_FLAGS 3 /* the first with the last two */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
+
+struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
+{
+    struct ls_member known = *m;
+
+    if (format < FORMAT_MEMBER_FLAGS) {
+        known.stateless = 0;
+        known.reader = 0;
+    }
+    return known;
+}
 
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
 {
@@ -24,7 +37,8 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w, m->weight);
     ls_put_u8(w, m->segment);
     ls_put_u8(w,
-              (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0)));
+              (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0) |
+                        (m->reader ? MEMBER_READER : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
@@ -47,13 +61,15 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     flags = ls_get_u8(r);
     out->no_data = (flags & MEMBER_NO_DATA) != 0;
     out->stateless = (flags & MEMBER_STATELESS) != 0;
+    out->reader = (flags & MEMBER_READER) != 0;
     out->proto_app = ls_get_u8(r);
     out->joined_index = ls_get_u64(r);
     ls_get_str(r, out->name, sizeof(out->name));
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
-        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS)) != 0 || ls_uuid_is_zero(&out->id)) {
+        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER)) != 0 ||
+        ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }
     return !r->failed;
@@ -99,9 +115,8 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
-        struct ls_member m = c->members[i];
+        struct ls_member m = ls_member_at_format(&c->members[i], c->format);
 
-        m.stateless = m.stateless && c->format >= LS_FORMAT_STATELESS;
         ls_member_encode(&m, w);
     }
     if (c->view_seqno != 0) {

@@ -51,9 +51,6 @@ static inline bool ls_node_state_counts(uint8_t now, uint8_t reported)
     return reported != LS_NODE_SYNCED || now == LS_NODE_JOINED;
 }
 
-/* The first format that has a member's flag `stateless`. Older nodes refuse it (rule 27). */
-#define LS_FORMAT_STATELESS 3
-
 struct ls_member {
     struct ls_uuid id;
     uint64_t incarnation;
@@ -63,6 +60,7 @@ struct ls_member {
     uint8_t segment;       /* gmcast.segment */
     uint8_t no_data;       /* 1: an arbitrator */
     uint8_t stateless;     /* 1: never a donor, gcs.stateless */
+    uint8_t reader;        /* 1: may hold a read lease, read.mode=lease */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
@@ -119,6 +117,8 @@ enum ls_rc ls_member_state_decode(const void *data, size_t size, struct ls_membe
 bool ls_cut_encode(int64_t cut, struct ls_writer *w);
 enum ls_rc ls_cut_decode(const void *data, size_t size, int64_t *out, struct ls_error *err);
 
+/* The member without the flags that a node of this format would refuse (rule 27). */
+struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format);
 /* A lone member, inside messages too. */
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w);
 bool ls_member_decode(struct ls_reader *r, struct ls_member *out);

@@ -16,6 +16,7 @@
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_index.h"
+#include "gcomm/core/read_lease.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
@@ -397,6 +398,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
         out->pending += (uint32_t)(core->submit.windows[i].next - core->submit.windows[i].low);
     }
     out->staged = core->bulk.count;
+    out->read_lease = core_read_lease_is_held(core);
     out->twin = false;
     for (uint32_t i = 0; i < core->peer_count && core->role == LS_ROLE_LEADER; i++) {
         out->twin |= core->peers[i].twin_told;

@@ -268,6 +268,7 @@ struct ls_action {
         struct {
             uint64_t token;
             uint64_t index;
+            bool leased; /* READY: no other node was asked */
         } read;
         uint64_t id;          /* REJECTED */
         struct ls_sub_id sub; /* DROP_PAYLOAD */
@@ -321,6 +322,7 @@ struct ls_core_status {
     int64_t cut;                    /* in the log up to last */
     uint32_t pending;               /* own submissions not yet committed */
     size_t staged;                  /* big payloads that are known of and not yet ordered */
+    bool read_lease;                /* this node holds one (rule 32) */
     bool twin;                      /* leader: another primary component has this cluster's name */
     int64_t leader_since_us;        /* leader: since when; */
     int64_t sure_until_us;          /* until when nobody else leads, for sure; 0: not sure */

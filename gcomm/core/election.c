@@ -19,6 +19,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_grant.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -553,6 +554,7 @@ void core_election_win(struct ls_core *c)
         core_submit_forget_ids(p);
     }
     core_placement_reset(c);
+    core_read_grant_elected(c);
     core_lease_doubt(c);
     c->lease.transferred_us = 0;
     core_act_role(c);

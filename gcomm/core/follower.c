@@ -9,6 +9,8 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_grant.h"
+#include "gcomm/core/read_lease.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -46,6 +48,9 @@ void core_follower_forget_matches(struct ls_core *c)
     c->term_first = 0;
     c->follower.matched = (struct ls_log_pos){0};
     c->follower.ack_index = 0;
+    c->follower.highest_ack = 0;
+    c->follower.unleased = 0;
+    core_read_lease_drop(c);
     c->follower.nack_index = UINT64_MAX;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].acked = 0;
@@ -161,15 +166,19 @@ bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool 
     return true;
 }
 
-/* Origins that wait for this acknowledgement and cannot count without it (P6, rule 1). */
+/* Origins that wait for this acknowledgement and cannot count without it (P6, rules 1 and 32). */
 static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
 {
+    bool reader = ((m->flags & LS_APPEND_LEASED) != 0 || core_read_lease_is_held(c)) &&
+                  core_read_grant_is_reader(&c->old, &c->me.id);
+
     for (uint32_t i = 0; i < m->u.append.count && !c->params.ack_all; i++) {
         const struct ls_entry *e = &m->u.append.entries[i];
         const struct ls_uuid *o = &e->sub.origin;
         uint32_t k = 0;
         if (e->type != LS_ENTRY_WRITESET || ls_uuid_equal(o, &c->me.id) ||
-            ls_uuid_equal(o, &c->leader_id) || core_quorum_pair_is_majority(c, o, &c->leader_id)) {
+            ls_uuid_equal(o, &c->leader_id) ||
+            (!reader && core_quorum_pair_is_majority(c, o, &c->leader_id))) {
             continue;
         }
         while (k < c->follower.ack_to_count && !ls_uuid_equal(&c->follower.ack_to[k].origin, o)) {
@@ -278,6 +287,16 @@ static void note_behind(struct ls_core *c, uint64_t committed)
     c->follower.behind_since_us = c->now_us;
 }
 
+/* A lease that is granted later covers all entries that the leader has now. */
+static void note_unleased(struct ls_core *c, const struct ls_msg *m, uint64_t end)
+{
+    uint64_t index = (m->flags & LS_APPEND_LEASED) != 0 ? m->u.append.leader_held : end;
+
+    if (index > c->follower.unleased) {
+        c->follower.unleased = index;
+    }
+}
+
 void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m,
                              bool payload_here)
 {
@@ -348,6 +367,7 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
         }
     }
     note_behind(c, m->u.append.commit);
+    note_unleased(c, m, end);
     if (need_payload) {
         send_nack(c, from, &c->last, true);
     } else {
@@ -375,6 +395,9 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_ACK);
 
+    if (pos->index > c->follower.highest_ack) {
+        c->follower.highest_ack = pos->index;
+    }
     m->flags =
         (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
                   (c->params.unwilling || core_placement_is_spared(c) ? LS_ACK_UNWILLING : 0) |

@@ -86,6 +86,16 @@ struct peer_placement {
     bool late;
 };
 
+/* Read leases (rule 32). `round` on the holder, the rest on the leader. */
+struct peer_read_lease {
+    uint64_t round;   /* the last of ours that it answered */
+    int64_t until_us; /* its lease is honoured until then */
+    uint64_t owed;    /* a quorum has acknowledged this entry, and it has not; 0: none */
+    int64_t owed_us;
+    int64_t late_us; /* recent mean of how long that took */
+    int64_t sampled_us;
+};
+
 /* Another node that we have a connection to, or that is a member. */
 struct peer {
     struct ls_uuid id;
@@ -101,6 +111,7 @@ struct peer {
     struct peer_join join;
     struct peer_vote vote;
     struct peer_placement placement;
+    struct peer_read_lease read_lease;
 
     /* leader only: its other requests */
     bool wants_leave;
@@ -213,9 +224,17 @@ struct own_in_log {
     uint64_t id;
 };
 
+struct read_view {
+    uint64_t term;
+    uint64_t config;  /* config_index */
+    uint64_t pending; /* pending_index */
+};
+
 struct read_waiter {
     uint64_t token;
     uint64_t round;
+    uint64_t index; /* it began under a lease, and waits for this entry's commit; 0: for a round */
+    struct read_view view;
 };
 
 /* follower.c: what we know of the current leader, and what we acknowledged to it. */
@@ -224,7 +243,9 @@ struct follower_state {
     uint64_t behind_index; /* the leader had committed this much, and it is not here; 0: it is */
     int64_t behind_since_us;
     bool ack_due;
-    uint64_t ack_index; /* of the last one; 0: none yet */
+    uint64_t highest_ack; /* in this term, to any node */
+    uint64_t unleased;    /* no read lease keeps the entries up to here from committing */
+    uint64_t ack_index;   /* of the last one; 0: none yet */
     struct waiter ack_to[LS_MAX_MEMBERS];
     uint32_t ack_to_count;
     int64_t applied_sent;
@@ -325,6 +346,20 @@ struct reads_state {
     uint64_t target; /* found by the round; 0: not yet */
 };
 
+/* read_lease.c, read_grant.c (rule 32) */
+struct read_lease_state {
+    int64_t wanted_until_us;
+    uint64_t round;
+    bool open;
+    int64_t asked_us;
+    struct read_view view;    /* of that round, and of the lease */
+    uint64_t granted;         /* the leader's last entry, by its answer; 0: no grant yet */
+    uint64_t floor;           /* the same, of the lease that is held */
+    int64_t until_us;         /* 0: none is */
+    int64_t granted_until_us; /* leader: when the last lease of a peer ends */
+    int64_t compared_us;      /* leader: the round trip of the peer that asks */
+};
+
 /* submit.c: this node's submissions. */
 struct submit_state {
     struct window windows[2]; /* small ones, big ones */
@@ -423,6 +458,7 @@ struct ls_core {
     struct epoch_state epoch;
     struct ddl_state ddl;
     struct reads_state reads;
+    struct read_lease_state read_lease;
     struct submit_state submit;
     struct bulk_state bulk;
 

@@ -11,6 +11,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_grant.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 
@@ -61,10 +62,13 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
 }
 
 /* What the others may count as held by us: with ack.level=all nobody counts for himself (P6), all
- * wait for our word. */
-static uint64_t held_to_tell(const struct ls_core *c)
+ * wait for our word. It never passes another node that holds a read lease (rule 32). */
+static uint64_t held_to_tell(const struct ls_core *c, const struct peer *p)
 {
-    return c->params.ack_all ? c->commit : core_store_self_held(c);
+    uint64_t held = c->params.ack_all ? c->commit : core_store_self_held(c);
+    uint64_t leased = core_read_grant_acked(c, p);
+
+    return leased < held ? leased : held;
 }
 
 static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const struct ls_log_pos *prev)
@@ -74,7 +78,8 @@ static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const stru
     m->u.append.prev = *prev;
     m->u.append.first = prev->index + 1;
     m->u.append.last = prev->index;
-    m->u.append.leader_held = held_to_tell(c);
+    m->u.append.leader_held = held_to_tell(c, p);
+    m->flags = core_read_grant_acked(c, p) != UINT64_MAX ? LS_APPEND_LEASED : 0;
     m->u.append.commit = c->commit;
     m->u.append.entries = NULL;
     m->u.append.count = 0;
@@ -153,7 +158,7 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
     m = begin_append(c, p, &prev);
     m->u.append.last = last;
     core_placement_sent(c, p, last);
-    m->flags =
+    m->flags |=
         (uint8_t)((meta_only ? LS_APPEND_META_ONLY : 0) | (verdicts ? LS_APPEND_VERDICTS : 0));
     p->progress.next = last + 1;
     p->progress.inflight_bytes += bytes;
@@ -177,7 +182,7 @@ static bool is_awaited(const struct peer *p, uint64_t told, uint64_t now)
  * disk holds what it was sent: with that and its own disk it knows after one round trip. */
 static bool needs_notice(struct ls_core *c, const struct peer *p)
 {
-    uint64_t held = held_to_tell(c);
+    uint64_t held = held_to_tell(c, p);
 
     if (counts_for_itself(c, p)) {
         if (is_awaited(p, p->progress.held_sent,

@@ -669,8 +669,7 @@ static void send_join(struct ls_core *c)
             continue;
         }
         m = core_send(c, &p->id, LS_MSG_JOIN);
-        m->u.join.me = c->me;
-        m->u.join.me.stateless = c->me.stateless && p->format >= LS_FORMAT_STATELESS;
+        m->u.join.me = ls_member_at_format(&c->me, p->format);
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = c->need_state;

@@ -80,6 +80,11 @@ enum ls_change_kind {
 enum ls_append_flag {
     LS_APPEND_META_ONLY = 1, /* the one entry is big, and the receiver holds its payload */
     LS_APPEND_VERDICTS = 2,  /* the entries carry the sender's verdicts (to learners) */
+    LS_APPEND_LEASED = 4,    /* other nodes hold read leases, and all have what leader_held says */
+};
+
+enum ls_read_flag {
+    LS_READ_GRANTED = 1, /* READ_RESP: the leader grants a read lease */
 };
 
 enum ls_refuse_reason {

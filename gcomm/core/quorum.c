@@ -4,6 +4,7 @@
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/read_grant.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 
@@ -214,6 +215,7 @@ void core_quorum_advance_commit(struct ls_core *c)
         if (c->params.ack_all) {
             n = c->role == LS_ROLE_LEADER ? held_by_all(c, &c->old, n) : known_to_leader(c, n);
         }
+        n = core_read_grant_limit(c, n);
         if (n < c->term_first || n <= c->commit) {
             return;
         }

@@ -4,7 +4,8 @@
  * committed before the round began was acknowledged by a quorum, so the highest answer of a
  * quorum covers it. The reader waits until its own commit index passes that. If the term or the
  * configuration changes meanwhile the entry may be gone, and the round starts again. All readers
- * that wait when a round starts share it. */
+ * that wait when a round starts share it. A reader that begins under a lease (rule 32) needs none.
+ */
 #include "gcomm/core/read_index.h"
 
 #include "gcomm/core/actions.h"
@@ -13,6 +14,8 @@
 #include "gcomm/core/lease.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_grant.h"
+#include "gcomm/core/read_lease.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,27 +69,61 @@ static void start_round(struct ls_core *c)
     c->reads.term = c->term;
     c->reads.config = c->config_index;
     for (size_t i = 0; i < c->reads.count; i++) {
-        c->reads.waiters[i].round = c->reads.round;
+        c->reads.waiters[i].round = c->reads.waiters[i].index == 0 ? c->reads.round : 0;
     }
     send_round(c);
+}
+
+static void ready(struct ls_core *c, uint64_t token, uint64_t index, bool leased)
+{
+    struct ls_action *a = core_act(c, LS_ACT_READ_READY);
+
+    a->u.read.token = token;
+    a->u.read.index = index;
+    a->u.read.leased = leased;
+}
+
+/* Answers the readers that began under a lease. After a change of term or configuration their
+ * entry may be gone, and they need a round. */
+static void finish_leased(struct ls_core *c)
+{
+    size_t kept = 0;
+    bool need_round = false;
+
+    for (size_t i = 0; i < c->reads.count; i++) {
+        struct read_waiter w = c->reads.waiters[i];
+        if (w.index != 0 && !core_read_lease_is_current(c, &w.view)) {
+            w.index = 0;
+            need_round = true;
+        }
+        if (w.index != 0 && w.index <= c->commit) {
+            ready(c, w.token, w.index, true);
+        } else {
+            c->reads.waiters[kept++] = w;
+        }
+    }
+    c->reads.count = kept;
+    if (need_round && !c->reads.running) {
+        start_round(c);
+    }
 }
 
 static void finish_round(struct ls_core *c)
 {
     size_t kept = 0;
+    bool need_round = false;
 
     for (size_t i = 0; i < c->reads.count; i++) {
         if (c->reads.waiters[i].round == c->reads.round) {
-            struct ls_action *a = core_act(c, LS_ACT_READ_READY);
-            a->u.read.token = c->reads.waiters[i].token;
-            a->u.read.index = c->reads.target;
+            ready(c, c->reads.waiters[i].token, c->reads.target, false);
         } else {
+            need_round |= c->reads.waiters[i].index == 0;
             c->reads.waiters[kept++] = c->reads.waiters[i];
         }
     }
     c->reads.count = kept;
     c->reads.running = false;
-    if (kept > 0) {
+    if (need_round) {
         start_round(c);
         core_read_index_progress(c);
     }
@@ -94,6 +131,7 @@ static void finish_round(struct ls_core *c)
 
 void core_read_index_progress(struct ls_core *c)
 {
+    finish_leased(c);
     if (!c->reads.running) {
         return;
     }
@@ -117,6 +155,8 @@ void core_read_index_progress(struct ls_core *c)
 
 void core_read_index_on_event(struct ls_core *c, uint64_t token)
 {
+    struct read_waiter w = {.token = token, .view = core_read_lease_view(c)};
+
     if (!c->primary) {
         struct ls_action *a = core_act(c, LS_ACT_READ_FAILED);
         a->u.read.token = token;
@@ -130,8 +170,11 @@ void core_read_index_on_event(struct ls_core *c, uint64_t token)
         c->reads.waiters = grown;
         c->reads.cap = cap;
     }
-    c->reads.waiters[c->reads.count++] = (struct read_waiter){.token = token, .round = 0};
-    if (!c->reads.running) {
+    bool leased = core_read_lease_read(c, &w.index);
+    c->reads.waiters[c->reads.count++] = w;
+    if (leased) {
+        finish_leased(c);
+    } else if (!c->reads.running) {
         start_round(c);
         core_read_index_progress(c); /* a sole voter needs nobody */
     }
@@ -140,7 +183,7 @@ void core_read_index_on_event(struct ls_core *c, uint64_t token)
 void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
                                 const struct ls_msg *m)
 {
-    const struct peer *p = core_peers_find(c, from);
+    struct peer *p = core_peers_find(c, from);
     struct ls_msg *r;
     uint64_t index;
 
@@ -151,14 +194,17 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
         !core_lease_may_answer(c, from, m)) {
         return; /* the reader repeats */
     }
+    bool granted =
+        (m->u.read.round & READ_LEASE_ROUND) != 0 && p != NULL && core_read_grant_give(c, p);
     r = core_send(c, from, LS_MSG_READ_RESP);
+    r->flags = granted ? LS_READ_GRANTED : 0;
     r->u.read.round = m->u.read.round;
     r->u.read.index = index;
 }
 
 void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (core_lease_answer(c, p, m)) {
+    if (core_lease_answer(c, p, m) || core_read_lease_on_response(c, p, m)) {
         return;
     }
     if (!c->reads.running || m->u.read.round != c->reads.round) {
@@ -181,6 +227,7 @@ void core_read_index_fail(struct ls_core *c)
     }
     c->reads.count = 0;
     c->reads.running = false;
+    core_read_lease_drop(c);
 }
 
 void core_read_index_tick(struct ls_core *c)
@@ -188,5 +235,6 @@ void core_read_index_tick(struct ls_core *c)
     if (c->reads.running && c->reads.target == 0 && c->now_us - c->reads.sent_us > READ_RETRY_US) {
         send_round(c);
     }
+    core_read_lease_tick(c);
     core_read_index_progress(c);
 }

@@ -33,6 +33,7 @@ struct ls_engine_options {
     const char *advertise;   /* host[:port] others reach us by; NULL: as seen by them */
     uint8_t segment;
     bool stateless;
+    bool read_lease; /* read.mode=lease */
     uint8_t weight;
     uint16_t format;   /* of a cluster that this node starts; 0: the newest */
     uint8_t no_data;   /* arbitrator */
@@ -338,6 +339,7 @@ struct ls_engine_stats {
     bool primary;
     bool majority; /* heard of lately: before a view turns non-primary it is no more */
     bool twin;     /* see ls_core_status */
+    bool read_lease;
     uint64_t last_index;
     uint64_t commit_index;
     uint32_t send_queue; /* local submissions under way */

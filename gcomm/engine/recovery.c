@@ -659,6 +659,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     me->incarnation = e->identity.incarnation;
     me->weight = e->opt.weight;
     me->segment = e->opt.segment;
+    me->reader = e->opt.read_lease && !e->opt.no_data;
     me->stateless = e->opt.stateless;
     me->no_data = e->opt.no_data;
     me->proto_app = e->opt.proto_app;

@@ -49,6 +49,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->listen_default = s->listen_default;
     o->advertise = s->advertise[0] != '\0' ? s->advertise : NULL;
     o->segment = s->segment;
+    o->read_lease = s->read_lease;
     o->stateless = s->stateless;
     o->weight = s->weight;
     o->format = s->format;

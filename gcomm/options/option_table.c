@@ -150,6 +150,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "3", RANGE(2, 3)},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 3)},
+    {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 

@@ -41,6 +41,7 @@ struct ls_provider_settings {
     int64_t gcache_size;
     bool log_sync_majority;     /* log.sync, else none */
     struct ls_gtid log_discard; /* zero uuid: not set */
+    bool read_lease;            /* read.mode=lease */
     bool ack_all;               /* ack.level=all */
     bool ack_applied;           /* ack.level=applied */
 

@@ -12,6 +12,10 @@ struct ls_root_context {
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
     int64_t index_log_us; /* when the index's size was last logged */
+    /* wsrep_causal_reads at the last sample; whether read.mode=lease has been recommended. */
+    uint64_t causal_reads;
+    int64_t causal_reads_us;
+    bool lease_recommended;
 };
 
 struct ls_root_context *ls_root_context_create(void);

@@ -22,6 +22,8 @@
 #define INDEX_KEYS_MANY 8000000 /* some 300 MiB */
 #define CUT_PATIENCE_US 60000000
 #define INDEX_TELL_US 600000000
+#define READS_SAMPLE_US 10000000
+#define READS_MANY 100 /* a second */
 
 /* A server that starts takes no connections: `systemctl status` is where its status can be read. */
 static void tell_wait(struct ls_provider *p)
@@ -83,6 +85,30 @@ static void watch_index(struct ls_provider *p)
     }
 }
 
+static void recommend_lease(struct ls_provider *p)
+{
+    struct ls_root_context *r = p->root;
+    uint64_t reads = atomic_load(&p->counters.causal_reads);
+    int64_t now_us = ls_clock_us();
+
+    if (r->lease_recommended || now_us - r->causal_reads_us < READS_SAMPLE_US) {
+        return;
+    }
+    uint64_t rate =
+        reads > r->causal_reads ? (reads - r->causal_reads) / (READS_SAMPLE_US / 1000000) : 0;
+    r->causal_reads = reads;
+    r->causal_reads_us = now_us;
+    ls_mutex_lock(&p->lock);
+    r->lease_recommended = rate >= READS_MANY && !p->settings.read_lease;
+    ls_mutex_unlock(&p->lock);
+    if (r->lease_recommended) {
+        ls_info("This node serves %llu reads a second with wsrep_sync_wait, and each waits for a "
+                "round trip to a quorum. With read.mode=lease in wsrep_provider_options it answers "
+                "them locally; see 'Read leases' in the manual for what that assumes",
+                (unsigned long long)rate);
+    }
+}
+
 void ls_timers_once_a_second(void *ctx)
 {
     tell_wait(ctx);
@@ -93,6 +119,7 @@ void ls_timers_once_a_second(void *ctx)
     ls_watch_once_a_second(ctx);
     ls_node_storage_watch(ctx);
     watch_index(ctx);
+    recommend_lease(ctx);
 }
 
 void ls_timers_reading(void *ctx)

@@ -38,7 +38,7 @@ swap stop 1 2
 swap kill 2 1
 expect "the cluster keeps its format" has_format 1 2
 expect_same "the status names the obstacle" "node node3 supports only format 2" "$(status 1 lockstep_format_obstacle)"
-expect_same "and what raising would enable" "streaming replication" "$(status 1 lockstep_format_enables)"
+expect_same "and what raising would enable" "streaming replication, read leases" "$(status 1 lockstep_format_enables)"
 expect "raising is refused" eval '! raise 2 3'
 expect "with the node's name" log_says 2 "Not raising the cluster format to 3: node node3 supports only format 2"
 expect "a fragment gets an error that clients do not retry" refused 1105 1 \

@@ -191,6 +191,7 @@ static void do_read(struct ls_node *n, const struct ls_action *a)
         }
         if (a->type == LS_ACT_READ_READY) {
             ls_oracle_read(&n->world->oracle, n->slot, n->reads[i].floor, a->u.read.index);
+            n->world->stats.reads_leased += a->u.read.leased;
         } else {
             n->world->stats.reads_failed++;
         }

@@ -41,6 +41,7 @@ static struct ls_member describe(const struct ls_node *n)
                           .state = LS_NODE_JOINER,
                           .weight = n->weight,
                           .no_data = n->arbiter,
+                          .reader = n->reader,
                           .proto_app = 4};
 
     snprintf(m.name, sizeof(m.name), "n%d", n->slot);
@@ -422,6 +423,9 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
         if (mine != NULL) {
             m->u.ack.pos = ls_entry_pos(&mine->e);
         }
+    }
+    if (m->type == LS_MSG_APPEND && n->world->plant == LS_PLANT_PASS_LEASE) {
+        m->flags &= (uint8_t)~LS_APPEND_LEASED;
     }
     if (m->type == LS_MSG_VOTE_RESP && n->world->plant == LS_PLANT_SKIP_ADOPT) {
         m->u.vote.pos = (struct ls_log_pos){0};

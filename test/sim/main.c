@@ -133,9 +133,9 @@ static void print_stats(const struct ls_world *w)
            s->rejected, s->unknown, s->reads, s->elections, s->crashes, s->power_cuts, s->pauses,
            s->cuts, s->breaks, s->wipes, s->leaves, s->transfers);
     printf(" format=%u streams=%u committed=%" PRIu64 " undecided_ordered=%" PRIu64 " late=%" PRIu64
-           " late_unknown=%" PRIu64 " seeded=%" PRIu64 "\n",
+           " late_unknown=%" PRIu64 " seeded=%" PRIu64 " leased=%" PRIu64 "\n",
            w->config.format, w->oracle.stream_count, s->streams_committed, s->undecided_ordered,
-           s->late_fragments, s->late_unknown, s->seeded);
+           s->late_fragments, s->late_unknown, s->seeded, s->reads_leased);
 }
 
 static const struct options *running_options;

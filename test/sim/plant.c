@@ -25,6 +25,8 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_RAISE_EARLY] = "raise-early",
     [LS_PLANT_ADMIT_OLD] = "admit-old",
     [LS_PLANT_FORGET_VIEW] = "forget-view",
+    [LS_PLANT_SLOW_CLOCK] = "slow-clock",
+    [LS_PLANT_PASS_LEASE] = "pass-lease",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -27,6 +27,8 @@ enum ls_plant {
     LS_PLANT_RAISE_EARLY,       /* every peer counts as of the new release */
     LS_PLANT_ADMIT_OLD,         /* neither handshake nor core turns an old joiner away */
     LS_PLANT_FORGET_VIEW,       /* a database that diverged has not stored the view of that */
+    LS_PLANT_SLOW_CLOCK,        /* a lease holder's clock runs at half speed */
+    LS_PLANT_PASS_LEASE,        /* followers are not told of read leases */
     LS_PLANT__COUNT
 };
 

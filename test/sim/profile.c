@@ -222,6 +222,7 @@ static const struct ls_profile profiles[] = {
      .nodes_min = 3,
      .nodes_max = 5,
      .sync_majority = 0.5},
+    {.name = "leases", .leases = true}, /* draws like "streams" */
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
@@ -240,6 +241,9 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
 {
     struct ls_prng rng;
 
+    if (p->leases) {
+        p = ls_profile_find("streams");
+    }
     if (strcmp(p->name, "all") != 0 && !p->streams) {
         return p;
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define READ_MEAN_US 400000
+#define LEASED_READ_MEAN_US 30000
 #define WRITER_US 17000000 /* then it is the next one's turn */
 
 static void add_keys(struct ls_world *w)
@@ -137,7 +138,8 @@ void ls_workload_turn(struct ls_node *n)
         }
     }
     if (n->running && n->next_read <= w->now) {
-        n->next_read = w->now + ls_world_exponential(w, READ_MEAN_US);
+        n->next_read = w->now + ls_world_exponential(w, w->profile.leases ? LEASED_READ_MEAN_US
+                                                                          : READ_MEAN_US);
         ls_host_read(n);
     }
 }

@@ -128,6 +128,12 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
     w->profile.streams = profile->streams;
+    if (profile->leases) { /* clocks at the bound that leases assume, and more stalls */
+        w->profile.leases = true;
+        w->profile.clock_jumps = 0;
+        w->profile.drift = 0.05;
+        w->profile.pauses += 0.05;
+    }
     w->plant = plant;
     w->verbose = verbose;
     ls_prng_seed(&w->rng, seed);
@@ -155,6 +161,7 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         n->world = w;
         n->slot = i;
         n->arbiter = i == arbiter;
+        n->reader = w->profile.leases && !n->arbiter && ls_world_chance(w, 0.8);
         n->slowness = 1;
         n->crash_after = -1;
         n->due = LS_SIM_NEVER;
@@ -166,6 +173,9 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         n->clock_rate = 1;
         if (w->profile.drift > 0) {
             n->clock_rate += w->profile.drift * (double)ls_world_between(w, -1000, 1000) / 1000;
+        }
+        if (plant == LS_PLANT_SLOW_CLOCK && i == 1) {
+            n->clock_rate = 0.5;
         }
         n->start_at = i == 0 ? 0 : ls_world_between(w, 0, 3000000);
         ls_disk_init(&n->disk, segment);

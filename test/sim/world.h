@@ -138,6 +138,7 @@ struct ls_node {
     uint64_t run;                  /* counts process starts */
     struct ls_core_params options; /* with which its processes begin */
     struct ls_core_params params;  /* of the one that runs */
+    bool reader;                   /* read.mode=lease */
     int64_t clock_offset_us;
     double clock_rate;   /* of its clock, 1: as the world's */
     uint32_t slowness;   /* factor for its apply times, 1 normally */
@@ -200,7 +201,7 @@ struct ls_undo {
 struct ls_sim_stats {
     uint64_t steps, actions, messages, turns;
     uint64_t submitted, acked, conflicts, rejected, unknown;
-    uint64_t reads, reads_failed;
+    uint64_t reads, reads_failed, reads_leased;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;
     uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
 };

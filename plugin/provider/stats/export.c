@@ -346,7 +346,8 @@ static void add_format(struct text *t, const struct ls_members *all)
     begin(t, "format_supported");
     more(t, "%u", LS_RECORD_FORMAT);
     begin(t, "format_enables");
-    more(t, "%s", format > 0 && format < LS_FORMAT_STREAMING ? "streaming replication" : "");
+    more(t, "%s",
+         format > 0 && format < LS_FORMAT_STREAMING ? "streaming replication, read leases" : "");
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
 }
@@ -361,6 +362,17 @@ static void add_transfer(struct ls_provider *p, struct text *t)
     more(t, "%s", ls_meter_text(&m, line));
 }
 
+static void add_reads(struct ls_provider *p, struct text *t, const struct ls_members *all)
+{
+    ls_mutex_lock(&p->lock);
+    bool lease = p->settings.read_lease;
+    ls_mutex_unlock(&p->lock);
+    begin(t, "read_mode");
+    more(t, "%s", lease ? "lease" : "quorum");
+    begin(t, "read_lease");
+    more(t, "%s", all->stats.read_lease ? "ON" : "OFF");
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -369,6 +381,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
         return;
     }
     add_format(t, all);
+    add_reads(p, t, all);
     begin(t, "members_stale");
     more(t, "%s", all->stale ? "ON" : "OFF");
     begin(t, "log_sync_ms");

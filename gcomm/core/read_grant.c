@@ -1,0 +1,149 @@
+/* Grants read leases, and keeps commits from passing their holders (rule 32). */
+#include "gcomm/core/read_grant.h"
+
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+
+#define NEAR_US 1000  /* a round trip that is longer by less costs commits nothing to speak of */
+#define LATE_US 10000 /* mean time by which a holder may acknowledge later than a quorum */
+#define STALLED_US 200000 /* and the longest; with READ_LEASE_US, what it can cost a commit */
+#define FORGIVEN_US 5000000
+
+bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id)
+{
+    const struct ls_member *m = ls_config_find(config, id);
+
+    return m != NULL && m->reader && m->role == LS_MEMBER_VOTER;
+}
+
+static bool may_be_holder(const struct ls_core *c, const struct ls_uuid *id)
+{
+    return core_read_grant_is_reader(&c->old, id) || core_read_grant_is_reader(&c->latest, id);
+}
+
+static bool is_much_nearer(struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct peer *p = core_peers_find(c, id);
+    int64_t turn_us = 0;
+
+    if (!ls_uuid_equal(id, &c->me.id)) {
+        if (p == NULL || !p->up || p->placement.turn_us == 0) {
+            return false;
+        }
+        turn_us = p->placement.turn_us;
+    }
+    return 2 * turn_us + NEAR_US < c->read_lease.compared_us;
+}
+
+static bool would_slow_commits(struct ls_core *c, struct peer *p)
+{
+    struct peer_read_lease *l = &p->read_lease;
+
+    if (c->now_us - l->sampled_us > FORGIVEN_US) {
+        l->late_us = 0;
+    }
+    c->read_lease.compared_us = p->placement.turn_us;
+    return p->placement.turn_us == 0 || core_quorum_majority(c, is_much_nearer) ||
+           l->late_us > LATE_US || (l->owed != 0 && c->now_us - l->owed_us > STALLED_US);
+}
+
+bool core_read_grant_give(struct ls_core *c, struct peer *p)
+{
+    if (c->role != LS_ROLE_LEADER || !core_read_grant_is_reader(&c->committed, &p->id) ||
+        !core_read_grant_is_reader(&c->latest, &p->id) || would_slow_commits(c, p)) {
+        return false;
+    }
+    p->read_lease.until_us = c->now_us + READ_LEASE_US;
+    c->read_lease.granted_until_us = p->read_lease.until_us;
+    return true;
+}
+
+/* An earlier leader may have given any reader a lease, until just now. */
+void core_read_grant_elected(struct ls_core *c)
+{
+    const struct ls_config *configs[] = {&c->old, &c->latest};
+
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        c->peers[i].read_lease = (struct peer_read_lease){0};
+    }
+    for (size_t k = 0; k < 2; k++) {
+        for (uint32_t i = 0; i < configs[k]->count; i++) {
+            const struct ls_uuid *id = &configs[k]->members[i].id;
+            struct peer *p =
+                !ls_uuid_equal(id, &c->me.id) && core_read_grant_is_reader(configs[k], id)
+                    ? core_peers_get(c, id)
+                    : NULL;
+            if (p != NULL) {
+                p->read_lease.until_us = c->now_us + READ_LEASE_US;
+                c->read_lease.granted_until_us = p->read_lease.until_us;
+            }
+        }
+    }
+}
+
+uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but)
+{
+    uint64_t acked = UINT64_MAX;
+
+    for (uint32_t i = 0; c->now_us < c->read_lease.granted_until_us && i < c->peer_count; i++) {
+        const struct peer *p = &c->peers[i];
+        if (p != but && c->now_us < p->read_lease.until_us && p->acked < acked &&
+            may_be_holder(c, &p->id)) {
+            acked = p->acked;
+        }
+    }
+    return acked;
+}
+
+/* Measures how much later than a quorum this reader acknowledges, one entry at a time. */
+static void note_lateness(const struct ls_core *c, struct peer *p, uint64_t index)
+{
+    struct peer_read_lease *l = &p->read_lease;
+
+    if (l->owed != 0 && p->acked >= l->owed) {
+        l->late_us += (c->now_us - l->owed_us - l->late_us) / 8;
+        l->sampled_us = c->now_us;
+        l->owed = 0;
+    }
+    if (l->owed == 0 && p->acked < index) {
+        l->owed = index;
+        l->owed_us = c->now_us;
+    }
+}
+
+/* A follower does not know which readers hold a lease, so it counts on all of them. The leader
+ * needs no waiting for: its reads cover its whole log. */
+static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config *config,
+                                 uint64_t index)
+{
+    for (uint32_t i = 0; i < config->count; i++) {
+        const struct ls_member *m = &config->members[i];
+        if (m->reader && m->role == LS_MEMBER_VOTER && !ls_uuid_equal(&m->id, &c->me.id) &&
+            !ls_uuid_equal(&m->id, &c->leader_id)) {
+            const struct peer *p = core_peers_find(c, &m->id);
+            uint64_t acked = p != NULL ? p->acked : 0;
+            index = acked < index ? acked : index;
+        }
+    }
+    return index;
+}
+
+uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index)
+{
+    uint64_t limit;
+
+    if (c->role != LS_ROLE_LEADER) {
+        limit = acked_by_readers(c, &c->latest, acked_by_readers(c, &c->old, index));
+        limit = limit > c->follower.unleased ? limit : c->follower.unleased;
+        return limit < index ? limit : index;
+    }
+    for (uint32_t i = 0; i < c->old.count; i++) {
+        struct peer *p =
+            c->old.members[i].reader ? core_peers_find(c, &c->old.members[i].id) : NULL;
+        if (p != NULL) {
+            note_lateness(c, p, index);
+        }
+    }
+    limit = core_read_grant_acked(c, NULL);
+    return limit < index ? limit : index;
+}

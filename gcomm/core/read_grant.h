@@ -1,0 +1,22 @@
+/* The nodes that grant and honour read leases (rule 32). */
+#ifndef LS_CORE_READ_GRANT_H
+#define LS_CORE_READ_GRANT_H
+
+#include "gcomm/core/internal.h"
+
+/* The leader honours a lease for this long. */
+#define READ_LEASE_US 500000
+/* Marks the READ_REQ rounds that ask for one. */
+#define READ_LEASE_ROUND (UINT64_C(1) << 62)
+
+/* Whether this member may hold a lease: a voter that joined with read.mode=lease. */
+bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id);
+/* Grants the peer a lease, if this node leads and commits would not suffer. */
+bool core_read_grant_give(struct ls_core *c, struct peer *p);
+void core_read_grant_elected(struct ls_core *c);
+/* Leader: what the holders other than `but` have acknowledged; UINT64_MAX: there is none. */
+uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but);
+/* How much of what a quorum holds, up to `index`, may be committed. */
+uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index);
+
+#endif
