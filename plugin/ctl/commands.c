@@ -1,12 +1,17 @@
 /* The commands of lockstepctl, in the order of the help. */
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/restart/wait.h"
+#include "plugin/ctl/tls/issue.h"
+#include "plugin/ctl/tls/status.h"
 #include "plugin/ctl/verify/verify.h"
 
 /* clang-format off */
 const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_wait_command,
     &ls_ctl_verify_command,
+    &ls_ctl_tls_init_command,
+    &ls_ctl_tls_issue_command,
+    &ls_ctl_tls_status_command,
     NULL,
 };
 /* clang-format on */

@@ -1,0 +1,44 @@
+/* Makes and checks keys and certificates (libcrypto). All are PEM text; results are for free().
+ * Errors do not name a file: the caller does. */
+#ifndef LS_SERVICE_X509_H
+#define LS_SERVICE_X509_H
+
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LS_X509_NAME_MAX 64 /* characters of a common name (RFC 5280) */
+
+/* An unencrypted ECDSA key on P-256. */
+enum ls_rc ls_x509_new_key(char **key, struct ls_error *err);
+
+struct ls_x509_request {
+    const char *name;  /* the common name, in UTF-8 */
+    const char *hosts; /* DNS names and IP addresses, separated by commas; may be "" */
+    int64_t days;      /* cut to what the CA has left */
+    const char *key;
+    /* ca NULL: the result is a self-signed CA. Otherwise ca may hold several certificates, and
+     * that of ca_key signs. */
+    const char *ca, *ca_key;
+    const char *ca_password; /* may be NULL */
+};
+/* A node's certificate is valid for both ends of a connection. */
+enum ls_rc ls_x509_sign(const struct ls_x509_request *request, char **cert, struct ls_error *err);
+
+struct ls_x509_info {
+    char name[256];
+    char hosts[2048]; /* as in the request */
+    int64_t not_before_s, not_after_s;
+};
+/* Describes the first certificate. */
+enum ls_rc ls_x509_describe(const char *cert, struct ls_x509_info *out, struct ls_error *err);
+
+/* The key belongs to the first certificate. LS_E_UNKNOWN: it is encrypted. */
+enum ls_rc ls_x509_check_key(const char *cert, const char *key, struct ls_error *err);
+/* A node with this CA file accepts the certificate, dates aside. Lowers *not_after_s to the expiry
+ * of the issuer that expires first. */
+enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
+                                struct ls_error *err);
+
+#endif
