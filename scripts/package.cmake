@@ -6,6 +6,7 @@ set(LS_PLUGIN_DIR lib/mysql/plugin CACHE PATH "the server's plugin_dir")
 
 install(TARGETS lockstep DESTINATION lib/lockstep)
 install(TARGETS lockstep_status DESTINATION ${LS_PLUGIN_DIR})
+install(FILES plugin/status/views.sql DESTINATION share/lockstep)
 install(TARGETS lockstep-health lockstep-arbitrator lockstepctl DESTINATION bin)
 install(FILES ${CMAKE_BINARY_DIR}/lockstepctl.1 DESTINATION share/man/man1)
 install(FILES ${CMAKE_BINARY_DIR}/lockstepctl.bash DESTINATION share/bash-completion/completions RENAME lockstepctl)

@@ -300,7 +300,7 @@ static void put_conflicts(FILE *f, const struct ls_health_sample *s)
 
     if (json_object_size(tables) > 0) {
         head(f, "lockstep_conflicts_total", "counter",
-             "Write-sets that failed certification, by the table of the conflicting key.");
+             "Local transactions that failed certification or were BF-aborted, by table.");
     }
     json_object_foreach(tables, name, n)
     {
@@ -355,6 +355,19 @@ static void put_transfer(FILE *f, const struct ls_health_sample *s)
         fprintf(f, "lockstep_transfer_total %.0f\n", json_number_value(total));
     }
     json_decref(t);
+}
+
+static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
+{
+    json_t *ddl = json_of(s, "lockstep_long_ddl");
+
+    if (ls_health_sample_find(s, "lockstep_long_ddl") != NULL) {
+        head(f, "lockstep_long_ddl_seconds", "gauge",
+             "Time for which the running DDL statement has held all commits; 0 below 3 s.");
+        fprintf(f, "lockstep_long_ddl_seconds %.0f\n",
+                json_number_value(json_object_get(ddl, "seconds")));
+    }
+    json_decref(ddl);
 }
 
 static void put_info(FILE *f, const struct ls_health_sample *s)
@@ -414,6 +427,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         put_histogram(f, s, "lockstep_commit_histogram", "lockstep_commit_order_seconds",
                       "Time from sending a local write-set until it is ordered.");
         put_transfer(f, s);
+        put_long_ddl(f, s);
     }
     if (fclose(f) != 0) {
         free(*body);

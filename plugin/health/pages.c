@@ -150,6 +150,8 @@ static void set_details(json_t *o, const struct ls_health_sample *s)
     set_latency(o, s);
     set_flag(o, "members_stale", s, "lockstep_members_stale");
     set_rows(o, "member_rows", s, "lockstep_member_row");
+    set_rows(o, "events", s, "lockstep_event_row");
+    set_json(o, "long_ddl", s, "lockstep_long_ddl");
 }
 
 static json_t *reasons_of(const struct ls_health_verdict *v)

@@ -26,6 +26,11 @@ static const char question[] =
     "@@GLOBAL.wsrep_reject_queries AS wsrep_reject_queries, "
     "@@GLOBAL.wsrep_sst_donor_rejects_queries AS wsrep_sst_donor_rejects_queries";
 
+/* SHOW STATUS leaves these out. They are read only when lockstep_last_event has changed. */
+static const char events_question[] =
+    "SET STATEMENT wsrep_sync_wait = 0 FOR SELECT VARIABLE_NAME, VARIABLE_VALUE FROM "
+    "information_schema.SESSION_STATUS WHERE VARIABLE_NAME LIKE 'lockstep\\_event\\_row\\_%'";
+
 /* A server outside the primary component or one that rejects queries answers a SELECT only so. */
 static const char dirty_reads[] = "SET SESSION wsrep_dirty_reads = ON";
 
@@ -35,7 +40,9 @@ struct ls_sql_source {
     MYSQL *mysql;             /* NULL: not connected */
     bool relaxed_tls;         /* see log_in() */
     bool tidy_password;       /* which reading of the password file worked last */
-    char told[560];           /* the trouble that is in the log already */
+    MYSQL_RES *events;        /* as of last_event; NULL: not read on this connection */
+    int64_t last_event;
+    char told[560]; /* the trouble that is in the log already */
 };
 
 enum ls_rc ls_sql_source_create(const struct ls_health_command *c, struct ls_sql_source **out,
@@ -74,8 +81,15 @@ enum ls_rc ls_sql_source_create(const struct ls_health_command *c, struct ls_sql
     return LS_OK;
 }
 
+static void forget_events(struct ls_sql_source *s)
+{
+    mysql_free_result(s->events);
+    s->events = NULL;
+}
+
 static void disconnect_server(struct ls_sql_source *s)
 {
+    forget_events(s);
     if (s->mysql != NULL) {
         mysql_close(s->mysql);
         s->mysql = NULL;
@@ -211,6 +225,28 @@ static bool take_result(struct ls_sql_source *s, struct ls_health_sample *out)
     return true;
 }
 
+/* A node is not down because its events cannot be read. */
+static void add_events(struct ls_sql_source *s, struct ls_health_sample *out)
+{
+    int64_t last = ls_health_sample_number(out, "lockstep_last_event", 0);
+    MYSQL_ROW row;
+
+    if (last != s->last_event) {
+        forget_events(s);
+        s->last_event = last;
+    }
+    if (s->events == NULL && last > 0 &&
+        mysql_real_query(s->mysql, events_question, sizeof(events_question) - 1) == 0) {
+        s->events = mysql_store_result(s->mysql);
+    }
+    if (s->events != NULL && mysql_num_fields(s->events) == 2) {
+        mysql_data_seek(s->events, 0);
+        while ((row = mysql_fetch_row(s->events)) != NULL) {
+            add(out, row[0], row[1]);
+        }
+    }
+}
+
 static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char *why,
                      size_t why_size)
 {
@@ -228,6 +264,7 @@ static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char
         } while (more == 0);
     }
     if (mysql_errno(s->mysql) == 0) {
+        add_events(s, out);
         return true;
     }
     snprintf(why, why_size, "the status query failed: %s", mysql_error(s->mysql));

@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_CONTEXT_H
 #define LS_PROVIDER_CONTEXT_H
 
+#include "plugin/provider/engine_events.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -16,6 +18,7 @@ struct ls_root_context {
     uint64_t causal_reads;
     int64_t causal_reads_us;
     bool lease_recommended;
+    struct ls_engine_events events;
 };
 
 struct ls_root_context *ls_root_context_create(void);

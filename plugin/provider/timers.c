@@ -130,6 +130,9 @@ void ls_timers_reading(void *ctx)
 
 void ls_timers_often(void *ctx)
 {
+    struct ls_provider *p = ctx;
+
+    ls_engine_events_watch(p, &p->root->events);
     ls_set_option_watch_willing(ctx);
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);

@@ -136,6 +136,7 @@ static void ask(void *ctx, struct ls_health_sample *out)
         add_status(out, &status);
     }
     status_each_row(LOCKSTEP_ROWS_MEMBERS, add_own, out);
+    status_each_row(LOCKSTEP_ROWS_EVENTS, add_own, out);
     endpoint_announce();
 }
 

@@ -2,6 +2,7 @@
  */
 #include "plugin/status/endpoint.h"
 #include "plugin/status/provider.h"
+#include "plugin/status/reader.h"
 
 #include "wsrep/base/disabled.h"
 
@@ -42,14 +43,14 @@ static void add_list_row(void *ctx, const char *name, const char *value)
     }
 }
 
-/* The connection that asks. The performance schema passes the connection that it reports on. */
-static MYSQL_THD asking_connection(void)
+/* The long lists would flood SHOW STATUS, and monitors that collect the global status would store
+ * key values. So they appear only in a query of this session's status. */
+static void add_long_lists(struct list *l)
 {
-    void *symbol = dlsym(RTLD_DEFAULT, "_current_thd");
-    MYSQL_THD (*current)(void) = NULL;
-
-    memcpy(&current, &symbol, sizeof(symbol));
-    return current != NULL ? current() : NULL;
+    status_each_row(LOCKSTEP_ROWS_EVENTS, add_list_row, l);
+    status_each_row(reader_may_see_keys(l->thd) ? LOCKSTEP_ROWS_CONFLICT_KEYS
+                                                : LOCKSTEP_ROWS_CONFLICTS,
+                    add_list_row, l);
 }
 
 /* The server may load the provider later than the plugin, or change it: looked for each time. */
@@ -61,10 +62,8 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
     static __thread struct st_mysql_show_var rows[ROWS_MAX + 1];
     struct st_mysql_show_var *next = rows;
 
-    (void)thd;
     (void)buf;
     (void)totals;
-    (void)scope;
     memset(rows, 0, sizeof(rows));
     if (status_read(&status[0]) == 0) {
         next = add_rows(next, &status[0]);
@@ -72,9 +71,12 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
     if (status_read_more(&status[1]) == 0) {
         next = add_rows(next, &status[1]);
     }
-    struct list list = {asking_connection(), next, rows + ROWS_MAX};
+    struct list list = {reader_connection(), next, rows + ROWS_MAX};
     if (list.thd != NULL) {
         status_each_row(LOCKSTEP_ROWS_MEMBERS, add_list_row, &list);
+        if (thd == list.thd && scope != SHOW_OPT_GLOBAL && !reader_shows_status(thd)) {
+            add_long_lists(&list);
+        }
     }
     endpoint_announce();
     var->type = SHOW_ARRAY;

@@ -57,6 +57,7 @@ sql 1 "SHOW STATUS LIKE 'lockstep_members'" >"$LS_WORK/members"
 expect "lockstep_members names them" grep -qa 'node1: unreachable (last known as Synced)' "$LS_WORK/members"
 expect "and calls no node Synced" eval "! grep -qa ': Synced' '$LS_WORK/members'"
 expect_health "nor does /health pass them off as current" 1 "last['members_stale']"
+expect_rows "the loss of quorum is an event" 1 event "any('no quorum' in r['text'] and r['level'] == 'warning' for r in rows)"
 
 log_mark 2
 node_launch 2 "--lockstep-health-port=$(node_health_port 1)" --lockstep-health-listen=127.0.0.1

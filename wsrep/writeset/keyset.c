@@ -120,8 +120,7 @@ static enum ls_rc table_grow(struct ls_keyset *s, uint32_t count)
     return LS_OK;
 }
 
-/* Position of the entry, or -1. */
-static int64_t find(const struct ls_keyset *s, const struct ls_hash128 *hash)
+int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash)
 {
     if (s->count <= LS_KEYSET_SCAN) {
         for (uint32_t i = 0; i < s->count; i++) {
@@ -161,7 +160,7 @@ static enum ls_rc make_room(struct ls_keyset *s)
 
 enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint64_t max_count)
 {
-    int64_t at = find(s, &key->hash);
+    int64_t at = ls_keyset_find(s, &key->hash);
     enum ls_rc rc;
 
     LS_ASSERT(key->type <= LS_KEY_EXCLUSIVE);

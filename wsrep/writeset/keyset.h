@@ -27,6 +27,9 @@ void ls_keyset_reset(struct ls_keyset *s);
  * one that is there. */
 enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint64_t max_count);
 
+/* Position of the entry, or -1. */
+int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash);
+
 /* What a key without parts hashes to, and every other key starts from. */
 struct ls_hash128 ls_key_hash_root(void);
 /* The hash of a key that is one part longer. */

@@ -111,6 +111,18 @@ size_t ls_ws_key_count(const struct ls_ws_builder *b)
     return b->keys.count;
 }
 
+int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *hash,
+                       struct ls_ws_key *out)
+{
+    const struct ls_ws_view keys = {.keys = b->keys.wire, .key_count = b->keys.count};
+    int64_t at = ls_keyset_find(&b->keys, hash);
+
+    if (at >= 0) {
+        ls_ws_view_key(&keys, (uint32_t)at, out);
+    }
+    return at;
+}
+
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b)
 {
     return (size_t)b->keys.count * LS_WS_KEY_SIZE;

@@ -98,6 +98,9 @@ void ls_ws_set_max_size(struct ls_ws_builder *b, uint64_t max_size);
 
 /* Index entries so far (prefixes and the server entry are some), 0 before the first key. */
 size_t ls_ws_key_count(const struct ls_ws_builder *b);
+/* The position of the entry with this hash, which is then in *out; -1: there is none. */
+int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *hash,
+                       struct ls_ws_key *out);
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b);
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b);
 size_t ls_ws_size(const struct ls_ws_builder *b); /* of the whole encoding */

@@ -200,7 +200,7 @@ void ls_votes_applied(struct ls_provider *p)
 /* ---- the log says something ---- */
 
 /* `lock` is held. */
-static void tell(const struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
+static void tell(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
                  bool first)
 {
     int at_index = ls_config_index_of(&p->cluster.config, &e->sub.origin);
@@ -216,6 +216,11 @@ static void tell(const struct ls_provider *p, const struct ls_entry *e, const st
     if (v->is_result) {
         ls_info("Vote on %s: the result: %s. Winner: %016llx", ls_gtid_format(&at, gtid), value,
                 (unsigned long long)v->value);
+        ls_timeline_add(&p->timeline, "vote", LS_TIMELINE_WARNING,
+                        "Inconsistency vote on seqno %lld: nodes that %s it must leave",
+                        (long long)v->seqno,
+                        v->value == LS_VOTE_SUCCESS ? "could not apply"
+                                                    : "did not have the majority's error on");
         return;
     }
     ls_info("Member %d(%s) %s vote on %s,%016llx: %s", at_index,

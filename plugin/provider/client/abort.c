@@ -7,6 +7,8 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 
+#include "wsrep/os/clock.h"
+
 struct abort_call {
     struct ls_provider *p;
     int64_t bf_seqno;
@@ -46,6 +48,11 @@ wsrep_status_t ls_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno, wsr
 
     ls_trx_with(&p->client->trxs, victim, abort_one, &call);
     *victim_seqno = call.victim_seqno;
+    /* The server passes no seqno for DDL, nor for KILL, which is no conflict. */
+    int64_t winner = bf_seqno > 0 ? bf_seqno : ls_running_statement(&p->running);
+    if (call.action != LS_ABORT_REFUSED && winner > 0) {
+        ls_victims_add(&p->client->victims, victim, (struct ls_victim){winner, ls_clock_wall_ms()});
+    }
     if (call.action == LS_ABORT_KICK_SUBMIT) {
         ls_streams_kick(&p->streams);
         struct ls_engine *e = ls_node_use_engine(p);

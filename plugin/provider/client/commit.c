@@ -6,10 +6,10 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/backoff.h"
-#include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
+#include "plugin/provider/client/loser.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
@@ -52,6 +52,23 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
     return trx;
 }
 
+/* The server passes one key at a time. Of several, the first one names the table of all. */
+static void note_key(struct ls_trx *trx, size_t position, const wsrep_key_t *keys, size_t count)
+{
+    size_t parts = count > 0 ? keys[0].key_parts_num : 0;
+    struct ls_key_name name = {0};
+
+    if (parts >= 2) {
+        const wsrep_buf_t *part = keys[0].key_parts;
+        name.schema = (struct ls_piece){part[0].ptr, part[0].len};
+        name.table = (struct ls_piece){part[1].ptr, part[1].len};
+        if (parts == 3 && count == 1) {
+            name.row = (struct ls_piece){part[2].ptr, part[2].len};
+        }
+    }
+    ls_key_names_add(&trx->key_names, position, &name);
+}
+
 wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
                                     const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
                                     wsrep_bool_t copy)
@@ -61,17 +78,16 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     if (trx == NULL) {
         return WSREP_NODE_FAIL;
     }
-    if (count > 0 && keys[0].key_parts_num >= 2) {
-        const wsrep_buf_t *part = keys[0].key_parts;
-        ls_trx_note_table(trx, &(struct ls_piece){part[0].ptr, part[0].len},
-                          &(struct ls_piece){part[1].ptr, part[1].len});
-    }
     /* At its commit a streaming transaction adds its tables again. No row changes, and a statement
      * transaction begun now would have the server commit a second time. */
     if (count == 0 || keys[0].key_parts_num != 2 || !ls_trx_is_streaming(trx)) {
         ls_server_follow_rollback();
     }
+    size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
+    if (ls_ws_key_count(trx->builder) > position) {
+        note_key(trx, position, keys, count);
+    }
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
     }
@@ -101,12 +117,6 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
     return status_of_append(rc);
 }
 
-static void count_failure(struct ls_provider *p, const struct ls_trx *trx)
-{
-    atomic_fetch_add(&p->counters.local_cert_failures, 1);
-    ls_conflicts_add(&p->client->conflicts, ls_trx_conflict_table(trx));
-}
-
 static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
                                       wsrep_trx_meta_t *meta)
 {
@@ -123,12 +133,12 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_BF_ABORT;
     case LS_TRX_FAILED:
-        count_failure(p, trx);
+        atomic_fetch_add(&p->counters.local_cert_failures, 1);
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_TRX_FAIL;
     case LS_TRX_DROPPED:
         if (trx->depends_on == LS_SEQNO_UNDEFINED) {
-            count_failure(p, trx);
+            atomic_fetch_add(&p->counters.local_cert_failures, 1);
         }
         ls_fragment_pass(p, trx);
         return WSREP_TRX_FAIL;
@@ -418,6 +428,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
+        ls_loser_record(p, handle->trx_id, NULL);
         return WSREP_OK;
     }
     LS_ASSERT(trx->kind == LS_HANDLE_LOCAL);
@@ -428,7 +439,8 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     ls_mutex_lock(&trx->lock);
     bool committed = trx->state == LS_TRX_COMMITTED;
     bool lost = has_lost(trx);
-    bool streaming = trx->streaming;
+    bool streaming = trx->streaming, aborted = trx->aborted;
+    bool may_commit = committed || trx->state == LS_TRX_LOST;
     ls_mutex_unlock(&trx->lock);
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
@@ -445,6 +457,11 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     }
     if (streaming) {
         ls_fragment_end(p, trx, committed);
+    }
+    if (!may_commit) {
+        ls_loser_record(p, trx->id, trx);
+    } else if (aborted) { /* it was replayed, or its outcome is unknown */
+        (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }
     ls_trx_remove(&p->client->trxs, trx);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */

@@ -17,6 +17,7 @@ struct ls_client_context *ls_client_context_create(void)
     ls_trx_table_init(&c->trxs);
     ls_trx_table_init(&c->tois);
     ls_conflicts_init(&c->conflicts);
+    ls_victims_init(&c->victims);
     ls_backoff_init(&c->backoff);
     return c;
 }
@@ -26,6 +27,7 @@ void ls_client_context_destroy(struct ls_client_context *c)
     ls_trx_table_destroy(&c->trxs);
     ls_trx_table_destroy(&c->tois);
     ls_conflicts_destroy(&c->conflicts);
+    ls_victims_destroy(&c->victims);
     ls_backoff_destroy(&c->backoff);
     free(c);
 }

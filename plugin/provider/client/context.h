@@ -4,6 +4,7 @@
 
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/conflicts.h"
+#include "plugin/provider/client/victims.h"
 #include "plugin/provider/order/trx.h"
 
 #include <stdatomic.h>
@@ -13,6 +14,7 @@ struct ls_client_context {
     struct ls_trx_table trxs; /* by transaction id */
     struct ls_trx_table tois; /* by connection id */
     struct ls_conflicts conflicts;
+    struct ls_victims victims;
     struct ls_backoff backoff;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */

@@ -67,7 +67,7 @@ static void count_certified(struct ls_provider *p, const struct ls_entry *e,
     }
 }
 
-/* cert.log_conflicts: which transactions met. Keys are known by their hashes only. */
+/* cert.log_conflicts, on every node. Only the loser's node knows the key (client/loser.c). */
 static void tell_conflict(struct ls_provider *p, const struct ls_entry *e,
                           const struct ls_ws_view *view, const struct ls_cert_result *res)
 {
@@ -110,26 +110,14 @@ static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
             e->size >> 10, (long long)(e->seqno - view->header.last_seen));
 }
 
-static int64_t position_of(const struct ls_ws_view *view, const struct ls_ws_key *key)
-{
-    struct ls_ws_key at;
-
-    for (uint32_t i = 0; i < view->key_count; i++) {
-        ls_ws_view_key(view, i, &at);
-        if (at.hash.lo == key->hash.lo && at.hash.hi == key->hash.hi) {
-            return i;
-        }
-    }
-    return -1;
-}
-
 static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct ls_entry *e,
-                       const struct ls_ws_view *view, const struct ls_cert_result *res)
+                       const struct ls_cert_result *res)
 {
     ls_pending_remove(&p->pending, trx);
     ls_mutex_lock(&trx->lock);
     if (!res->pass && res->conflict) {
-        trx->conflict_key = position_of(view, &res->why.key);
+        trx->conflict_seqno = res->why.seqno;
+        trx->conflict_key = res->why.key.hash;
     }
     if (trx->aborted) {
         atomic_fetch_sub(&p->gate.victims, 1);
@@ -208,7 +196,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     atomic_store(&p->delivered_writeset, e->seqno);
     struct ls_trx *own = waiting_for(p, ev, &view.header);
     if (own != NULL) {
-        decide_own(p, own, e, &view, &res);
+        decide_own(p, own, e, &res);
     } else if (e->seqno > p->delivery->unneeded_upto) {
         queue_foreign(p, ev, view.header.flags, &res);
     }

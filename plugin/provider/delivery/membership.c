@@ -3,6 +3,7 @@
 #include "plugin/provider/delivery/membership.h"
 
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
@@ -61,6 +62,9 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
 
     if (!past) {
         ls_engine_log_gone(&p->cluster.config, ev->config);
+        if ((e->flags & LS_EF_SEQNO) != 0) {
+            ls_member_events_view(p, ev->config, e->index);
+        }
         take_config(p, ev->config);
     }
     if ((e->flags & LS_EF_SEQNO) == 0) {
@@ -116,6 +120,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
     char text[LS_MEMBER_TEXT_SIZE];
     struct ls_transfer *t = ls_requests_find(p, &s->id);
 
+    ls_member_events_state(p, m, s, t);
     ls_node_member_text(&p->cluster.config, &s->id, text);
     if (s->state == LS_NODE_SYNCED && m->state != LS_NODE_SYNCED) {
         ls_info("Member %s synced with group.", text);
@@ -222,6 +227,9 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 {
     LS_ASSERT(ev->config != NULL);
     ls_engine_log_view(ev->config, &p->cluster.self, false);
+    ls_timeline_add(&p->timeline, "view", LS_TIMELINE_WARNING,
+                    "This node has no quorum: it reaches %u of %u members", ev->config->count,
+                    p->cluster.config.count);
     ls_streams_forget_rollbacks(&p->streams);
     ls_mutex_lock(&p->lock);
     p->cluster.components++;
@@ -240,6 +248,8 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     if (ev->text[0] != '\0') {
         ls_info("Left the cluster: %s", ev->text);
     }
+    ls_timeline_add(&p->timeline, "view", LS_TIMELINE_WARNING, "This node has left the cluster%s%s",
+                    ev->text[0] != '\0' ? ": " : "", ev->text);
     ls_mutex_lock(&p->lock);
     bool fault = ev->failed && p->link.connected; /* a start that fails reports it itself */
     p->link.state = ls_link_next(p->link.state, fault ? LS_LINK_ON_FAULT : LS_LINK_ON_LEFT);

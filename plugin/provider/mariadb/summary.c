@@ -6,8 +6,10 @@
 
 #include "wsrep/base/text.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 
 #define EVENT_TABLE_MAP 19
 #define TABLE_ID_SIZE 6
@@ -155,16 +157,21 @@ static void put_changes(struct line *l, struct tally *t)
     put(l, t->change_count > CHANGES_SHOWN ? " and more" : "");
 }
 
+static void put_keywords(struct line *l, const struct ls_statement_subject *s)
+{
+    put(l, s->verb[0] != '\0' ? s->verb : "a statement");
+    if (s->kind[0] != '\0') {
+        put(l, " ");
+        put(l, s->kind);
+    }
+}
+
 static void put_statement(struct line *l, const struct ls_query *q)
 {
     struct ls_statement_subject s;
 
     ls_statement_subject(q->text, q->len, &s);
-    put(l, s.verb[0] != '\0' ? s.verb : "a statement");
-    if (s.kind[0] != '\0') {
-        put(l, " ");
-        put(l, s.kind);
-    }
+    put_keywords(l, &s);
     if (s.name_len == 0) {
         return;
     }
@@ -177,33 +184,123 @@ static void put_statement(struct line *l, const struct ls_query *q)
     put_bytes(l, s.name, s.name_len);
 }
 
-void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
+/* Its bytes would pass for the end of a name, as in TRUNCATE t. */
+static void drop_checksum(const struct ls_event *e, struct ls_query *q)
+{
+    const size_t size = sizeof(uint32_t);
+
+    if (q->inflated == NULL && q->len >= size) {
+        struct ls_reader r = ls_reader_init(e->bytes + e->size - size, size);
+        q->len -= crc32_z(0, e->bytes, e->size - size) == ls_get_u32(&r) ? size : 0;
+    }
+}
+
+/* Tallies the row changes. If there are none, returns whether *query has a statement. */
+static bool read_events(const void *events, size_t size, struct tally *tally,
+                        struct ls_query *query)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct line line = {.text = out};
-    struct tally tally = {0};
     struct ls_event e, last = {0};
-    struct ls_query query;
 
-    out[0] = '\0';
     for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
         struct ls_reader body = ls_reader_init(e.bytes + LS_EVENT_HEADER, e.size - LS_EVENT_HEADER);
         const char *verb = verb_of(e.type);
         const struct table *table =
-            verb != NULL ? find_map(&tally, ls_get_view(&body, TABLE_ID_SIZE)) : NULL;
+            verb != NULL ? find_map(tally, ls_get_view(&body, TABLE_ID_SIZE)) : NULL;
         if (table != NULL) {
-            note_rows(&tally, table, verb, e.size);
+            note_rows(tally, table, verb, e.size);
         } else if (e.type == EVENT_TABLE_MAP) {
-            note_map(&tally, &body);
+            note_map(tally, &body);
         }
         last = e;
     }
-    if (tally.change_count > 0) {
-        put_changes(&line, &tally);
-    } else if (last.bytes != NULL && ls_events_query(&last, &query)) {
+    if (tally->change_count > 0 || last.bytes == NULL || !ls_events_query(&last, query)) {
+        return false;
+    }
+    drop_checksum(&last, query);
+    return true;
+}
+
+void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
+{
+    struct line line = {.text = out};
+    struct tally tally = {0};
+    struct ls_query query;
+
+    out[0] = '\0';
+    if (read_events(events, size, &tally, &query)) {
         put_statement(&line, &query);
         free(query.inflated);
+    } else if (tally.change_count > 0) {
+        put_changes(&line, &tally);
     } else {
         put(&line, "a write-set");
+    }
+}
+
+/* Copies the identifier at `at` without its quotes, and returns what follows it and its dot. */
+static const char *put_identifier(struct line *l, const char *at, const char *end)
+{
+    char name[LS_SUMMARY_SIZE] = "";
+    bool quoted = *at == '`' || *at == '"';
+    const char *quote = at;
+    size_t len = 0;
+
+    for (at += quoted; at < end; at++) {
+        bool ends = quoted ? *at == *quote && (++at == end || *at != *quote)
+                           : *at == '.' || isspace((unsigned char)*at);
+        if (ends) {
+            break;
+        }
+        if (len < sizeof(name)) {
+            name[len++] = *at;
+        }
+    }
+    put_bytes(l, name, len);
+    while (at < end && (*at == '.' || isspace((unsigned char)*at))) {
+        at++;
+    }
+    return at;
+}
+
+static void take_statement(const struct ls_query *q, struct ls_subject *out)
+{
+    struct line schema = {.text = out->schema}, table = {.text = out->table};
+    struct ls_statement_subject s;
+
+    ls_statement_subject(q->text, q->len, &s);
+    bool of_index = strcmp(s.kind, "INDEX ON") == 0;
+    bool of_table = of_index || strncmp(s.kind, "TABLE", strlen("TABLE")) == 0 ||
+                    strcmp(s.verb, "TRUNCATE") == 0;
+    if (of_index) {
+        s.kind[strlen("INDEX")] = '\0';
+    }
+    put_keywords(&(struct line){.text = out->statement}, &s);
+    if (!of_table || s.name_len == 0) {
+        return;
+    }
+    const char *end = s.name + s.name_len;
+    const char *second = put_identifier(&table, s.name, end);
+    if (second < end) {
+        put(&schema, out->table);
+        put_identifier(&(struct line){.text = out->table}, second, end);
+    } else {
+        put_bytes(&schema, q->db, q->db_len);
+    }
+}
+
+void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
+{
+    struct tally tally = {0};
+    struct ls_query query;
+
+    *out = (struct ls_subject){0};
+    if (read_events(events, size, &tally, &query)) {
+        take_statement(&query, out);
+        free(query.inflated);
+    } else if (tally.change_count > 0) {
+        const struct table *t = &tally.changes[0].table;
+        put_bytes(&(struct line){.text = out->schema}, t->db, t->db_len);
+        put_bytes(&(struct line){.text = out->table}, t->name, t->name_len);
     }
 }

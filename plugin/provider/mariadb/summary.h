@@ -11,4 +11,11 @@
  * a literal or a row value. It is one line of valid UTF-8, and never empty. events: any bytes. */
 void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE]);
 
+/* The same in parts, under the same rules. Each may be empty. */
+struct ls_subject {
+    char statement[LS_SUMMARY_SIZE];                      /* "ALTER TABLE"; empty for row changes */
+    char schema[LS_SUMMARY_SIZE], table[LS_SUMMARY_SIZE]; /* the first table, without quotes */
+};
+void ls_subject_of(const void *events, size_t size, struct ls_subject *out);
+
 #endif

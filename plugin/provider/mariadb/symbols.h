@@ -125,6 +125,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
+    /* the names of indexes in conflict reports */                                                 \
+    FN(0, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out,     \
+       size_t size)                                                                                \
     /* libsystemd, if the server was built with it */                                              \
     FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
 

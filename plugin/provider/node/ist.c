@@ -18,6 +18,9 @@ void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
     if (last > position) {
         ls_info("Receiving IST: %lld write-sets, seqnos %lld-%lld", (long long)(last - position),
                 (long long)position + 1, (long long)last);
+        ls_timeline_add(&p->timeline, "transfer", LS_TIMELINE_INFO,
+                        "This node receives seqnos %lld to %lld by IST", (long long)position + 1,
+                        (long long)last);
     }
     ls_mutex_lock(&p->lock);
     p->state.ist = (struct ls_ist){.running = true, .base = position};

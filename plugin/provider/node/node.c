@@ -55,6 +55,13 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
     return out;
 }
 
+const char *ls_node_state_text(uint8_t state)
+{
+    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
+                                        "Joined",    "Synced",  "Error"};
+    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
+}
+
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e)
 {
     return e->index < p->cluster.known_upto;
@@ -111,6 +118,7 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     ls_queue_init(&p->queue);
     ls_pending_init(&p->pending);
     ls_streams_init(&p->streams);
+    ls_timeline_init(&p->timeline);
     atomic_store(&p->delivered_seqno, position);
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
 }
@@ -122,6 +130,7 @@ void ls_node_destroy(struct ls_provider *p)
     ls_queue_destroy(&p->queue);
     ls_pending_destroy(&p->pending);
     ls_streams_destroy(&p->streams);
+    ls_timeline_destroy(&p->timeline);
     ls_cond_destroy(&p->changed);
     ls_mutex_destroy(&p->lock);
 }

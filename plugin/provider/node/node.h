@@ -7,8 +7,8 @@
  * submission, and for the timers. One more thread reports stalls (stall.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
- * own state; it is taken inside no other lock, and only the log's is taken inside it. No lock is
- * held across a callback of the server or a call that can wait. */
+ * own state; it is taken inside no other lock, and only the log's and the timeline's inside it. No
+ * lock is held across a callback of the server or a call that can wait. */
 #ifndef LS_PROVIDER_NODE_NODE_H
 #define LS_PROVIDER_NODE_NODE_H
 
@@ -16,10 +16,12 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/node/lag_rule.h"
 #include "plugin/provider/node/link.h"
 #include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
+#include "plugin/provider/node/timeline.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
@@ -176,6 +178,16 @@ struct ls_stall {
     _Atomic int64_t others_past; /* the next seqno, if a Synced node has finished it; else 0 */
 };
 
+/* See long_ddl.h. Guarded by `lock`; the thread of stall.h writes it. */
+struct ls_long_ddl {
+    int64_t seqno; /* 0: there is none */
+    int64_t since_us;
+    int64_t checked; /* the last seqno that was read from the log */
+    char statement[LS_SUMMARY_SIZE];
+    char table[2 * LS_SUMMARY_SIZE]; /* "schema.table"; empty if it names none */
+    char node[LS_NAME_SIZE];         /* its origin */
+};
+
 struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
@@ -191,6 +203,7 @@ struct ls_provider {
     struct ls_running running;
     struct ls_streams streams;
     struct ls_counters counters;
+    struct ls_timeline timeline;
     _Atomic int64_t delivered_seqno;
     _Atomic int64_t delivered_writeset; /* the same without views */
 
@@ -204,6 +217,7 @@ struct ls_provider {
     struct ls_data data;
     struct ls_gate gate;
     struct ls_stall stall;
+    struct ls_long_ddl long_ddl;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
     struct ls_apply_context *apply;
@@ -231,6 +245,8 @@ void ls_node_settle_ddl(struct ls_provider *p);
 /* "index.segment (name)" as Galera logs it. `lock` is held, or the delivery thread asks. */
 const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid *id,
                                 char out[LS_MEMBER_TEXT_SIZE]);
+/* An enum ls_node_state as wsrep_local_state_comment spells it. */
+const char *ls_node_state_text(uint8_t state);
 /* Whether the entry was ordered before this node was admitted. CONNECTED has already brought the
  * members and states that came of it. */
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);

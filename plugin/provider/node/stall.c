@@ -2,12 +2,13 @@
 #include "plugin/provider/node/stall.h"
 
 #include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/ordered.h"
 #include "plugin/provider/node/stall_rule.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/writeset/writeset.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -24,35 +25,22 @@ struct watch {
     int64_t wait_log_us, throttle_log_us; /* when each may be logged again */
 };
 
-static void read_summary(struct ls_log *log, int64_t seqno, char out[LS_SUMMARY_SIZE])
-{
-    struct ls_log_pos before;
-    struct ls_log_pin *pin;
-    struct ls_entry entry;
-    struct ls_ws_view view;
-
-    if (!ls_log_find_seqno(log, seqno - 1, &before) ||
-        !ls_log_get(log, before.index + 1, &entry, &pin)) {
-        return;
-    }
-    if (entry.type != LS_ENTRY_WRITESET) {
-        snprintf(out, LS_SUMMARY_SIZE, "a membership change");
-    } else if (ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
-        ls_summary_of(view.data, view.data_size, out);
-    }
-    ls_log_unpin(pin);
-}
-
 static const char *summary_of(struct ls_provider *p, struct watch *w, int64_t seqno)
 {
-    if (w->summarised != seqno) {
-        struct ls_engine *e = ls_node_use_engine(p);
-        w->summarised = seqno;
-        snprintf(w->summary, sizeof(w->summary), "a write-set");
-        if (e != NULL) {
-            read_summary(ls_engine_log(e), seqno, w->summary);
-            ls_node_drop_engine(p);
+    struct ls_ordered o;
+
+    if (w->summarised == seqno) {
+        return w->summary;
+    }
+    w->summarised = seqno;
+    snprintf(w->summary, sizeof(w->summary), "a write-set");
+    if (ls_ordered_open(p, seqno, &o)) {
+        if (o.is_writeset) {
+            ls_summary_of(o.view.data, o.view.data_size, w->summary);
+        } else if (o.entry.type != LS_ENTRY_WRITESET) {
+            snprintf(w->summary, sizeof(w->summary), "a membership change");
         }
+        ls_ordered_close(p, &o);
     }
     return w->summary;
 }
@@ -144,6 +132,7 @@ static void sample(struct ls_provider *p, struct watch *w)
     memcpy(p->stall.text, text, sizeof(text));
     ls_mutex_unlock(&p->lock);
 
+    ls_long_ddl_sample(p, s.applied + 1, v.waited_us);
     log_wait(w, &s, text, stalled);
     if (v.throttling && s.now_us >= w->throttle_log_us) {
         w->throttle_log_us = s.now_us + LOG_AGAIN_US;

@@ -80,6 +80,12 @@ bool ls_running_is_statement(void)
     return in_statement;
 }
 
+int64_t ls_running_statement(struct ls_running *r)
+{
+    return in_statement ? atomic_load(&(this_applier != NULL ? this_applier : &r->local)->seqno)
+                        : 0;
+}
+
 void ls_running_local_begin(struct ls_running *r, int64_t seqno)
 {
     ls_mutex_lock(&r->lock);

@@ -45,6 +45,8 @@ void ls_running_local_end(struct ls_running *r);
 /* Whether this thread executes a TOI statement, as its origin or as an applier. */
 void ls_running_set_statement(bool on);
 bool ls_running_is_statement(void);
+/* The seqno of that statement; 0: there is none. */
+int64_t ls_running_statement(struct ls_running *r);
 
 /* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
  * in *seqno. */

@@ -5,6 +5,8 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/stats/conflicts.h"
+#include "plugin/provider/stats/events.h"
 #include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
@@ -104,7 +106,7 @@ static void add_members(struct text *t, const struct ls_members *all)
     begin(t, "members");
     for (uint32_t i = 0; i < all->config.count; i++) {
         const struct ls_member *m = &all->config.members[i];
-        const char *state = ls_members_state_name(m->state);
+        const char *state = ls_node_state_text(m->state);
 
         more(t, "%s%s: ", i > 0 ? "; " : "", m->name);
         if (ls_members_is_stale(all, m)) {
@@ -373,6 +375,18 @@ static void add_reads(struct ls_provider *p, struct text *t, const struct ls_mem
     more(t, "%s", all->stats.read_lease ? "ON" : "OFF");
 }
 
+static void add_events(struct ls_provider *p, struct text *t)
+{
+    json_t *ddl = ls_event_long_ddl(p);
+
+    add_json(t, "long_ddl", ddl);
+    if (ddl == NULL) {
+        more(t, "null");
+    }
+    begin(t, "last_event");
+    more(t, "%lld", (long long)ls_timeline_last_id(&p->timeline));
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -390,6 +404,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
     }
     free(all);
     add_transfer(p, t);
+    add_events(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");
@@ -432,6 +447,15 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
             ls_members_add_rows(all, rows);
         }
         free(all);
+        break;
+    case LOCKSTEP_ROWS_CONFLICTS:
+    case LOCKSTEP_ROWS_CONFLICT_KEYS:
+        rows->prefix = "conflict_row";
+        ls_conflict_rows_add(p, which == LOCKSTEP_ROWS_CONFLICT_KEYS, rows);
+        break;
+    case LOCKSTEP_ROWS_EVENTS:
+        rows->prefix = "event_row";
+        ls_event_rows_add(p, rows);
         break;
     }
 }

@@ -79,13 +79,6 @@ bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m
     return all->stale || !ls_members_reaches(all, m);
 }
 
-const char *ls_members_state_name(uint8_t state)
-{
-    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
-                                        "Joined",    "Synced",  "Error"};
-    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
-}
-
 static const char *role_name(const struct ls_members *all, const struct ls_member *m)
 {
     if (m->no_data) {
@@ -180,7 +173,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     json_object_set_new(row, "self", json_boolean(self));
     ls_rows_set_text(row, "role", is_member ? role_name(all, m) : "");
     ls_rows_set_text(row, "state",
-                     ls_members_state_name(self && all->inconsistent ? LS_NODE_ERROR : m->state));
+                     ls_node_state_text(self && all->inconsistent ? LS_NODE_ERROR : m->state));
     json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
     json_object_set_new(row, "stale", json_boolean(ls_members_is_stale(all, m)));
     if (self) {

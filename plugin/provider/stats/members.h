@@ -26,7 +26,6 @@ struct ls_members *ls_members_read(struct ls_provider *p);
 bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m);
 /* Whether the member's state and role are only the last known ones. */
 bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m);
-const char *ls_members_state_name(uint8_t state);
 
 /* A row for each member, and one for this node if it is none. */
 void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows);

@@ -1,0 +1,222 @@
+/* Works out table, index, key and winner of a lost conflict, and logs it (cert.log_conflicts).
+ *
+ * All of that happens after the rollback, on the loser's thread, so it delays neither the winner
+ * nor certification. Certification names the key. A BF abort names only the winner's seqno: its
+ * write-set is read from the log, and compared with the loser's keys. */
+#include "plugin/provider/client/loser.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/mariadb/frm.h"
+#include "plugin/provider/mariadb/key_text.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/ordered.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { DEPTH_SCHEMA = 1, DEPTH_TABLE, DEPTH_ROW };
+
+#define DIGEST_SIZE 16 /* of a row in a table without a unique index */
+
+static void copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
+{
+    const char *bytes = name.data;
+    size_t len = 0;
+
+    for (; len < name.len && len < LS_IDENTIFIER_SIZE - 1 && bytes[len] != '\0'; len++) {
+        out[len] = (char)(ls_text_is_control(bytes[len]) ? '?' : bytes[len]);
+    }
+    out[len] = '\0';
+}
+
+static void set_row(struct ls_provider *p, struct ls_conflict *c, struct ls_piece row)
+{
+    const uint8_t *bytes = row.data;
+    const struct ls_index *index = NULL;
+    char hex[LS_KEY_TEXT_SIZE];
+    struct ls_frm frm;
+
+    bool known = ls_frm_read(p->server.data_dir, c->schema, c->table, bytes[0], &frm);
+    if (!known || frm.has_unique || row.len != DIGEST_SIZE) {
+        row = (struct ls_piece){bytes + 1, row.len - 1};
+        if (known && frm.has_index) {
+            index = &frm.index;
+            memcpy(c->index, index->name, sizeof(c->index));
+        } else {
+            snprintf(c->index, sizeof(c->index), "#%u", bytes[0]);
+        }
+    }
+    ls_key_text(index, row, c->key);
+    ls_key_text(NULL, row, hex);
+    ls_text_copy(c->key_hex, sizeof(c->key_hex), hex + strlen("0x"));
+}
+
+/* Names the loser's key with this hash. */
+static void set_key(struct ls_provider *p, struct ls_conflict *c, const struct ls_trx *trx,
+                    const struct ls_hash128 *hash)
+{
+    struct ls_ws_key key;
+    int64_t at = ls_ws_find_key(trx->builder, hash, &key);
+
+    if (at < 0 || key.depth < DEPTH_SCHEMA) {
+        return;
+    }
+    struct ls_key_name name = ls_key_names_find(&trx->key_names, (size_t)at);
+    copy_name(c->schema, name.schema);
+    copy_name(c->table, name.table);
+    if (key.depth == DEPTH_ROW && name.row.len > 0) {
+        set_row(p, c, name.row);
+    }
+}
+
+/* How well a key that both have explains the abort; 0: not at all. A table that both have merely
+ * written explains it if the lock was on a gap, or on a row that the loser had not changed. */
+static int rank_of(const struct ls_ws_key *winner, const struct ls_ws_key *loser)
+{
+    int writers = (winner->type >= LS_KEY_UPDATE) + (loser->type >= LS_KEY_UPDATE);
+
+    if (winner->depth >= DEPTH_SCHEMA && writers > 0) {
+        return 1 + writers;
+    }
+    return winner->depth == DEPTH_TABLE;
+}
+
+static bool find_shared_key(const struct ls_ws_view *winner, const struct ls_trx *trx,
+                            struct ls_hash128 *out)
+{
+    const int both_write = 3;
+    int best = 0;
+
+    for (uint32_t i = 0; i < winner->key_count && best < both_write; i++) {
+        struct ls_ws_key theirs, ours;
+
+        ls_ws_view_key(winner, i, &theirs);
+        if (ls_ws_find_key(trx->builder, &theirs.hash, &ours) >= 0 &&
+            rank_of(&theirs, &ours) > best) {
+            best = rank_of(&theirs, &ours);
+            *out = theirs.hash;
+        }
+    }
+    return best > 0;
+}
+
+/* Without a shared key the table is known only if the winner has no other. An ALTER also has the
+ * keys of its foreign keys' parents. */
+static void set_winners_table(struct ls_conflict *c, const struct ls_ws_view *winner)
+{
+    struct ls_subject subject;
+    uint32_t tables = 0;
+
+    for (uint32_t i = 0; i < winner->key_count; i++) {
+        struct ls_ws_key key;
+
+        ls_ws_view_key(winner, i, &key);
+        tables += key.depth == DEPTH_TABLE;
+    }
+    ls_subject_of(winner->data, winner->data_size, &subject);
+    if (tables == 1 || strcmp(subject.statement, "ALTER TABLE") == 0) {
+        ls_text_copy(c->schema, sizeof(c->schema), subject.schema);
+        ls_text_copy(c->table, sizeof(c->table), subject.table);
+    }
+}
+
+static void set_winner(struct ls_provider *p, struct ls_conflict *c, const struct ls_trx *trx,
+                       const struct ls_ordered *winner)
+{
+    struct ls_hash128 shared;
+
+    ls_ordered_origin(p, winner, c->winner_node);
+    c->winner_connection = (int64_t)winner->view.header.conn_id;
+    c->winner_ddl = (winner->view.header.flags & LS_WS_ISOLATION) != 0;
+    if (c->certification) {
+        return;
+    }
+    if (trx != NULL && find_shared_key(&winner->view, trx, &shared)) {
+        set_key(p, c, trx, &shared);
+    } else {
+        set_winners_table(c, &winner->view);
+    }
+}
+
+static void append(char *text, size_t size, const char *label, const char *value)
+{
+    size_t used = strlen(text);
+
+    if (value[0] != '\0') {
+        snprintf(text + used, size - used, ", %s %s", label, value);
+    }
+}
+
+static void append_number(char *text, size_t size, const char *label, int64_t number)
+{
+    char digits[24];
+
+    snprintf(digits, sizeof(digits), "%lld", (long long)number);
+    append(text, size, label, number >= 0 ? digits : "");
+}
+
+static void log_conflict(const struct ls_provider *p, const struct ls_conflict *c)
+{
+    char text[1200] = "", table[LS_CONFLICTS_NAME_SIZE];
+
+    append(text, sizeof(text), "table", ls_conflict_table(c, table));
+    append(text, sizeof(text), "index", c->index);
+    append(text, sizeof(text), "key", c->key);
+    append(text, sizeof(text), "losing node", p->server.node_name);
+    append_number(text, sizeof(text), "connection", c->loser_connection);
+    append_number(text, sizeof(text), "seqno", c->loser_seqno);
+    append(text, sizeof(text), "winning node", c->winner_node);
+    append_number(text, sizeof(text), "connection", c->winner_connection);
+    append_number(text, sizeof(text), c->winner_ddl ? "DDL with seqno" : "seqno", c->winner_seqno);
+    ls_info("Conflict: a local transaction was rolled back by %s%s",
+            c->certification ? "certification" : "a BF abort", text);
+}
+
+static void record(struct ls_provider *p, const struct ls_trx *trx, struct ls_victim victim)
+{
+    unsigned long connection = ls_server_connection_id();
+    struct ls_ordered winner;
+    struct ls_conflict c = {
+        .time_ms = victim.time_ms,
+        .certification = trx != NULL && trx->rejected,
+        .loser_connection = connection != 0 ? (int64_t)connection : -1,
+        .loser_seqno = trx != NULL ? trx->seqno : LS_SEQNO_UNDEFINED,
+        .winner_connection = -1,
+        .winner_seqno = victim.winner_seqno,
+    };
+
+    if (trx != NULL && trx->conflict_seqno > 0) {
+        c.winner_seqno = trx->conflict_seqno;
+        set_key(p, &c, trx, &trx->conflict_key);
+    }
+    if (c.winner_seqno > 0 && ls_ordered_open(p, c.winner_seqno, &winner)) {
+        if (winner.is_writeset) {
+            set_winner(p, &c, trx, &winner);
+        }
+        ls_ordered_close(p, &winner);
+    }
+    ls_conflicts_add(&p->client->conflicts, &c);
+    ls_mutex_lock(&p->lock);
+    bool logs = p->settings.cert_log_conflicts;
+    ls_mutex_unlock(&p->lock);
+    if (logs) {
+        log_conflict(p, &c);
+    }
+}
+
+void ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx)
+{
+    struct ls_victim victim;
+
+    if (ls_victims_take(&p->client->victims, trx_id, &victim)) {
+        record(p, trx, victim);
+    } else if (trx != NULL && trx->rejected) {
+        record(p, trx, (struct ls_victim){LS_SEQNO_UNDEFINED, ls_clock_wall_ms()});
+    }
+}

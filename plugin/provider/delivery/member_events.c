@@ -1,0 +1,63 @@
+/* Words the changes of the membership for people. The error log has them in Galera's words. */
+#include "plugin/provider/delivery/member_events.h"
+
+#include "plugin/provider/node/node.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static void add_change(char *text, size_t size, const struct ls_member *m, const char *change)
+{
+    size_t used = strlen(text);
+
+    snprintf(text + used, size - used, "; %s %s", m->name, change);
+}
+
+void ls_member_events_view(struct ls_provider *p, const struct ls_config *view, uint64_t index)
+{
+    const struct ls_config *before = &p->cluster.config;
+    char changes[2 * LS_TIMELINE_TEXT_SIZE] = "";
+
+    for (uint32_t i = 0; i < before->count; i++) {
+        if (ls_config_find(view, &before->members[i].id) == NULL) {
+            add_change(changes, sizeof(changes), &before->members[i], "left");
+        }
+    }
+    enum ls_timeline_level level = changes[0] != '\0' ? LS_TIMELINE_WARNING : LS_TIMELINE_INFO;
+    for (uint32_t i = 0; i < view->count; i++) {
+        if (view->members[i].joined_index == index) {
+            add_change(changes, sizeof(changes), &view->members[i], "joined");
+        }
+    }
+    ls_timeline_add(&p->timeline, "view", level, "View %lld has %u member%s%s",
+                    (long long)view->view, view->count, view->count == 1 ? "" : "s", changes);
+}
+
+static void add_transfer(struct ls_provider *p, const struct ls_member *donor,
+                         const struct ls_member_state *s, const struct ls_transfer *t)
+{
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &t->joiner);
+    bool begins = s->state == LS_NODE_DONOR && !t->begun;
+    bool failed = !begins && s->seqno < 0;
+
+    if (begins || s->state == LS_NODE_JOINED) {
+        ls_timeline_add(&p->timeline, "transfer", failed ? LS_TIMELINE_WARNING : LS_TIMELINE_INFO,
+                        "SST from %s to %s %s", donor->name,
+                        joiner != NULL ? joiner->name : "a node that has left",
+                        begins   ? "has begun"
+                        : failed ? "has failed"
+                                 : "is complete");
+    }
+}
+
+void ls_member_events_state(struct ls_provider *p, const struct ls_member *m,
+                            const struct ls_member_state *s, const struct ls_transfer *t)
+{
+    if (t != NULL && !s->desynced) {
+        add_transfer(p, m, s, t);
+    }
+    if (s->state != m->state) {
+        ls_timeline_add(&p->timeline, "state", LS_TIMELINE_INFO, "%s is %s", m->name,
+                        ls_node_state_text(s->state));
+    }
+}

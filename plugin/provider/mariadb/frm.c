@@ -1,0 +1,161 @@
+/* The parts of a .frm file that are read here; integers are little endian:
+ *
+ *   header   64 bytes: at 0 the magic, at 4 the size of the extra data, at 6 the indexes' offset
+ *   extra    data, then the offset of the form (4 bytes)
+ *   indexes  their number (4 bytes with that of the parts), 2 bytes; for each index 8 bytes, and 9
+ *            for each of its parts; then their names, each between two bytes 0xff
+ *   form     288 bytes: at 258 the number of columns, at 260 the size of the screens that follow
+ *   columns  17 bytes each */
+#include "plugin/provider/mariadb/frm.h"
+
+#include "plugin/provider/mariadb/symbols.h"
+
+#include "wsrep/base/cursor.h"
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_MAX ((size_t)1 << 20)
+#define MAGIC 0x01fe
+#define HEADER_SIZE 64
+#define FORM_SIZE 288
+#define FORM_COLUMNS_AT 258
+#define COLUMN_SIZE 17
+#define PART_SIZE 9
+#define COLUMN_NUMBER_MASK 0x3fff
+#define MANY_INDEXES 0x80
+#define INDEX_NOT_UNIQUE 0x0001
+#define ALGORITHM_LONG_HASH 5
+#define COLUMN_SIGNED 0x0001
+#define COLUMN_NULLABLE 0x8000
+#define COLUMN_SCALE_SHIFT 8
+#define COLUMN_SCALE_MASK 0x3f
+#define NAME_MARK 0xff
+
+struct columns {
+    const uint8_t *bytes;
+    size_t count;
+};
+
+static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
+{
+    struct ls_reader r = ls_reader_init(bytes, size);
+
+    (void)ls_get_view(&r, offset);
+    return r;
+}
+
+static bool find_columns(const void *bytes, size_t size, size_t extra_size, struct columns *out)
+{
+    struct ls_reader r = reader_at(bytes, size, HEADER_SIZE + extra_size);
+    size_t form = ls_get_u32(&r);
+    struct ls_reader counts = reader_at(bytes, size, form + FORM_COLUMNS_AT);
+
+    out->count = ls_get_u16(&counts);
+    struct ls_reader list = reader_at(bytes, size, form + FORM_SIZE + ls_get_u16(&counts));
+    out->bytes = ls_get_view(&list, out->count * COLUMN_SIZE);
+    return !r.failed && !counts.failed && !list.failed;
+}
+
+static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index_part *out)
+{
+    size_t number = ls_get_u16(r) & COLUMN_NUMBER_MASK; /* from 1 */
+
+    (void)ls_get_view(r, 5); /* offset in the row, flags, type */
+    out->bytes = ls_get_u16(r);
+    if (r->failed || number == 0 || number > columns->count) {
+        return false;
+    }
+    const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
+    unsigned flags = column[8] | (unsigned)column[9] << 8;
+    out->width = (uint16_t)(column[3] | column[4] << 8);
+    out->type = column[13];
+    out->collation = (uint16_t)(column[14] | column[11] << 8);
+    out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
+    out->is_signed = (flags & COLUMN_SIGNED) != 0;
+    out->nullable = (flags & COLUMN_NULLABLE) != 0;
+    return true;
+}
+
+static bool read_index(struct ls_reader *r, const struct columns *columns, bool wanted,
+                       struct ls_frm *out)
+{
+    unsigned flags = ls_get_u16(r);
+
+    (void)ls_get_u16(r); /* length */
+    size_t parts = ls_get_u8(r);
+    unsigned algorithm = ls_get_u8(r);
+    (void)ls_get_u16(r); /* block size */
+    out->has_unique = out->has_unique || (flags & INDEX_NOT_UNIQUE) == 0;
+    if (!wanted) {
+        (void)ls_get_view(r, parts * PART_SIZE);
+        return !r->failed;
+    }
+    out->has_index = parts > 0 && parts <= LS_INDEX_PARTS_MAX;
+    out->index.hashed = algorithm == ALGORITHM_LONG_HASH;
+    out->index.part_count = parts;
+    for (size_t i = 0; out->has_index && i < parts; i++) {
+        out->has_index = read_part(r, columns, &out->index.parts[i]);
+    }
+    return out->has_index;
+}
+
+static bool read_name(struct ls_reader *r, unsigned number, char out[LS_IDENTIFIER_SIZE])
+{
+    unsigned marks = 0;
+    size_t len = 0;
+
+    while (!r->failed && marks <= number + 1) {
+        uint8_t c = ls_get_u8(r);
+        if (c == NAME_MARK) {
+            marks++;
+        } else if (marks == number + 1 && len < LS_IDENTIFIER_SIZE - 1) {
+            out[len++] = (char)(c < ' ' ? '?' : c);
+        }
+    }
+    out[len] = '\0';
+    return !r->failed;
+}
+
+bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
+{
+    struct ls_reader header = ls_reader_init(bytes, size);
+    bool ok = ls_get_u16(&header) == MAGIC;
+    struct columns columns = {NULL, 0};
+
+    *out = (struct ls_frm){0};
+    (void)ls_get_u16(&header); /* version, storage engine */
+    ok = ok && find_columns(bytes, size, ls_get_u16(&header), &columns);
+    struct ls_reader r = reader_at(bytes, size, ls_get_u16(&header));
+    unsigned count = ls_get_u8(&r), high = ls_get_u8(&r);
+    if ((count & MANY_INDEXES) != 0) {
+        count = high << 7 | (count - MANY_INDEXES);
+    }
+    (void)ls_get_u32(&r);
+    for (unsigned i = 0; ok && i < count; i++) {
+        ok = read_index(&r, &columns, i == index_number, out);
+    }
+    return ok && !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
+}
+
+bool ls_frm_read(const char *data_dir, const char *schema, const char *table, unsigned index_number,
+                 struct ls_frm *out)
+{
+    char folder[512], file[512], path[PATH_MAX];
+    struct ls_error err = {0};
+    char *bytes;
+    size_t size;
+
+    if (ls_symbols.file_name == NULL || ls_symbols.file_name(schema, folder, sizeof(folder)) == 0 ||
+        ls_symbols.file_name(table, file, sizeof(file)) == 0 ||
+        snprintf(path, sizeof(path), "%s/%s/%s.frm", data_dir, folder, file) >= (int)sizeof(path) ||
+        ls_file_read_small(path, FILE_MAX, &bytes, &size, &err) != LS_OK) {
+        return false;
+    }
+    bool ok = ls_frm_parse(bytes, size, index_number, out);
+    free(bytes);
+    return ok;
+}

@@ -1,0 +1,16 @@
+/* Reports a TOI statement that has run for some seconds. All later commits wait for it, on every
+ * node. Only its keywords and its table are shown: its text may hold a password. */
+#ifndef LS_PROVIDER_NODE_LONG_DDL_H
+#define LS_PROVIDER_NODE_LONG_DDL_H
+
+#include <stdint.h>
+
+#define LS_LONG_DDL_US 3000000
+#define LS_LONG_DDL_ADVICE "To change a large table while writes go on, use lockstepctl alter"
+
+struct ls_provider;
+
+/* With each sample of stall.h: this seqno is the next to finish, and has been for waited_us. */
+void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us);
+
+#endif

@@ -1,0 +1,46 @@
+/* Renders node/timeline.h and node/long_ddl.h as JSON. */
+#include "plugin/provider/stats/events.h"
+
+#include "plugin/provider/node/long_ddl.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+
+void ls_event_rows_add(struct ls_provider *p, struct ls_rows *rows)
+{
+    struct ls_timeline_event *latest = malloc(LS_TIMELINE_KEPT * sizeof(*latest));
+    size_t count = latest != NULL ? ls_timeline_latest(&p->timeline, latest) : 0;
+
+    for (size_t i = 0; i < count; i++) {
+        const struct ls_timeline_event *e = &latest[i];
+        json_t *row = json_object();
+
+        ls_rows_set_number(row, "id", e->id);
+        ls_rows_set_number(row, "time_ms", e->time_ms);
+        ls_rows_set_text(row, "kind", e->kind);
+        ls_rows_set_text(row, "level", e->level == LS_TIMELINE_WARNING ? "warning" : "info");
+        ls_rows_set_text(row, "text", e->text);
+        ls_rows_add(rows, row);
+    }
+    free(latest);
+}
+
+json_t *ls_event_long_ddl(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_long_ddl d = p->long_ddl;
+    ls_mutex_unlock(&p->lock);
+    json_t *o = d.seqno != 0 ? json_object() : NULL;
+
+    if (o != NULL) {
+        ls_rows_set_text(o, "table", d.table);
+        ls_rows_set_text(o, "statement", d.statement);
+        ls_rows_set_number(o, "seconds", (ls_clock_us() - d.since_us) / 1000000);
+        ls_rows_set_number(o, "seqno", d.seqno);
+        ls_rows_set_text(o, "node", d.node);
+        ls_rows_set_text(o, "advice", LS_LONG_DDL_ADVICE);
+    }
+    return o;
+}

@@ -1,0 +1,13 @@
+/* The timeline as lockstep_event_row_%, and the value of lockstep_long_ddl. */
+#ifndef LS_PROVIDER_STATS_EVENTS_H
+#define LS_PROVIDER_STATS_EVENTS_H
+
+#include "plugin/provider/stats/rows.h"
+
+struct ls_provider;
+
+void ls_event_rows_add(struct ls_provider *p, struct ls_rows *rows);
+/* A new object; NULL while there is no long DDL. */
+json_t *ls_event_long_ddl(struct ls_provider *p);
+
+#endif

@@ -1,0 +1,15 @@
+/* Who reads the status, and how much that reader is shown. */
+#ifndef LS_STATUS_READER_H
+#define LS_STATUS_READER_H
+
+#include <stdbool.h>
+
+/* The connection whose thread this is; NULL: there is none. The server passes another one when the
+ * performance schema reports on other threads. */
+void *reader_connection(void);
+/* Whether its statement is SHOW STATUS, as opposed to a query of a table. */
+bool reader_shows_status(void *connection);
+/* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
+bool reader_may_see_keys(void *connection);
+
+#endif
