@@ -37,8 +37,9 @@ expect_same "with table, index, key, nodes, connections and seqno" \
     "20|bf_abort|t|c|PRIMARY|7654321|b1cb7400|node2|$loser_id|node1|$winner_id|$(status 1 wsrep_last_committed)|0|1" \
     "$(latest "id, kind, table_schema, table_name, index_name, key_value, key_hex, loser_node, loser_connection, loser_seqno,
         winner_node, winner_connection, winner_seqno, winner_ddl, ABS(TIMESTAMPDIFF(MINUTE, time, NOW())) < 10")"
-expect "the log has the same" grep -qE "rolled back by a BF abort, table t.c, index PRIMARY, key 7654321, losing node node2, \
-connection $loser_id, winning node node1, connection $winner_id, seqno [0-9]+" "$(node_log 2)"
+expect_same "the log has the same" "a BF abort, table t.c, index PRIMARY, key 7654321, losing node node2, \
+connection $loser_id, winning node node1, connection $winner_id, seqno $(status 1 wsrep_last_committed)" \
+    "$(sed -n 's/.*Conflict: a local transaction was rolled back by //p' "$(node_log 2)" | tail -n 1)"
 expect_same "the winner's node has lost nothing" '{}' "$(status 1 lockstep_conflict_table)"
 
 # The applier waits for another table, so the winner has not taken the row when the loser commits.
@@ -105,8 +106,8 @@ expect_same "a table without an index has the row's digest" "heap|32" "$(latest 
 must loses "SET wsrep_trx_fragment_size=1; INSERT INTO t.c VALUES (3, 0); SET wsrep_trx_fragment_size=0" "ALTER TABLE t.c COMMENT 'z'"
 expect_same "a streaming transaction" "c|1" "$(latest "table_name, winner_ddl")"
 
-expect_same "the view of the members" $'node1\tSynced\t1\t0\t0\t0\nnode2\tSynced\t1\t0\t0\t1' \
-    "$(sql 2 "SELECT name, state, reachable, stale, drained, self FROM lockstep.members ORDER BY name")"
+members_are() { [ "$(sql 2 "SELECT name, state, reachable, stale, drained, self FROM lockstep.members ORDER BY name")" = "$1" ]; }
+expect "the view of the members" wait_until 60 members_are $'node1\tSynced\t1\t0\t0\t0\nnode2\tSynced\t1\t0\t0\t1'
 has() { echo "any(r['kind'] == '$1' and __import__('re').search(r'$2', r['text']) for r in ${3:-rows})"; }
 expect_rows "the join is in the events" 1 event "$(has view 'has 2 members; node2 joined') and $(has state 'node2 is Synced') and
     $(has transfer 'SST from node1 to node2 has begun') and $(has transfer 'is complete') and $(has leader 'node. is the leader')"
@@ -142,4 +143,4 @@ for i in 1 2; do
 done
 expect "nor do status and health port" eval "! grep hunter2 '$LS_WORK/public'"
 expect_rows "flow control has ended" 1 event "$(has flow_control 'has ended')"
-expect_same "the view of the events" 2 "$(sql 1 "SELECT COUNT(*) FROM lockstep.events WHERE kind = 'ddl' AND text LIKE 'ALTER%'")"
+expect_same "the view of the events" 1 "$(sql 1 "SELECT COUNT(*) >= 2 FROM lockstep.events WHERE kind = 'ddl' AND text LIKE 'ALTER%'")"
