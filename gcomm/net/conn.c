@@ -116,6 +116,8 @@ void ls_conn_close(struct conn *c, const char *why)
         main_closed(c, p, why);
     } else if (p->bulk == c) {
         ls_bulk_closed(c, why);
+    } else if (c->purpose == LS_HELLO_SST && c->dialled) {
+        ls_sst_closed(c, why);
     }
 }
 

@@ -70,7 +70,10 @@ static void send_hello(struct conn *c)
                          .instance = net->instance,
                          .port = net->advertise_port != 0 ? net->advertise_port : net->port,
                          .purpose = c->purpose,
-                         .segment = net->segment};
+                         .segment = net->segment,
+                         .sst_methods = net->sst.methods,
+                         .sst_index = c->sst.index,
+                         .sst_incarnation = c->sst.incarnation};
     size_t n;
 
     snprintf(h.cluster, sizeof(h.cluster), "%s", net->cluster);
@@ -102,7 +105,7 @@ static bool secure(struct conn *c)
     return false;
 }
 
-/* A dialled connection. Bulk goes the way of the main connection. */
+/* A dialled connection. Bulk and SST go the way of the main connection. */
 static bool wants_tls(const struct conn *c)
 {
     if (c->net->tls == NULL || !c->net->tls_dynamic) {
@@ -110,6 +113,9 @@ static bool wants_tls(const struct conn *c)
     }
     if (c->purpose == LS_HELLO_BULK) {
         return c->peer->main != NULL && ls_tcp_is_secure(c->peer->main->tcp);
+    }
+    if (c->purpose == LS_HELLO_SST) {
+        return c->peer->main == NULL || ls_tcp_is_secure(c->peer->main->tcp);
     }
     return c->endpoint == NULL || !c->endpoint->plain;
 }
@@ -226,7 +232,7 @@ const char *ls_handshake_lost(struct conn *c, enum ls_rc rc, const char *why)
 
 void ls_handshake_start(struct conn *c)
 {
-    if (c->net->allow != NULL && c->net->guard != 0 && c->purpose == LS_HELLO_MAIN) {
+    if (c->net->allow != NULL && c->net->guard != 0 && c->purpose != LS_HELLO_BULK) {
         ls_allow_check(c);
     } else {
         ls_handshake_greet(c);
@@ -557,6 +563,23 @@ static void settle_bulk(struct conn *c)
     }
 }
 
+static void settle_sst(struct conn *c, const struct ls_hello *h)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_sst_check(c, h, &err);
+
+    if (rc != LS_OK) {
+        refuse(c, rc == LS_E_BUSY ? LS_REFUSED_BUSY : LS_REFUSED_OTHER, err.text);
+        return;
+    }
+    if (!c->dialled) {
+        send_hello(c);
+    }
+    if (!c->broken) {
+        ls_sst_hand_over(c);
+    }
+}
+
 static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
 {
     struct ls_hello h;
@@ -589,6 +612,11 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     c->version =
         (uint8_t)(h.version_max < LS_WIRE_VERSION_MAX ? h.version_max : LS_WIRE_VERSION_MAX);
     snprintf(c->name, sizeof(c->name), "%s", h.name);
+    c->sst_methods = h.sst_methods;
+    if (c->purpose == LS_HELLO_SST) {
+        settle_sst(c, &h);
+        return;
+    }
     note_address(c, &h);
     warn_same_name(c, &h);
     learn(c, &h);

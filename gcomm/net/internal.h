@@ -8,6 +8,7 @@
  *                   WAIT_START (the peer has it) -> UP
  *                   PARKED (another connection of that uuid is up and is asked for a sign of life)
  *             bulk: UP
+ *             SST: CLOSED, and the socket goes to the SST's thread
  *   any       CLOSED, freed at the next tick
  *
  * Whatever closes a connection while code of its owner is on the stack only ends its socket
@@ -111,6 +112,8 @@ struct conn {
     uint64_t received_bytes;
     int64_t round_trips_us[ROUND_TRIPS]; /* a ring, see report.c */
     size_t round_trip_count;
+    uint32_t sst_methods;     /* of the peer's HELLO */
+    struct ls_net_sst_id sst; /* with the purpose SST */
     struct stall stall;
     struct ls_outq out;
 };
@@ -346,6 +349,12 @@ void ls_stall_replace(struct peer *p);
 void ls_report_pong(struct conn *c, uint64_t value);
 /* False if the frame is invalid. */
 bool ls_report_frame(struct conn *c, const struct ls_frame *f, const uint8_t *body);
+
+/* ---- sst.c: connections with the purpose SST ---- */
+/* The peer's HELLO has come. LS_E_BUSY: refuse it for now; another error: for good. */
+enum ls_rc ls_sst_check(struct conn *c, const struct ls_hello *h, struct ls_error *err);
+void ls_sst_hand_over(struct conn *c);
+void ls_sst_closed(struct conn *c, const char *why); /* a dialled one, before that */
 
 /* ---- bulk.c ---- */
 void ls_bulk_up(struct conn *c);

@@ -151,6 +151,8 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.format", LS_OPT_INT, QUIET, "3", RANGE(2, 3)},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 3)},
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
+    {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
+    {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 

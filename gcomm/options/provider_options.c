@@ -561,6 +561,16 @@ static void read_tls(const struct ls_options *o, struct ls_provider_settings *s)
     copy_text(s->tls_password_file, sizeof(s->tls_password_file), o, "socket.ssl_password_file");
 }
 
+static void read_sst(const struct ls_options *o, struct ls_provider_settings *out)
+{
+    const char *transport = ls_options_get_text(o, "sst.transport");
+
+    out->sst_transport = strcasecmp(transport, "group") == 0    ? LS_SST_TRANSPORT_GROUP
+                         : strcasecmp(transport, "script") == 0 ? LS_SST_TRANSPORT_SCRIPT
+                                                                : LS_SST_TRANSPORT_AUTO;
+    out->sst_timeout_us = ls_options_get_period_us(o, "sst.timeout");
+}
+
 void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_settings *out)
 {
     const struct ls_options *o = po->options;
@@ -568,6 +578,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     ls_mutex_lock(&po->lock);
     read_addresses(po, out);
     read_tls(o, out);
+    read_sst(o, out);
     out->format = (uint16_t)ls_options_get_int(o, "cluster.format");
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");

@@ -16,6 +16,12 @@
 #define LS_SETTING_ADDR_SIZE 300
 #define LS_SETTING_PATH_SIZE 1024
 
+enum ls_sst_transport_setting {
+    LS_SST_TRANSPORT_AUTO,
+    LS_SST_TRANSPORT_GROUP,
+    LS_SST_TRANSPORT_SCRIPT,
+};
+
 /* The typed values of what Lockstep uses, all read at one moment. */
 struct ls_provider_settings {
     char base_dir[LS_SETTING_PATH_SIZE];
@@ -44,6 +50,9 @@ struct ls_provider_settings {
     bool read_lease;            /* read.mode=lease */
     bool ack_all;               /* ack.level=all */
     bool ack_applied;           /* ack.level=applied */
+
+    enum ls_sst_transport_setting sst_transport;
+    int64_t sst_timeout_us;
 
     uint32_t fc_limit;
     double fc_factor;

@@ -44,6 +44,7 @@ enum ls_frame_type {
     LS_FRAME_APPLIED = 72,      /* a seqno */
     LS_FRAME_REPORT = 79,       /* report.h */
     LS_FRAME_SST_BYTES = 80,    /* from a donor the size of its SST, from a joiner its progress */
+    /* 81 to 88: sst/transport/channel.h */
 };
 
 struct ls_frame {

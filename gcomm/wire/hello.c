@@ -28,6 +28,9 @@ size_t ls_hello_encode(const struct ls_hello *h, uint8_t *out, size_t size)
     msg.port = h->port;
     msg.purpose = h->purpose;
     msg.segment = h->segment;
+    msg.sst_methods = h->sst_methods;
+    msg.sst_index = h->sst_index;
+    msg.sst_incarnation = h->sst_incarnation;
     for (uint32_t i = 0; i < h->peer_count; i++) {
         peers[i] = (char *)(uintptr_t)h->peers[i];
     }
@@ -62,7 +65,7 @@ static bool copy_text(char *out, size_t size, const char *in)
 static bool copy_hello(const Lockstep__Hello *msg, struct ls_hello *out)
 {
     if (msg->uuid.len != sizeof(out->id.b) || msg->port > UINT16_MAX || msg->segment > UINT8_MAX ||
-        msg->purpose < LS_HELLO_MAIN || msg->purpose > LS_HELLO_BULK ||
+        msg->purpose < LS_HELLO_MAIN || msg->purpose > LS_HELLO_SST ||
         msg->version_min > msg->version_max || msg->n_peers > LS_HELLO_PEERS ||
         !copy_text(out->cluster, sizeof(out->cluster), msg->cluster) ||
         !copy_text(out->name, sizeof(out->name), msg->name) ||
@@ -77,6 +80,9 @@ static bool copy_hello(const Lockstep__Hello *msg, struct ls_hello *out)
     out->port = (uint16_t)msg->port;
     out->purpose = (uint8_t)msg->purpose;
     out->segment = (uint8_t)msg->segment;
+    out->sst_methods = msg->sst_methods;
+    out->sst_index = msg->sst_index;
+    out->sst_incarnation = msg->sst_incarnation;
     for (size_t i = 0; i < msg->n_peers; i++) {
         if (!copy_text(out->peers[out->peer_count], LS_ADDR_SIZE, msg->peers[i])) {
             return false;

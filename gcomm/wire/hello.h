@@ -18,6 +18,7 @@
 enum ls_hello_purpose {
     LS_HELLO_MAIN = 1,
     LS_HELLO_BULK = 2,
+    LS_HELLO_SST = 3, /* from version 3 on, see gcomm/net/sst.h */
 };
 
 struct ls_hello {
@@ -32,6 +33,9 @@ struct ls_hello {
     uint16_t port;
     uint8_t purpose; /* enum ls_hello_purpose */
     uint8_t segment;
+    uint32_t sst_methods;
+    uint64_t sst_index;
+    uint64_t sst_incarnation;
     uint32_t peer_count;
     char peers[LS_HELLO_PEERS][LS_ADDR_SIZE];
 };

@@ -20,7 +20,7 @@
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
-#include "plugin/provider/transfer/watch.h"
+#include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
@@ -125,7 +125,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->parted = ls_joiner_distrust;
     o->unproven = give_up_unproven;
     o->parted_ctx = p;
-    o->sst = (struct ls_net_sst){.reported = ls_watch_reported, .ctx = p};
+    o->sst = ls_transport_configure(p, s);
 }
 
 static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap)

@@ -14,6 +14,7 @@
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/ist_sender.h"
+#include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
 #include "wsrep/base/logger.h"
@@ -156,6 +157,7 @@ void ls_timers_tick(void *ctx, bool minority)
     struct ls_provider *p = ctx;
 
     ls_queue_look_again(&p->queue);
+    ls_transport_tick(p);
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which
      * refuses ROLLBACK too: the other nodes would keep its locks. */
     ls_ready_follow(&p->recv->ready, minority && atomic_load(&p->streams.open) == 0);

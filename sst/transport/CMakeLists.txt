@@ -1,1 +1,2 @@
-ls_library(transport LINK ls_os ls_base)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4)
+ls_library(transport LINK ls_wire ls_os ls_base PkgConfig::ZSTD)

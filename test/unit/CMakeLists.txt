@@ -37,6 +37,8 @@ ls_test(test_identity_raised SOURCES log/test_identity_raised.c log/fixture.c LI
 ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_gather SOURCES engine/test_gather.c log/fixture.c LINK ls_options PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_log_sync)
 ls_test(test_meter SOURCES sst/test_meter.c LINK ls_transport PkgConfig::CMOCKA)
+ls_test(test_session SOURCES sst/test_session.c LINK ls_transport PkgConfig::CMOCKA)
+ls_test(test_script SOURCES sst/test_script.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_file SOURCES os/test_file.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_lineage SOURCES core/test_lineage.c LINK ls_simkit ls_provider PkgConfig::CMOCKA)
 ls_test(test_wire SOURCES wire/test_wire.c wire/samples.c LINK ls_wire PkgConfig::CMOCKA)
@@ -48,6 +50,8 @@ ls_test(test_tls SOURCES net/test_tls.c net/fixture.c net/certs.c LINK ls_net Pk
 set_tests_properties(test_tls PROPERTIES ENVIRONMENT OPENSSL_CONF=/dev/null) # what we allow, not the machine
 ls_test(test_strangers SOURCES net/test_strangers.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_format_handshake SOURCES net/test_format_handshake.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
+ls_test(test_sst_connection SOURCES net/test_sst_connection.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
+ls_test(test_transport SOURCES provider/test_transport.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_families SOURCES net/test_families.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo)
 ls_test(test_key_password SOURCES net/test_key_password.c net/certs.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_partition SOURCES net/test_partition.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)

@@ -331,19 +331,26 @@ void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, v
     update_poll(t);
 }
 
+/* Takes the session over, also on failure. It may be NULL, which is a failure. */
+static bool use_session(struct ls_tcp *t, struct ls_tls_session *session)
+{
+    t->more = session != NULL ? calloc(1, sizeof(*t->more)) : NULL;
+    if (t->more == NULL) {
+        ls_tls_session_free(session);
+        return false;
+    }
+    t->tls = session;
+    uv_idle_init(t->poll.loop, t->more);
+    t->more->data = t;
+    return true;
+}
+
 enum ls_rc ls_tcp_secure(struct ls_tcp *t, struct ls_tls *tls, bool accepted, struct ls_error *err)
 {
     LS_ASSERT(t->tls == NULL && !t->connecting);
-    t->more = calloc(1, sizeof(*t->more));
-    t->tls = t->more != NULL ? ls_tls_session_create(tls, t->fd, accepted) : NULL;
-    if (t->tls == NULL) {
-        free(t->more);
-        t->more = NULL;
-        return ls_error_set(err, LS_E_NOMEM, "out of memory for TLS with %s", t->peer);
-    }
-    uv_idle_init(t->poll.loop, t->more);
-    t->more->data = t;
-    return LS_OK;
+    return use_session(t, ls_tls_session_create(tls, t->fd, accepted))
+               ? LS_OK
+               : ls_error_set(err, LS_E_NOMEM, "out of memory for TLS with %s", t->peer);
 }
 
 bool ls_tcp_is_secure(const struct ls_tcp *t)
@@ -489,20 +496,85 @@ void ls_tcp_reset_on_close(struct ls_tcp *t)
     (void)setsockopt(t->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
 }
 
+void ls_tcp_end_writing(struct ls_tcp *t)
+{
+    LS_ASSERT(t->tls == NULL);
+    shutdown(t->fd, SHUT_WR);
+}
+
+void ls_tcp_never_time_out(struct ls_tcp *t)
+{
+    set_option(t->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 0);
+}
+
+struct ls_tcp_detached {
+    int fd;
+    struct ls_tls_session *tls;
+    char peer[LS_TCP_ADDR_SIZE];
+    char peer_host[LS_TCP_ADDR_SIZE];
+};
+
+/* The loop frees t later; descriptor and session are the caller's. */
+static void leave_loop(struct ls_tcp *t)
+{
+    LS_ASSERT(t->fd >= 0);
+    if (t->more != NULL) {
+        uv_close((uv_handle_t *)t->more, ls_loop_free_handle);
+    }
+    uv_close((uv_handle_t *)&t->poll, ls_loop_free_handle);
+    t->tls = NULL;
+    t->fd = -1;
+}
+
 void ls_tcp_close(struct ls_tcp *t)
 {
     if (t == NULL) {
         return;
     }
-    LS_ASSERT(t->fd >= 0);
-    if (t->more != NULL) {
-        uv_close((uv_handle_t *)t->more, ls_loop_free_handle);
-    }
+    int fd = t->fd;
     ls_tls_session_free(t->tls);
-    t->tls = NULL;
-    uv_close((uv_handle_t *)&t->poll, ls_loop_free_handle);
-    close(t->fd);
-    t->fd = -1;
+    leave_loop(t);
+    close(fd);
+}
+
+struct ls_tcp_detached *ls_tcp_detach(struct ls_tcp *t)
+{
+    struct ls_tcp_detached *d = malloc(sizeof(*d));
+
+    if (d != NULL) {
+        d->fd = t->fd;
+        d->tls = t->tls;
+        memcpy(d->peer, t->peer, sizeof(d->peer));
+        memcpy(d->peer_host, t->peer_host, sizeof(d->peer_host));
+        leave_loop(t);
+    }
+    return d;
+}
+
+struct ls_tcp *ls_tcp_attach(struct ls_loop *loop, struct ls_tcp_detached *d)
+{
+    struct ls_tcp *t = tcp_create(loop, d->fd);
+
+    if (t == NULL) {
+        ls_tls_session_free(d->tls);
+    } else if (d->tls != NULL && !use_session(t, d->tls)) {
+        ls_tcp_close(t);
+        t = NULL;
+    } else {
+        memcpy(t->peer, d->peer, sizeof(t->peer));
+        memcpy(t->peer_host, d->peer_host, sizeof(t->peer_host));
+    }
+    free(d);
+    return t;
+}
+
+void ls_tcp_detached_close(struct ls_tcp_detached *d)
+{
+    if (d != NULL) {
+        ls_tls_session_free(d->tls);
+        close(d->fd);
+        free(d);
+    }
 }
 
 const char *ls_tcp_peer(const struct ls_tcp *t)

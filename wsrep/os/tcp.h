@@ -88,11 +88,23 @@ void ls_tcp_want_write(struct ls_tcp *t, bool on);
 /* Ends both directions now; readable() follows, and reading says LS_E_CLOSED. For code that must
  * not be called back at once. */
 void ls_tcp_shutdown(struct ls_tcp *t);
+/* The other side reads the end of the data; reading here goes on. Not with TLS. */
+void ls_tcp_end_writing(struct ls_tcp *t);
+/* The other side may take nothing for longer than LS_TCP_DEAD_MS: for a process on this machine. */
+void ls_tcp_never_time_out(struct ls_tcp *t);
 /* Makes ls_tcp_close() discard unsent data and reset the connection at once. A FIN would wait
  * behind that data for the retransmission timer. */
 void ls_tcp_reset_on_close(struct ls_tcp *t);
 /* Closes and frees; no callback follows. NULL is allowed. */
 void ls_tcp_close(struct ls_tcp *t);
+
+/* Moves a connection, with its TLS session, to another thread's loop. Detaching frees t like
+ * ls_tcp_close(); NULL: no memory, and t is unchanged. Attaching frees d, and closes the connection
+ * if it returns NULL; ls_tcp_set_callbacks() follows. */
+struct ls_tcp_detached;
+struct ls_tcp_detached *ls_tcp_detach(struct ls_tcp *t);
+struct ls_tcp *ls_tcp_attach(struct ls_loop *loop, struct ls_tcp_detached *d);
+void ls_tcp_detached_close(struct ls_tcp_detached *d); /* any thread; NULL is allowed */
 
 /* Numeric addresses of the two ends, "host:port"; of the peer alone without port: IPv4 addresses
  * that came over an IPv6 socket are given as IPv4. */

@@ -128,6 +128,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* the names of indexes in conflict reports */                                                 \
     FN(0, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out,     \
        size_t size)                                                                                \
+    /* the options of the SST scripts */                                                           \
+    VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* libsystemd, if the server was built with it */                                              \
     FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
 

@@ -7,8 +7,8 @@
  * submission, and for the timers. One more thread reports stalls (stall.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
- * own state; it is taken inside no other lock, and only the log's and the timeline's inside it. No
- * lock is held across a callback of the server or a call that can wait. */
+ * own state; it is taken inside no other lock, and only the SST tunnel's, the log's and the
+ * timeline's inside it. No lock is held across a callback of the server or a call that can wait. */
 #ifndef LS_PROVIDER_NODE_NODE_H
 #define LS_PROVIDER_NODE_NODE_H
 

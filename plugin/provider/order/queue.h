@@ -43,6 +43,7 @@ struct ls_join {
 /* What a DONATE item carries. */
 struct ls_donation {
     struct ls_uuid joiner;
+    uint64_t joiner_incarnation;
     int64_t bypass_at; /* position of a joiner that needs no data; LS_SEQNO_UNDEFINED: it does */
     bool dumps;        /* the delivery thread is parked until it is sent, see node/gate.c */
     size_t size;

@@ -31,5 +31,8 @@ json_t *ls_transfer_table(struct ls_provider *p)
         json_object_set_new(o, "method", json_string(m.method));
         json_object_set_new(o, "transport", json_string(m.transport));
     }
+    if (m.wire_bytes > 0) {
+        json_object_set_new(o, "wire_bytes", json_integer((json_int_t)m.wire_bytes));
+    }
     return o;
 }

@@ -21,6 +21,7 @@ void ls_transfer_context_reset(struct ls_transfer_context *c, const char *donors
 
 void ls_transfer_context_destroy(struct ls_transfer_context *c)
 {
+    ls_tunnel_destroy(c->transport.tunnel);
     if (c->watch.estimates) {
         ls_thread_join(c->watch.estimator);
     }

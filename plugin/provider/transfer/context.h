@@ -2,11 +2,14 @@
 #ifndef LS_PROVIDER_TRANSFER_CONTEXT_H
 #define LS_PROVIDER_TRANSFER_CONTEXT_H
 
+#include "gcomm/net/sst.h"
 #include "plugin/provider/transfer/sst_state.h"
 #include "sst/transport/meter.h"
+#include "sst/transport/tunnel.h"
 #include "wsrep/base/uuid.h"
 #include "wsrep/os/thread.h"
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -14,6 +17,7 @@
 struct ls_sst_wait {
     enum ls_sst_state state;
     uint64_t granted_at;  /* index of the request */
+    uint64_t missed_at;   /* index of a request that was ordered while this node was out; or 0 */
     struct ls_uuid donor; /* zero until it is granted */
     uint64_t donor_incarnation;
     char why[200];  /* REFUSED: why there is no donor */
@@ -21,6 +25,7 @@ struct ls_sst_wait {
     int rcode;      /* RECEIVED: the script's result, and what it received */
     struct ls_gtid position;
     char failure[200]; /* not empty: why the SST can no longer succeed */
+    bool donor_failed; /* and all nodes know it, so a new request gets a new donor */
 };
 
 /* See watch.h. Guarded by `lock`. */
@@ -29,8 +34,29 @@ struct ls_sst_watch {
     struct ls_uuid peer; /* zero: no donor yet */
     int64_t since_ms;    /* joiner: files written after this wall-clock time belong to the SST */
     int64_t measure_us;  /* joiner: when its applier measures them next */
+    bool tunnelled;      /* the tunnel counts the bytes */
     bool estimates;      /* donor: the thread has to be joined */
     ls_thread estimator;
+};
+
+/* See transport.h. Guarded by `lock`, except the atomic. */
+struct ls_sst_transport {
+    uint32_t methods;   /* that this node wants to receive by tunnel */
+    atomic_bool active; /* the fields below describe an SST in flight */
+    bool donor;
+    struct ls_net_sst_id id;
+    enum ls_script_method method;
+    struct ls_net_sst_peer peer;
+    bool peer_known;
+    bool warned; /* of an older donor */
+    bool ending; /* a thread waits for the donor's tunnel, and will destroy it */
+    struct ls_tunnel *tunnel;
+};
+
+/* See failed_donors.h. */
+struct ls_failed_donors {
+    struct ls_uuid ids[LS_MAX_MEMBERS];
+    size_t count;
 };
 
 /* See ist_sender.h. Guarded by `lock`. */
@@ -44,6 +70,8 @@ struct ls_ist_sent {
 struct ls_transfer_context {
     struct ls_sst_wait sst;
     struct ls_sst_watch watch;
+    struct ls_sst_transport transport;
+    struct ls_failed_donors failed;
     struct ls_ist_sent sent[LS_MAX_MEMBERS];
     char donor_list[512]; /* wsrep_sst_donor, as connect gave it */
     uint64_t copied_at;   /* index of the request for the last SST; 0: there was none */

@@ -7,12 +7,14 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
 #include "sst/donor/request.h"
 #include "wsrep/base/logger.h"
 
 #include <errno.h>
+#include <stdlib.h>
 
 /* What is told while there is no majority is lost. That it went well follows from what the group is
  * told later; that it failed has to be kept until then, or the joiner would wait for ever. False:
@@ -50,6 +52,7 @@ static void end_failed_donation(struct ls_provider *p)
     bool told = p->transfer->donation_ended;
     ls_mutex_unlock(&p->lock);
     if (!told) {
+        ls_transport_end_donor(p, false);
         end_donation(p, -ECANCELED);
     }
 }
@@ -57,7 +60,8 @@ static void end_failed_donation(struct ls_provider *p)
 void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_donation *d = item->donation;
-    wsrep_buf_t req = {.ptr = d->request, .len = d->size};
+    void *request;
+    size_t size;
     wsrep_buf_t state = {NULL, 0};
     wsrep_gtid_t at;
 
@@ -87,11 +91,17 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     if (!bypass) {
         ls_watch_begin_donor(p, (const char *)d->request, &d->joiner);
     }
+    if (!ls_transport_begin_donor(p, item, &request, &size)) {
+        end_donation(p, -EHOSTUNREACH);
+        return;
+    }
+    wsrep_buf_t req = {.ptr = request, .len = size};
     item->donation->dumps = false; /* from here on end_donation() has the delivery thread go on */
     if (p->server.sst_donate(p->server.app_ctx, recv_ctx, &req, &at, &state, bypass) !=
         WSREP_CB_SUCCESS) {
         end_failed_donation(p);
     }
+    free(request);
 }
 
 wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode)
@@ -101,6 +111,9 @@ wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int r
 
     if (rcode >= 0 && ls_uuid_is_zero(&uuid)) {
         rcode = -EINVAL; /* the script ended without saying what it sent */
+    }
+    if (!ls_transport_end_donor(p, rcode >= 0) && rcode >= 0) {
+        rcode = -ECONNABORTED;
     }
     return end_donation(p, rcode < 0 ? rcode : id->seqno) ? WSREP_OK : WSREP_CONN_FAIL;
 }

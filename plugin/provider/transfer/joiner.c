@@ -9,6 +9,8 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/failed_donors.h"
+#include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
 #include "sst/donor/donor.h"
@@ -50,7 +52,9 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
-    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
+    ls_mutex_lock(&p->lock);
+    ls_failed_donors_list(p, r.donors, sizeof(r.donors));
+    ls_mutex_unlock(&p->lock);
     size_t size;
     void *buf = ls_sst_request_make(&r, &size);
     enum ls_rc rc =
@@ -160,6 +164,17 @@ static void *ask_server(struct ls_provider *p, size_t *len)
     return req;
 }
 
+/* A full disk is the likely cause, whichever side has noticed the failure. */
+static _Noreturn void abort_sst(struct ls_provider *p, const char *why)
+{
+    if (ls_engine_disk_is_short(p->server.data_dir)) {
+        ls_error_log("SST failed: the disk of %s is full. It needs space for all of the donor's "
+                     "data. mariabackup's incomplete copy is in .sst there, and can be deleted",
+                     p->server.data_dir);
+    }
+    ls_fatal_abort(p, why);
+}
+
 static void check_received(struct ls_provider *p, const struct ls_join *join,
                            const struct ls_sst_wait *got)
 {
@@ -178,7 +193,7 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     } else {
         return;
     }
-    ls_fatal_abort(p, why);
+    abort_sst(p, why);
 }
 
 /* Scripts copy files and do not wait for the disk; the file that says that the data are whole does.
@@ -225,14 +240,14 @@ static bool has_script_succeeded(const struct ask *ask)
 /* The server reports an SST only when it has started, which a typo in its options prevents. So the
  * SST is recorded as soon as donor and script have both succeeded; the next start then recovers the
  * position from the storage engine. */
-static bool wait_received(struct ls_provider *p, const struct ls_join *join, struct ask *ask,
-                          struct ls_sst_wait *got)
+static void wait_received(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
 {
     ls_mutex_lock(&p->lock);
     for (bool last = false; !last;) {
         ls_mutex_unlock(&p->lock);
         ls_watch_measure(p);
         ls_mutex_lock(&p->lock);
+        ls_transport_check_joiner(p);
         last = over(p);
         if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 &&
             has_script_succeeded(ask)) {
@@ -243,10 +258,62 @@ static bool wait_received(struct ls_provider *p, const struct ls_join *join, str
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + SCRIPT_POLL_US);
         }
     }
-    *got = p->transfer->sst;
-    ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
     ls_mutex_unlock(&p->lock);
-    return got->state == LS_SST_RECEIVED;
+}
+
+/* `lock` is held. Waits while the other donors are busy. False: there is none, or the wait is over.
+ */
+static bool has_other_donor(struct ls_provider *p)
+{
+    char donors[LS_DONOR_LIST_SIZE];
+    enum ls_rc rc = LS_E_BUSY;
+
+    while (p->transfer->sst.state == LS_SST_GRANTED && !ls_link_is_closing(p->link.state) &&
+           (rc = ls_failed_donors_list(p, donors, sizeof(donors))) == LS_E_BUSY) {
+        ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + RETRY_US);
+    }
+    return rc == LS_OK;
+}
+
+/* The server runs its script only once. True: the donor has failed, the script can take another
+ * one, and the wait has begun again. */
+static bool replace_donor(struct ls_provider *p)
+{
+    struct ls_sst_wait *w = &p->transfer->sst;
+
+    ls_mutex_lock(&p->lock);
+    struct ls_sst_wait was = *w;
+    ls_mutex_unlock(&p->lock);
+    bool failed = was.state == LS_SST_RECEIVED ? was.rcode < 0 : was.failure[0] != '\0';
+    if (!failed || ls_uuid_is_zero(&was.donor) || !ls_failed_donors_add(p, &was.donor) ||
+        !was.donor_failed || ls_engine_disk_is_short(p->server.data_dir) ||
+        !ls_transport_abandon_donor(p)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    bool again = has_other_donor(p);
+    if (again) {
+        memset(w, 0, sizeof(*w));
+        ls_sst_state_move(&w->state, LS_SST_ON_BEGIN);
+    }
+    ls_mutex_unlock(&p->lock);
+    if (again) {
+        ls_warn("SST failed: %s. Asking another donor", was.failure);
+    }
+    return again;
+}
+
+/* One request, until its SST has ended. True: another one is due. */
+static bool try_donor(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
+{
+    find_donor(p, ask);
+    ls_mutex_lock(&p->lock);
+    struct ls_uuid donor = p->transfer->sst.donor;
+    ls_mutex_unlock(&p->lock);
+    ls_watch_granted(p, ask->request, &donor);
+    ls_transport_begin_joiner(p, ask->request, ask->size);
+    wait_received(p, join, ask);
+    return replace_donor(p);
 }
 
 static void begin_wait(struct ls_provider *p)
@@ -354,19 +421,25 @@ static bool has_start_failed(struct ls_provider *p, const struct ask *ask,
 static bool receive(struct ls_provider *p, const struct ls_join *join, struct ask *ask,
                     struct ls_sst_wait *got)
 {
-    find_donor(p, ask);
+    ls_failed_donors_load(p);
+    while (try_donor(p, join, ask)) {
+        ls_transport_end_joiner(p);
+        ls_watch_granted(p, "", &ls_uuid_zero);
+    }
     ls_mutex_lock(&p->lock);
-    struct ls_uuid donor = p->transfer->sst.donor;
+    *got = p->transfer->sst;
+    ls_sst_state_move(&p->transfer->sst.state, LS_SST_ON_END);
     ls_mutex_unlock(&p->lock);
-    ls_watch_granted(p, ask->request, &donor);
-    bool received = wait_received(p, join, ask, got);
-    ls_watch_end(p, received && got->rcode >= 0);
+    bool received = got->state == LS_SST_RECEIVED;
+    /* Before the tunnel ends: the script must not take a part of the data for all of it. */
     if (!received && got->failure[0] != '\0') {
-        ls_fatal_abort(p, got->failure);
+        abort_sst(p, got->failure);
     }
     if (!received && thrown_out(p)) {
-        ls_fatal_abort(p, "This node left the cluster before its SST was complete");
+        abort_sst(p, "This node left the cluster before its SST was complete");
     }
+    ls_transport_end_joiner(p);
+    ls_watch_end(p, received && got->rcode >= 0);
     if (has_start_failed(p, ask, got)) {
         ls_error_log(
             "The server's start has failed or was stopped. %s. Fix the error above and start "
@@ -378,6 +451,7 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
     }
     if (received) {
         check_received(p, join, got);
+        ls_failed_donors_clear(p);
     }
     return received;
 }

@@ -38,6 +38,7 @@ void ls_requests_check_donor(struct ls_provider *p, bool missed)
     if (!is_still_in(&p->cluster.config, &s->donor, s->donor_incarnation)) {
         snprintf(s->failure, sizeof(s->failure),
                  "The donor left the cluster before the SST was complete");
+        s->donor_failed = true;
     } else if (missed) {
         snprintf(s->failure, sizeof(s->failure),
                  "This node was disconnected for longer than the other nodes keep write-sets "
@@ -128,6 +129,7 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
         snprintf(w->failure, sizeof(w->failure),
                  "The donor %s could not send the SST (error %lld, see its error log)",
                  ls_node_member_text(&p->cluster.config, &w->donor, donor), (long long)s->seqno);
+        w->donor_failed = true;
         ls_cond_broadcast(&p->changed);
     }
 }
@@ -139,6 +141,8 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
 
     LS_ASSERT(d != NULL);
     d->joiner = r->joiner;
+    /* This thread alone writes the configuration. */
+    d->joiner_incarnation = ls_config_find(&p->cluster.config, &r->joiner)->incarnation;
     d->bypass_at = r->ist_wanted ? r->position.seqno : LS_SEQNO_UNDEFINED;
     d->size = r->request_size;
     if (d->size > 0) {
@@ -217,6 +221,21 @@ static bool begin_transfer(struct ls_provider *p, const struct ls_sst_request *r
     return ls_uuid_equal(&donor->id, &p->cluster.self);
 }
 
+/* The donor of such a request may dial this node: see transport.c. */
+static void note_missed(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_sst_wait *w = &p->transfer->sst;
+    struct ls_sst_request r;
+
+    ls_mutex_lock(&p->lock);
+    if (ls_sst_state_needs_donor(w->state) &&
+        ls_sst_request_decode(e->payload, e->size, &r, NULL) == LS_OK &&
+        ls_uuid_equal(&r.joiner, &p->cluster.self)) {
+        w->missed_at = e->index;
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
 void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_sst_request r;
@@ -225,6 +244,7 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
     bool chosen = false;
 
     if (ls_node_is_past(p, e)) {
+        note_missed(p, e);
         return;
     }
     if (ls_sst_request_decode(e->payload, e->size, &r, &err) != LS_OK) {

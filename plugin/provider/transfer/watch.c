@@ -1,5 +1,5 @@
 /* Each side of an SST knows half of its progress, and reports that to the other once a second: the
- * donor the size of its data, the joiner what has arrived. */
+ * donor the size of its data, the joiner what has arrived. A tunnel counts that itself. */
 #include "plugin/provider/transfer/watch.h"
 
 #include "plugin/provider/mariadb/server.h"
@@ -29,6 +29,25 @@ static void set_peer(struct ls_provider *p, const char *method, const struct ls_
     ls_text_copy(w->meter.peer, sizeof(w->meter.peer), m != NULL ? m->name : "");
     ls_text_copy(w->meter.method, sizeof(w->meter.method), method);
     w->meter.transport = "script";
+    w->tunnelled = false;
+}
+
+void ls_watch_follow_tunnel(struct ls_provider *p)
+{
+    const struct ls_sst_transport *t = &p->transfer->transport;
+    struct ls_sst_watch *w = &p->transfer->watch;
+    struct ls_tunnel_status status;
+
+    if (t->tunnel == NULL) {
+        return;
+    }
+    ls_tunnel_get_status(t->tunnel, &status);
+    w->meter.transport = t->peer_known && t->peer.version < LS_NET_SST_VERSION ? "script" : "group";
+    w->tunnelled = status.connected;
+    if (status.connected) {
+        w->meter.done = status.plain_bytes;
+        w->meter.wire_bytes = status.wire_bytes;
+    }
 }
 
 void ls_watch_begin_joiner(struct ls_provider *p)
@@ -60,13 +79,15 @@ void ls_watch_measure(struct ls_provider *p)
     int64_t begin_us = ls_clock_us();
 
     ls_mutex_lock(&p->lock);
+    ls_watch_follow_tunnel(p);
+    bool tunnelled = w->tunnelled;
     bool copying = w->meter.phase == LS_METER_WAITING || w->meter.phase == LS_METER_COPYING;
     bool sent = p->transfer->sst.delivered || p->transfer->sst.state == LS_SST_RECEIVED;
     ls_mutex_unlock(&p->lock);
     if (!copying || (!sent && begin_us < w->measure_us)) {
         return;
     }
-    uint64_t bytes = ls_data_size_received(p->server.data_dir, w->since_ms);
+    uint64_t bytes = tunnelled ? 0 : ls_data_size_received(p->server.data_dir, w->since_ms);
     w->measure_us = begin_us + MEASURE_US + MEASURE_SHARE * (ls_clock_us() - begin_us);
     ls_mutex_lock(&p->lock);
     w->meter.done = bytes > w->meter.done ? bytes : w->meter.done;
@@ -109,7 +130,7 @@ void ls_watch_begin_donor(struct ls_provider *p, const char *method, const struc
 void ls_watch_end(struct ls_provider *p, bool succeeded)
 {
     struct ls_sst_watch *w = &p->transfer->watch;
-    char bytes[LS_METER_BYTES_SIZE];
+    char bytes[LS_METER_BYTES_SIZE], wire[LS_METER_BYTES_SIZE];
 
     ls_mutex_lock(&p->lock);
     struct ls_sst_watch was = *w;
@@ -123,9 +144,16 @@ void ls_watch_end(struct ls_provider *p, bool succeeded)
     if (!succeeded || m->phase == LS_METER_OFF) {
         return;
     }
-    ls_info("SST %s %s: about %s in %.1f s", m->sends ? "to" : "from", m->peer,
-            ls_meter_bytes((double)(m->sends ? m->total : m->done), bytes),
-            (double)(ls_clock_us() - m->started_us) / 1e6);
+    const char *direction = m->sends ? "to" : "from";
+    double seconds = (double)(ls_clock_us() - m->started_us) / 1e6;
+    if (was.tunnelled) {
+        ls_info("SST %s %s: %s in %.1f s, compressed to %s", direction, m->peer,
+                ls_meter_bytes((double)m->done, bytes), seconds,
+                ls_meter_bytes((double)m->wire_bytes, wire));
+    } else {
+        ls_info("SST %s %s: about %s in %.1f s", direction, m->peer,
+                ls_meter_bytes((double)(m->sends ? m->total : m->done), bytes), seconds);
+    }
 }
 
 void ls_watch_once_a_second(struct ls_provider *p)
@@ -134,6 +162,7 @@ void ls_watch_once_a_second(struct ls_provider *p)
     char text[LS_METER_TEXT_SIZE];
 
     ls_mutex_lock(&p->lock);
+    ls_watch_follow_tunnel(p);
     bool due = ls_meter_sample(&w->meter, ls_clock_us());
     struct ls_meter m = w->meter;
     struct ls_uuid peer = w->peer;
@@ -161,7 +190,8 @@ void ls_watch_reported(void *ctx, const struct ls_uuid *peer, uint64_t bytes)
     struct ls_sst_watch *w = &p->transfer->watch;
 
     ls_mutex_lock(&p->lock);
-    if (w->meter.phase != LS_METER_OFF && ls_uuid_equal(peer, &w->peer) && bytes < BYTES_MAX) {
+    if (w->meter.phase != LS_METER_OFF && ls_uuid_equal(peer, &w->peer) && bytes < BYTES_MAX &&
+        !(w->meter.sends && w->tunnelled)) {
         *(w->meter.sends ? &w->meter.done : &w->meter.total) = bytes;
     }
     ls_mutex_unlock(&p->lock);

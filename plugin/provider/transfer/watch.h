@@ -21,6 +21,9 @@ void ls_watch_begin_donor(struct ls_provider *p, const char *method, const struc
 /* Either role; does nothing if no SST is watched. Any thread. */
 void ls_watch_end(struct ls_provider *p, bool succeeded);
 
+/* `lock` is held. Takes the tunnel's counts, if there is one. */
+void ls_watch_follow_tunnel(struct ls_provider *p);
+
 /* On the replication engine's thread. */
 void ls_watch_once_a_second(struct ls_provider *p);
 void ls_watch_reported(void *ctx, const struct ls_uuid *peer, uint64_t bytes);

@@ -264,6 +264,7 @@ struct node *node_start(const struct node_options *opt)
 
     o.tls = opt->tls != NULL ? opt->tls : default_tls();
     o.tls_dynamic = opt->tls_dynamic;
+    o.sst = opt->sst;
     snprintf(name, sizeof(name), "n%u", opt->id);
     snprintf(listen, sizeof(listen), "%s:%u", opt->listen != NULL ? opt->listen : "tcp://127.0.0.1",
              opt->port);

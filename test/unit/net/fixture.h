@@ -61,6 +61,7 @@ struct node_options {
     size_t queue_limit_bytes;
     struct ls_tls *tls; /* outlives the node; NULL: plain, but for a build with NET_TEST_TLS */
     bool tls_dynamic;
+    struct ls_net_sst sst;
 };
 
 struct node *node_start(const struct node_options *opt);

@@ -315,7 +315,7 @@ static void test_hello_impossible(void **state)
             h.purpose = 0;
             break;
         case 2:
-            h.purpose = 3;
+            h.purpose = LS_HELLO_SST + 1;
             break;
         case 3:
             strcpy(h.name, "two\nlines");

@@ -1,0 +1,12 @@
+/* Reads the options of the server's SST scripts. */
+#ifndef LS_PROVIDER_MARIADB_SCRIPT_OPTIONS_H
+#define LS_PROVIDER_MARIADB_SCRIPT_OPTIONS_H
+
+#include "wsrep/base/error.h"
+
+#include <stdint.h>
+
+/* The methods (enum ls_script_method) whose scripts would send in clear text. */
+enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err);
+
+#endif

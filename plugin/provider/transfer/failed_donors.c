@@ -1,0 +1,97 @@
+/* The choice of a donor must be the same on all nodes, so the joiner expresses its preference in
+ * the request's donor list. Most failed SSTs end the joiner's server, so a file keeps the last
+ * donor; the scripts spare names that end in .log. */
+#include "plugin/provider/transfer/failed_donors.h"
+
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/context.h"
+
+#include "sst/donor/donor.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_NAME "lockstep-failed-donor.log"
+#define FILE_MAX 256
+
+static const char *path_of(const struct ls_provider *p, char out[PATH_MAX])
+{
+    snprintf(out, PATH_MAX, "%s/%s", p->server.data_dir, FILE_NAME);
+    return out;
+}
+
+static bool has_failed(const struct ls_failed_donors *f, const struct ls_uuid *id)
+{
+    for (size_t i = 0; i < f->count; i++) {
+        if (ls_uuid_equal(&f->ids[i], id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ls_failed_donors_load(struct ls_provider *p)
+{
+    struct ls_failed_donors *f = &p->transfer->failed;
+    char path[PATH_MAX], *text = NULL;
+    size_t size;
+
+    f->count = 0;
+    if (ls_file_read_small(path_of(p, path), FILE_MAX, &text, &size, NULL) == LS_OK) {
+        f->count = ls_uuid_parse(ls_text_trim(text), &f->ids[0]) ? 1 : 0;
+        free(text);
+    }
+}
+
+bool ls_failed_donors_add(struct ls_provider *p, const struct ls_uuid *donor)
+{
+    struct ls_failed_donors *f = &p->transfer->failed;
+    char path[PATH_MAX], line[FILE_MAX];
+
+    snprintf(line, sizeof(line), "%s\n", LS_UUID_STR(donor));
+    ls_file_replace(path_of(p, path), line, strlen(line), NULL); /* only a preference is at stake */
+    if (has_failed(f, donor) || f->count == LS_MAX_MEMBERS) {
+        return false;
+    }
+    f->ids[f->count++] = *donor;
+    return true;
+}
+
+void ls_failed_donors_clear(struct ls_provider *p)
+{
+    char path[PATH_MAX];
+
+    p->transfer->failed.count = 0;
+    ls_file_unlink(path_of(p, path), NULL);
+}
+
+enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t size)
+{
+    const struct ls_failed_donors *f = &p->transfer->failed;
+    struct ls_sst_request r = {.joiner = p->cluster.self};
+    struct ls_config c = p->cluster.config;
+    struct ls_donor_choice choice;
+
+    snprintf(out, size, "%s", p->transfer->donor_list);
+    if (f->count == 0) {
+        return LS_OK;
+    }
+    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
+    for (uint32_t i = 0; i < c.count; i++) {
+        c.members[i].no_data |= has_failed(f, &c.members[i].id);
+    }
+    if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK) {
+        snprintf(out, size, "%s,%s", c.members[choice.index].name, p->transfer->donor_list);
+        return LS_OK;
+    }
+    for (uint32_t i = 0; i < c.count; i++) {
+        bool later = c.members[i].state == LS_NODE_DONOR || c.members[i].state == LS_NODE_JOINED;
+        c.members[i].state = later ? LS_NODE_SYNCED : c.members[i].state;
+    }
+    return ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK ? LS_E_BUSY
+                                                                          : LS_E_NOTFOUND;
+}

@@ -1,0 +1,152 @@
+/* Follows wsrep_sst_mariabackup and wsrep_sst_rsync of MariaDB 10.11 and 11.8: see script.h. */
+#include "sst/transport/script.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define HOST_PORT_SIZE (LS_HOST_SIZE + 16)
+#define VALUE_SIZE 32 /* longer values are only tested for being set */
+
+static enum ls_script_method method_of(const char *name)
+{
+    if (strcmp(name, "mariabackup") == 0 || strcmp(name, "mariadb-backup") == 0) {
+        return LS_SCRIPT_MARIABACKUP;
+    }
+    return strcmp(name, "rsync") == 0 || strcmp(name, "rsync_wan") == 0 ? LS_SCRIPT_RSYNC
+                                                                        : LS_SCRIPT_OTHER;
+}
+
+bool ls_script_parse(const void *request, size_t size, struct ls_script_request *out)
+{
+    const char *method = request;
+    size_t n = size > 0 ? strnlen(method, size) : 0;
+    char host_port[HOST_PORT_SIZE];
+
+    *out = (struct ls_script_request){.method = LS_SCRIPT_OTHER};
+    if (size < n + 2 || method[size - 1] != '\0' || method_of(method) == LS_SCRIPT_OTHER) {
+        return false;
+    }
+    const char *at = strrchr(method + n + 1, '@');
+    const char *host = at != NULL ? at + 1 : method + n + 1;
+    size_t len = strcspn(host, "/");
+    if (len >= sizeof(host_port)) {
+        return false;
+    }
+    memcpy(host_port, host, len);
+    host_port[len] = '\0';
+    if (ls_address_parse(host_port, 0, &out->address, NULL) != LS_OK || out->address.port == 0) {
+        return false;
+    }
+    out->method = method_of(method);
+    out->begin = (size_t)(host - method);
+    out->end = out->begin + len;
+    return true;
+}
+
+void *ls_script_redirect(const void *request, size_t size, const struct ls_script_request *parsed,
+                         const char *host, uint16_t port, size_t *new_size)
+{
+    char host_port[HOST_PORT_SIZE];
+    char *out = malloc(size + sizeof(host_port));
+    bool fits = ls_address_format(host, port, host_port, sizeof(host_port));
+
+    LS_ASSERT(out != NULL && fits);
+    size_t len = strlen(host_port);
+    memcpy(out, request, parsed->begin);
+    memcpy(out + parsed->begin, host_port, len + 1);
+    memcpy(out + parsed->begin + len, (const char *)request + parsed->end, size - parsed->end);
+    *new_size = parsed->begin + len + size - parsed->end;
+    return out;
+}
+
+/* ---- options ---- */
+
+/* The value if the line is "--[loose-]name=value", where '_' stands for '-'; else NULL. */
+static const char *value_in(const char *line, const char *name)
+{
+    static const char loose[] = "--loose";
+
+    if (strncmp(line, loose, strlen(loose)) == 0 && line[strlen(loose)] != '\0') {
+        line += strlen(loose) + 1;
+    } else if (strncmp(line, "--", 2) == 0) {
+        line += 2;
+    } else {
+        return NULL;
+    }
+    for (; *name != '\0' && (*line == *name || (*line == '_' && *name == '-')); name++) {
+        line++;
+    }
+    return *name == '\0' && *line == '=' ? line + 1 : NULL;
+}
+
+/* As the scripts read it: the last value in the first group that has one. False: it is not set. */
+static bool find(const char *const *groups, const char *name, char out[VALUE_SIZE])
+{
+    out[0] = '\0';
+    for (; *groups != NULL && out[0] == '\0'; groups++) {
+        for (const char *line = *groups; *line != '\0'; line += *line == '\n') {
+            const char *value = value_in(line, name);
+            if (value != NULL) {
+                value += strspn(value, " \t");
+                snprintf(out, VALUE_SIZE, "%.*s", (int)strcspn(value, " \t\r\n"), value);
+            }
+            line += strcspn(line, "\n");
+        }
+    }
+    return out[0] != '\0';
+}
+
+static bool mariabackup_encrypts(const struct ls_script_options *o)
+{
+    const char *const groups[] = {o->server, o->sst, o->backup, NULL};
+    char value[VALUE_SIZE];
+
+    return (find(groups, "encrypt", value) && strcmp(value, "0") != 0) ||
+           (find(groups, "ssl-mode", value) && strcasecmp(value, "DISABLED") != 0);
+}
+
+/* Without ssl-mode, the server's own certificate is enough to turn stunnel on. */
+static bool rsync_encrypts(const struct ls_script_options *o)
+{
+    static const char *const names[] = {"tca",           "tcapath",           "tkey",
+                                        "ssl-ca",        "ssl-capath",        "ssl-key",
+                                        "ssl-server-ca", "ssl-server-capath", "ssl-server-key"};
+    const char *const groups[] = {o->server, o->sst, NULL};
+    char value[VALUE_SIZE];
+
+    if (find(groups, "ssl-mode", value)) {
+        return strcasecmp(value, "DISABLED") != 0;
+    }
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (find(groups, names[i], value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t ls_script_plain_methods(const struct ls_script_options *o)
+{
+    return (mariabackup_encrypts(o) ? 0 : LS_SCRIPT_MARIABACKUP) |
+           (rsync_encrypts(o) ? 0 : LS_SCRIPT_RSYNC);
+}
+
+static bool has_file(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    return ls_file_exists(path);
+}
+
+/* In this order, because the script removes the daemon's file before the donor's. */
+bool ls_script_rsync_waits(const char *data_dir)
+{
+    return !has_file(data_dir, "rsync_sst_complete") && has_file(data_dir, "rsync_sst.pid");
+}

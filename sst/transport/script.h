@@ -1,0 +1,46 @@
+/* What the group transport knows of MariaDB's SST scripts: which of them it can carry, their
+ * addresses, and when they encrypt by themselves. */
+#ifndef LS_TRANSPORT_SCRIPT_H
+#define LS_TRANSPORT_SCRIPT_H
+
+#include "wsrep/os/address.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Bits of HELLO's sst_methods. */
+enum ls_script_method {
+    LS_SCRIPT_OTHER = 0,
+    LS_SCRIPT_MARIABACKUP = 1,
+    LS_SCRIPT_RSYNC = 2,
+    LS_SCRIPT_ALL = 3,
+};
+
+/* The server's SST request: "method", NUL, "[name:secret@]host:port[/path]", NUL. */
+struct ls_script_request {
+    enum ls_script_method method;
+    struct ls_address address;
+    size_t begin, end; /* of "host:port" in the request */
+};
+
+/* False: the transport cannot carry this method, or the address has another form. */
+bool ls_script_parse(const void *request, size_t size, struct ls_script_request *out);
+/* The request with another host and port, for free(). */
+void *ls_script_redirect(const void *request, size_t size, const struct ls_script_request *parsed,
+                         const char *host, uint16_t port, size_t *new_size);
+
+/* What my_print_defaults prints for these groups. */
+struct ls_script_options {
+    const char *server; /* --mysqld */
+    const char *sst;
+    const char *backup; /* xtrabackup and mariabackup */
+};
+
+/* The methods that would send in clear text with these options. */
+uint32_t ls_script_plain_methods(const struct ls_script_options *o);
+
+/* The joiner's rsync daemon runs, and no donor has told it that the SST is complete. */
+bool ls_script_rsync_waits(const char *data_dir);
+
+#endif

@@ -1,0 +1,97 @@
+/* A donor's connection is handed over only if the joiner expects it. */
+#include "test/unit/net/fixture.h"
+
+#include "wsrep/os/clock.h"
+#include "wsrep/os/tcp.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { INCARNATION = 5, GRANTED = 40, NOT_YET = 41, OTHER = 42 };
+
+static struct node *donor, *joiner;
+static atomic_int connections, failures;
+static char last_why[256];
+static bool last_refused;
+
+static enum ls_rc expects(void *ctx, const struct ls_net_sst_id *id, struct ls_error *err)
+{
+    if (id->index == GRANTED && ls_uuid_equal(&id->peer, &donor->id)) {
+        return LS_OK;
+    }
+    return ls_error_set(err, id->index == NOT_YET ? LS_E_BUSY : LS_E_INVAL, "not expected");
+}
+
+static void connected(void *ctx, const struct ls_net_sst_id *id, struct ls_tcp_detached *tcp)
+{
+    ls_tcp_detached_close(tcp);
+    connections++;
+}
+
+static void not_connected(void *ctx, const struct ls_net_sst_id *id, const char *why, bool refused)
+{
+    snprintf(last_why, sizeof(last_why), "%s", why);
+    last_refused = refused;
+    failures++;
+}
+
+static void dial(struct node *n, void *id)
+{
+    if (!ls_net_sst_dial(n->net, id, NULL)) {
+        not_connected(NULL, id, "not dialled", false);
+    }
+}
+
+static bool connects(const struct node *to, uint64_t incarnation, uint64_t index)
+{
+    int64_t deadline_us = ls_clock_us() + 30000000;
+
+    connections = failures = 0;
+    node_call(donor, dial, &(struct ls_net_sst_id){to->id, incarnation, index});
+    while (connections < 2 && failures == 0) {
+        assert_true(ls_clock_us() < deadline_us);
+        ls_thread_sleep(1000);
+    }
+    return connections > 0;
+}
+
+static void test_only_the_ordered_request_is_accepted(void **state)
+{
+    struct ls_net_sst sst = {
+        .expects = expects, .connected = connected, .not_connected = not_connected};
+    struct node *arbitrator = node_start(&(struct node_options){.id = 3, .incarnation = 1});
+
+    donor = node_start(&(struct node_options){.id = 1, .sst = sst});
+    joiner = node_start(&(struct node_options){.id = 2, .incarnation = INCARNATION, .sst = sst});
+    node_know(donor, joiner);
+    node_know(donor, arbitrator);
+    assert_true(node_wait(donor, joiner, seen_up) && node_wait(donor, arbitrator, seen_up));
+
+    assert_true(connects(joiner, INCARNATION, GRANTED));
+    assert_false(connects(joiner, INCARNATION, NOT_YET));
+    assert_false(last_refused);
+    assert_false(connects(joiner, INCARNATION, OTHER));
+    assert_true(last_refused);
+    assert_false(connects(joiner, INCARNATION - 1, GRANTED));
+    assert_non_null(strstr(last_why, "has restarted"));
+    assert_false(connects(arbitrator, 1, GRANTED));
+    assert_non_null(strstr(last_why, "receives no SST"));
+    assert_int_equal(node_seen(donor, joiner).downs, 0);
+    node_stop(arbitrator);
+    node_stop(joiner);
+    node_stop(donor);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_only_the_ordered_request_is_accepted)};
+
+    log_reset();
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,83 @@
+/* The addresses and options of MariaDB's SST scripts. */
+#include "sst/transport/script.h"
+#include "wsrep/os/local.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* wanted: the address for the donor's script; NULL if the request cannot be carried. */
+static void assert_redirected(const char *method, const char *address, const char *wanted)
+{
+    char request[200];
+    size_t size = (size_t)snprintf(request, sizeof(request), "%s%c%s", method, 0, address) + 1;
+    struct ls_script_request parsed;
+
+    assert_int_equal(ls_script_parse(request, size, &parsed), wanted != NULL);
+    if (wanted != NULL) {
+        char *out = ls_script_redirect(request, size, &parsed, "::1", 7, &size);
+        assert_string_equal(out, method);
+        assert_string_equal(out + strlen(method) + 1, wanted);
+        assert_int_equal(size, strlen(method) + strlen(wanted) + 2);
+        free(out);
+    }
+}
+
+static void test_only_host_and_port_are_replaced(void **state)
+{
+    assert_redirected("mariabackup", "db1:4444/xtrabackup_sst//1", "[::1]:7/xtrabackup_sst//1");
+    assert_redirected("rsync_wan", "[2001:db8::1]:4444/rsync_sst", "[::1]:7/rsync_sst");
+    assert_redirected("rsync", "a/b@c:secret@192.0.2.1:1/m", "a/b@c:secret@[::1]:7/m");
+    assert_redirected("rsync", "db1/rsync_sst", NULL);
+    assert_redirected("rsync", "", NULL);
+    assert_redirected("mysqldump", "db1:3306", NULL);
+}
+
+static uint32_t plain(const char *server, const char *sst, const char *backup)
+{
+    return ls_script_plain_methods(&(struct ls_script_options){server, sst, backup});
+}
+
+static void test_scripts_that_encrypt_are_recognised(void **state)
+{
+    const char *certificate = "--ssl-cert=/c.pem\n--ssl_key=/k.pem\n";
+
+    assert_int_equal(plain("", "", ""), LS_SCRIPT_ALL);
+    assert_int_equal(plain("--encrypt-binlog=1\n--ssl\n", "--encrypt=0\n--tca=\n", ""),
+                     LS_SCRIPT_ALL);
+    assert_int_equal(plain(certificate, "", ""), LS_SCRIPT_MARIABACKUP);
+    assert_int_equal(plain(certificate, "--ssl-mode=disabled \r\n", ""), LS_SCRIPT_ALL);
+    assert_int_equal(plain("", "--ssl-mode=DISABLED\n--loose_ssl_mode=VERIFY_CA", ""), 0);
+    assert_int_equal(plain("--ssl-mode=REQUIRED\n", "--ssl-mode=DISABLED\n", ""), 0);
+    assert_int_equal(plain("", "", "--encrypt=1\n"), LS_SCRIPT_RSYNC);
+}
+
+static void test_the_joiner_connects_only_to_this_machine(void **state)
+{
+    struct ls_local_addresses a;
+
+    ls_local_addresses_of("192.0.2.77", 4444, &a); /* a NAT's address */
+    assert_int_equal(a.count, 2);
+    assert_string_equal(a.addresses[0], "127.0.0.1:4444");
+    assert_string_equal(a.addresses[1], "[::1]:4444");
+    ls_local_addresses_of("127.0.0.2", 4444, &a);
+    assert_int_equal(a.count, 1);
+    assert_string_equal(a.addresses[0], "127.0.0.2:4444");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_only_host_and_port_are_replaced),
+        cmocka_unit_test(test_scripts_that_encrypt_are_recognised),
+        cmocka_unit_test(test_the_joiner_connects_only_to_this_machine),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
