@@ -52,6 +52,12 @@ static void look_at(struct ls_engine *e, struct engine_peer *p)
     }
 }
 
+/* A member whose removal is not committed yet is still shown. */
+static bool is_shown(const struct ls_core_status *st, const struct ls_uuid *id)
+{
+    return ls_config_find(st->config, id) != NULL || ls_config_find(st->old, id) != NULL;
+}
+
 void engine_reports_tick(struct ls_engine *e)
 {
     struct reports *r = &e->reports;
@@ -71,7 +77,7 @@ void engine_reports_tick(struct ls_engine *e)
     for (size_t i = 0; st.config != NULL && i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
 
-        if (ls_config_find(st.config, &p->id) == NULL) {
+        if (!is_shown(&st, &p->id) || now.count == LS_MAX_MEMBERS) {
             continue;
         }
         look_at(e, p);

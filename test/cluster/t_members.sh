@@ -12,6 +12,7 @@ node_launch 3 --wsrep-node-name=$'"k\xf6ln\''
 must node_wait 2
 must node_wait 3
 must keys_table 1 t.k
+must client 1 <"$LS_ROOT/plugin/status/views.sql"
 
 # of NODE: an expression for that node's row.
 of() { echo "[r for r in rows if r.get('sql_address') == '127.0.0.1:$(node_port "$1")'][0]"; }
@@ -56,7 +57,10 @@ node_kill 3
 sql 1 "SHOW STATUS LIKE 'lockstep_members'" >"$LS_WORK/members"
 expect "lockstep_members names them" grep -qa 'node1: unreachable (last known as Synced)' "$LS_WORK/members"
 expect "and calls no node Synced" eval "! grep -qa ': Synced' '$LS_WORK/members'"
-expect_health "nor does /health pass them off as current" 1 "last['members_stale']"
+must wait_until 60 not_primary 1
+expect_same "the view can be read with dirty reads" 3 \
+    "$(sql 1 "SET wsrep_dirty_reads=ON, wsrep_sync_wait=0; SELECT SUM(stale) FROM lockstep.members")"
+expect_health "/health says that they are stale" 1 "last['members_stale']"
 expect_rows "the loss of quorum is an event" 1 event "any('no quorum' in r['text'] and r['level'] == 'warning' for r in rows)"
 
 log_mark 2
