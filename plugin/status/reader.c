@@ -32,10 +32,15 @@ bool reader_shows_status(void *connection)
     return !find("thd_sql_command", (void *)&command) || command(connection) == SQLCOM_SHOW_STATUS;
 }
 
+/* Asks for no privilege, and is told which ones the account has. A check of PROCESS itself would
+ * count each reader without it in Access_denied_errors. */
 bool reader_may_see_keys(void *connection)
 {
-    bool (*lacks)(void *thd, uint64_t privileges, bool no_error) = NULL;
+    bool (*denies)(void *thd, uint64_t wanted, const char *schema, uint64_t *granted, void *cache,
+                   bool needs_no_schema, bool no_error) = NULL;
+    uint64_t granted = 0;
 
-    return find("_Z19check_global_accessP3THD11privilege_tb", (void *)&lacks) &&
-           !lacks(connection, PROCESS_ACL, true);
+    return find("_Z12check_accessP3THD11privilege_tPKcPS1_P22st_grant_internal_infobb",
+                (void *)&denies) &&
+           !denies(connection, 0, NULL, &granted, NULL, true, true) && (granted & PROCESS_ACL) != 0;
 }

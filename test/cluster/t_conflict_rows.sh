@@ -59,6 +59,9 @@ expect_same "and that is one row" "21|certification|c|PRIMARY|7654321|$loser_id|
 expect "without PROCESS the rows have no keys" json_holds \
     "len(rows) == 21 and all(r['key_hidden'] and not {'key', 'key_hex'} & set(r) for r in rows)" < <(rows_of 2 conflict --user=plain)
 expect_same "nor has the view" $'21\t0' "$(client 2 --user=plain -NBe "SELECT COUNT(*), COUNT(key_value) FROM lockstep.conflicts")"
+expect_same "such a reader is no denied access" 0 "$(status 2 Access_denied_errors)"
+must sql 2 "GRANT PROCESS ON *.* TO plain@localhost"
+expect_same "PROCESS is enough" 21 "$(client 2 --user=plain -NBe "SELECT COUNT(key_value) FROM lockstep.conflicts")"
 expect_health "/health has the counts" 2 "last['conflicts'] == {'t.c': 21} and last['bf_aborts'] >= 20"
 {
     sql 2 "SHOW STATUS; SHOW GLOBAL STATUS; SELECT * FROM information_schema.GLOBAL_STATUS"
@@ -99,6 +102,7 @@ decodes "id INT PRIMARY KEY, mail VARCHAR(40) COLLATE utf8mb4_general_ci, n SMAL
 decodes "k VARCHAR(9) COLLATE utf8mb4_bin PRIMARY KEY" "'Köln €'" "PRIMARY|'Köln €'"
 decodes "k CHAR(9) COLLATE latin1_swedish_ci, b BINARY(2), PRIMARY KEY (k, b)" "'ab', 0x00ff" "PRIMARY|('AB', 0x00ff)"
 decodes "k VARCHAR(9) COLLATE utf8mb4_unicode_ci PRIMARY KEY" "'a'" "PRIMARY|0x0e33"
+decodes "n INT, k INET4, PRIMARY KEY (n, k)" "1, '65.66.67.68'" "PRIMARY|(1, 0x41424344)"
 decodes "a VARBINARY(9), b VARBINARY(9), PRIMARY KEY (a, b)" "'a', 'b'" "PRIMARY|0x6162"
 session winner "CREATE TABLE t.heap (a INT); INSERT INTO t.heap VALUES (1)"
 must loses "DELETE FROM t.heap" "DELETE FROM t.heap"

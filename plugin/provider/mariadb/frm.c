@@ -1,7 +1,7 @@
 /* The parts of a .frm file that are read here; integers are little endian:
  *
  *   header   64 bytes: at 0 the magic, at 4 the size of the extra data, at 6 the indexes' offset
- *   extra    data, then the offset of the form (4 bytes)
+ *   extra    items of a kind, a length and bytes; then the offset of the form (4 bytes)
  *   indexes  their number (4 bytes with that of the parts), 2 bytes; for each index 8 bytes, and 9
  *            for each of its parts; then their names, each between two bytes 0xff
  *   form     288 bytes: at 258 the number of columns, at 260 the size of the screens that follow
@@ -34,10 +34,13 @@
 #define COLUMN_SCALE_SHIFT 8
 #define COLUMN_SCALE_MASK 0x3f
 #define NAME_MARK 0xff
+#define EXTRA_PLUGIN_TYPES 130
+#define PACKED_TWO_BYTES 252
 
 struct columns {
     const uint8_t *bytes;
     size_t count;
+    struct ls_reader plugin_types; /* for each such column its number, and its type's name */
 };
 
 static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
@@ -48,16 +51,58 @@ static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
     return r;
 }
 
+static struct ls_reader find_extra(const uint8_t *extra, size_t size, unsigned wanted)
+{
+    struct ls_reader r = ls_reader_init(extra, size);
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        unsigned kind = ls_get_u8(&r);
+        size_t len = ls_get_u8(&r);
+        len = len != 0 ? len : ls_get_u16(&r);
+        const uint8_t *item = ls_get_view(&r, len);
+        if (item != NULL && kind == wanted) {
+            return ls_reader_init(item, len);
+        }
+    }
+    return ls_reader_init(extra, 0);
+}
+
+static size_t get_packed(struct ls_reader *r)
+{
+    size_t n = ls_get_u8(r);
+
+    return n == PACKED_TWO_BYTES ? ls_get_u16(r) : n;
+}
+
+/* UUID, INET4 and INET6 pass for CHAR in the list of columns. number: from 0. */
+static bool has_plugin_type(const struct columns *columns, size_t number)
+{
+    struct ls_reader r = columns->plugin_types;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        if (get_packed(&r) == number) {
+            return true;
+        }
+        (void)ls_get_view(&r, get_packed(&r));
+    }
+    return false;
+}
+
 static bool find_columns(const void *bytes, size_t size, size_t extra_size, struct columns *out)
 {
-    struct ls_reader r = reader_at(bytes, size, HEADER_SIZE + extra_size);
+    struct ls_reader r = reader_at(bytes, size, HEADER_SIZE);
+    const uint8_t *extra = ls_get_view(&r, extra_size);
     size_t form = ls_get_u32(&r);
     struct ls_reader counts = reader_at(bytes, size, form + FORM_COLUMNS_AT);
 
     out->count = ls_get_u16(&counts);
     struct ls_reader list = reader_at(bytes, size, form + FORM_SIZE + ls_get_u16(&counts));
     out->bytes = ls_get_view(&list, out->count * COLUMN_SIZE);
-    return !r.failed && !counts.failed && !list.failed;
+    if (r.failed || counts.failed || list.failed) {
+        return false;
+    }
+    out->plugin_types = find_extra(extra, extra_size, EXTRA_PLUGIN_TYPES);
+    return true;
 }
 
 static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index_part *out)
@@ -72,7 +117,7 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
     unsigned flags = column[8] | (unsigned)column[9] << 8;
     out->width = (uint16_t)(column[3] | column[4] << 8);
-    out->type = column[13];
+    out->type = has_plugin_type(columns, number - 1) ? LS_TYPE_OF_PLUGIN : column[13];
     out->collation = (uint16_t)(column[14] | column[11] << 8);
     out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
     out->is_signed = (flags & COLUMN_SIGNED) != 0;
@@ -124,7 +169,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
 {
     struct ls_reader header = ls_reader_init(bytes, size);
     bool ok = ls_get_u16(&header) == MAGIC;
-    struct columns columns = {NULL, 0};
+    struct columns columns = {0};
 
     *out = (struct ls_frm){0};
     (void)ls_get_u16(&header); /* version, storage engine */

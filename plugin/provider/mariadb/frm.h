@@ -9,6 +9,7 @@
 
 #define LS_IDENTIFIER_SIZE 193 /* 64 characters of three bytes, and a NUL */
 #define LS_INDEX_PARTS_MAX 32
+#define LS_TYPE_OF_PLUGIN 200 /* no number of the server's */
 
 struct ls_index_part {
     uint8_t type; /* the server's number for it */
