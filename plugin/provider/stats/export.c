@@ -15,6 +15,7 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -387,6 +388,16 @@ static void add_events(struct ls_provider *p, struct text *t)
     more(t, "%lld", (long long)ls_timeline_last_id(&p->timeline));
 }
 
+static void add_disk(struct ls_provider *p, struct text *t)
+{
+    uint64_t bytes;
+
+    begin(t, "data_disk_free_bytes");
+    if (ls_file_free_bytes(p->server.data_dir, &bytes, NULL) == LS_OK) {
+        more(t, "%" PRIu64, bytes);
+    }
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -403,6 +414,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
         more(t, "%.3f", all->reports.own.sync_us / 1000.0);
     }
     free(all);
+    add_disk(p, t);
     add_transfer(p, t);
     add_events(p, t);
     begin(t, "server_missing");
