@@ -1,4 +1,5 @@
 /* The commands of lockstepctl, in the order of the help. */
+#include "plugin/ctl/alter/alter.h"
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/tls/issue.h"
@@ -12,6 +13,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,
     &ls_ctl_tls_status_command,
+    &ls_ctl_alter_command,
     NULL,
 };
 /* clang-format on */

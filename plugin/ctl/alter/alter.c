@@ -1,0 +1,445 @@
+/* The command: chooses between an instant change, a new copy and an earlier run's, and reports what
+ * has become of the table. README.md has the design. */
+#include "plugin/ctl/alter/alter.h"
+
+#include "plugin/ctl/alter/checks.h"
+#include "plugin/ctl/alter/shadow.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+static bool cancel;
+static int64_t chunk_us = 40000, chunk_rows, pause_us;
+
+static const struct ls_ctl_option options[] = {
+    {"cancel", NULL, "Remove the unfinished copy of the table. Takes no CHANGE.", .flag = &cancel},
+    {"chunk-time", "TIME",
+     "The time that copying a chunk should take. Other commits can wait about as long. Default: "
+     "40ms.",
+     .duration_us = &chunk_us},
+    {"chunk-rows", "N", "Copy this many rows in a chunk, whatever time it takes.",
+     .number = &chunk_rows},
+    {"pause", "TIME", "Wait this long after each chunk, even if no node lags. Default: 0.",
+     .duration_us = &pause_us},
+    {0}};
+
+struct alter {
+    struct ls_alter_run run;
+    struct ls_alter_plan plan;
+    struct ls_alter_job job;
+    struct ls_alter_copy copy;
+    bool remains;  /* an earlier run has left objects, and they are still there */
+    bool began;    /* this run works on a copy */
+    bool resumed;  /* an earlier run's */
+    bool changed;  /* the table has the new definition */
+    bool in_doubt; /* or may have */
+    int64_t began_us;
+};
+
+static bool is_same_change(const struct alter *a)
+{
+    return strcmp(a->job.change, ls_ctl_buf_text(&a->run.change.text)) == 0;
+}
+
+static bool is_resumable(const struct ls_alter_job *j)
+{
+    return j->phase == LS_ALTER_COPY || j->phase == LS_ALTER_SWAP;
+}
+
+static bool remove_earlier(struct alter *a, bool all)
+{
+    bool ok = ls_alter_shadow_remove(&a->job, all);
+
+    if (ok && a->job.inherited && a->job.phase == LS_ALTER_DONE) {
+        ls_ctl_say(LS_CTL_PLAIN, "An earlier run has made its change; cleaned up after it: %s",
+                   a->job.change);
+        a->changed = is_same_change(a);
+    } else if (ok) {
+        ls_ctl_say(LS_CTL_PLAIN, "Removed the unfinished copy of an earlier run%s%s",
+                   a->job.inherited ? ": " : "", a->job.change);
+    }
+    if (ok && all) {
+        ls_alter_job_release(&a->job);
+    }
+    a->remains = !ok;
+    return ok;
+}
+
+/* Takes over what an earlier run has left. A copy that could be resumed stays for now, so that a
+ * mistyped change does not cost it. */
+static bool take_over(struct alter *a)
+{
+    struct ls_alter_job *j = &a->job;
+
+    if (!ls_alter_job_claim(&a->run, j) || !ls_alter_shadow_settle(j)) {
+        return false;
+    }
+    return (is_resumable(j) && j->same_definition && !cancel) || remove_earlier(a, true);
+}
+
+static void print_columns(const struct ls_alter_plan *p)
+{
+    for (size_t i = 0; i < p->original.column_count; i++) {
+        const struct ls_alter_column *from = &p->original.columns[i], *to = NULL;
+        for (size_t k = 0; k < p->changed.column_count; k++) {
+            to = p->changed.columns[k].source == from ? &p->changed.columns[k] : to;
+        }
+        if (to == NULL && !from->generated) {
+            ls_ctl_say(LS_CTL_WARN, "  %s: its values are not kept", from->name);
+        } else if (to != NULL && (strcmp(from->name, to->name) != 0 ||
+                                  ls_alter_conversion(to) != LS_ALTER_SAME)) {
+            bool collates = strcmp(from->collation, to->collation) != 0;
+            ls_ctl_say(LS_CTL_PLAIN, "  %s %s becomes %s %s%s%s", from->name, from->full_type,
+                       to->name, to->full_type, collates ? " " : "", collates ? to->collation : "");
+        }
+    }
+}
+
+static void print_plan(const struct alter *a)
+{
+    const struct ls_alter_plan *p = &a->plan;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s.%s must be copied: about %" PRId64 " rows, %s", a->run.db,
+               a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    print_columns(p);
+    if (!ls_ctl_common.dry_run) {
+        return;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "1. Create a shadow table with the change: %s",
+               a->run.change.text.text);
+    ls_ctl_say(LS_CTL_PLAIN, "2. Create three triggers that repeat every write there");
+    ls_ctl_say(LS_CTL_PLAIN, "3. Copy the rows in chunks, into up to %s on each node",
+               ls_ctl_bytes(ls_alter_space_needed(p)).text);
+    ls_ctl_say(LS_CTL_PLAIN, "4. Compare both tables");
+    ls_ctl_say(LS_CTL_PLAIN, "5. Swap them in one rename, and drop the old one");
+}
+
+/* Clears the plan's algorithm if the table does not allow what its empty copy did, as when it was
+ * created in an older row format. */
+static bool run_instant(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_ctl_node *n = r->node;
+
+    if (ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_BOLD, "The change is instant: ALTER TABLE %s ALGORITHM=%s, %s",
+                   r->quoted.text, a->plan.algorithm, r->change.text.text);
+        return true;
+    }
+    if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(r, 0)) {
+        return false;
+    }
+    a->changed = ls_ctl_exec(n, "ALTER TABLE %s ALGORITHM=%s, %s", r->quoted.text,
+                             a->plan.algorithm, r->change.text.text);
+    if (!a->changed && (n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
+                        n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON)) {
+        a->plan.algorithm = NULL;
+        return true;
+    }
+    a->in_doubt =
+        !a->changed && (n->mysql == NULL || ls_alter_undecided(n) || ls_alter_conflicted(n));
+    return a->changed || ls_alter_failed(r, "alter the table");
+}
+
+/* An earlier copy that has failed meanwhile is no reason to fail this run. */
+static bool can_resume(struct alter *a, bool *can)
+{
+    struct ls_alter_run *r = &a->run;
+
+    *can = a->job.owned && is_same_change(a) && ls_alter_check_copy(&a->copy);
+    if (r->end == LS_ALTER_IMPOSSIBLE) {
+        ls_ctl_say(LS_CTL_PLAIN, "The earlier copy cannot be resumed: %s", r->why.text);
+        r->end = LS_ALTER_GOING;
+    }
+    return r->end == LS_ALTER_GOING;
+}
+
+static bool check(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_alter_table shadow = {0};
+    bool ok = !a->job.owned || ls_alter_table_read(r, r->names.shadow, &shadow);
+
+    ok = ok && ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan) - shadow.bytes);
+    ls_alter_table_free(&shadow);
+    return ok;
+}
+
+/* Another run may have begun, or even ended, while this one made its plan. */
+static bool begin_copy(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    if (a->resumed) {
+        ls_ctl_say(LS_CTL_PLAIN, "Resuming the copy of an earlier run");
+        a->began = true;
+        return ls_alter_job_enter(&a->job, LS_ALTER_COPY);
+    }
+    if (!a->job.owned && !ls_alter_job_claim(r, &a->job)) {
+        return false;
+    }
+    if (a->job.inherited && !remove_earlier(a, false)) {
+        return false;
+    }
+    a->began = true;
+    char *definition = ls_alter_definition(r, r->table);
+    bool ok =
+        definition != NULL && (strcmp(definition, a->plan.original.definition) == 0 ||
+                               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                                             "another statement has altered the table meanwhile"));
+    free(definition);
+    a->job.phase = LS_ALTER_SETUP;
+    return ok && ls_alter_shadow_create(&a->copy);
+}
+
+static bool run_copy(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    a->copy = (struct ls_alter_copy){.run = r,
+                                     .plan = &a->plan,
+                                     .job = &a->job,
+                                     .chunk_us = chunk_us,
+                                     .chunk_rows = chunk_rows,
+                                     .pause_us = pause_us};
+    if (!ls_alter_plan_copy(r, &a->plan) || !can_resume(a, &a->resumed) || !check(a)) {
+        return false;
+    }
+    print_plan(a);
+    if (ls_ctl_common.dry_run) {
+        return true;
+    }
+    bool ok = ls_alter_sleep(r, 0) && begin_copy(a) && ls_alter_copy_rows(&a->copy, a->resumed) &&
+              ls_alter_job_check(&a->job) && ls_alter_compare_rows(&a->copy) &&
+              ls_alter_shadow_swap(&a->copy);
+    return ok && ls_alter_shadow_remove(&a->job, true);
+}
+
+static bool work(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    if (!ls_alter_begin(r) || !ls_alter_job_has_remains(r, &a->remains)) {
+        return false;
+    }
+    if (a->remains && ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is copying %s.%s, or has left a copy, which would be %s", r->db,
+                   r->table, cancel ? "removed" : "resumed or removed");
+    } else if (a->remains && !take_over(a)) {
+        return false;
+    } else if (cancel && !a->job.run) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished copy", r->db, r->table);
+    }
+    if (cancel || a->changed) {
+        return true;
+    }
+    return ls_alter_plan_try(r, &a->plan) && (a->plan.algorithm == NULL || run_instant(a)) &&
+           (a->plan.algorithm != NULL || run_copy(a));
+}
+
+/* A statement that fails in the middle of a copy has often met DDL or a faulty write. */
+static void find_cause(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_ctl_buf first = r->why;
+
+    r->why = (struct ls_ctl_buf){0};
+    r->end = LS_ALTER_GOING;
+    if (!ls_alter_check_copy(&a->copy) && r->end != LS_ALTER_CUT_OFF) {
+        ls_ctl_buf_free(&first);
+        return;
+    }
+    ls_ctl_buf_free(&r->why);
+    r->why = first;
+    r->end = LS_ALTER_IMPOSSIBLE;
+}
+
+/* Ctrl-C breaks the connection of a long statement, which would run on in the server. */
+static void end_statement(struct ls_alter_run *r)
+{
+    if (r->node->mysql == NULL && r->session != 0 && ls_ctl_interrupted()) {
+        r->node->timeout_us = ls_ctl_common.timeout_us;
+        if (ls_ctl_connect(r->node)) {
+            (void)ls_ctl_exec(r->node, "KILL %lu", r->session);
+            if (!ls_alter_prepare_session(r)) {
+                ls_ctl_disconnect(r->node);
+            }
+        }
+    }
+}
+
+static void clean_up(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_alter_job *j = &a->job;
+
+    end_statement(r);
+    if (a->began && r->end == LS_ALTER_IMPOSSIBLE && j->phase == LS_ALTER_COPY) {
+        find_cause(a);
+    }
+    bool useless =
+        r->end == LS_ALTER_IMPOSSIBLE || (r->end == LS_ALTER_STOPPED && !is_resumable(j));
+    if (a->began && j->owned && useless) {
+        (void)ls_alter_shadow_remove(j, true);
+    }
+    if (a->began) {
+        a->remains = j->owned;
+        a->changed = j->phase == LS_ALTER_DONE;
+        a->in_doubt = j->phase == LS_ALTER_SWAP;
+    }
+    ls_alter_job_release(j);
+}
+
+static const char *state_text(const struct alter *a)
+{
+    if (a->run.end == LS_ALTER_REPLACED) {
+        return "This run has left the table to it";
+    }
+    if (a->changed) {
+        return a->remains ? "The table has been changed. Run the same command again to clean up"
+                          : "The table has been changed";
+    }
+    if (a->in_doubt) {
+        return a->remains
+                   ? "The table is whole, but may or may not be changed. Run the same command "
+                     "again, on any node, to finish"
+                   : "The change may or may not have been made: check SHOW CREATE TABLE";
+    }
+    if (a->remains && a->began) {
+        return "The table is unchanged, but the copy and its triggers remain. Run the same command "
+               "again, on any node, to resume, or with --cancel to remove them";
+    }
+    return a->began ? "The table is unchanged, and the copy has been removed"
+                    : "Nothing was changed";
+}
+
+static enum ls_ctl_exit exit_code(const struct alter *a)
+{
+    switch (a->run.end) {
+    case LS_ALTER_GOING:
+        return LS_CTL_OK;
+    case LS_ALTER_REFUSED:
+        return LS_CTL_REFUSED;
+    case LS_ALTER_STOPPED:
+        return LS_CTL_STOPPED;
+    case LS_ALTER_IMPOSSIBLE:
+        return a->began ? LS_CTL_PROBLEM : LS_CTL_FAILED;
+    default:
+        return LS_CTL_FAILED;
+    }
+}
+
+static enum ls_ctl_exit report(const struct alter *a)
+{
+    const struct ls_alter_run *r = &a->run;
+    int64_t took_us = ls_clock_us() - a->began_us;
+    const char *method = a->plan.algorithm != NULL  ? "instant"
+                         : a->plan.identity != NULL ? "copy"
+                                                    : NULL;
+
+    if (r->end != LS_ALTER_GOING) {
+        ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
+                    r->end == LS_ALTER_REFUSED ? "not altering" : "stopped altering", r->db,
+                    r->table, r->why.text, state_text(a));
+    } else if (a->changed && a->began) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
+                   ls_ctl_duration(took_us).text, a->copy.compared);
+    } else if (a->changed && method != NULL) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
+    }
+    ls_ctl_print_json(json_pack(
+        "{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:o*}", "schema", ls_ctl_json_text(r->db),
+        "table", ls_ctl_json_text(r->table), "method", ls_ctl_json_text(method), "changed",
+        a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed, "unfinished",
+        a->remains, "copied_rows", (json_int_t)a->copy.copied, "seconds",
+        (double)(took_us - took_us % 1000) / 1e6, "error",
+        r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+    return exit_code(a);
+}
+
+static enum ls_ctl_exit read_arguments(struct ls_alter_run *r, const struct ls_ctl_list *arguments)
+{
+    const char *why;
+
+    if (!ls_alter_split_name(arguments->items[0], &r->db, &r->table)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "'%s' is not DB.TABLE. Put a name that contains a dot in backticks",
+                           arguments->items[0]);
+    }
+    if (cancel != (arguments->count == 1)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "give either a change, as one argument in quotes, or --cancel");
+    }
+    if (chunk_us == 0 || chunk_us > 60000000 || chunk_rows > 10000000) {
+        return ls_ctl_fail(
+            LS_CTL_USAGE,
+            "--chunk-time must be above 0 and at most 60s, --chunk-rows at most 10000000");
+    }
+    switch (cancel ? LS_ALTER_READ : ls_alter_change_read(arguments->items[1], &r->change, &why)) {
+    case LS_ALTER_INVALID:
+        return ls_ctl_fail(LS_CTL_USAGE, "invalid change: %s", why);
+    case LS_ALTER_UNSUPPORTED:
+        return ls_ctl_fail(LS_CTL_REFUSED, "not making this change: %s", why);
+    default:
+        return LS_CTL_OK;
+    }
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct alter *a = ls_ctl_alloc(sizeof(*a));
+    struct ls_alter_run *r = &a->run;
+    enum ls_ctl_exit code = read_arguments(r, arguments);
+
+    a->began_us = ls_clock_us();
+    if (code == LS_CTL_OK) {
+        ls_ctl_cluster_open(&r->cluster);
+        r->node = r->cluster.nodes[0];
+        if (r->node->mysql == NULL) {
+            code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
+        } else {
+            work(a);
+            clean_up(a);
+            code = report(a);
+        }
+        ls_ctl_cluster_close(&r->cluster);
+    }
+    ls_alter_plan_free(&a->plan);
+    ls_alter_run_free(r);
+    free(a);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_alter_command = {
+    .name = "alter",
+    .arguments = "DB.TABLE [CHANGE]",
+    .min_arguments = 1,
+    .max_arguments = 2,
+    .summary = "Change a table while all nodes go on writing to it",
+    .description =
+        "CHANGE is what follows the table's name in `ALTER TABLE`. An instant change simply runs. "
+        "For "
+        "any other, the rows are copied into a shadow table, in chunks that wait for the slowest "
+        "node, while triggers repeat every write there. The tables are then compared, and swapped "
+        "in "
+        "one rename. The command asks no question; `--dry-run` prints the plan.\n"
+        "\n"
+        "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
+        "\n"
+        "After Ctrl-C or a crash the table is whole. The same command, on any node, resumes the "
+        "copy; "
+        "another change or `--cancel` removes it. Only one run at a time works on a table.\n"
+        "\n"
+        "A table without a primary key, or with foreign keys or triggers, is not copied. The exit "
+        "code is 4 after such a refusal, and 1 if the copy had to be given up, as for a value that "
+        "does not fit.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

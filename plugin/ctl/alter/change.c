@@ -1,0 +1,353 @@
+/* A tokenizer for MariaDB's default sql_mode, and the few rules of ALTER TABLE that change.h
+ * needs. */
+#include "plugin/ctl/alter/change.h"
+
+#include "wsrep/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define BLANKS " \t\r\n\f\v"
+#define PLAIN "Run it as a plain ALTER TABLE, which pauses commits on all nodes while it runs"
+
+struct token {
+    const char *at;
+    size_t size;
+    int depth; /* of parentheses */
+    bool spaced;
+};
+
+/* The tokens [at, end). */
+struct span {
+    const struct token *at, *end;
+};
+
+static bool is_name_byte(char c)
+{
+    return ls_text_is_word(c, "_$") || (unsigned char)c >= 0x80;
+}
+
+/* The length with both quotes; 0 if the closing one is missing. */
+static size_t quoted_size(const char *s)
+{
+    for (size_t i = 1; s[i] != '\0'; i++) {
+        if (s[i] == '\\' && s[0] != '`' && s[i + 1] != '\0') {
+            i++;
+        } else if (s[i] == s[0] && s[++i] != s[0]) {
+            return i;
+        }
+    }
+    return 0;
+}
+
+/* NULL at a comment that does not end, or that the server would execute. */
+static const char *skip_blanks(const char *s)
+{
+    for (;;) {
+        s += strspn(s, BLANKS);
+        if (s[0] == '#' || (s[0] == '-' && s[1] == '-' && (unsigned char)s[2] <= ' ')) {
+            s += strcspn(s, "\n");
+        } else if (s[0] == '/' && s[1] == '*') {
+            const char *end = strstr(s + 2, "*/");
+            if (end == NULL || s[2] == '!' || (s[2] == 'M' && s[3] == '!')) {
+                return NULL;
+            }
+            s = end + 2;
+        } else {
+            return s;
+        }
+    }
+}
+
+static size_t token_size(const char *s)
+{
+    size_t size = 0;
+
+    if (strchr("`'\"", *s) != NULL) {
+        return quoted_size(s);
+    }
+    while (is_name_byte(s[size])) {
+        size++;
+    }
+    return size > 0 ? size : 1;
+}
+
+/* Returns what is wrong, or NULL. */
+static const char *tokenize(const char *s, struct token *tokens, size_t *count)
+{
+    int depth = 0;
+
+    for (const char *at; (at = skip_blanks(s)) != NULL;) {
+        if (*at == '\0') {
+            return depth == 0 ? NULL : "its parentheses do not match";
+        }
+        size_t size = token_size(at);
+        if (size == 0) {
+            return "a quote is not closed";
+        }
+        if (*at == ')' && --depth < 0) {
+            return "its parentheses do not match";
+        }
+        tokens[(*count)++] = (struct token){at, size, depth, at != s};
+        depth += *at == '(';
+        s = at + size;
+    }
+    return "a comment is not closed, or is an executable one (/*! ... */). Write it without";
+}
+
+/* The span begins with these words, separated by blanks. If so, they are consumed. */
+static bool take(struct span *s, const char *words)
+{
+    const struct token *t = s->at;
+
+    for (; *words != '\0'; t++) {
+        size_t size = strcspn(words, " ");
+        if (t == s->end || t->size != size || strncasecmp(t->at, words, size) != 0) {
+            return false;
+        }
+        words += size + (words[size] == ' ');
+    }
+    s->at = t;
+    return true;
+}
+
+static bool begins(struct span s, const char *words)
+{
+    return take(&s, words);
+}
+
+/* The first place outside parentheses where the words stand; the end if there is none. */
+static const struct token *find(struct span s, const char *words, bool nested)
+{
+    while (s.at < s.end && !((nested || s.at->depth == 0) && begins(s, words))) {
+        s.at++;
+    }
+    return s.at;
+}
+
+static char *unquote(const char *at, size_t size)
+{
+    char *name = ls_ctl_alloc(size + 1);
+    bool quoted = at[0] == '`';
+
+    for (size_t i = quoted, n = 0; i < size - quoted; i++) {
+        name[n++] = at[i];
+        i += quoted && at[i] == '`';
+    }
+    return name;
+}
+
+/* Adds a column's name, which may be qualified, to the array. */
+static void take_name(struct span *s, json_t *names)
+{
+    const struct token *last = NULL;
+
+    take(s, ".");
+    while (s->at < s->end && (last == NULL || take(s, ".")) && s->at < s->end) {
+        last = s->at++;
+    }
+    char *name = last != NULL ? unquote(last->at, last->size) : NULL;
+    json_array_append_new(names, ls_ctl_json_text(name != NULL ? name : ""));
+    free(name);
+}
+
+static bool drops_column(struct span *s)
+{
+    static const char *const others[] = {"PRIMARY",    "INDEX", "KEY",        "FOREIGN",
+                                         "CONSTRAINT", "CHECK", "PERIOD FOR", "PERIOD IF"};
+
+    if (!take(s, "DROP")) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        if (begins(*s, others[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void note_column(struct span s, struct ls_alter_change *c)
+{
+    bool changes = take(&s, "CHANGE");
+    bool renames = !changes && take(&s, "RENAME COLUMN");
+
+    if (!changes && !renames && !drops_column(&s)) {
+        return;
+    }
+    json_t *names = json_array();
+    take(&s, "COLUMN");
+    take(&s, "IF EXISTS");
+    take_name(&s, names);
+    if (changes || (renames && take(&s, "TO"))) {
+        take_name(&s, names);
+    }
+    json_array_append_new(c->columns, names);
+}
+
+/* Clauses that remove or move rows, reach other tables, or copy the table whatever ALGORITHM says.
+ */
+static const char *unsupported(struct span s)
+{
+    static const char *const verbs[] = {"ADD",      "DROP",    "TRUNCATE", "COALESCE", "REORGANIZE",
+                                        "EXCHANGE", "CONVERT", "ANALYZE",  "CHECK",    "OPTIMIZE",
+                                        "REBUILD",  "REPAIR",  "DISCARD",  "IMPORT"};
+
+    for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++) {
+        struct span rest = s;
+        if (take(&rest, verbs[i]) && begins(rest, "PARTITION") && !begins(rest, "PARTITION BY")) {
+            return "it works on single partitions. " PLAIN;
+        }
+    }
+    if (begins(s, "CONVERT TABLE") || begins(s, "DISCARD") || begins(s, "IMPORT")) {
+        return "it moves a table or tablespace. " PLAIN;
+    }
+    if (begins(s, "RENAME") && !begins(s, "RENAME COLUMN") && !begins(s, "RENAME INDEX") &&
+        !begins(s, "RENAME KEY")) {
+        return "it renames the table. Use RENAME TABLE, which is instant";
+    }
+    if (begins(s, "ALGORITHM") || begins(s, "LOCK")) {
+        return "it has an ALGORITHM or LOCK clause. Leave that out: this command chooses the "
+               "method";
+    }
+    if (begins(s, "ORDER BY")) {
+        return "InnoDB keeps rows in the order of the primary key. Leave ORDER BY out";
+    }
+    if (find(s, "REFERENCES", true) != s.end) {
+        return "it adds a foreign key. Check the rows yourself, then run a plain ALTER TABLE with "
+               "foreign_key_checks=0, which is instant if the columns have an index";
+    }
+    if (find(s, "SYSTEM VERSIONING", true) != s.end) {
+        return "it changes system versioning. " PLAIN;
+    }
+    if (find(s, "DATA DIRECTORY", true) != s.end || find(s, "INDEX DIRECTORY", true) != s.end) {
+        return "it names a directory. " PLAIN;
+    }
+    return NULL;
+}
+
+static void append(struct ls_ctl_buf *b, const char *separator, struct span s)
+{
+    for (const struct token *t = s.at; t < s.end; t++) {
+        const char *before = t->spaced ? " " : "";
+        ls_ctl_buf_add(b, "%s", t != s.at ? before : b->size > 0 ? separator : "");
+        ls_ctl_buf_bytes(b, t->at, t->size);
+    }
+}
+
+static bool sets_counter(struct span s)
+{
+    s.at = find(s, "AUTO_INCREMENT", false);
+    return take(&s, "AUTO_INCREMENT") && s.at < s.end && strchr("=0123456789", *s.at->at) != NULL;
+}
+
+static void add_clause(struct span s, struct ls_alter_change *c)
+{
+    append(&c->text, ", ", s);
+    if (!begins(s, "DROP FOREIGN KEY")) {
+        bool drops_index = begins(s, "DROP INDEX") || begins(s, "DROP KEY");
+        append(&c->for_copy, ", ", s);
+        append(drops_index ? &c->index_drops : &c->rest, ", ", s);
+    }
+    c->sets_counter = c->sets_counter || sets_counter(s);
+    note_column(s, c);
+}
+
+static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_change *c,
+                                          const char **why)
+{
+    struct span tail = {find(all, "PARTITION BY", false), all.end};
+
+    if (tail.at == tail.end) {
+        tail.at = find(all, "REMOVE PARTITIONING", false);
+    }
+    for (struct span rest = {all.at, tail.at}; rest.at < rest.end;) {
+        struct span clause = {rest.at, find(rest, ",", false)};
+        if (clause.at == clause.end || clause.end + 1 == rest.end) {
+            *why = "a comma has no clause beside it";
+            return LS_ALTER_INVALID;
+        }
+        if ((*why = unsupported(clause)) != NULL) {
+            return LS_ALTER_UNSUPPORTED;
+        }
+        add_clause(clause, c);
+        rest.at = clause.end + (clause.end < rest.end);
+    }
+    c->partitions = tail.at < tail.end;
+    append(&c->text, " ", tail);
+    append(&c->for_copy, " ", tail);
+    *why = unsupported(tail);
+    return *why == NULL ? LS_ALTER_READ : LS_ALTER_UNSUPPORTED;
+}
+
+static const char *check_whole(struct span s)
+{
+    if (s.at == s.end) {
+        return "it is empty";
+    }
+    if (find(s, ";", true) != s.end) {
+        return "it has more than one statement. Separate the clauses with commas";
+    }
+    if (begins(s, "ALTER TABLE") || begins(s, "ALTER ONLINE TABLE") || begins(s, "ALTER IGNORE") ||
+        begins(s, "WAIT") || begins(s, "NOWAIT")) {
+        return "give only the clauses that follow ALTER TABLE and the table's name";
+    }
+    return NULL;
+}
+
+enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_change *c,
+                                           const char **why)
+{
+    char *copy = ls_ctl_format("%s", text);
+    struct token *tokens = ls_ctl_alloc((strlen(text) + 1) * sizeof(*tokens));
+    enum ls_alter_reading reading = LS_ALTER_INVALID;
+    size_t count = 0;
+
+    *c = (struct ls_alter_change){.columns = json_array()};
+    *why = tokenize(ls_text_trim(copy), tokens, &count);
+    while (count > 0 && *tokens[count - 1].at == ';') {
+        count--;
+    }
+    struct span all = {tokens, tokens + count};
+    if (*why == NULL && (*why = check_whole(all)) == NULL) {
+        reading = read_clauses(all, c, why);
+    }
+    free(tokens);
+    free(copy);
+    return reading;
+}
+
+void ls_alter_change_free(struct ls_alter_change *c)
+{
+    ls_ctl_buf_free(&c->text);
+    ls_ctl_buf_free(&c->index_drops);
+    ls_ctl_buf_free(&c->rest);
+    ls_ctl_buf_free(&c->for_copy);
+    json_decref(c->columns);
+    c->columns = NULL;
+}
+
+static size_t name_size(const char *s)
+{
+    size_t size = s[0] == '`' ? quoted_size(s) : strcspn(s, ".");
+
+    return s[0] == '`' && size == 2 ? 0 : size;
+}
+
+bool ls_alter_split_name(const char *text, char **db, char **table)
+{
+    size_t first = name_size(text);
+
+    if (first == 0 || text[first] != '.') {
+        return false;
+    }
+    const char *rest = text + first + 1;
+    size_t second = name_size(rest);
+    if (second == 0 || rest[second] != '\0') {
+        return false;
+    }
+    *db = unquote(text, first);
+    *table = unquote(rest, second);
+    return true;
+}

@@ -1,0 +1,162 @@
+/* Creates, renames and removes the shadow table; see shadow.h. */
+#include "plugin/ctl/alter/shadow.h"
+
+#include "plugin/ctl/alter/triggers.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define RENAME_ATTEMPTS 5
+
+bool ls_alter_shadow_create(struct ls_alter_copy *c)
+{
+    struct ls_alter_run *r = c->run;
+    const char *what = "create the shadow table";
+
+    return ls_alter_job_sweep(c->job, false) &&
+           ls_alter_job_renew(c->job, c->plan->original.definition) &&
+           ls_alter_exec(r, what, "CREATE TABLE IF NOT EXISTS `%s`.`%s` LIKE `%s`.`%s`", r->db,
+                         r->names.shadow, r->db, r->table) &&
+           (ls_ctl_exec(r->node, "ALTER TABLE `%s`.`%s` %s", r->db, r->names.shadow,
+                        r->change.text.text) ||
+            ls_alter_failed(r, what)) &&
+           ls_alter_sleep(r, 0) && ls_alter_triggers_create(r, c->plan) &&
+           ls_alter_job_enter(c->job, LS_ALTER_COPY);
+}
+
+static bool read_counter(struct ls_alter_run *r, const char *name, uint64_t *counter)
+{
+    json_t *rows = ls_alter_rows(r, "read the AUTO_INCREMENT counter",
+                                 "SELECT AUTO_INCREMENT AS n FROM information_schema.TABLES WHERE "
+                                 "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                                 r->db, name);
+    bool ok = rows != NULL;
+
+    *counter = strtoull(ls_ctl_json_get(json_array_get(rows, 0), "n"), NULL, 10);
+    json_decref(rows);
+    return ok;
+}
+
+/* The ids of rows that were deleted before the copy must not be given out again. Later ids reach
+ * the shadow table's counter through the triggers. */
+static bool carry_counter(struct ls_alter_run *r)
+{
+    uint64_t original, shadow;
+
+    return r->change.sets_counter ||
+           (read_counter(r, r->table, &original) && read_counter(r, r->names.shadow, &shadow) &&
+            (shadow == 0 || shadow >= original ||
+             ls_alter_exec(r, "set the AUTO_INCREMENT counter",
+                           "ALTER TABLE `%s`.`%s` AUTO_INCREMENT = %" PRIu64, r->db,
+                           r->names.shadow, original)));
+}
+
+static bool has_no_foreign_key(struct ls_alter_run *r, const char *name)
+{
+    char *key = NULL;
+    bool ok = ls_alter_foreign_key(r, name, &key) &&
+              (key == NULL ||
+               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                             "another statement has added the foreign key %s meanwhile", key));
+
+    free(key);
+    return ok;
+}
+
+static bool was_renamed(struct ls_alter_run *r, bool *renamed)
+{
+    bool shadow = true, old = false;
+    bool ok = ls_alter_catch_up(r) && ls_alter_exists(r, r->names.old, &old) &&
+              ls_alter_exists(r, r->names.shadow, &shadow);
+
+    *renamed = ok && old && !shadow;
+    return ok;
+}
+
+bool ls_alter_shadow_settle(struct ls_alter_job *j)
+{
+    bool renamed = false;
+
+    return j->phase != LS_ALTER_SWAP ||
+           (was_renamed(j->run, &renamed) && (!renamed || ls_alter_job_enter(j, LS_ALTER_DONE)));
+}
+
+/* No lock spans the last check and the rename. DDL in between has gone to the old table, which is
+ * then kept under a name that no run removes. */
+static bool check_old_table(struct ls_alter_copy *c)
+{
+    struct ls_alter_run *r = c->run;
+
+    if (ls_alter_is_unchanged(c, r->names.old) && has_no_foreign_key(r, r->names.old)) {
+        return true;
+    }
+    if (r->end == LS_ALTER_IMPOSSIBLE &&
+        ls_ctl_exec(r->node, "RENAME TABLE `%s`.`%s` TO `%s`.`%s_kept`", r->db, r->names.old, r->db,
+                    r->names.stem)) {
+        ls_ctl_buf_add(&r->why,
+                       ", just before the rename. The new table lacks that: repeat the statement. "
+                       "The old table is kept as %s_kept",
+                       r->names.stem);
+    }
+    return false;
+}
+
+/* The count comes late, because DDL on the table aborts it and it starts again: so it sees a
+ * TRUNCATE that came at any time before its end. */
+static bool try_rename(struct ls_alter_copy *c, bool last)
+{
+    struct ls_alter_run *r = c->run;
+    struct ls_ctl_node *n = r->node;
+
+    if (!(has_no_foreign_key(r, r->table) && ls_alter_job_check(c->job) &&
+          ls_alter_compare_counts(c) && ls_alter_sleep(r, 0) && ls_alter_job_seal(c->job) &&
+          ls_alter_catch_up(r) && ls_alter_check_copy(c))) {
+        return false;
+    }
+    if (ls_ctl_exec(n, "RENAME TABLE `%s`.`%s` TO `%s`.`%s`, `%s`.`%s` TO `%s`.`%s`", r->db,
+                    r->table, r->db, r->names.old, r->db, r->names.shadow, r->db, r->table)) {
+        return ls_alter_job_enter(c->job, LS_ALTER_DONE);
+    }
+    if (last || !(ls_alter_conflicted(n) || ls_alter_undecided(n))) {
+        return ls_alter_failed(r, "rename the tables");
+    }
+    return ls_alter_shadow_settle(c->job);
+}
+
+bool ls_alter_shadow_swap(struct ls_alter_copy *c)
+{
+    struct ls_alter_run *r = c->run;
+    json_t *rows = carry_counter(r)
+                       ? ls_alter_rows(r, "update the index statistics", "ANALYZE TABLE `%s`.`%s`",
+                                       r->db, r->names.shadow)
+                       : NULL;
+    bool ok = rows != NULL;
+
+    json_decref(rows);
+    for (int i = 1; ok && c->job->phase != LS_ALTER_DONE; i++) {
+        ok = try_rename(c, i == RENAME_ATTEMPTS);
+    }
+    return ok && check_old_table(c);
+}
+
+/* A rename that an earlier attempt has sent may still arrive, and must not find the triggers gone.
+ * A table under the old table's name makes it fail. */
+static bool fence_rename(struct ls_alter_job *j)
+{
+    struct ls_alter_run *r = j->run;
+    bool shadow;
+
+    return ls_alter_exists(r, r->names.shadow, &shadow) &&
+           (!shadow || ls_alter_exec(r, "remove the copy",
+                                     "CREATE TABLE IF NOT EXISTS `%s`.`%s` (id INT PRIMARY KEY) "
+                                     "ENGINE=InnoDB",
+                                     r->db, r->names.old)) &&
+           ls_alter_shadow_settle(j);
+}
+
+bool ls_alter_shadow_remove(struct ls_alter_job *j, bool all)
+{
+    return ls_alter_job_is_ours(j) && (j->phase != LS_ALTER_SWAP || fence_rename(j)) &&
+           (j->phase == LS_ALTER_DONE || ls_alter_job_enter(j, LS_ALTER_UNDO)) &&
+           ls_alter_job_sweep(j, all);
+}

@@ -1,0 +1,214 @@
+/* Reads definitions of tables from the server; see table.h. */
+#include "plugin/ctl/alter/table.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WHAT "read the table's definition"
+#define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
+
+static void take_columns(struct ls_alter_table *t, const json_t *rows)
+{
+    t->column_count = json_array_size(rows);
+    t->columns = ls_ctl_alloc((t->column_count + 1) * sizeof(*t->columns));
+    for (size_t i = 0; i < t->column_count; i++) {
+        const json_t *row = json_array_get(rows, i);
+        t->columns[i] = (struct ls_alter_column){
+            .name = ls_ctl_json_get(row, "COLUMN_NAME"),
+            .folded = ls_ctl_json_get(row, "folded"),
+            .type = ls_ctl_json_get(row, "DATA_TYPE"),
+            .full_type = ls_ctl_json_get(row, "COLUMN_TYPE"),
+            .charset = ls_ctl_json_get(row, "CHARACTER_SET_NAME"),
+            .collation = ls_ctl_json_get(row, "COLLATION_NAME"),
+            .fallback = ls_ctl_json_get(row, "COLUMN_DEFAULT"),
+            .nullable = strcmp(ls_ctl_json_get(row, "IS_NULLABLE"), "YES") == 0,
+            .generated = strcmp(ls_ctl_json_get(row, "IS_GENERATED"), "ALWAYS") == 0,
+            .counter = strstr(ls_ctl_json_get(row, "EXTRA"), "auto_increment") != NULL,
+        };
+    }
+}
+
+static const struct ls_alter_column *column_named(const struct ls_alter_table *t, const char *name)
+{
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (strcmp(t->columns[i].name, name) == 0) {
+            return &t->columns[i];
+        }
+    }
+    return NULL;
+}
+
+/* A hidden part, such as the row end of a system-versioned table, is left out. */
+static void take_keys(struct ls_alter_table *t, const json_t *rows)
+{
+    size_t count = json_array_size(rows), used = 0;
+
+    t->parts = ls_ctl_alloc((count + 1) * sizeof(*t->parts));
+    t->keys = ls_ctl_alloc((count + 1) * sizeof(*t->keys));
+    for (size_t i = 0; i < count; i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *name = ls_ctl_json_get(row, "INDEX_NAME");
+        const struct ls_alter_column *c = column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
+        if (c == NULL) {
+            continue;
+        }
+        if (t->key_count == 0 || strcmp(t->keys[t->key_count - 1].name, name) != 0) {
+            t->keys[t->key_count++] = (struct ls_alter_key){name, &t->parts[used], 0};
+        }
+        t->parts[used++] = (struct ls_alter_part){c, ls_ctl_json_number(row, "SUB_PART", 0)};
+        t->keys[t->key_count - 1].count++;
+    }
+}
+
+static const json_t *keep(struct ls_alter_table *t, json_t *rows)
+{
+    if (rows != NULL) {
+        json_array_append_new(t->answers, rows);
+    }
+    return rows;
+}
+
+bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t)
+{
+    *t = (struct ls_alter_table){.answers = json_array()};
+    const json_t *rows = keep(
+        t, ls_alter_rows(r, WHAT,
+                         "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH AS "
+                         "bytes FROM information_schema.TABLES" OF_TABLE,
+                         r->db, name));
+    const json_t *row = json_array_get(rows, 0);
+
+    if (row == NULL) {
+        return rows != NULL;
+    }
+    t->exists = true;
+    t->kind = ls_ctl_json_get(row, "TABLE_TYPE");
+    t->engine = ls_ctl_json_get(row, "ENGINE");
+    t->rows = ls_ctl_json_number(row, "TABLE_ROWS", 0);
+    t->bytes = ls_ctl_json_number(row, "bytes", 0);
+    if ((t->definition = ls_alter_definition(r, name)) == NULL) {
+        return false;
+    }
+    rows = keep(t, ls_alter_rows(r, WHAT,
+                                 "SELECT *, LOWER(COLUMN_NAME) AS folded FROM "
+                                 "information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
+                                 r->db, name));
+    if (rows == NULL) {
+        return false;
+    }
+    take_columns(t, rows);
+    rows =
+        keep(t, ls_alter_rows(r, WHAT,
+                              "SELECT INDEX_NAME, COLUMN_NAME, SUB_PART FROM "
+                              "information_schema.STATISTICS" OF_TABLE " AND NON_UNIQUE = 0 "
+                              "ORDER BY INDEX_NAME <> 'PRIMARY', BINARY INDEX_NAME, SEQ_IN_INDEX",
+                              r->db, name));
+    take_keys(t, rows);
+    return rows != NULL;
+}
+
+void ls_alter_table_free(struct ls_alter_table *t)
+{
+    free(t->definition);
+    free(t->columns);
+    free(t->keys);
+    free(t->parts);
+    json_decref(t->answers);
+    *t = (struct ls_alter_table){0};
+}
+
+bool ls_alter_has_primary_key(const struct ls_alter_table *t)
+{
+    return t->key_count > 0 && strcmp(t->keys[0].name, "PRIMARY") == 0;
+}
+
+bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists)
+{
+    int64_t count;
+    bool ok = ls_alter_number(r, &count, WHAT,
+                              "SELECT COUNT(*) AS n FROM information_schema.TABLES" OF_TABLE, r->db,
+                              name);
+
+    *exists = count > 0;
+    return ok;
+}
+
+static char *without_name_and_counter(const char *create)
+{
+    static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
+    const char *at = create + strcspn(create, "`");
+
+    while (*at == '`' && strchr(at + 1, '`') != NULL) {
+        at = strchr(at + 1, '`') + 1; /* a doubled backtick continues the name */
+    }
+    char *text = ls_ctl_format("%s", at);
+    char *cut = NULL;
+    for (char *next = text; (next = strstr(next, options)) != NULL; next++) {
+        cut = next + strlen(options);
+    }
+    if (cut != NULL && (cut = strstr(cut, counter)) != NULL) {
+        const char *rest = cut + strlen(counter);
+        rest += strspn(rest, "0123456789");
+        memmove(cut, rest, strlen(rest) + 1);
+    }
+    return text;
+}
+
+char *ls_alter_definition(struct ls_alter_run *r, const char *name)
+{
+    bool exists;
+
+    if (!ls_alter_exists(r, name, &exists)) {
+        return NULL;
+    }
+    if (!exists) {
+        return ls_ctl_alloc(1);
+    }
+    json_t *rows = ls_alter_rows(r, WHAT, "SHOW CREATE TABLE `%s`.`%s`", r->db, name);
+    char *text =
+        rows == NULL
+            ? NULL
+            : without_name_and_counter(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
+    json_decref(rows);
+    return text;
+}
+
+bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other)
+{
+    json_t *rows = ls_alter_rows(r, WHAT,
+                                 "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE "
+                                 "EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s'",
+                                 r->db, name);
+
+    *ours = 0;
+    *other = NULL;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const char *trigger = ls_ctl_json_get(json_array_get(rows, i), "TRIGGER_NAME");
+        if (strncmp(trigger, r->prefix, strlen(r->prefix)) == 0) {
+            *ours += strncmp(trigger, r->names.stem, strlen(r->names.stem)) == 0;
+        } else if (*other == NULL) {
+            *other = ls_ctl_format("%s", trigger);
+        }
+    }
+    bool ok = rows != NULL;
+    json_decref(rows);
+    return ok;
+}
+
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, char **found)
+{
+    json_t *rows = ls_alter_rows(
+        r, "look for foreign keys",
+        "SELECT CONCAT(CONSTRAINT_NAME, ' from ', CONSTRAINT_SCHEMA, '.', TABLE_NAME, ' to ', "
+        "UNIQUE_CONSTRAINT_SCHEMA, '.', REFERENCED_TABLE_NAME) AS text "
+        "FROM information_schema.REFERENTIAL_CONSTRAINTS "
+        "WHERE (BINARY CONSTRAINT_SCHEMA = '%s' AND BINARY TABLE_NAME = '%s') OR "
+        "(BINARY UNIQUE_CONSTRAINT_SCHEMA = '%s' AND BINARY REFERENCED_TABLE_NAME = '%s') LIMIT 1",
+        r->db, name, r->db, name);
+    const json_t *row = json_array_get(rows, 0);
+    bool ok = rows != NULL;
+
+    *found = row != NULL ? ls_ctl_format("%s", ls_ctl_json_get(row, "text")) : NULL;
+    json_decref(rows);
+    return ok;
+}

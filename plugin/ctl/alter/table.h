@@ -1,0 +1,58 @@
+/* A table's definition, as information_schema shows it. */
+#ifndef LS_CTL_ALTER_TABLE_H
+#define LS_CTL_ALTER_TABLE_H
+
+#include "plugin/ctl/alter/run.h"
+
+struct ls_alter_column {
+    const char *name, *folded;       /* the second in lower case, as the server compares names */
+    const char *type, *full_type;    /* "varchar", "varchar(20)" */
+    const char *charset, *collation; /* "" unless it holds text */
+    const char *fallback;            /* its DEFAULT as SQL; "" if it has none */
+    bool nullable, generated, counter;
+    /* In the changed table: the original's column whose values it takes, or NULL. */
+    const struct ls_alter_column *source;
+};
+
+struct ls_alter_part {
+    const struct ls_alter_column *column;
+    int64_t length; /* of an indexed prefix; 0: the whole value */
+};
+
+struct ls_alter_key {
+    const char *name;
+    const struct ls_alter_part *parts;
+    size_t count;
+};
+
+struct ls_alter_table {
+    bool exists;
+    const char *kind, *engine; /* TABLE_TYPE and ENGINE */
+    int64_t rows, bytes;       /* InnoDB's estimates */
+    char *definition;
+    struct ls_alter_column *columns;
+    size_t column_count;
+    struct ls_alter_key *keys; /* the unique ones, the primary key first */
+    size_t key_count;
+
+    struct ls_alter_part *parts;
+    json_t *answers; /* owns the strings */
+};
+
+/* The table `name` of the run's database. A missing one is no failure. Free it in any case. */
+bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t);
+void ls_alter_table_free(struct ls_alter_table *t);
+bool ls_alter_has_primary_key(const struct ls_alter_table *t);
+
+/* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is
+ * missing. NULL after a failure. */
+char *ls_alter_definition(struct ls_alter_run *r, const char *name);
+bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
+
+/* Counts the table's triggers that belong to the current copy, and names one that is not ours at
+ * all (for free(); NULL if there is none). */
+bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other);
+/* Describes a foreign key from or to the table, for free(); NULL if there is none. */
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, char **found);
+
+#endif

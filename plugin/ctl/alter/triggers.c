@@ -1,0 +1,170 @@
+/* Writes the triggers; see triggers.h. Whatever happens, a row of the shadow table is the copy of a
+ * row that the original has now, or else a fault is recorded.
+ *
+ * - Each trigger first inserts the row, and updates it only if it is there. Looking for a row that
+ *   has not been copied yet would lock a gap, and make the application's transactions deadlock.
+ * - A row that is deleted is inserted too. Certification knows only the rows that a transaction
+ *   changed. If deleting an uncopied row changed nothing in the shadow table, a chunk that had read
+ *   the row on another node would not conflict with the delete, and would bring the row back.
+ * - Nothing is ignored or replaced: either would drop a row over a duplicate in a new unique key.
+ * - A write that does not fit the shadow table succeeds for its client, and fails the copy. */
+#include "plugin/ctl/alter/triggers.h"
+
+#include "plugin/ctl/alter/job.h"
+
+#include <string.h>
+
+struct writer {
+    struct ls_ctl_buf sql;
+    struct ls_ctl_buf with; /* the SET STATEMENT that precedes each statement */
+    const struct ls_alter_plan *plan;
+    const struct ls_alter_run *run;
+};
+
+/* Settings of the client's session that must not count. A note, as for a rounded number, would run
+ * the handler. Snapshot isolation would refuse a row that was copied after the snapshot. */
+static void write_settings(struct writer *w)
+{
+    const struct ls_ctl_node *n = w->run->node;
+
+    ls_ctl_buf_add(&w->with, "SET STATEMENT sql_notes = 0");
+    if (w->plan->converts_time) {
+        ls_ctl_buf_sql(&w->with, ", time_zone = '%s'", ls_ctl_variable(n, "time_zone"));
+    }
+    if (strcmp(ls_ctl_variable(n, "innodb_snapshot_isolation"), "ON") == 0) {
+        ls_ctl_buf_add(&w->with, ", innodb_snapshot_isolation = OFF");
+    }
+    ls_ctl_buf_add(&w->with, " FOR");
+}
+
+/* Error 1265 has the SQLSTATE of a warning. Lock conflicts and the like are the client's to repeat.
+ * Without its row in the job table a fault could not be recorded, so it is the client's too. */
+static void write_fault_handler(struct writer *w)
+{
+    const char *job = w->run->job;
+
+    ls_ctl_buf_sql(
+        &w->sql,
+        "DECLARE lockstep_n INT; DECLARE lockstep_text TEXT CHARSET utf8mb4;\n"
+        "DECLARE EXIT HANDLER FOR SQLEXCEPTION, 1265 BEGIN\n"
+        "  GET DIAGNOSTICS lockstep_n = NUMBER;\n"
+        "  GET DIAGNOSTICS CONDITION lockstep_n lockstep_text = MESSAGE_TEXT, "
+        "lockstep_n = MYSQL_ERRNO;\n"
+        "  IF lockstep_n IN (1020, 1180, 1205, 1213, 1317) THEN RESIGNAL; END IF;\n"
+        "  %s SELECT COUNT(*) INTO lockstep_n FROM `%s` WHERE id = " LS_ALTER_FAULT_ROW
+        " AND phase <> 'swap' FOR UPDATE;\n"
+        "  IF lockstep_n = 0 THEN RESIGNAL; END IF;\n"
+        "  UPDATE `%s` SET fault = IFNULL(fault, lockstep_text) WHERE id = " LS_ALTER_FAULT_ROW
+        ";\n"
+        "END;\n",
+        w->with.text, job, job);
+}
+
+static void write_where(struct writer *w, const char *row)
+{
+    ls_ctl_buf_add(&w->sql, " WHERE ");
+    ls_alter_add_match(&w->sql, w->plan, w->run->names.shadow, row);
+}
+
+static void write_insert(struct writer *w, const char *row)
+{
+    ls_ctl_buf_sql(&w->sql, "%s INSERT INTO `%s` (", w->with.text, w->run->names.shadow);
+    ls_alter_add_targets(&w->sql, w->plan);
+    ls_ctl_buf_add(&w->sql, ") VALUES (");
+    ls_alter_add_values(&w->sql, w->plan, row);
+    ls_ctl_buf_add(&w->sql, ");\n");
+}
+
+static void write_update(struct writer *w)
+{
+    const struct ls_alter_table *t = &w->plan->changed;
+    const char *comma = "";
+
+    ls_ctl_buf_sql(&w->sql, "  %s UPDATE `%s` SET ", w->with.text, w->run->names.shadow);
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (t->columns[i].source != NULL) {
+            ls_ctl_buf_sql(&w->sql, "%s`%s` = NEW.`%s`", comma, t->columns[i].name,
+                           t->columns[i].source->name);
+            comma = ", ";
+        }
+    }
+    write_where(w, "NEW");
+    ls_ctl_buf_add(&w->sql, ";\n");
+}
+
+/* Makes the row's copy exist. A duplicate that is not the row's own copy is a fault. */
+static void write_put(struct writer *w, const char *row)
+{
+    ls_ctl_buf_sql(&w->sql,
+                   "BEGIN DECLARE EXIT HANDLER FOR 1062 BEGIN\n"
+                   "  %s SELECT COUNT(*) INTO lockstep_n FROM `%s`",
+                   w->with.text, w->run->names.shadow);
+    write_where(w, row);
+    ls_ctl_buf_add(&w->sql, " FOR UPDATE;\n  IF lockstep_n = 0 THEN RESIGNAL; END IF;\n");
+    if (strcmp(row, "NEW") == 0) {
+        write_update(w);
+    }
+    ls_ctl_buf_add(&w->sql, "END;\n");
+    write_insert(w, row);
+    ls_ctl_buf_add(&w->sql, "END;\n");
+}
+
+static void write_on_delete(struct writer *w)
+{
+    write_put(w, "OLD");
+    ls_ctl_buf_sql(&w->sql, "%s DELETE FROM `%s`", w->with.text, w->run->names.shadow);
+    write_where(w, "OLD");
+    ls_ctl_buf_add(&w->sql, ";\n");
+}
+
+/* Text is compared as bytes: the new collation may tell apart what the old one does not. */
+static void write_on_update(struct writer *w)
+{
+    const struct ls_alter_key *key = w->plan->identity;
+
+    for (size_t i = 0; i < key->count; i++) {
+        const struct ls_alter_column *c = key->parts[i].column->source;
+        const char *cast = c->charset[0] != '\0' ? "BINARY " : "";
+        ls_ctl_buf_sql(&w->sql, "%s %sOLD.`%s` <> %sNEW.`%s`", i == 0 ? "IF" : " OR", cast, c->name,
+                       cast, c->name);
+    }
+    ls_ctl_buf_add(&w->sql, " THEN\n");
+    write_on_delete(w);
+    ls_ctl_buf_add(&w->sql, "END IF;\n");
+    write_put(w, "NEW");
+}
+
+static void write_on_insert(struct writer *w)
+{
+    write_insert(w, "NEW");
+}
+
+/* In this order, no row enters the shadow table before its later changes would follow it. */
+static const struct {
+    const char *event, *suffix;
+    void (*write)(struct writer *w);
+} triggers[LS_ALTER_TRIGGERS] = {
+    {"DELETE", "del", write_on_delete},
+    {"UPDATE", "upd", write_on_update},
+    {"INSERT", "ins", write_on_insert},
+};
+
+bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    struct writer w = {.plan = p, .run = r};
+    bool ok = true;
+
+    write_settings(&w);
+    for (size_t i = 0; ok && i < LS_ALTER_TRIGGERS; i++) {
+        write_fault_handler(&w);
+        triggers[i].write(&w);
+        ok = ls_alter_exec(r, "create a trigger",
+                           "CREATE TRIGGER IF NOT EXISTS `%s`.`%s_%s` AFTER %s ON `%s`.`%s` "
+                           "FOR EACH ROW BEGIN\n%sEND",
+                           r->db, r->names.stem, triggers[i].suffix, triggers[i].event, r->db,
+                           r->table, w.sql.text);
+        ls_ctl_buf_free(&w.sql);
+    }
+    ls_ctl_buf_free(&w.with);
+    return ok;
+}

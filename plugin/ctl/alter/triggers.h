@@ -1,0 +1,11 @@
+/* The three triggers that repeat every write to the original in the shadow table. */
+#ifndef LS_CTL_ALTER_TRIGGERS_H
+#define LS_CTL_ALTER_TRIGGERS_H
+
+#include "plugin/ctl/alter/plan.h"
+
+#define LS_ALTER_TRIGGERS 3
+
+bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan *p);
+
+#endif
