@@ -194,8 +194,12 @@ static void end(struct ls_provider *p)
 static enum ls_rc ask_joiner(struct ls_provider *p, struct ls_error *err)
 {
     const struct ls_sst_transport *t = &p->transfer->transport;
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &t->id.peer);
     int64_t deadline_us = ls_clock_us() + PEER_WAIT_US;
 
+    if (joiner != NULL && joiner->no_data) {
+        return LS_E_NOTFOUND; /* an arbitrator's backup goes to the address that it names */
+    }
     while (!t->peer_known && !ls_link_is_closing(p->link.state) &&
            ls_config_find(&p->cluster.config, &t->id.peer) != NULL &&
            ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
