@@ -5,6 +5,7 @@
 #include "wsrep/base/disabled.h"
 
 #include <math.h>
+#include <string.h>
 
 /* One row per option: name, type, flags, initial value, range, choices.
  *
@@ -160,3 +161,17 @@ _Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 3, "the optio
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);
+
+/* Our own rows are the last ones, from log.sync on. */
+bool ls_provider_option_is_own(const char *name)
+{
+    bool own = false;
+
+    for (size_t i = 0; i < ls_provider_option_count; i++) {
+        own = own || strcmp(ls_provider_option_defs[i].name, "log.sync") == 0;
+        if (strcmp(ls_provider_option_defs[i].name, name) == 0) {
+            return own;
+        }
+    }
+    return false;
+}

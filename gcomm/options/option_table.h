@@ -7,4 +7,7 @@
 extern const struct ls_option_def ls_provider_option_defs[];
 extern const size_t ls_provider_option_count;
 
+/* Only Lockstep has this option, and Galera does not start with it. */
+bool ls_provider_option_is_own(const char *name);
+
 #endif

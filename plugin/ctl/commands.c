@@ -1,6 +1,10 @@
 /* The commands of lockstepctl, in the order of the help. */
 #include "plugin/ctl/alter/alter.h"
 #include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/migrate/check.h"
+#include "plugin/ctl/migrate/fence.h"
+#include "plugin/ctl/migrate/switch.h"
+#include "plugin/ctl/migrate/verify.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/tls/issue.h"
 #include "plugin/ctl/tls/status.h"
@@ -14,6 +18,11 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_tls_issue_command,
     &ls_ctl_tls_status_command,
     &ls_ctl_alter_command,
+    &ls_ctl_migrate_check_command,
+    &ls_ctl_migrate_fence_command,
+    &ls_ctl_migrate_unfence_command,
+    &ls_ctl_migrate_switch_command,
+    &ls_ctl_migrate_verify_command,
     NULL,
 };
 /* clang-format on */

@@ -1,0 +1,65 @@
+/* lockstepctl migrate check: prints the findings for a running cluster. */
+#include "plugin/ctl/migrate/check.h"
+
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/migrate/findings.h"
+#include "plugin/ctl/migrate/plan.h"
+
+static const struct ls_ctl_option options[] = {
+    {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
+     .text = &ls_migrate_to},
+    {0}};
+
+static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
+{
+    json_t *findings = ls_migrate_findings(c, target);
+    bool ready = ls_migrate_count(findings, "blocker") == 0;
+
+    ls_ctl_say(LS_CTL_BOLD, "Switching %zu node%s to %s:", c->count, c->count == 1 ? "" : "s",
+               ls_migrate_name(target));
+    ls_migrate_print(findings, true);
+    if (ready) {
+        ls_ctl_say(LS_CTL_GOOD,
+                   "Ready. Install %s on every node, then run: lockstepctl migrate "
+                   "fence --to %s",
+                   ls_migrate_name(target), ls_migrate_word(target));
+    } else {
+        ls_ctl_say(LS_CTL_BAD, "Not ready: fix the blockers, and check again.");
+    }
+    ls_ctl_print_json(json_pack("{s:s, s:b, s:o}", "to", ls_migrate_word(target), "ready", ready,
+                                "findings", findings));
+    return ready ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
+    enum ls_ctl_exit code = LS_CTL_FAILED;
+    struct ls_ctl_cluster c;
+
+    if (target == LS_CTL_NO_PROVIDER) {
+        return LS_CTL_USAGE;
+    }
+    if (ls_ctl_cluster_open(&c)) {
+        bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
+
+        code = report(&c, back ? LS_CTL_GALERA : target);
+    } else {
+        ls_ctl_cluster_warn(&c);
+    }
+    ls_ctl_cluster_close(&c);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_migrate_check_command = {
+    .name = "migrate check",
+    .summary = "Show what a switch between Galera and Lockstep would change",
+    .description =
+        "Reads the settings of every node, and lists what prevents the switch, what "
+        "needs attention, and what will behave differently. It changes nothing. The exit "
+        "code is 1 if there is a blocker.\n\n"
+        "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

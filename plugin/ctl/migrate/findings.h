@@ -1,0 +1,18 @@
+/* What stands in the way of a migration, and what differs after it, for one running cluster. */
+#ifndef LS_CTL_MIGRATE_FINDINGS_H
+#define LS_CTL_MIGRATE_FINDINGS_H
+
+#include "plugin/ctl/frame/cluster.h"
+
+/* An array of {"level", "text", "nodes"}, for json_decref(). The levels are "blocker", "warning"
+ * and "note", in this order. It only reads. */
+json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target);
+size_t ls_migrate_count(const json_t *findings, const char *level);
+void ls_migrate_print(const json_t *findings, bool with_notes);
+
+/* An isolated node of this cluster would stay primary, and take a seqno for its view. */
+bool ls_migrate_survives_isolation(const struct ls_ctl_cluster *c);
+/* Rows in mysql.wsrep_streaming_log; -1 if the query fails. */
+int64_t ls_migrate_open_fragments(struct ls_ctl_node *n);
+
+#endif

@@ -1,0 +1,213 @@
+/* Every line that names a provider or its options is changed, not only the last one: which groups
+ * a server reads depends on its version. */
+#include "plugin/ctl/migrate/option_edits.h"
+
+#include "gcomm/options/option_table.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/edit.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define FILE_MAX (4 << 20)
+#define VARIABLE_PREFIX "wsrep-provider-"
+
+struct search {
+    struct ls_migrate_edits *edits;
+    enum ls_ctl_provider target;
+    const char *library;
+};
+
+char *ls_migrate_strip_own_options(const char *options)
+{
+    struct ls_ctl_buf kept = {0};
+    struct ls_option_pair pair;
+
+    ls_ctl_buf_add(&kept, "%s", "");
+    while (*options != '\0') {
+        const char *end = options;
+
+        while (*end != '\0' && *end != ';') {
+            end += end[0] == '\\' && end[1] != '\0' ? 2 : 1;
+        }
+        end += *end == ';';
+        char *item = ls_ctl_format("%.*s", (int)(end - options), options);
+        const char *cursor = item;
+        if (ls_options_next_pair(&cursor, &pair, NULL) != LS_OK ||
+            !ls_provider_option_is_own(pair.name)) {
+            ls_ctl_buf_add(&kept, "%s", item);
+        }
+        free(item);
+        options = end;
+    }
+    return kept.text;
+}
+
+/* MariaDB 11 has a variable for each option: wsrep_provider_log_sync. */
+static bool is_own_variable(const char *name)
+{
+    bool own = false;
+
+    for (size_t i = 0; i < ls_provider_option_count && !own; i++) {
+        const char *option = ls_provider_option_defs[i].name;
+        char *variable = ls_ctl_format(VARIABLE_PREFIX "%s", option);
+
+        for (char *mark = variable; (mark = strpbrk(mark, "._")) != NULL;) {
+            *mark = '-';
+        }
+        own = strcmp(name, variable) == 0 && ls_provider_option_is_own(option);
+        free(variable);
+    }
+    return own;
+}
+
+/* Takes value. A file may be included twice. */
+static void add_edit(struct ls_migrate_edits *edits, const struct ls_ctl_setting *s, char *value)
+{
+    for (size_t i = 0; i < edits->count; i++) {
+        if (edits->items[i].line == s->line && ls_file_is_same(edits->items[i].path, s->path)) {
+            free(value);
+            return;
+        }
+    }
+    edits->items = ls_ctl_grow(edits->items, edits->count + 1, sizeof(*edits->items));
+    edits->items[edits->count++] = (struct ls_migrate_edit){ls_ctl_format("%s", s->path), s->line,
+                                                            ls_ctl_format("%s", s->name), value};
+}
+
+static void check_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+    const struct search *search = ctx;
+
+    if (!ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (search->target == LS_CTL_GALERA && is_own_variable(s->name)) {
+        add_edit(search->edits, s, NULL);
+    } else if (s->value == NULL) {
+        return;
+    } else if (strcmp(s->name, "wsrep-provider") == 0) {
+        if (strcmp(s->value, search->library) != 0 && strcasecmp(s->value, "none") != 0) {
+            add_edit(search->edits, s, ls_ctl_format("%s", search->library));
+        }
+    } else if (search->target == LS_CTL_GALERA && strcmp(s->name, "wsrep-provider-options") == 0) {
+        char *kept = ls_migrate_strip_own_options(s->value);
+
+        if (strcmp(kept, s->value) != 0) {
+            add_edit(search->edits, s, kept);
+        } else {
+            free(kept);
+        }
+    }
+}
+
+void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
+                           const char *library)
+{
+    struct search search = {edits, target, library};
+
+    *edits = (struct ls_migrate_edits){0};
+    (void)ls_ctl_option_files_read(check_setting, &search, NULL); /* main() has reported errors */
+}
+
+static void add_value(struct ls_ctl_buf *out, const char *value)
+{
+    static const char special[] = "\"\\\n\r", letters[] = "\"\\nr";
+    bool quoted = value[0] == '\0' || strpbrk(value, " \t\n\r;#'\"\\=") != NULL;
+
+    ls_ctl_buf_add(out, "%s", quoted ? "\"" : "");
+    for (; *value != '\0'; value++) {
+        const char *known = strchr(special, *value);
+
+        if (known != NULL) {
+            ls_ctl_buf_add(out, "\\%c", letters[known - special]);
+        } else {
+            ls_ctl_buf_bytes(out, value, 1);
+        }
+    }
+    ls_ctl_buf_add(out, "%s", quoted ? "\"" : "");
+}
+
+/* line has `size` bytes, and `ending` more that end it. */
+static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, int ending,
+                            const struct ls_migrate_edit *edit)
+{
+    size_t key = strcspn(line, "=") + 1;
+
+    ls_ctl_buf_add(out, "# Before lockstepctl migrate: %.*s%s", size + ending, line,
+                   ending == 0 ? "\n" : "");
+    if (edit->value != NULL) {
+        ls_ctl_buf_bytes(out, line, key + strspn(line + key, " \t"));
+        add_value(out, edit->value);
+        ls_ctl_buf_bytes(out, line + size, (size_t)ending);
+    }
+}
+
+static const struct ls_migrate_edit *edit_at(const struct ls_migrate_edits *edits, const char *path,
+                                             int line)
+{
+    for (size_t i = 0; i < edits->count; i++) {
+        if ((line == 0 || edits->items[i].line == line) &&
+            strcmp(edits->items[i].path, path) == 0) {
+            return &edits->items[i];
+        }
+    }
+    return NULL;
+}
+
+static enum ls_rc edit_file(const struct ls_migrate_edits *edits, const char *path,
+                            struct ls_error *err)
+{
+    struct ls_ctl_buf out = {0};
+    char *text = NULL;
+    size_t size;
+    int number = 0;
+    enum ls_rc rc = ls_file_read_small(path, FILE_MAX, &text, &size, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    const char *line = text;
+    while (*line != '\0') {
+        const struct ls_migrate_edit *edit = edit_at(edits, path, ++number);
+        size_t length = strcspn(line, "\r\n");
+        size_t ending = strncmp(line + length, "\r\n", 2) == 0 ? 2 : line[length] != '\0';
+
+        if (edit != NULL) {
+            add_edited_line(&out, line, (int)length, (int)ending, edit);
+        } else {
+            ls_ctl_buf_bytes(&out, line, length + ending);
+        }
+        line += length + ending;
+    }
+    ls_ctl_buf_bytes(&out, line, size - (size_t)(line - text));
+    rc = ls_service_edit_file(path, true, out.text, out.size, err);
+    ls_ctl_buf_free(&out);
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_migrate_edits_apply(const struct ls_migrate_edits *edits, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; i < edits->count && rc == LS_OK; i++) {
+        if (edit_at(edits, edits->items[i].path, 0) == &edits->items[i]) {
+            rc = edit_file(edits, edits->items[i].path, err);
+        }
+    }
+    return rc;
+}
+
+void ls_migrate_edits_free(struct ls_migrate_edits *edits)
+{
+    for (size_t i = 0; i < edits->count; i++) {
+        free(edits->items[i].path);
+        free(edits->items[i].name);
+        free(edits->items[i].value);
+    }
+    free(edits->items);
+    *edits = (struct ls_migrate_edits){0};
+}

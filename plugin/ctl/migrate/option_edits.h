@@ -1,0 +1,30 @@
+/* Changes the server's option files from one provider to the other. */
+#ifndef LS_CTL_MIGRATE_OPTION_EDITS_H
+#define LS_CTL_MIGRATE_OPTION_EDITS_H
+
+#include "plugin/ctl/frame/node.h"
+#include "wsrep/base/error.h"
+
+struct ls_migrate_edit {
+    char *path;
+    int line;
+    char *name;
+    char *value; /* the new one; NULL: the line is only commented out */
+};
+
+struct ls_migrate_edits {
+    struct ls_migrate_edit *items;
+    size_t count;
+};
+
+/* Finds the lines that must change so that the server loads `library`, and can start with it. */
+void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
+                           const char *library);
+/* Each file is replaced as a whole, and keeps each old line as a comment. */
+enum ls_rc ls_migrate_edits_apply(const struct ls_migrate_edits *edits, struct ls_error *err);
+void ls_migrate_edits_free(struct ls_migrate_edits *edits);
+
+/* The text of wsrep_provider_options without the options that only Lockstep has, for free(). */
+char *ls_migrate_strip_own_options(const char *options);
+
+#endif

@@ -1,0 +1,12 @@
+/* The commands that the operator runs on each node after the fence. */
+#ifndef LS_CTL_MIGRATE_STEPS_H
+#define LS_CTL_MIGRATE_STEPS_H
+
+#include "plugin/ctl/migrate/plan.h"
+
+/* Prints them as text or JSON. in_turn: the nodes are not isolated, so each stop makes a view and
+ * their order matters. The first node is the one to bootstrap. */
+void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan,
+                            bool in_turn);
+
+#endif

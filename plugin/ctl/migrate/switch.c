@@ -1,0 +1,353 @@
+/* lockstepctl migrate switch: prepares one stopped node for the other provider. Everything is
+ * checked before the first change, and each change can be repeated. */
+#include "plugin/ctl/migrate/switch.h"
+
+#include "gcomm/options/provider_options.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/migrate/option_edits.h"
+#include "plugin/ctl/migrate/plan.h"
+#include "sst/state/grastate.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/edit.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LOCKSTEP_LIBRARY "/usr/lib/lockstep/liblockstep.so"
+#define GALERA_LIBRARY "/usr/lib/galera/libgalera_smm.so"
+#define GRASTATE_MAX 65536
+
+static const char *position_text, *library, *datadir;
+static bool bootstrap;
+
+static const struct ls_ctl_option options[] = {
+    {"to", "PROVIDER", "`lockstep` or `galera`. Required.", .text = &ls_migrate_to},
+    {"position", "UUID:SEQNO",
+     "Refuse unless the node stopped at this position, which `migrate "
+     "fence` prints.",
+     .text = &position_text},
+    {"bootstrap", NULL,
+     "This node will be bootstrapped. With `--position`, mark it as safe for that; "
+     "without, check that it stopped last.",
+     .flag = &bootstrap},
+    {"provider", "FILE",
+     "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
+     .text = &library},
+    {"datadir", "DIR", "The data directory. Default: from the option files, else `/var/lib/mysql`.",
+     .text = &datadir},
+    {0}};
+
+struct job {
+    enum ls_ctl_provider target;
+    bool configured; /* the option files name the target already */
+    char data_dir[PATH_MAX];
+    char cache_name[PATH_MAX];
+    struct ls_provider_settings settings;
+    char *grastate_path;
+    struct ls_grastate state;
+    struct ls_migrate_edits edits;
+    json_t *stale; /* paths to remove */
+};
+
+static void discard_line(enum ls_logger_level level, const char *text)
+{
+}
+
+/* Also shows whether Lockstep starts with these options. */
+static enum ls_ctl_exit read_settings(struct job *job)
+{
+    char *data = ls_ctl_server_setting("datadir");
+    char *home = ls_ctl_server_setting("wsrep_data_home_dir");
+    char *text = ls_ctl_server_setting("wsrep_provider_options");
+    struct ls_provider_options *parsed = NULL;
+    struct ls_error err = {0};
+
+    snprintf(job->data_dir, sizeof(job->data_dir), "%s",
+             datadir != NULL ? datadir
+             : data != NULL  ? data
+                             : "/var/lib/mysql");
+    ls_logger_set_sink(discard_line);
+    enum ls_rc rc = ls_provider_options_create(
+        home != NULL && home[0] == '/' ? home : job->data_dir, NULL, &parsed, &err);
+    if (rc == LS_OK) {
+        rc = ls_provider_options_load(parsed, text, &err);
+        ls_provider_options_get(parsed, &job->settings);
+        ls_provider_options_text(parsed, "gcache.name", job->cache_name, sizeof(job->cache_name));
+        ls_provider_options_destroy(parsed);
+    }
+    free(data);
+    free(home);
+    free(text);
+    return rc == LS_OK ? LS_CTL_OK
+                       : ls_ctl_fail(LS_CTL_REFUSED,
+                                     "wsrep_provider_options: %s. Correct that in "
+                                     "the option file. Nothing was changed",
+                                     err.text);
+}
+
+static enum ls_ctl_exit check_library(struct job *job)
+{
+    char *current = ls_ctl_server_setting("wsrep_provider");
+
+    if (library == NULL) {
+        library = job->target == LS_CTL_LOCKSTEP ? LOCKSTEP_LIBRARY : GALERA_LIBRARY;
+    }
+    if (current == NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No option file sets wsrep_provider. Name the server's "
+                                           "file with --defaults-file");
+    }
+    const char *file = strrchr(current, '/');
+    job->configured = ls_file_is_same(current, library) ||
+                      strstr(file != NULL ? file : current, ls_migrate_word(job->target)) != NULL;
+    free(current);
+    if (library[0] != '/' || !ls_file_exists(library)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "There is no %s. Install %s, or give the absolute path "
+                           "of its library with --provider",
+                           library, ls_migrate_name(job->target));
+    }
+    return LS_CTL_OK;
+}
+
+/* Relative paths start at the data directory, as for the server. For free(). */
+static char *path_in(const struct job *job, const char *dir, const char *name)
+{
+    return name[0] == '/'  ? ls_ctl_format("%s", name)
+           : dir[0] == '/' ? ls_ctl_format("%s/%s", dir, name)
+                           : ls_ctl_format("%s/%s/%s", job->data_dir, dir, name);
+}
+
+/* Galera writes grastate.dat before the server has shut InnoDB down, so that file cannot tell. */
+static bool is_running(const struct job *job)
+{
+    static const char *const names[] = {"aria_log_control", "ibdata1"};
+    bool locked = false;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        char *path = ls_ctl_format("%s/%s", job->data_dir, names[i]);
+
+        locked = locked || ls_service_is_locked(path);
+        free(path);
+    }
+    return locked;
+}
+
+static enum ls_ctl_exit read_state(struct job *job)
+{
+    struct ls_error err = {0};
+    char *text = NULL;
+    size_t size;
+
+    job->grastate_path = path_in(job, job->settings.base_dir, "grastate.dat");
+    enum ls_rc rc = ls_file_read_small(job->grastate_path, GRASTATE_MAX, &text, &size, &err);
+    if (rc == LS_OK) {
+        rc = ls_grastate_parse(text, size, &job->state, &err);
+    }
+    free(text);
+    return rc == LS_OK ? LS_CTL_OK
+                       : ls_ctl_fail(LS_CTL_FAILED,
+                                     "Cannot read the position in %s: %s. Run this "
+                                     "as root, on the node",
+                                     job->grastate_path, err.text);
+}
+
+static enum ls_ctl_exit check_position(const struct job *job, const struct ls_gtid *wanted)
+{
+    const struct ls_gtid *at = &job->state.position;
+
+    if (at->seqno < 0 || ls_uuid_is_zero(&at->uuid)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This node was not shut down cleanly: %s has no seqno. "
+                           "Its last commits may be only in the old provider's files or on other "
+                           "nodes. Start it as it is, let it join, and fence again. Nothing was "
+                           "changed",
+                           job->grastate_path);
+    }
+    if (wanted != NULL &&
+        (at->seqno != wanted->seqno || !ls_uuid_equal(&at->uuid, &wanted->uuid))) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This node stopped at %s:%" PRId64 ", not at %s. Nothing "
+            "was changed. If it is ahead, bootstrap the node with the highest seqno. "
+            "If it is behind, switch it without --position and --bootstrap: it may "
+            "receive an SST",
+            LS_UUID_STR(&at->uuid), at->seqno, position_text);
+    }
+    if (wanted == NULL && bootstrap && !job->state.safe_to_bootstrap) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This node did not stop last (safe_to_bootstrap is 0), "
+            "so other nodes may have newer data. Bootstrap the one that did, or give "
+            "the --position that `migrate fence` printed. Nothing was changed");
+    }
+    return LS_CTL_OK;
+}
+
+static void add_stale(struct job *job, const char *dir, const char *name)
+{
+    char *path = path_in(job, dir, name);
+    json_t *text = json_string_nocheck(path);
+    bool wanted = ls_file_exists(path);
+
+    for (size_t i = 0; i < json_array_size(job->stale); i++) {
+        wanted = wanted && !ls_file_is_same(path, json_string_value(json_array_get(job->stale, i)));
+    }
+    if (wanted) {
+        json_array_append(job->stale, text);
+    }
+    json_decref(text);
+    free(path);
+}
+
+static void add_stale_log(struct job *job, const char *dir)
+{
+    struct ls_file_list list = {0};
+    char *full = path_in(job, dir, "");
+
+    if (ls_file_list_dir(full, "lockstep-", ".log", &list, NULL) == LS_OK) {
+        for (size_t i = 0; i < list.count; i++) {
+            add_stale(job, dir, list.names[i]);
+        }
+        ls_file_list_free(&list);
+    }
+    free(full);
+}
+
+/* After a clean shutdown the database has all that the old provider's files hold. Files of the
+ * target are left from an earlier time, unless the node has been switched before. */
+static void find_stale(struct job *job)
+{
+    if (job->target == LS_CTL_GALERA || !job->configured) {
+        add_stale_log(job, job->settings.gcache_dir);
+        add_stale_log(job, job->settings.base_dir);
+    }
+    if (job->target == LS_CTL_LOCKSTEP || !job->configured) {
+        add_stale(job, job->settings.gcache_dir, job->cache_name);
+    }
+    add_stale(job, job->settings.base_dir, "gvwstate.dat");
+}
+
+static void print_plan(const struct job *job)
+{
+    size_t stale = json_array_size(job->stale);
+
+    ls_ctl_say(LS_CTL_PLAIN, "This node stopped cleanly at %s:%" PRId64 ".",
+               LS_UUID_STR(&job->state.position.uuid), job->state.position.seqno);
+    for (size_t i = 0; i < job->edits.count; i++) {
+        const struct ls_migrate_edit *e = &job->edits.items[i];
+
+        ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
+                   e->value != NULL ? "becomes " : "is commented out",
+                   e->value != NULL ? e->value : "");
+    }
+    if (stale > 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "Files of the providers to remove: %zu, such as %s", stale,
+                   json_string_value(json_array_get(job->stale, 0)));
+    }
+    if (bootstrap && !job->state.safe_to_bootstrap) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s: safe_to_bootstrap becomes 1", job->grastate_path);
+    }
+}
+
+static enum ls_rc mark_safe(const struct job *job, struct ls_error *err)
+{
+    char *text = ls_ctl_format("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %" PRId64
+                               "\nsafe_to_bootstrap: 1\n",
+                               LS_UUID_STR(&job->state.position.uuid), job->state.position.seqno);
+    enum ls_rc rc = ls_service_edit_file(job->grastate_path, false, text, strlen(text), err);
+
+    free(text);
+    return rc;
+}
+
+/* The option files come last: once they name the target, its files count as in use. */
+static enum ls_ctl_exit change(const struct job *job)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = bootstrap && !job->state.safe_to_bootstrap ? mark_safe(job, &err) : LS_OK;
+
+    for (size_t i = 0; i < json_array_size(job->stale) && rc == LS_OK; i++) {
+        rc = ls_file_unlink(json_string_value(json_array_get(job->stale, i)), &err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_migrate_edits_apply(&job->edits, &err);
+    }
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The switch is incomplete: %s. Fix that, or make the "
+                           "change by hand, and repeat this command",
+                           err.text);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "This node is ready for %s. Start it with: %s",
+               ls_migrate_name(job->target),
+               bootstrap ? "galera_new_cluster" : "systemctl start mariadb");
+    ls_ctl_print_json(json_pack("{s:s, s:I, s:b}", "to", ls_migrate_word(job->target), "seqno",
+                                (json_int_t)job->state.position.seqno, "bootstrap", bootstrap));
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wanted)
+{
+    enum ls_ctl_exit code = check_library(job);
+
+    code = code != LS_CTL_OK ? code : read_settings(job);
+    if (code == LS_CTL_OK && is_running(job)) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "A server is running on %s. %s. Nothing was changed",
+                           job->data_dir,
+                           job->configured ? "Its option files name the new provider "
+                                             "already"
+                                           : "Stop it first");
+    }
+    code = code != LS_CTL_OK ? code : read_state(job);
+    code = code != LS_CTL_OK ? code : check_position(job, wanted);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    ls_migrate_edits_find(&job->edits, job->target, library);
+    find_stale(job);
+    print_plan(job);
+    return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))
+               ? change(job)
+               : code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct job job = {.target = ls_migrate_target()};
+    struct ls_gtid wanted;
+
+    if (job.target == LS_CTL_NO_PROVIDER) {
+        return LS_CTL_USAGE;
+    }
+    if (position_text != NULL && (!ls_gtid_parse(position_text, &wanted) || wanted.seqno < 0)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--position: '%s' is not a UUID:SEQNO", position_text);
+    }
+    if (datadir != NULL && datadir[0] != '/') {
+        return ls_ctl_fail(LS_CTL_USAGE, "--datadir: '%s' is not an absolute path", datadir);
+    }
+    job.stale = json_array();
+    enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
+    ls_migrate_edits_free(&job.edits);
+    json_decref(job.stale);
+    free(job.grastate_path);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_migrate_switch_command = {
+    .name = "migrate switch",
+    .summary = "Prepare this stopped node for the other provider",
+    .description =
+        "Run it as root on each node, after a clean shutdown. It checks the position in "
+        "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
+        "`wsrep_provider` in the option files. Towards Galera it also removes Lockstep's "
+        "own options from `wsrep_provider_options`. Old lines stay as comments.\n\n"
+        "It can be repeated, also towards the provider that the node came from.",
+    .options = options,
+    .flags = LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,45 @@
+# lockstepctl migrate takes a cluster under load from Galera to Lockstep and back, with no SST and no lost commit.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/migrate.sh"
+test_begin
+NODE_OPTIONS="evs.send_window=512"
+must cluster_prepare 3
+for i in 1 2 3; do must use_galera "$i"; done
+must cluster_launch
+must keys_table 1 t.k
+must mark_files 1 2 3
+
+expect "check finds the cluster ready" ctl_exits 0 1 migrate check
+expect "and names the option that has no effect" ctl_said "node1, node., node.: These options can stay, and have no effect: evs.send_window=512\\.$"
+expect "a dry run succeeds" migrate 0 fence --to lockstep --dry-run
+expect "the wrong direction is refused" migrate 4 fence --to galera --yes
+expect "and neither has fenced" sql 2 "INSERT INTO t.k VALUES ('still open')"
+
+# go PROVIDER
+go() {
+    load_start "$1" 2 t.k
+    must load_grows "$1"
+    must migrate 0 fence --to "$1" --yes
+    load_stop "$1"
+    expect "to $1: even root is refused" refused 1047 3 "INSERT INTO t.k VALUES ('fenced')"
+    expect "to $1: the fence can be repeated" migrate 0 fence --to "$1" --yes --json
+    expect "to $1: and still knows all nodes" ctl_json 'j["isolated"] and len(j["steps"][0]["nodes"]) == 3'
+    must follow_steps "$1"
+    expect "to $1: verify has measured the outage" ctl_json 'j["nodes"] == 3 and j["pause_seconds"] > 0'
+    say "    $(cat "$LS_WORK/ctl.out")"
+    expect "to $1: no node has received an SST" kept_files 1 2 3
+    for i in 1 2 3; do must sql "$i" "INSERT INTO t.k VALUES ('$1 $i')"; done
+    expect "to $1: nothing acknowledged is lost" nothing_lost "$1" 3 t.k
+    expect "to $1: the same rows everywhere" tables_equal "1 2 3" t.k
+}
+
+go lockstep
+expect "verify can be repeated" migrate 0 verify
+expect "a repeated fence does not stop the new cluster" migrate 4 fence --to lockstep --yes
+
+for i in 1 2 3; do must sed -i 's/^wsrep-provider-options="/&ack.level=all;/' "$(node_dir "$i")/my.cnf"; done
+must sql 2 "SET GLOBAL wsrep_provider_options='ack.level=all'"
+expect "check looks at the way back" ctl_exits 0 1 migrate check
+expect "and names our own option" ctl_said "node2: Galera does not start with these options.*ack.level=all"
+go galera
