@@ -6,6 +6,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
+#include "wsrep/service/status_reader.h"
 
 #include <errmsg.h>
 #include <mysql.h>
@@ -39,6 +40,7 @@ struct ls_sql_source {
     struct ls_address server; /* with a host */
     MYSQL *mysql;             /* NULL: not connected */
     bool relaxed_tls;         /* see log_in() */
+    bool not_listening;       /* the last login found no server */
     bool tidy_password;       /* which reading of the password file worked last */
     MYSQL_RES *events;        /* as of last_event; NULL: not read on this connection */
     int64_t last_event;
@@ -191,6 +193,7 @@ static bool connect_server(struct ls_sql_source *s, char *why, size_t why_size)
         }
     }
     explicit_bzero(&password, sizeof(password));
+    s->not_listening = error == CR_CONNECTION_ERROR;
     return error == 0;
 }
 
@@ -272,6 +275,21 @@ static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char
     return false;
 }
 
+static void add_starting(void *out, const char *name, const char *value)
+{
+    add(out, name, value);
+}
+
+/* A server that waits for quorum or receives an SST takes no SQL, but its provider answers. */
+static bool ask_starting(const struct ls_sql_source *s, struct ls_health_sample *out)
+{
+    const struct ls_health_command *c = s->command;
+
+    return c->host == NULL && s->not_listening &&
+           ls_service_read_status(c->socket, true, c->health.timeout_us, add_starting, out, NULL) ==
+               LS_OK;
+}
+
 void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
 {
     struct ls_sql_source *s = ctx;
@@ -282,7 +300,9 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
     if (!ok && kept) { /* the server may have been started anew meanwhile */
         ok = ask_once(s, out, why, sizeof(why));
     }
-    if (!ok) {
+    if (!ok && ask_starting(s, out)) {
+        snprintf(why, sizeof(why), "the server is starting and takes no SQL yet");
+    } else if (!ok) {
         ls_health_sample_fail(out, why);
     }
     if (ok && s->told[0] != '\0') {

@@ -3,6 +3,7 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
+#include "wsrep/base/status_socket.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -116,7 +117,10 @@ static bool takes_part(const struct ls_health_sample *s, const struct ls_health_
                behind_s);
         ok = false;
     }
-    if (!ls_health_sample_is_on(s, "wsrep_ready")) {
+    if (ls_health_sample_is_on(s, LS_STATUS_STARTING)) {
+        reason(v, "the server is starting and takes no SQL yet");
+        ok = false;
+    } else if (!ls_health_sample_is_on(s, "wsrep_ready")) {
         reason(v, "wsrep_ready is not ON: statements get error 1047");
         ok = false;
     }

@@ -14,6 +14,7 @@
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
+#include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
 
 #include "wsrep/base/assert.h"
@@ -130,6 +131,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_export_open(p);
     ls_set_option_take_settings(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
+    ls_status_socket_start();
     return WSREP_OK;
 }
 
@@ -141,6 +143,7 @@ void ls_init_free(wsrep_t *self)
         return; /* it is called twice (trap 1) */
     }
     self->ctx = NULL;
+    ls_status_socket_stop();
     ls_export_close(p);
     if (p->initialized) {
         ls_connect_drop(p);

@@ -130,6 +130,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        size_t size)                                                                                \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
+    /* the status socket is named after the server's */                                            \
+    VAR(0, socket_path, "mysqld_unix_port", const char *const)                                     \
     /* libsystemd, if the server was built with it */                                              \
     FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
 

@@ -28,13 +28,6 @@
  * it relied was a heartbeat older than its question (gcomm/core/lease.c). */
 #define WRITER_HOLD_US 250000
 
-LS_EXPORT int lockstep_status_v1(struct lockstep_status *out);
-LS_EXPORT int lockstep_more_status_v1(struct lockstep_status *out);
-LS_EXPORT int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value),
-                                    void *ctx);
-LS_EXPORT int lockstep_rows_v1(enum lockstep_rows which,
-                               void (*fn)(void *ctx, const char *name, const char *value),
-                               void *ctx);
 LS_EXPORT int lockstep_health_port_v1(unsigned port);
 
 /* The server loads one provider at a time. */
@@ -398,6 +391,28 @@ static void add_disk(struct ls_provider *p, struct text *t)
     }
 }
 
+/* What lockstepctl recover ranks survivors by. */
+static void add_log_position(struct ls_provider *p, struct text *t)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    struct ls_log_pos last = {0};
+
+    if (e != NULL) {
+        last = ls_log_last(ls_engine_log(e));
+        ls_node_drop_engine(p);
+    }
+    ls_mutex_lock(&p->lock);
+    struct ls_uuid group = p->cluster.config.group;
+    uint64_t epoch = p->cluster.config.epoch;
+    ls_mutex_unlock(&p->lock);
+    add_json(t, "log_position",
+             last.index == 0 || ls_uuid_is_zero(&group)
+                 ? json_null()
+                 : json_pack("{s:s,s:I,s:I,s:I,s:I}", "uuid", LS_UUID_STR(&group), "seqno",
+                             (json_int_t)last.seqno, "epoch", (json_int_t)epoch, "term",
+                             (json_int_t)last.term, "index", (json_int_t)last.index));
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -417,6 +432,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
     add_disk(p, t);
     add_transfer(p, t);
     add_events(p, t);
+    add_log_position(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");

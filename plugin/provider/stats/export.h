@@ -58,6 +58,14 @@ typedef int (*lockstep_health_port_fn)(unsigned port);
 struct ls_provider;
 void ls_export_open(struct ls_provider *p);
 void ls_export_close(struct ls_provider *p);
+
+#pragma GCC visibility push(default)
+int lockstep_status_v1(struct lockstep_status *out);
+int lockstep_more_status_v1(struct lockstep_status *out);
+int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+int lockstep_rows_v1(enum lockstep_rows which,
+                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+#pragma GCC visibility pop
 uint16_t ls_export_health_port(void);
 
 #endif

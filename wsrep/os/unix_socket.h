@@ -1,0 +1,23 @@
+/* Unix sockets on which a server sends one answer to each connection, and reads nothing. */
+#ifndef LS_OS_UNIX_SOCKET_H
+#define LS_OS_UNIX_SOCKET_H
+
+#include "wsrep/base/error.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* A descriptor for ls_listen_accept(), at a socket that only this user, its group and root may use.
+ * Replaces a socket that an ended process left. LS_E_EXISTS: a process listens there, or the path
+ * is another kind of file. */
+enum ls_rc ls_unix_listen(const char *path, int *fd, struct ls_error *err);
+
+/* Sends the answer, as far as the peer takes it within the time, and closes the connection. */
+void ls_unix_answer(int connection, const char *text, size_t size, int64_t timeout_us);
+
+/* Connects and reads to the end. *text has a NUL behind it, and is for free(). LS_E_NOTFOUND: no
+ * process listens there. */
+enum ls_rc ls_unix_fetch(const char *path, size_t cap, int64_t timeout_us, char **text,
+                         struct ls_error *err);
+
+#endif
