@@ -308,6 +308,8 @@ size_t ls_core_context_encode(const struct ls_core *core, void *buf, size_t size
 int64_t ls_core_context_cut(const void *context, size_t size);
 /* The history in force there; zero likewise. */
 struct ls_uuid ls_core_context_group(const void *context, size_t size);
+/* The latest configuration there; false for an empty or unknown context. */
+bool ls_core_context_config(const void *context, size_t size, struct ls_config *out);
 
 /* For status, tests and oracles; cheap, no copies. */
 struct ls_core_status {

@@ -355,8 +355,7 @@ static bool may_reform(struct ls_core *c, const char **why)
                "other nodes; it then rejoins automatically";
     } else if (ls_config_find(&c->latest, &c->me.id) == NULL) {
         *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
-               "such node has data, stop this server, set safe_to_bootstrap: 1 in its grastate.dat "
-               "and start it with galera_new_cluster";
+               "such node has data, stop this server and run 'lockstepctl recover'";
     } else if (!core_epoch_may_reform(c)) {
         *why = "its data is incomplete, or it is an arbitrator. Set pc.bootstrap on a node that "
                "was Synced";

@@ -394,26 +394,41 @@ int64_t ls_core_context_cut(const void *context, size_t size)
     return context_known(version) && !r.failed ? cut : 0;
 }
 
+/* Decodes the old configuration, and leaves r at the latest one. */
+static bool context_old(struct ls_reader *r, struct ls_config *out)
+{
+    uint8_t version = ls_get_u8(r);
+    const uint8_t *p;
+    uint32_t len;
+
+    (void)ls_get_i64(r);
+    (void)ls_get_u64(r);
+    (void)ls_get_u64(r);
+    if (version >= CONTEXT_V2) {
+        (void)ls_get_u64(r);
+    }
+    len = ls_get_u32(r);
+    p = ls_get_view(r, len);
+    return p != NULL && context_known(version) && ls_config_decode(p, len, out, NULL) == LS_OK;
+}
+
 struct ls_uuid ls_core_context_group(const void *context, size_t size)
 {
     struct ls_reader r = ls_reader_init(context, size);
     struct ls_config config;
-    uint8_t version = ls_get_u8(&r);
-    const uint8_t *p;
-    uint32_t len;
 
-    (void)ls_get_i64(&r);
-    (void)ls_get_u64(&r);
-    (void)ls_get_u64(&r);
-    if (version >= CONTEXT_V2) {
-        (void)ls_get_u64(&r);
+    return context_old(&r, &config) ? config.group : ls_uuid_zero;
+}
+
+bool ls_core_context_config(const void *context, size_t size, struct ls_config *out)
+{
+    struct ls_reader r = ls_reader_init(context, size);
+
+    if (!context_old(&r, out)) {
+        return false;
     }
-    len = ls_get_u32(&r);
-    p = ls_get_view(&r, len);
-    if (p == NULL || !context_known(version) || ls_config_decode(p, len, &config, NULL) != LS_OK) {
-        return ls_uuid_zero;
-    }
-    return config.group;
+    size_t len = ls_reader_left(&r);
+    return ls_config_decode(ls_get_view(&r, len), len, out, NULL) == LS_OK;
 }
 
 static enum ls_rc context_take(struct ls_core *c, const void *data, size_t size,

@@ -167,10 +167,9 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
                     "transactions will be lost"
         : msg->u.epoch.primary
             ? "%.26s at %.40s runs this cluster: to join, list it in wsrep_cluster_address and "
-              "start without --wsrep-new-cluster (or write safe_to_bootstrap: 1 into a new "
-              "grastate.dat)"
+              "start without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')"
             : "%.26s at %.40s has data of this cluster: list it in wsrep_cluster_address and start "
-              "without --wsrep-new-cluster (or write safe_to_bootstrap: 1 into a new grastate.dat)",
+              "without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')",
         p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
     ls_error_log(e->fresh ? "Not bootstrapping from this empty node: %s"
                           : "Not bootstrapping the cluster: %s",

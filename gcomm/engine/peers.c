@@ -273,14 +273,14 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
     } else if (renewed->len > 0) {
         ls_info("These nodes returned as new members because their write-set log was lost or "
                 "corrupt: %s. If the nodes with an intact log have no quorum, stop the node with "
-                "the highest seqno, set safe_to_bootstrap: 1 in its grastate.dat and start it with "
-                "--wsrep-new-cluster; the other nodes then get its data",
+                "the highest seqno and run 'lockstepctl recover' there; the other nodes then get "
+                "its data",
                 renewed->text);
     } else if (missing->len > 0 && !e->opt.no_data) {
-        ls_info(
-            "Start the missing nodes. Only if they are permanently down: stop the waiting node "
-            "with the highest seqno, set safe_to_bootstrap: 1 in its grastate.dat and start it "
-            "with galera_new_cluster; transactions that only the missing nodes have will be lost");
+        ls_info("Start the missing nodes. Only if they are permanently down: stop the waiting node "
+                "with the highest seqno ('lockstepctl position' shows it) and run 'lockstepctl "
+                "recover' "
+                "there; transactions that only the missing nodes have will be lost");
     }
 }
 

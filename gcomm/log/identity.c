@@ -187,8 +187,8 @@ static enum ls_rc choose(struct ls_identity_file *f, const struct slot slots[2],
     return LS_OK;
 }
 
-static enum ls_rc load(struct ls_identity_file *f, struct ls_identity *out, enum ls_rc *state,
-                       struct ls_error *err)
+static enum ls_rc load(struct ls_identity_file *f, bool reserve, struct ls_identity *out,
+                       enum ls_rc *state, struct ls_error *err)
 {
     uint8_t buf[SLOT_BYTES];
     struct slot slots[2];
@@ -205,7 +205,7 @@ static enum ls_rc load(struct ls_identity_file *f, struct ls_identity *out, enum
     if (rc == LS_OK) {
         rc = choose(f, slots, out, state, err);
     }
-    if (rc == LS_OK && size < FILE_BYTES) {
+    if (rc == LS_OK && reserve && size < FILE_BYTES) {
         rc = ls_file_allocate(f->fd, size, FILE_BYTES, f->path, err);
     }
     return rc;
@@ -256,7 +256,7 @@ enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
         rc = open_locked(f->path, LS_FILE_WRITE | LS_FILE_CREATE, &f->fd, err);
     }
     if (rc == LS_OK) {
-        rc = load(f, out, state, err);
+        rc = load(f, true, out, state, err);
     }
     if (rc != LS_OK) {
         ls_identity_close(f);
@@ -264,6 +264,28 @@ enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
     }
     *file = f;
     return LS_OK;
+}
+
+enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc *state,
+                            bool *in_use, struct ls_error *err)
+{
+    struct ls_identity_file f = {.fd = -1};
+    enum ls_rc rc;
+
+    *state = LS_E_NOTFOUND;
+    *in_use = false;
+    memset(out, 0, sizeof(*out));
+    if (asprintf(&f.path, "%s/" FILE_NAME, dir) < 0) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+    }
+    rc = ls_file_open(f.path, LS_FILE_READ, &f.fd, err);
+    if (rc == LS_OK) {
+        *in_use = ls_file_lock(f.fd, f.path, NULL) == LS_E_BUSY;
+        rc = load(&f, false, out, state, err);
+    }
+    ls_file_close(f.fd);
+    free(f.path);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
 enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_identity *id,

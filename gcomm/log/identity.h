@@ -40,6 +40,9 @@ struct ls_identity_file;
  * lock: LS_E_BUSY when another process has it. */
 enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
                             struct ls_identity *out, enum ls_rc *state, struct ls_error *err);
+/* Reads the same without creating or changing the file. *in_use: a process has it open. */
+enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc *state,
+                            bool *in_use, struct ls_error *err);
 /* Writes the other slot and syncs it. */
 enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_identity *id,
                              struct ls_error *err);

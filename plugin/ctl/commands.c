@@ -5,14 +5,27 @@
 #include "plugin/ctl/migrate/fence.h"
 #include "plugin/ctl/migrate/switch.h"
 #include "plugin/ctl/migrate/verify.h"
+#include "plugin/ctl/recover/position.h"
+#include "plugin/ctl/recover/recover.h"
+#include "plugin/ctl/restart/drain.h"
+#include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
+#include "plugin/ctl/status/conflicts.h"
+#include "plugin/ctl/status/status.h"
 #include "plugin/ctl/tls/issue.h"
 #include "plugin/ctl/tls/status.h"
 #include "plugin/ctl/verify/verify.h"
 
 /* clang-format off */
 const struct ls_ctl_command *const ls_ctl_commands[] = {
+    &ls_ctl_status_command,
+    &ls_ctl_conflicts_command,
+    &ls_ctl_drain_command,
+    &ls_ctl_undrain_command,
     &ls_ctl_wait_command,
+    &ls_ctl_upgrade_format_command,
+    &ls_ctl_position_command,
+    &ls_ctl_recover_command,
     &ls_ctl_verify_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,

@@ -54,14 +54,14 @@ static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
     } else if (s.safe_to_bootstrap || p->data.saved_missing) {
         return LS_OK;
     } else if (known || !ls_uuid_is_zero(&s.position.uuid)) {
-        why = "it was not the last one to leave, so other nodes may have newer data. Bootstrap the "
-              "node with the highest seqno; if that is this one, set safe_to_bootstrap: 1 in "
-              "grastate.dat";
+        why = "it was not the last one to leave, so other nodes may have newer data. Start all "
+              "nodes normally. If too many are lost for good, run 'lockstepctl recover', which "
+              "compares the survivors and sets safe_to_bootstrap in grastate.dat";
     } else {
         why = "grastate.dat has no position (an SST or DDL was interrupted, or the node was "
               "inconsistent), so its data may be incomplete. Bootstrap a node that has one, and "
-              "start this one normally. If there is none, set safe_to_bootstrap: 1 in "
-              "grastate.dat";
+              "start this one normally. If there is none, run 'lockstepctl recover --force', "
+              "which sets safe_to_bootstrap";
     }
     return ls_error_set(err, LS_E_INVAL,
                         "It may not be safe to bootstrap the cluster from this node: %s", why);

@@ -118,13 +118,11 @@ enum ls_rc ls_unapplied_check_bootstrap(struct ls_provider *p, const struct ls_p
     }
     if (continues || l.stored.seqno < 0) {
         snprintf(to_keep, sizeof(to_keep),
-                 "join that cluster if it is running; otherwise give grastate.dat the lines "
-                 "'uuid: %s', 'seqno: -1' and 'safe_to_bootstrap: 1', "
-                 "and bootstrap again%s",
-                 LS_UUID_STR(&l.tail->group),
-                 continues
-                     ? ""
-                     : " with the --wsrep_start_position that mariadbd --wsrep-recover prints");
+                 "join that cluster if it is running; otherwise run 'lockstepctl recover "
+                 "--keep-commits'%s",
+                 continues ? ""
+                           : ", with a --start-command that gives the --wsrep_start_position that "
+                             "mariadbd --wsrep-recover prints");
     }
     return refuse(&l, "Not bootstrapping the cluster", to_keep, err);
 }

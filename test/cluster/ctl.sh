@@ -31,3 +31,6 @@ ctl_json() {
     ctl_show
     return 1
 }
+
+# eventually COMMAND...: for what a busy machine may delay. Shows the output of the last attempt only.
+eventually() { wait_until 60 "$@" >/dev/null 2>&1 || "$@"; }

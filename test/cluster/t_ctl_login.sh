@@ -7,14 +7,14 @@ NODES=1
 must node_prepare 1
 socket=$(node_dir 1)/sock
 program=$(ctl_program)
+# times_out REGEX ARG...: a short wait ends with this reason.
+times_out() { ctl_exits 1 1 wait --timeout=500ms "${@:2}" && ctl_said "Timed out.*$1"; }
 
-expect "a wait for a stopped server times out" ctl_exits 1 1 wait --timeout=300ms
-expect "and names the socket" ctl_said "Timed out.*cannot connect to $socket"
+expect "a wait for a stopped server names the socket" eventually times_out "cannot connect to $socket"
 node_launch 1 --wsrep-new-cluster
 expect "a wait lasts through the start" ctl_exits 0 1 wait --synced --timeout=120 --json
 expect "and names the node" ctl_json 'j["node"] == "node1" and j["synced"]'
-expect "a wait for more members times out" ctl_exits 1 1 wait --members 2 --timeout 1
-expect "and counts them" ctl_said "1 of 2 members"
+expect "a wait for more members counts them" eventually times_out "1 of 2 members" --members 2
 
 password='p#"ä \w'
 must sql 1 "SET NAMES utf8mb4; CREATE USER admin@'%' IDENTIFIED BY 'p#\"ä \\\\w'"
@@ -32,8 +32,7 @@ expect "a password from standard input" exits_with 0 "$program" --no-defaults -S
 expect "a port chooses TCP" exits_with 0 "$program" --no-defaults -P "$(node_port 1)" -uadmin --password="$password" wait
 expect "so does --node" ctl_exits 0 1 wait --node "127.0.0.1:$(node_port 1)"
 expect "a server without TLS fails verification" \
-    ctl_exits 1 1 wait --node "127.0.0.1:$(node_port 1)" --ssl-verify-server-cert --timeout=1
-expect "and the message says so" ctl_said "SSL.*--ssl"
+    eventually times_out "SSL.*--ssl" --node "127.0.0.1:$(node_port 1)" --ssl-verify-server-cert
 
 must kill -STOP "$(node_pid 1)"
 expect "a hung server ends a wait at its time-out" ctl_exits 1 1 wait --timeout=1

@@ -15,7 +15,7 @@ founds_none() {
     expect "$1: it founds no cluster" ends_within 60 1
     expect "$1: it says whose there is, and what to do" log_says 1 \
         "from this empty node: node[23] at .* list it in wsrep_cluster_address and start without --wsrep-new-cluster"
-    expect "$1: and how to insist" log_says 1 "safe_to_bootstrap: 1"
+    expect "$1: and how to insist" log_says 1 "lockstepctl recover --force"
     expect "$1: it said what it waits for" log_says 1 "This node is empty. Before bootstrapping.* listening"
 }
 must node_stop 1

@@ -22,7 +22,7 @@ for i in 2 3; do
     expect "node$i says that its log is damaged" wait_until 30 log_says "$i" "write-set log.*corrupt"
 done
 expect "node1 says who has lost its log, and what to do" \
-    wait_until 30 log_says 1 "returned as new members.*node3.*safe_to_bootstrap: 1.*--wsrep-new-cluster"
+    wait_until 30 log_says 1 "returned as new members.*node3.*lockstepctl recover"
 for i in 1 2 3; do
     expect "node$i does not serve by itself" runs_unsynced "$i"
 done

@@ -91,4 +91,7 @@ target_compile_definitions(test_version PRIVATE STATUS_PLUGIN="$<TARGET_FILE:loc
 target_include_directories(test_version SYSTEM PRIVATE ${MARIADB_SERVER_INCLUDE})
 add_test(NAME ctl_tls COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_tls.py $<TARGET_FILE:lockstepctl>)
 ls_test(test_alter_change SOURCES ctl/test_alter_change.c LINK ls_ctl PkgConfig::CMOCKA)
+ls_test(test_ctl_text SOURCES ctl/test_text.c LINK ls_ctl PkgConfig::CMOCKA)
+ls_test(test_survivors SOURCES ctl/test_survivors.c LINK ls_ctl PkgConfig::CMOCKA)
+add_test(NAME ctl_frame COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_frame.py $<TARGET_FILE:lockstepctl>)
 add_test(NAME ctl_reference COMMAND ${CMAKE_SOURCE_DIR}/scripts/update-ctl-reference --check $<TARGET_FILE:lockstepctl>)

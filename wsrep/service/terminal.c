@@ -1,9 +1,10 @@
-/* Detects a terminal, and reads a password from it. */
+/* Detects a terminal, reads a password from it, and formats times for its user. */
 #include "wsrep/service/terminal.h"
 
 #include <stdatomic.h>
 #include <string.h>
 #include <termios.h>
+#include <time.h>
 #include <unistd.h>
 
 static struct termios saved;
@@ -40,4 +41,16 @@ bool ls_terminal_read_secret(const char *prompt, char *out, size_t size)
         fputc('\n', stderr);
     }
     return read_one;
+}
+
+const char *ls_terminal_time(int64_t unix_ms, char out[LS_TERMINAL_TIME_SIZE])
+{
+    time_t seconds = (time_t)(unix_ms / 1000);
+    struct tm local;
+
+    if (localtime_r(&seconds, &local) == NULL ||
+        strftime(out, LS_TERMINAL_TIME_SIZE, "%F %T", &local) == 0) {
+        out[0] = '\0';
+    }
+    return out;
 }

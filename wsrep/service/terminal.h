@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <stdio.h>
 
 bool ls_terminal_is(FILE *stream);
@@ -13,5 +14,9 @@ bool ls_terminal_is(FILE *stream);
 bool ls_terminal_read_secret(const char *prompt, char *out, size_t size);
 /* Turns the echo on again, for a thread that exits during ls_terminal_read_secret(). */
 void ls_terminal_restore(void);
+
+/* A Unix time in the user's time zone, as "2026-01-31 23:59:59". Returns out. */
+#define LS_TERMINAL_TIME_SIZE 32
+const char *ls_terminal_time(int64_t unix_ms, char out[LS_TERMINAL_TIME_SIZE]);
 
 #endif

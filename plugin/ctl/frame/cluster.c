@@ -1,17 +1,21 @@
 /* Finds the members through the first node, and works on all nodes in parallel. */
 #include "plugin/ctl/frame/cluster.h"
 
+#include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 
 #include <errmsg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 typedef void node_fn(struct ls_ctl_node *n, size_t index, void *ctx);
 
@@ -88,25 +92,6 @@ static void refresh_or_reconnect(struct ls_ctl_node *n, size_t index, void *ctx)
     }
 }
 
-/* A server that cannot work out its address announces "AUTO", a wildcard or port 0. */
-static void client_address(const struct ls_ctl_node *first, const char *announced, char *out,
-                           size_t size)
-{
-    uint16_t port = (uint16_t)ls_ctl_json_number(first->variables, "port", ls_ctl_login_port());
-    size_t length = strlen(announced);
-    struct ls_address a;
-    char *text;
-
-    length -= length > 2 && strcmp(announced + length - 2, ":0") == 0 ? 2 : 0;
-    text = ls_ctl_format("%.*s", (int)length, announced);
-    if (ls_address_parse(text, port, &a, NULL) != LS_OK || ls_address_is_any(a.host) ||
-        strcasecmp(a.host, "AUTO") == 0 || strchr(a.host, '/') != NULL ||
-        !ls_address_format(a.host, a.port, out, size)) {
-        out[0] = '\0';
-    }
-    free(text);
-}
-
 /* Takes the node with this address out of the old list, or makes one. */
 static struct ls_ctl_node *reuse(struct ls_ctl_cluster *old, const char *address)
 {
@@ -121,77 +106,36 @@ static struct ls_ctl_node *reuse(struct ls_ctl_cluster *old, const char *address
     return ls_ctl_node_new(address);
 }
 
-static size_t count_items(const char *list)
-{
-    size_t count = *list != '\0';
-
-    for (; *list != '\0'; list++) {
-        count += *list == ',';
-    }
-    return count;
-}
-
-/* The first node's place in its wsrep_incoming_addresses. Without quorum, wsrep_local_index counts
- * in a view of its own, while Lockstep still lists all members. */
-static int64_t own_place(const struct ls_ctl_node *first, const json_t *members, size_t count)
-{
-    const char *own = ls_ctl_variable(first, "wsrep_node_incoming_address");
-    const char *list = ls_ctl_status(first, "wsrep_incoming_addresses");
-    int64_t by_address = -1, by_name = -1;
-
-    if (ls_ctl_status_number(first, "wsrep_cluster_size", 0) == (int64_t)count) {
-        return ls_ctl_status_number(first, "wsrep_local_index", -1);
-    }
-    for (size_t i = 0; i < count; i++) {
-        const json_t *member = json_array_get(members, i);
-        size_t size = strcspn(list, ",");
-
-        if (json_is_true(json_object_get(member, "self"))) {
-            return (int64_t)i;
-        }
-        if (size == strlen(own) && strncmp(list, own, size) == 0) {
-            by_address = (int64_t)i;
-        }
-        if (strcmp(ls_ctl_json_get(member, "name"), first->name) == 0) {
-            by_name = (int64_t)i;
-        }
-        list += size + (list[size] != '\0');
-    }
-    return by_address >= 0 ? by_address : by_name;
-}
-
-/* Makes the list follow the first node's members. lockstep_member_table has them in the same order,
- * and names those that do not answer. Without it, an arbitrator is known by its empty address. */
+/* Makes the list follow the first node's members, which also name the nodes that do not answer. */
 static void follow_members(struct ls_ctl_cluster *c)
 {
     struct ls_ctl_node *first = c->nodes[0];
-    const char *list = ls_ctl_status(first, "wsrep_incoming_addresses");
-    json_t *members = ls_ctl_status_json(first, "lockstep_member_table");
-    size_t count = count_items(list);
+    json_t *members = ls_ctl_members(first), *member;
     struct ls_ctl_cluster old = *c;
+    size_t i;
 
-    if (json_array_size(members) != count) {
-        json_array_clear(members);
+    if (json_array_size(members) == 0 && first->mysql == NULL) {
+        json_decref(members);
+        return;
     }
-    *c = (struct ls_ctl_cluster){0};
+    c->nodes = NULL;
+    c->count = 0;
     append(c, first);
-    first->member_index = (int)own_place(first, members, count);
-    for (size_t i = 0; i < count; i++) {
-        const json_t *member = json_array_get(members, i);
-        char announced[sizeof(first->address)], address[sizeof(first->address)];
-        size_t size = strcspn(list, ",");
+    first->member_index = -1;
+    json_array_foreach(members, i, member)
+    {
         struct ls_ctl_node *n;
 
-        snprintf(announced, sizeof(announced), "%.*s", (int)size, list);
-        list += size + (list[size] != '\0');
-        if ((int)i == first->member_index ||
-            (member != NULL ? json_is_true(json_object_get(member, "no_data")) : size == 0)) {
+        if (ls_ctl_member_is(member, "self")) {
+            first->member_index = (int)i;
             continue;
         }
-        client_address(first, announced, address, sizeof(address));
-        n = reuse(&old, address);
+        if (ls_ctl_member_is_arbitrator(member)) {
+            continue;
+        }
+        n = reuse(&old, ls_ctl_json_get(member, "address"));
         n->member_index = (int)i;
-        if (n->mysql == NULL && member != NULL) {
+        if (n->mysql == NULL && ls_ctl_json_get(member, "name")[0] != '\0') {
             ls_text_copy(n->name, sizeof(n->name), ls_ctl_json_get(member, "name"));
         } else if (n->name[0] == '\0') {
             snprintf(n->name, sizeof(n->name), "member %zu", i);
@@ -201,6 +145,40 @@ static void follow_members(struct ls_ctl_cluster *c)
     old.nodes[0] = NULL;
     ls_ctl_cluster_close(&old);
     json_decref(members);
+}
+
+/* For a local server that names no members: the hosts of its wsrep_cluster_address, on the
+ * assumption that they have its SQL port. */
+static void add_configured(struct ls_ctl_cluster *c)
+{
+    char *url = ls_ctl_server_setting("wsrep-cluster-address"),
+         *port = ls_ctl_server_setting("port");
+    struct ls_cluster_url *parsed = ls_ctl_alloc(sizeof(*parsed));
+    long number = port != NULL ? strtol(port, NULL, 10) : 0;
+    uint16_t sql_port = number > 0 && number <= UINT16_MAX ? (uint16_t)number : ls_ctl_login_port();
+    bool valid = url != NULL && ls_cluster_url_parse(url, parsed, NULL) == LS_OK;
+
+    for (size_t i = 0; valid && i < parsed->count; i++) {
+        char address[sizeof(c->nodes[0]->address)];
+        struct ls_address a;
+        bool known = false;
+
+        if (ls_address_parse(parsed->peers[i], 0, &a, NULL) != LS_OK ||
+            !ls_address_format(a.host, sql_port, address, sizeof(address)) ||
+            (ls_address_is_numeric(a.host) ? ls_listen_is_unused(a.host, sql_port)
+                                           : ls_process_host_is(a.host))) {
+            continue; /* the local server itself */
+        }
+        for (size_t k = 0; k < c->count; k++) {
+            known = known || strcmp(c->nodes[k]->address, address) == 0;
+        }
+        if (!known) {
+            append(c, ls_ctl_node_new(address));
+        }
+    }
+    free(parsed);
+    free(port);
+    free(url);
 }
 
 static bool same_server(const struct ls_ctl_node *a, const struct ls_ctl_node *b)
@@ -220,7 +198,7 @@ static void drop_impostors(struct ls_ctl_cluster *c, bool discovered)
 
     for (size_t i = 1; i < c->count; i++) {
         struct ls_ctl_node *n = c->nodes[i];
-        bool foreign = discovered && n->mysql != NULL &&
+        bool foreign = discovered && n->mysql != NULL && cluster[0] != '\0' &&
                        (n->provider == LS_CTL_NO_PROVIDER ||
                         strcmp(ls_ctl_variable(n, "wsrep_cluster_name"), cluster) != 0);
         size_t twin = 0;
@@ -229,7 +207,7 @@ static void drop_impostors(struct ls_ctl_cluster *c, bool discovered)
             twin++;
         }
         if (twin == 0 && discovered && first->member_index < 0) {
-            first->member_index = n->member_index; /* own_place() could not tell */
+            first->member_index = n->member_index; /* its status did not say */
             ls_ctl_node_free(n);
             memmove(&c->nodes[i], &c->nodes[i + 1], (--c->count - i) * sizeof(*c->nodes));
             i--;
@@ -249,10 +227,16 @@ static void drop_impostors(struct ls_ctl_cluster *c, bool discovered)
 
 static void complete(struct ls_ctl_cluster *c)
 {
-    bool discover = ls_ctl_login.nodes.count == 0;
+    struct ls_ctl_node *first = c->nodes[0];
+    bool discover = !c->listed;
 
-    if (discover && c->nodes[0]->mysql != NULL) {
+    if (discover && (first->mysql != NULL || (c->survey && first->without_sql))) {
         follow_members(c);
+    }
+    if (discover && c->survey && c->count == 1 && first->mysql == NULL &&
+        ls_ctl_is_configured(first) && !ls_ctl_login_refused(first) &&
+        (!first->without_sql || first->member_index < 0)) {
+        add_configured(c);
     }
     for (size_t i = 0; i < c->count; i++) {
         if (never_tried(c->nodes[i])) {
@@ -269,7 +253,7 @@ struct ls_ctl_node *ls_ctl_first_node(void)
 }
 
 /* An error of a node that is known only by its address has that address already. */
-static char *failure_line(const struct ls_ctl_node *n)
+char *ls_ctl_failure_line(const struct ls_ctl_node *n)
 {
     bool named = strcmp(n->name, n->address) != 0 || strstr(n->error, n->address) == NULL;
 
@@ -284,7 +268,7 @@ struct ls_ctl_node *ls_ctl_open_first(void)
     if (ls_ctl_connect(n)) {
         return n;
     }
-    line = failure_line(n);
+    line = ls_ctl_failure_line(n);
     ls_ctl_fail(LS_CTL_FAILED, "%s", line);
     free(line);
     ls_ctl_node_free(n);
@@ -301,16 +285,34 @@ static size_t count_connected(const struct ls_ctl_cluster *c)
     return count;
 }
 
-bool ls_ctl_cluster_open(struct ls_ctl_cluster *c)
+static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *listed, bool survey)
 {
-    *c = (struct ls_ctl_cluster){0};
-    append(c, ls_ctl_first_node());
-    for (size_t i = 1; i < ls_ctl_login.nodes.count; i++) {
-        append(c, ls_ctl_node_new(ls_ctl_login.nodes.items[i]));
+    *c = (struct ls_ctl_cluster){.listed = listed->count > 0, .survey = survey};
+    append(c, ls_ctl_node_new(c->listed ? listed->items[0] : NULL));
+    for (size_t i = 1; i < listed->count; i++) {
+        append(c, ls_ctl_node_new(listed->items[i]));
     }
     in_parallel(c, false, connect_new, NULL);
     complete(c);
     return count_connected(c) > 0;
+}
+
+bool ls_ctl_cluster_open(struct ls_ctl_cluster *c)
+{
+    return open_nodes(c, &ls_ctl_login.nodes, false);
+}
+
+void ls_ctl_cluster_survey(struct ls_ctl_cluster *c)
+{
+    open_nodes(c, &ls_ctl_login.nodes, true);
+}
+
+void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses)
+{
+    *c = (struct ls_ctl_cluster){0};
+    if (addresses->count > 0) {
+        open_nodes(c, addresses, false);
+    }
 }
 
 void ls_ctl_cluster_refresh(struct ls_ctl_cluster *c)
@@ -324,7 +326,7 @@ size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c)
     size_t connected = count_connected(c);
 
     for (size_t i = 0; i < c->count; i++) {
-        char *line = failure_line(c->nodes[i]);
+        char *line = ls_ctl_failure_line(c->nodes[i]);
 
         if (connected == 0) {
             ls_ctl_fail(LS_CTL_FAILED, "%s", line);

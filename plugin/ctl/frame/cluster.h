@@ -10,6 +10,8 @@
 struct ls_ctl_cluster {
     struct ls_ctl_node **nodes;
     size_t count;
+    bool listed; /* the nodes were named, not found */
+    bool survey;
 };
 
 /* Connects to the server that the options name, and to the other members at the addresses in its
@@ -17,12 +19,19 @@ struct ls_ctl_cluster {
  * that fails stays in the list, with mysql NULL and its error. Prints nothing. False: no node is
  * connected. Close the cluster in either case. */
 bool ls_ctl_cluster_open(struct ls_ctl_cluster *c);
+/* The same, but it also finds the other nodes when the local server takes no SQL: by its status
+ * socket, or else by wsrep_cluster_address in the option files. */
+void ls_ctl_cluster_survey(struct ls_ctl_cluster *c);
+/* Connects to exactly these nodes, which may be none. */
+void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses);
 void ls_ctl_cluster_close(struct ls_ctl_cluster *c);
 /* Refreshes every node, reconnects those that failed (except after a refused login), and follows
  * changes of membership, which may free nodes other than nodes[0]. */
 void ls_ctl_cluster_refresh(struct ls_ctl_cluster *c);
 /* Prints a line on stderr for each node that is not connected, and returns their number. */
 size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c);
+/* That line, for free(). */
+char *ls_ctl_failure_line(const struct ls_ctl_node *n);
 
 /* Calls fn for every connected node, each on a thread of its own, and waits for all. fn must not
  * print. index is the node's place in c->nodes. */

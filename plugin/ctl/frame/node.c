@@ -3,7 +3,9 @@
 
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "wsrep/base/text.h"
+#include "wsrep/service/status_reader.h"
 
 #include <ctype.h>
 #include <errmsg.h>
@@ -12,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#define STATUS_SOCKET_US 1000000
 
 struct ls_ctl_node *ls_ctl_node_new(const char *address)
 {
@@ -189,6 +193,46 @@ static bool read_pairs(struct ls_ctl_node *n, json_t **pairs, const char *statem
     return true;
 }
 
+static void add_pair(void *pairs, const char *name, const char *value)
+{
+    json_object_set_new(pairs, name, ls_ctl_json_text(value));
+}
+
+/* Adds the variables that n->status lacks. */
+static bool read_status_socket(struct ls_ctl_node *n)
+{
+    json_t *pairs = json_object();
+    bool ok = ls_ctl_is_local(n) && ls_service_read_status(n->address, false, STATUS_SOCKET_US,
+                                                           add_pair, pairs, NULL) == LS_OK;
+
+    json_object_update_missing(n->status, pairs);
+    json_decref(pairs);
+    return ok;
+}
+
+/* After a failed login: a server that is starting says what it is waiting for. */
+static void read_without_sql(struct ls_ctl_node *n)
+{
+    json_t *last = n->status;
+    const char *doing;
+
+    n->status = json_object();
+    n->without_sql = read_status_socket(n);
+    json_decref(n->without_sql ? last : n->status);
+    if (!n->without_sql) {
+        n->status = last;
+        return;
+    }
+    n->provider = LS_CTL_LOCKSTEP;
+    ls_text_copy(n->name, sizeof(n->name), ls_ctl_status(n, "wsrep_node_name"));
+    if (ls_ctl_status_is(n, LS_STATUS_STARTING, "ON")) {
+        doing = ls_ctl_status(n, "lockstep_transfer");
+        doing = doing[0] != '\0' ? doing : ls_ctl_status(n, "lockstep_waiting_for");
+        snprintf(n->error, sizeof(n->error), "the server is starting and takes no SQL yet%s%s",
+                 doing[0] != '\0' ? ": " : "", doing);
+    }
+}
+
 bool ls_ctl_refresh(struct ls_ctl_node *n)
 {
     const char *provider;
@@ -204,12 +248,16 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
                   : strcasestr(provider, "galera") != NULL ? LS_CTL_GALERA
                                                            : LS_CTL_NO_PROVIDER;
     n->has_plugin = ls_ctl_status(n, "lockstep_version")[0] != '\0';
+    if (n->provider == LS_CTL_LOCKSTEP && !n->has_plugin) {
+        (void)read_status_socket(n);
+    }
     return true;
 }
 
 bool ls_ctl_connect(struct ls_ctl_node *n)
 {
     ls_ctl_disconnect(n);
+    n->without_sql = false;
     if (n->address[0] == '\0') {
         n->error_number = CR_UNKNOWN_HOST;
         snprintf(n->error, sizeof(n->error),
@@ -220,6 +268,9 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
     if (!ls_ctl_log_in(n) || !read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") ||
         !ls_ctl_refresh(n)) {
         ls_ctl_disconnect(n);
+        if (!ls_ctl_login_refused(n)) {
+            read_without_sql(n);
+        }
         return false;
     }
     if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {
@@ -271,6 +322,50 @@ char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name)
         }
     }
     return NULL;
+}
+
+bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value)
+{
+    char *variable = ls_ctl_format("wsrep_provider_%s", name);
+    bool number = value[0] != '\0' && value[strspn(value, "0123456789")] == '\0', ok;
+
+    for (char *dot = variable; (dot = strchr(dot, '.')) != NULL;) {
+        *dot = '_';
+    }
+    if (json_object_get(n->variables, variable) == NULL) {
+        ok = ls_ctl_exec(n, "SET GLOBAL wsrep_provider_options = '%s=%s'", name, value);
+    } else if (number) {
+        ok = ls_ctl_exec(n, "SET GLOBAL `%s` = %s", variable, value);
+    } else {
+        ok = ls_ctl_exec(n, "SET GLOBAL `%s` = '%s'", variable, value);
+    }
+    free(variable);
+    return ok;
+}
+
+bool ls_ctl_is_local(const struct ls_ctl_node *n)
+{
+    return strchr(n->address, '/') != NULL;
+}
+
+bool ls_ctl_is_configured(const struct ls_ctl_node *n)
+{
+    char *socket = ls_ctl_server_setting("socket");
+    bool same = strcmp(n->address, socket != NULL ? socket : MARIADB_UNIX_ADDR) == 0;
+
+    free(socket);
+    return same;
+}
+
+bool ls_ctl_has_status(const struct ls_ctl_node *n)
+{
+    return n->mysql != NULL || n->without_sql;
+}
+
+bool ls_ctl_has_quorum(const struct ls_ctl_node *n)
+{
+    return ls_ctl_has_status(n) && ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") &&
+           !ls_ctl_status_is(n, "lockstep_majority_heard", "OFF");
 }
 
 bool ls_ctl_is_synced(const struct ls_ctl_node *n)

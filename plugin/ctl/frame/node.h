@@ -28,6 +28,9 @@ struct ls_ctl_node {
     bool has_plugin;   /* lockstep_status is loaded */
     json_t *status;    /* wsrep_% and lockstep_% status variables, names in lower case */
     json_t *variables; /* all global variables; not refreshed */
+    /* Not connected, but status is current: it is from the status socket of a local server. That
+     * socket also supplies the lockstep_% variables of a local server without the plugin. */
+    bool without_sql;
 
     int member_index; /* its place in the first node's list of members; -1 if it has none */
 };
@@ -51,6 +54,16 @@ json_t *ls_ctl_status_json(const struct ls_ctl_node *n, const char *name);
 const char *ls_ctl_variable(const struct ls_ctl_node *n, const char *name);
 /* One option of wsrep_provider_options, for free(); NULL if it is not there. */
 char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name);
+/* Sets one, on MariaDB 11 through its wsrep_provider_* variable. */
+bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value);
+/* Its address is a socket. */
+bool ls_ctl_is_local(const struct ls_ctl_node *n);
+/* That socket is the one in the server's option files, so they describe this node. */
+bool ls_ctl_is_configured(const struct ls_ctl_node *n);
+/* Its status is current: it is connected, or without_sql. */
+bool ls_ctl_has_status(const struct ls_ctl_node *n);
+/* In a primary component, and a quorum answers it. */
+bool ls_ctl_has_quorum(const struct ls_ctl_node *n);
 /* Connected, in a primary component, Synced and ready. */
 bool ls_ctl_is_synced(const struct ls_ctl_node *n);
 

@@ -3,6 +3,7 @@
 #include "plugin/ctl/frame/option_file.h"
 
 #include "plugin/ctl/frame/text.h"
+#include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/input.h"
@@ -267,4 +268,26 @@ char *ls_ctl_server_setting(const char *name)
     (void)ls_ctl_option_files_read(keep_last, &search, NULL); /* main() has reported errors */
     free(copy);
     return search.value;
+}
+
+char *ls_ctl_provider_setting(const char *name)
+{
+    char *variable = ls_ctl_format("wsrep-provider-%s", name), *options, *value = NULL;
+    struct ls_option_pair pair;
+    const char *cursor;
+
+    cursor = options = ls_ctl_server_setting("wsrep-provider-options");
+    while (cursor != NULL && ls_options_next_pair(&cursor, &pair, NULL) == LS_OK) {
+        if (strcmp(pair.name, name) == 0) {
+            free(value);
+            value = ls_ctl_format("%s", pair.value);
+        }
+    }
+    for (char *dot = variable; (dot = strchr(dot, '.')) != NULL;) {
+        *dot = '-';
+    }
+    value = value != NULL ? value : ls_ctl_server_setting(variable);
+    free(options);
+    free(variable);
+    return value;
 }

@@ -32,5 +32,7 @@ enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void
 bool ls_ctl_is_server_group(const char *group);
 /* The server's setting in the option files, for free(); NULL if there is none. */
 char *ls_ctl_server_setting(const char *name);
+/* The same for one provider option, in wsrep_provider_options or a variable of MariaDB 11. */
+char *ls_ctl_provider_setting(const char *name);
 
 #endif

@@ -4,26 +4,46 @@
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000
+#define REPEAT_US 10000000
 
 static bool synced;
 static int64_t members, timeout_us;
 
 static const struct ls_ctl_option options[] = {
-    {"synced", NULL, "Wait until the node is `Synced` in a primary component. This is the default.",
+    {"synced", NULL,
+     "Wait until the node is `Synced` in a primary component, and votes. This is the default.",
      .flag = &synced},
     {"members", "N", "Also wait until the cluster has at least this many members.",
      .number = &members},
     {"timeout", "TIME", "Give up after this time, with exit code 1. Default: never.",
      .duration_us = &timeout_us},
     {0}};
+
+/* Until it votes, stopping the next node of a rolling restart would leave fewer voters. */
+static bool is_learner(const struct ls_ctl_node *n)
+{
+    json_t *all = ls_ctl_members(n), *member;
+    bool learner = false;
+    size_t i;
+
+    json_array_foreach(all, i, member)
+    {
+        learner = learner || (ls_ctl_member_is(member, "self") &&
+                              strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
+    }
+    json_decref(all);
+    return learner;
+}
 
 /* What the wait is for now, for free(); NULL if it is over. */
 static char *obstacle(const struct ls_ctl_node *n)
@@ -33,9 +53,11 @@ static char *obstacle(const struct ls_ctl_node *n)
     if (n->mysql == NULL) {
         return ls_ctl_format("%s", n->error);
     }
-    if (!ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") ||
-        ls_ctl_status_is(n, "lockstep_majority_heard", "OFF")) {
+    if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_format("%s has no quorum", n->name);
+    }
+    if (!ls_ctl_is_synced(n) && ls_ctl_status(n, "lockstep_transfer")[0] != '\0') {
+        return ls_ctl_format("%s", ls_ctl_status(n, "lockstep_transfer"));
     }
     if (!ls_ctl_is_synced(n)) {
         return ls_ctl_format("%s is %s%s", n->name, ls_ctl_status(n, "wsrep_local_state_comment"),
@@ -44,7 +66,26 @@ static char *obstacle(const struct ls_ctl_node *n)
     if (size < members) {
         return ls_ctl_format("the cluster has %" PRId64 " of %" PRId64 " members", size, members);
     }
-    return NULL;
+    return is_learner(n) ? ls_ctl_format("%s does not vote yet", n->name) : NULL;
+}
+
+/* Prints a new reason at once, and otherwise the same one, with new figures, every 10 s. */
+static void report(const char *reason)
+{
+    static char last[256];
+    static int64_t last_us;
+    char words[sizeof(last)] = "";
+
+    for (size_t i = 0, size = 0; reason[i] != '\0' && size + 1 < sizeof(words); i++) {
+        if (!isdigit((unsigned char)reason[i])) {
+            words[size++] = reason[i];
+        }
+    }
+    if (strcmp(words, last) != 0 || ls_clock_us() - last_us >= REPEAT_US) {
+        ls_ctl_say(LS_CTL_PLAIN, "Waiting: %s", reason);
+        memcpy(last, words, sizeof(last));
+        last_us = ls_clock_us();
+    }
 }
 
 static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
@@ -52,8 +93,6 @@ static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
     int64_t start = ls_clock_us();
 
     do {
-        char *before = *reason;
-
         if (!ls_ctl_refresh(n)) {
             ls_ctl_connect(n);
         }
@@ -65,14 +104,12 @@ static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
                                "The server at %s is not a cluster node: it has no wsrep provider",
                                n->address);
         }
+        free(*reason);
         *reason = obstacle(n);
-        if (*reason != NULL && (before == NULL || strcmp(before, *reason) != 0)) {
-            ls_ctl_say(LS_CTL_PLAIN, "Waiting: %s", *reason);
-        }
-        free(before);
         if (*reason == NULL) {
             return LS_CTL_OK;
         }
+        report(*reason);
         if (timeout_us > 0 && ls_clock_us() - start >= timeout_us) {
             return ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
                                ls_ctl_duration(timeout_us).text, *reason);

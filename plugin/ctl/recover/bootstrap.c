@@ -1,0 +1,149 @@
+/* Forces a primary component on a running node, or bootstraps a stopped one. In both cases the
+ * provider asks the nodes that it can reach once more, and refuses if one has newer data. */
+#include "plugin/ctl/recover/bootstrap.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/recover/files.h"
+#include "sst/state/grastate.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/service/admin.h"
+
+#include <stdlib.h>
+
+#define POLL_US 200000
+#define FORCE_US 30000000
+#define SILENCE_US 120000000 /* a server recovers InnoDB before it opens its status socket */
+
+enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n)
+{
+    int64_t deadline = ls_clock_us() + FORCE_US;
+    bool set = false;
+
+    /* For some seconds after the loss a node is still Primary, and Galera ignores the option then.
+     */
+    while (ls_ctl_refresh(n) && !ls_ctl_has_quorum(n)) {
+        if (!set && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary")) {
+            if (!ls_ctl_set_provider_option(n, "pc.bootstrap", "1")) {
+                break;
+            }
+            set = true;
+            deadline = ls_clock_us() + FORCE_US;
+        }
+        if (ls_clock_us() > deadline) {
+            return ls_ctl_fail(LS_CTL_PROBLEM,
+                               "%s has not formed a primary component. Its error log says why: it "
+                               "refuses if it reaches one, or a node with newer data",
+                               n->name);
+        }
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted%s",
+                               set ? ". pc.bootstrap was set: check 'lockstepctl status'" : "");
+        }
+    }
+    return n->error_number == 0 ? LS_CTL_OK
+                                : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+}
+
+/* A line for interrupted DDL stays. */
+static enum ls_rc mark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *saved,
+                       const struct ls_grastate *found, struct ls_error *err)
+{
+    struct ls_grastate state = *found;
+    enum ls_rc rc = LS_OK;
+
+    state.safe_to_bootstrap = true;
+    if (b->cluster_uuid != NULL && ls_uuid_parse(b->cluster_uuid, &state.position.uuid)) {
+        state.position.seqno = LS_SEQNO_UNDEFINED;
+    } else if (!ls_uuid_is_zero(&found->ddl.uuid)) {
+        rc = ls_saved_state_mark_ddl(saved, &found->ddl, err);
+    }
+    return rc != LS_OK ? rc : ls_saved_state_set(saved, &state, err);
+}
+
+static enum ls_ctl_exit await_primary(struct ls_ctl_node *n)
+{
+    int64_t heard = ls_clock_us();
+
+    while (!ls_ctl_connect(n) || !ls_ctl_has_quorum(n)) {
+        if (ls_ctl_login_refused(n)) {
+            return ls_ctl_fail(LS_CTL_FAILED, "The server has started, but %s", n->error);
+        }
+        heard = n->without_sql ? ls_clock_us() : heard;
+        if (ls_clock_us() - heard > SILENCE_US) {
+            return ls_ctl_fail(LS_CTL_PROBLEM, "The node is not primary: %s. See its error log",
+                               n->mysql == NULL ? n->error : "it has no quorum");
+        }
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. The server goes on starting");
+        }
+    }
+    return LS_CTL_OK;
+}
+
+/* Only if the server has left the file as it was marked, and is not running. */
+static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *saved,
+                   const json_t *marked)
+{
+    struct ls_error err;
+    json_t *now = ls_ctl_position_read(b->datadir, &err);
+
+    if (now != NULL && !ls_ctl_member_is(now, "running") &&
+        json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate")) &&
+        ls_service_act_as_owner(ls_saved_state_dir(saved), NULL) == LS_OK) {
+        ls_saved_state_restore(saved);
+        ls_service_act_as_self();
+    }
+    json_decref(now);
+}
+
+static enum ls_ctl_exit start(const struct ls_ctl_bootstrap *b, struct ls_saved_state *saved,
+                              struct ls_ctl_node *n)
+{
+    struct ls_error err;
+    json_t *marked = ls_ctl_position_read(b->datadir, &err);
+    enum ls_rc rc;
+
+    ls_ctl_say(LS_CTL_PLAIN, "Running %s", b->command);
+    rc = ls_service_run_shell(b->command, &err);
+    if (rc != LS_OK && !ls_ctl_interrupted()) {
+        unmark(b, saved, marked);
+    }
+    json_decref(marked);
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "The bootstrap failed: %s. See the server's error log",
+                           err.text);
+    }
+    return await_primary(n);
+}
+
+static void drop_line(enum ls_logger_level level, const char *text)
+{
+}
+
+enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ctl_node *n)
+{
+    char *dir = ls_ctl_state_dir(b->datadir);
+    struct ls_saved_state *saved = NULL;
+    struct ls_saved_state_found found;
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+    enum ls_rc rc = ls_service_act_as_owner(dir, &err);
+
+    ls_logger_set_sink(drop_line); /* its advice is for a server, and err has the cause */
+    rc = rc != LS_OK ? rc : ls_saved_state_open(dir, &saved, &found, &err);
+    rc = rc != LS_OK ? rc : mark(b, saved, &found.state, &err);
+    ls_service_act_as_self();
+    if (rc != LS_OK) {
+        code =
+            ls_ctl_fail(LS_CTL_FAILED, "Cannot mark the node as safe to bootstrap: %s", err.text);
+    } else if (b->command[0] != '\0') {
+        code = start(b, saved, n);
+    }
+    ls_saved_state_close(saved);
+    free(dir);
+    return code;
+}

@@ -1,0 +1,21 @@
+/* The two ways to make one survivor a primary component. Both print what they do, and what fails.
+ */
+#ifndef LS_CTL_BOOTSTRAP_H
+#define LS_CTL_BOOTSTRAP_H
+
+#include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/frame/node.h"
+
+/* For a running node: sets pc.bootstrap, and waits for the result. */
+enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n);
+
+struct ls_ctl_bootstrap {
+    const char *datadir;
+    const char *cluster_uuid; /* to put into grastate.dat; NULL: its position stays */
+    const char *command;      /* starts the server with --wsrep-new-cluster; "": only mark it */
+};
+/* For a stopped node: marks it as safe to bootstrap, starts it, and waits until n is primary. The
+ * mark is taken back if the command fails. */
+enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ctl_node *n);
+
+#endif

@@ -1,0 +1,359 @@
+/* lockstepctl drain and undrain: create and remove the disabled file of the local node. */
+#include "plugin/ctl/restart/drain.h"
+
+#include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/base/disabled.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/process.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 200000
+#define REPORT_US 3000000 /* members report once a second whether they are drained */
+
+static int64_t timeout_us = 30000000;
+static struct ls_ctl_list extra_files;
+
+#define FILE_OPTION                                                                                \
+    {                                                                                              \
+        "file", "FILE",                                                                            \
+            "A further disabled file, if `disabled-file` of `lockstep-health` is not the "         \
+            "provider's `writer.disabled_file`.",                                                  \
+            .list = &extra_files                                                                   \
+    }
+
+static const struct ls_ctl_option drain_options[] = {
+    {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
+     .duration_us = &timeout_us},
+    FILE_OPTION,
+    {0}};
+static const struct ls_ctl_option undrain_options[] = {FILE_OPTION, {0}};
+
+static void add_file(json_t *files, const char *path)
+{
+    const json_t *known;
+    size_t i;
+
+    json_array_foreach(files, i, known)
+    {
+        if (strcmp(json_string_value(known), path) == 0) {
+            return;
+        }
+    }
+    if (path[0] != '\0') {
+        json_array_append_new(files, json_string_nocheck(path));
+    }
+}
+
+/* Those of the provider and of the plugin's health endpoint. A server that takes no SQL can be
+ * drained too, so that it comes up out of rotation: the option files name them then. */
+static json_t *disabled_files(const struct ls_ctl_node *n)
+{
+    bool sql = n->mysql != NULL;
+    char *own = sql ? ls_ctl_provider_option(n, "writer.disabled_file")
+                    : ls_ctl_provider_setting("writer.disabled_file");
+    char *plugin = sql ? NULL : ls_ctl_server_setting("lockstep-health-disabled-file");
+    json_t *files = json_array();
+
+    add_file(files, own != NULL ? own : LS_DISABLED_FILE);
+    if (plugin != NULL) {
+        add_file(files, plugin);
+    } else if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0) {
+        add_file(files, ls_ctl_variable(n, "lockstep_health_disabled_file"));
+    }
+    for (size_t i = 0; i < extra_files.count; i++) {
+        add_file(files, extra_files.items[i]);
+    }
+    free(plugin);
+    free(own);
+    return files;
+}
+
+/* NULL after printing why the node cannot be drained from here. */
+static json_t *find_files(struct ls_ctl_node *n)
+{
+    const char *host;
+    json_t *files;
+
+    if (!ls_ctl_connect(n)) {
+        if (ls_ctl_login_refused(n) || !ls_ctl_is_configured(n)) {
+            ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
+            return NULL;
+        }
+        ls_ctl_warn("Going by the option files: %s", n->error);
+    }
+    host = ls_ctl_variable(n, "hostname");
+    if (!ls_ctl_is_local(n) && !ls_process_host_is(host)) {
+        ls_ctl_fail(LS_CTL_FAILED,
+                    "%s runs on %s, and its disabled file is there. Run the command there", n->name,
+                    host);
+        return NULL;
+    }
+    files = disabled_files(n);
+    if (json_array_size(files) == 0) {
+        ls_ctl_fail(LS_CTL_FAILED, "writer.disabled_file of %s is empty. Set it, or give --file",
+                    n->name);
+        json_decref(files);
+        return NULL;
+    }
+    return files;
+}
+
+static bool another_serves(const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n), *m;
+    bool found = false;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        const char *state = ls_ctl_json_get(m, "state"); /* Galera does not tell */
+
+        found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
+                          !ls_ctl_member_is(m, "stale") && !ls_ctl_member_is(m, "drained") &&
+                          (state[0] == '\0' || strcmp(state, "Synced") == 0));
+    }
+    json_decref(members);
+    return found;
+}
+
+/* In a rolling restart, the previous node was undrained a moment ago. */
+static bool is_last_in_rotation(struct ls_ctl_node *n)
+{
+    int64_t deadline = ls_clock_us() + REPORT_US;
+
+    while (n->mysql != NULL && ls_ctl_has_quorum(n) && !another_serves(n)) {
+        if (ls_clock_us() >= deadline || !ls_ctl_sleep(POLL_US) || !ls_ctl_refresh(n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum ls_ctl_exit change_files(const json_t *files, bool create)
+{
+    const json_t *file;
+    size_t i;
+
+    json_array_foreach(files, i, file)
+    {
+        const char *path = json_string_value(file);
+        struct ls_error err;
+        enum ls_rc rc;
+        int fd = -1;
+
+        if (ls_ctl_common.dry_run) {
+            ls_ctl_say(LS_CTL_PLAIN, "Would %s %s.", create ? "create" : "remove", path);
+            continue;
+        }
+        /* Exclusively, since any user may have put a link into /var/tmp. */
+        rc = create ? ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, &err)
+                    : ls_file_unlink(path, &err);
+        ls_file_close(fd);
+        if (rc != LS_OK && (create ? !ls_file_exists(path) : rc != LS_E_NOTFOUND)) {
+            return ls_ctl_fail(LS_CTL_FAILED, "Cannot %s the disabled file: %s",
+                               create ? "create" : "remove", err.text);
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "%s %s.",
+                   rc == LS_OK ? (create ? "Created" : "Removed")
+                               : (create ? "Found" : "There is no"),
+                   path);
+    }
+    return LS_CTL_OK;
+}
+
+struct clients {
+    int64_t connected, busy;
+    char *users;
+};
+
+/* Clients are connections over TCP, apart from replicas and lockstepctl's own. INNODB_TRX also
+ * makes the query fail without the PROCESS privilege, where PROCESSLIST alone would look empty. */
+static bool count_clients(struct ls_ctl_node *n, struct clients *out)
+{
+    json_t *rows = ls_ctl_rows(
+        n,
+        "SELECT COUNT(*) AS connected, SUM(p.COMMAND <> 'Sleep' OR t.trx_id IS NOT NULL) AS busy, "
+        "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
+        "(SELECT COUNT(*) FROM information_schema.INNODB_TRX) AS transactions "
+        "FROM information_schema.PROCESSLIST p "
+        "LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID "
+        "WHERE p.ID <> CONNECTION_ID() AND p.HOST LIKE '%%:%%' AND p.COMMAND <> 'Binlog Dump' "
+        "AND p.USER NOT IN ('system user', 'unauthenticated user')");
+    const json_t *row = json_array_get(rows, 0);
+
+    free(out->users);
+    *out = (struct clients){ls_ctl_json_number(row, "connected", 0),
+                            ls_ctl_json_number(row, "busy", 0),
+                            ls_ctl_format("%s", ls_ctl_json_get(row, "users"))};
+    json_decref(rows);
+    return rows != NULL;
+}
+
+static enum ls_ctl_exit await_clients(struct ls_ctl_node *n, bool last, struct clients *left)
+{
+    int64_t deadline = ls_clock_us() + timeout_us, reported = 0;
+    bool writer;
+
+    do {
+        if (!ls_ctl_refresh(n) || !count_clients(n, left)) {
+            return ls_ctl_fail(LS_CTL_FAILED,
+                               "%s is drained, but its clients cannot be counted: %s%s", n->name,
+                               n->error,
+                               n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR
+                                   ? ". Use another account, or --timeout=0"
+                                   : "");
+        }
+        writer = !last && ls_ctl_status_is(n, "lockstep_writer", "ON");
+        if (left->connected > 0 && left->connected != reported) {
+            ls_ctl_say(LS_CTL_PLAIN, "Waiting for %" PRId64 " client connection%s (%s).",
+                       left->connected, left->connected == 1 ? "" : "s", left->users);
+        }
+        reported = left->connected;
+    } while ((writer || left->connected > 0) && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US));
+    if (ls_ctl_interrupted()) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s stays drained", n->name);
+    }
+    if (writer) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is drained, but still the writer. Check that its server can see the "
+                           "file, and that another node can lead",
+                           n->name);
+    }
+    if (left->busy > 0) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is drained, but clients still run statements or have open "
+                           "transactions (%" PRId64 "). Wait longer, or check the load balancer",
+                           n->name, left->busy);
+    }
+    if (left->connected > 0) {
+        ls_ctl_warn("Idle client connections remain (%" PRId64 "). A restart closes them",
+                    left->connected);
+    }
+    return LS_CTL_OK;
+}
+
+static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool drained)
+{
+    json_t *paths = json_array(), *file;
+    size_t i;
+
+    json_array_foreach(files, i, file)
+    {
+        json_array_append_new(paths, ls_ctl_json_text(json_string_value(file)));
+    }
+    return json_pack("{s:o, s:b, s:b, s:o}", "node", ls_ctl_json_text(n->name), "drained", drained,
+                     "dry_run", ls_ctl_common.dry_run, "files", paths);
+}
+
+static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
+{
+    bool drained = ls_file_exists(json_string_value(json_array_get(files, 0)));
+    bool last = is_last_in_rotation(n);
+    struct clients left = {0};
+    enum ls_ctl_exit code;
+    json_t *o;
+
+    if (last && !drained) {
+        ls_ctl_warn("No other node is Synced and in rotation: clients will have no node to use");
+        if (!ls_ctl_common.dry_run && !ls_ctl_confirm(&code, "Drain %s all the same?", n->name)) {
+            return code;
+        }
+    }
+    code = change_files(files, true);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    o = result(n, files, drained || !ls_ctl_common.dry_run);
+    if (n->mysql != NULL && timeout_us > 0 && !ls_ctl_common.dry_run) {
+        code = await_clients(n, last, &left);
+        if (code != LS_CTL_FAILED) {
+            json_object_set_new(o, "clients", json_integer(left.connected));
+            json_object_set_new(o, "busy_clients", json_integer(left.busy));
+        }
+    }
+    if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_GOOD, "%s is drained.", n->mysql != NULL ? n->name : "The node");
+    }
+    ls_ctl_print_json(o);
+    free(left.users);
+    return code;
+}
+
+static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
+{
+    const char *reject = ls_ctl_variable(n, "wsrep_reject_queries");
+    enum ls_ctl_exit code = change_files(files, false);
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (reject[0] != '\0' && strcmp(reject, "NONE") != 0) {
+        ls_ctl_warn("%s stays out of rotation while wsrep_reject_queries is %s", n->name, reject);
+    } else if (!ls_ctl_common.dry_run && ls_ctl_is_synced(n)) {
+        ls_ctl_say(LS_CTL_GOOD, "%s is back in rotation.", n->name);
+    } else if (!ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_PLAIN, "The node returns to rotation once it is Synced.");
+    }
+    ls_ctl_print_json(
+        result(n, files, ls_file_exists(json_string_value(json_array_get(files, 0)))));
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit on_local_node(enum ls_ctl_exit (*fn)(struct ls_ctl_node *, const json_t *))
+{
+    struct ls_ctl_node *n = ls_ctl_first_node();
+    json_t *files = find_files(n);
+    enum ls_ctl_exit code = files != NULL && !ls_ctl_interrupted() ? fn(n, files) : LS_CTL_FAILED;
+
+    json_decref(files);
+    ls_ctl_node_free(n);
+    return code;
+}
+
+static enum ls_ctl_exit run_drain(const struct ls_ctl_list *arguments)
+{
+    return on_local_node(drain);
+}
+
+static enum ls_ctl_exit run_undrain(const struct ls_ctl_list *arguments)
+{
+    return on_local_node(undrain);
+}
+
+const struct ls_ctl_command ls_ctl_drain_command = {
+    .name = "drain",
+    .summary = "Take this node out of the load balancers' rotation",
+    .description =
+        "Creates the node's disabled file, so it runs on the node's machine. Health checks then "
+        "fail "
+        "and the writer moves to another node; the node keeps replicating and voting, and stays "
+        "drained across a restart. It asks first only if no other node is in rotation.\n\n"
+        "It then waits until no client is connected over TCP, which needs the `PROCESS` privilege. "
+        "The exit code is 1 if, at the time-out, a client still runs a statement or has an open "
+        "transaction. A rolling restart is, on one node after the other:\n\n"
+        "    lockstepctl drain\n"
+        "    systemctl restart mariadb\n"
+        "    lockstepctl wait --synced && lockstepctl undrain",
+    .options = drain_options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run_drain,
+};
+
+const struct ls_ctl_command ls_ctl_undrain_command = {
+    .name = "undrain",
+    .summary = "Put this node back into rotation",
+    .description = "Removes the disabled file. Health checks pass again once the node is `Synced`.",
+    .options = undrain_options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run_undrain,
+};

@@ -1,0 +1,13 @@
+/* What is wrong with a cluster, or worth a note. */
+#ifndef LS_CTL_PROBLEMS_H
+#define LS_CTL_PROBLEMS_H
+
+#include "plugin/ctl/frame/cluster.h"
+
+/* An array of {"level", "node", "text"} for json_decref(): first "error", then "warning", then
+ * "note". "node" is missing where the whole cluster is meant. rows are the overview's nodes, and
+ * row_of[i] is that of c->nodes[i]. witness may be NULL. */
+json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
+                        const json_t *rows, json_t *const *row_of);
+
+#endif

@@ -1,0 +1,224 @@
+/* lockstepctl status: draws the overview of the cluster, once or again and again. */
+#include "plugin/ctl/status/status.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/status/overview.h"
+#include "wsrep/service/terminal.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define SHORTEST_INTERVAL_US 100000
+
+static bool watch;
+static int64_t interval_us = 1000000;
+
+static const struct ls_ctl_option options[] = {
+    {"watch", NULL, "Repeat until Ctrl-C. With `--json`, print one line each time.", .flag = &watch,
+     .letter = 'w'},
+    {"interval", "TIME", "The pause between two rounds of `--watch`. Default: 1 s.",
+     .duration_us = &interval_us},
+    {0}};
+
+static const char *text_or(const json_t *o, const char *key, const char *otherwise)
+{
+    const char *text = ls_ctl_json_get(o, key);
+
+    return text[0] != '\0' ? text : otherwise;
+}
+
+static void print_headline(const json_t *o)
+{
+    bool healthy = ls_ctl_member_is(o, "healthy"), quorum = ls_ctl_member_is(o, "quorum");
+    int64_t size = ls_ctl_json_number(o, "size", 0);
+
+    ls_ctl_put(LS_CTL_BOLD, "Cluster %s: ", text_or(o, "cluster", "unknown"));
+    ls_ctl_put(healthy  ? LS_CTL_GOOD
+               : quorum ? LS_CTL_WARN
+                        : LS_CTL_BAD,
+               "%s",
+               healthy                                   ? "healthy"
+               : quorum                                  ? "degraded"
+               : json_object_get(o, "seen_from") != NULL ? "no quorum"
+                                                         : "no node answers");
+    if (quorum) {
+        ls_ctl_put(LS_CTL_PLAIN, ", %" PRId64 " member%s", size, size == 1 ? "" : "s");
+    }
+    if (strcmp(text_or(o, "provider", "Lockstep"), "Lockstep") != 0) {
+        ls_ctl_put(LS_CTL_PLAIN, ", %s", ls_ctl_json_get(o, "provider"));
+    }
+    if (watch) {
+        char clock[LS_TERMINAL_TIME_SIZE];
+
+        ls_ctl_put(LS_CTL_DIM, "   %s",
+                   ls_terminal_time(ls_ctl_json_number(o, "time_ms", 0), clock));
+    }
+    ls_ctl_blank_line();
+}
+
+static void print_problems(const json_t *problems)
+{
+    const json_t *p;
+    size_t i;
+
+    json_array_foreach(problems, i, p)
+    {
+        const char *level = ls_ctl_json_get(p, "level"), *node = ls_ctl_json_get(p, "node");
+
+        if (i == 0) {
+            ls_ctl_blank_line();
+        }
+        ls_ctl_put(strcmp(level, "error") == 0     ? LS_CTL_BAD
+                   : strcmp(level, "warning") == 0 ? LS_CTL_WARN
+                                                   : LS_CTL_DIM,
+                   "%-7s", level);
+        ls_ctl_say(LS_CTL_PLAIN, "  %s%s%s", node, node[0] != '\0' ? ": " : "",
+                   ls_ctl_json_get(p, "text"));
+    }
+}
+
+/* A last known state is never shown as the current one. */
+static void add_state(struct ls_ctl_table *t, const json_t *row)
+{
+    const json_t *quorum = json_object_get(row, "quorum");
+    const char *state = text_or(row, "state", ls_ctl_member_is_arbitrator(row) ? "-" : "unknown");
+    bool drained = ls_ctl_member_is(row, "drained");
+
+    if (json_is_false(quorum) && strcmp(state, "Inconsistent") != 0) {
+        ls_ctl_cell(t, LS_CTL_BAD, "no quorum");
+    } else if (quorum == NULL && json_is_false(json_object_get(row, "reachable"))) {
+        ls_ctl_cell(t, LS_CTL_BAD, "unreachable");
+    } else if (quorum == NULL && ls_ctl_member_is(row, "stale")) {
+        ls_ctl_cell(t, LS_CTL_BAD, "unknown");
+    } else {
+        ls_ctl_cell(t, strcmp(state, "Synced") == 0 && !drained ? LS_CTL_GOOD : LS_CTL_WARN, "%s%s",
+                    state, drained ? ", drained" : "");
+    }
+}
+
+static void add_number(struct ls_ctl_table *t, int64_t number)
+{
+    if (number < 0) {
+        ls_ctl_cell(t, LS_CTL_DIM, "-");
+    } else {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
+    }
+}
+
+static void print_nodes(const json_t *rows)
+{
+    struct ls_ctl_table *t = ls_ctl_table_new("NODE|ROLE|STATE|>SEQNO|>LAG|VERSION|ADDRESS");
+    const json_t *row;
+    size_t i;
+
+    json_array_foreach(rows, i, row)
+    {
+        bool stale = ls_ctl_member_is(row, "stale");
+        int64_t applied = stale ? -1 : ls_ctl_json_number(row, "applied", -1);
+        int64_t lag = ls_ctl_json_number(row, "lag", ls_ctl_json_number(row, "receive_queue", -1));
+
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "name", "-"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                    stale && !ls_ctl_member_is_arbitrator(row) ? "-" : text_or(row, "role", "-"));
+        add_state(t, row);
+        add_number(t, ls_ctl_json_number(row, "seqno", applied));
+        add_number(t, stale || json_is_false(json_object_get(row, "quorum")) ? -1 : lag);
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "version", "-"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                    text_or(row, "address", text_or(row, "group_address", "-")));
+    }
+    ls_ctl_blank_line();
+    ls_ctl_table_print(t);
+}
+
+static void print_overview(const json_t *o)
+{
+    int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
+
+    print_headline(o);
+    print_problems(json_object_get(o, "problems"));
+    print_nodes(json_object_get(o, "nodes"));
+    if (window >= 0) {
+        ls_ctl_blank_line();
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The logs reach back %s: a node that left since can rejoin by IST.",
+                   window > 0 ? ls_ctl_duration(window * 1000000).text : "0 s");
+    }
+}
+
+static bool show(const struct ls_ctl_cluster *c)
+{
+    json_t *o = ls_ctl_overview(c);
+    bool healthy = ls_ctl_member_is(o, "healthy");
+
+    print_overview(o);
+    ls_ctl_print_json(o);
+    return healthy;
+}
+
+static bool any_status(const struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (ls_ctl_has_status(c->nodes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum ls_ctl_exit keep_watching(struct ls_ctl_cluster *c)
+{
+    while (!ls_ctl_interrupted()) {
+        ls_ctl_screen_begin();
+        show(c);
+        ls_ctl_screen_end();
+        if (ls_ctl_output_failed()) {
+            return LS_CTL_OK; /* ls_ctl_output_finish() reports it */
+        }
+        if (ls_ctl_sleep(interval_us > SHORTEST_INTERVAL_US ? interval_us : SHORTEST_INTERVAL_US)) {
+            ls_ctl_cluster_refresh(c);
+        }
+    }
+    return LS_CTL_STOPPED;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_ctl_cluster c;
+    enum ls_ctl_exit code;
+
+    ls_ctl_cluster_survey(&c);
+    if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
+        ls_ctl_cluster_warn(&c);
+        code = LS_CTL_FAILED;
+    } else if (watch) {
+        code = keep_watching(&c);
+    } else {
+        code = show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
+    }
+    ls_ctl_cluster_close(&c);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_status_command = {
+    .name = "status",
+    .summary = "Show the whole cluster, and what is wrong first",
+    .description =
+        "Lists errors, warnings and notes, then each node with its role, state, seqno and lag in "
+        "write-sets. The exit code is 1 if there is an error or a warning, and 3 if no node "
+        "answers. "
+        "It needs no privilege, and also works with Galera.\n\n"
+        "While the local server waits for quorum or receives an SST, it takes no SQL. The command "
+        "then reads its status socket, as root or as the server's user. If the local server names "
+        "no "
+        "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
+        "The JSON has `healthy`, `quorum`, `problems` (each with `level`, `node` and `text`) and "
+        "`nodes`. In a node with `stale`, the role and lag are the last known ones, and so is the "
+        "state unless `quorum` is present. An unknown value is left out.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

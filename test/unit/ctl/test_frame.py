@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""lockstepctl without a server: help, invalid arguments and option files, and the bash completion.
+
+usage: test_frame.py PROGRAM"""
+import json
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+PROGRAM = sys.argv.pop(1)
+
+
+def ctl(*args):
+    return subprocess.run([PROGRAM, *args], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
+
+
+class Frame(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.socket = f"--socket={self.folder}/sock"
+
+    def refused(self, code, pattern, *args):
+        result = ctl(*args)
+        self.assertEqual(result.returncode, code, result.stderr)
+        self.assertRegex(result.stderr, f"^lockstepctl: .*{pattern}.*\n$")
+        return result
+
+    def test_every_command_has_help_and_a_section_in_the_man_page(self):
+        listed = ctl("--help").stdout.split("Commands:\n")[1].split("\n\n")[0]
+        names = re.findall(r"^  (\S+(?: \S+)?)(?:  |$)", listed, re.M)
+        man = ctl("--generate", "man").stdout
+        self.assertIn("status", names)
+        for name in names:
+            self.assertTrue(ctl(*name.split(), "--help").stdout.startswith(f"Usage: lockstepctl {name} "), name)
+            self.assertIn(f"\n.SS {name}\n", man)
+
+    def test_invalid_arguments_are_one_line(self):
+        for pattern, *args in (("No command",), ("Did you mean 'status'", "staus"), ("second word", "tls"),
+                               ("Did you mean --watch", "status", "--wach"), ("needs a value", "wait", "--timeout"),
+                               ("needs a time", "wait", "--timeout=soon"), ("needs a time", "wait", "--timeout=nan"),
+                               ("not negative", "conflicts", "--limit=-1"), ("at most 65535", "status", "--port=70000"),
+                               ("no option --dry-run", "--dry-run", "status"),
+                               ("Unexpected argument 'x'", "status", "x"), (r"'\\x1b\[2J'", "\033[2J")):
+            self.refused(2, pattern, "--no-defaults", self.socket, *args)
+
+    def test_a_password_after_a_blank_is_not_repeated(self):
+        result = self.refused(2, "--password=PASSWORD", "--no-defaults", self.socket, "status", "-p", "secret")
+        self.assertNotIn("secret", result.stderr)
+
+    def test_an_error_is_json_too(self):
+        result = self.refused(3, "cannot connect", "--no-defaults", self.socket, "status", "--json")
+        self.assertIn(f"{self.folder}/sock", json.loads(result.stdout)["error"])
+
+    def test_invalid_option_files_are_named(self):
+        path = self.folder / "my.cnf"
+        for text, pattern in ((None, "No such file"), (b"user=a\n", "line 1: an option stands before"),
+                              (b"\n[client\n", "line 2: the group name"), (b"[client]\nport=x\n", "line 2: port needs"),
+                              ("[client]\n".encode("utf-16"), "UTF-16"), (f"!include {path}\n".encode(), "loop")):
+            if text is not None:
+                path.write_bytes(text)
+                path.chmod(0o600)
+            self.refused(2, f"my.cnf.*{pattern}", f"--defaults-file={path}", self.socket, "status")
+        path.write_text("[client]\n")
+        path.chmod(0o666)
+        self.refused(2, "every user can write", f"--defaults-file={path}", self.socket, "status")
+
+    def test_a_stopped_node_is_drained_by_its_option_file(self):
+        path, disabled = self.folder / "my.cnf", self.folder / "it is off"
+        path.write_text(f'[client-server]\nsocket={self.folder}/sock\n[galera]\n'
+                        f'wsrep_provider_options="gcache.size=1G; writer.disabled_file={disabled}"\n')
+        path.chmod(0o600)
+        for command, exists in (("drain", True), ("drain", True), ("undrain", False), ("undrain", False)):
+            self.assertEqual(ctl(f"--defaults-file={path}", command).returncode, 0)
+            self.assertEqual(disabled.exists(), exists)
+        self.refused(3, "cannot connect", f"--defaults-file={path}", f"--socket={self.folder}/another", "drain")
+
+    def test_completion(self):
+        script = ctl("--generate", "bash").stdout + \
+            'COMP_WORDS=(lockstepctl "$@"); COMP_CWORD=$#; _lockstepctl; echo "${COMPREPLY[*]}"'
+        for words, wanted in ((["sta"], "status"), (["tl"], "tls"), (["tls", "i"], "init issue"),
+                              (["status", "--wa"], "--watch"), (["--user", "status", "wait", "--sy"], "--synced"),
+                              (["--user", "=", "status", "wait", "--time"], "--timeout="),
+                              (["recover", "--datadir", "=", "s"], ""), (["position", ""], "")):
+            found = subprocess.run(["bash", "-c", script, "bash", *words], capture_output=True, text=True, check=True)
+            self.assertEqual(found.stdout.strip() + found.stderr, wanted, words)
+
+
+unittest.main()
