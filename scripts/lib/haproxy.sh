@@ -1,5 +1,6 @@
-# HAProxy in front of the cluster: checking with the MySQL handshake as many installations do, or with a
-# file of scripts/examples. Its process is kept as LS_PID[haproxy] and ends with the rest.
+# HAProxy in front of the cluster: checking with the MySQL handshake as many installations do, by the health
+# endpoints if HAPROXY_HTTP is set, or with a file of scripts/examples.
+# Its process is kept as LS_PID[haproxy] and ends with the rest.
 
 # haproxy_run [NAMESPACE]: with $LS_WORK/haproxy/cfg, on this machine or in a network namespace of its own.
 haproxy_run() {
@@ -28,7 +29,8 @@ haproxy_example() {
 haproxy_port() { echo $((LS_PORT_BASE + 50)); }
 
 haproxy_configure() {
-    local i
+    local i check="mysql-check user haproxy_check"
+    [ -z "${HAPROXY_HTTP:-}" ] || check="httpchk GET /"
     cat <<CFG
 global
     stats socket $LS_WORK/haproxy/stats mode 600
@@ -42,11 +44,11 @@ defaults
 listen mariadb
     bind 127.0.0.1:$(haproxy_port)
     balance leastconn
-    option mysql-check user haproxy_check
+    option $check
     default-server inter 300ms rise 1 fall 2 on-marked-down shutdown-sessions
 CFG
     for i in $(seq "$NODES"); do
-        printf '    server node%s 127.0.0.1:%s check\n' "$i" "$(node_port "$i")"
+        printf '    server node%s 127.0.0.1:%s check%s\n' "$i" "$(node_port "$i")" "${HAPROXY_HTTP:+ port $(node_health_port "$i")}"
     done
 }
 
