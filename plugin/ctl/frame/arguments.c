@@ -110,7 +110,10 @@ static const char *store(const struct ls_ctl_option *o, const char *value)
     }
     if (is_password(o)) {
         ls_ctl_login.ask_password = value == NULL;
-    } else if (value == NULL) {
+        ls_ctl_login.password = value;
+        return NULL;
+    }
+    if (value == NULL) {
         return "a value";
     }
     if (o->number != NULL) {

@@ -287,11 +287,13 @@ bool ls_ctl_log_in(struct ls_ctl_node *n)
 
     memcpy(a->address, n->address, sizeof(a->address));
     ls_cond_init(&a->finished);
-    if (ls_thread_start(&thread, "ls-login", run_attempt, a)) {
-        ls_thread_detach(thread);
-    } else {
-        run_attempt(a);
+    if (!ls_thread_start(&thread, "ls-login", run_attempt, a)) {
+        n->error_number = CR_OUT_OF_MEMORY;
+        snprintf(n->error, sizeof(n->error), "cannot create a thread: check the process limits");
+        free_attempt(a);
+        return false;
     }
+    ls_thread_detach(thread);
     if (!await_attempt(a)) {
         n->error_number = CR_SERVER_LOST;
         if (ls_ctl_interrupted()) {
