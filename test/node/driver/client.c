@@ -275,7 +275,10 @@ static int finish(struct trx *trx, wsrep_status_t st)
                       (long long)trx->meta.gtid.seqno);
         }
         atomic_fetch_add(&counters.unordered_failures, 1);
-        return roll_back(trx, atomic_load(&trx->must_abort) ? CONFLICT : UNKNOWN);
+        ls_mutex_lock(&trx->lock); /* as the server does: its aborter may not have returned yet */
+        aborted = atomic_load(&trx->must_abort);
+        ls_mutex_unlock(&trx->lock);
+        return roll_back(trx, aborted ? CONFLICT : UNKNOWN);
     }
 }
 
