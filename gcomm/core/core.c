@@ -15,6 +15,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/read_lease.h"
 #include "gcomm/core/reconfigure.h"
@@ -136,6 +137,10 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     }
     if (m->term > c->term + TERM_LEAP_MAX) {
         return; /* taken, it would be on every disk, and soon no term would be left to stand in */
+    }
+    if (m->type == LS_MSG_REACH) { /* no sign of life: a node sends it whomever it follows */
+        core_reach_on_message(p, m);
+        return;
     }
     if (leads && core_epoch_is_no_concern(c, p)) {
         return;
@@ -362,6 +367,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_RAISE_FORMAT:
         core_format_request(c, event->u.format);
+        break;
+    case LS_EV_REACH:
+        core_reach_on_event(c, event);
         break;
     case LS_EV_EVICT:
         core_member_requests_evict(c, &event->u.id);

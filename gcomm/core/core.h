@@ -42,7 +42,8 @@ struct ls_core;
 
 /* Read access to the host's log. entry_get fills out (payload valid until the next action on the
  * log is performed); false when the index is not held. Also for what is held and cannot be read:
- * the host ends this membership then, and meanwhile whoever needs it waits. */
+ * the host then moves the base past it or ends this membership, and meanwhile whoever needs it
+ * waits. A write-set's payload may be NULL. */
 struct ls_core_log {
     /* Before the oldest entry held. */
     struct ls_log_pos (*base)(void *ctx);
@@ -91,7 +92,7 @@ struct ls_core_start {
     uint64_t first_term; /* lowest to stand in after an outage of all: a time of day, see
                             election.c; 0: any */
     struct ls_log_pos
-        base; /* position before the oldest entry of the log; index 0: from the start */
+        base; /* where the core starts to read: the log's base, or a later committed position */
     struct ls_log_pos last; /* newest entry, = base when empty */
     uint64_t commit;  /* entries up to here are known to be committed (the database has them, say);
                          base.index when nothing more is known */
@@ -141,6 +142,7 @@ enum ls_event_type {
     LS_EV_EVICT,        /* remove this member and keep it out; zero: forget all that were */
     LS_EV_FLUSH,
     LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
+    LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
 };
 
 struct ls_event {
@@ -185,6 +187,10 @@ struct ls_event {
             uint32_t size;
             uint64_t payload_hash;
         } held;
+        struct {
+            uint64_t archived; /* entries up to here are kept only for other nodes' IST */
+            uint32_t age_s;    /* of the log's base */
+        } reach;
         uint64_t index; /* LOG_HELD, DELIVERED */
         int64_t seqno;  /* APPLIED */
         uint64_t token; /* READ */
@@ -352,6 +358,9 @@ bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const 
  * *supports: its newest format; 0: it is not connected. Valid until the next step. */
 const struct ls_member *ls_core_format_obstacle(struct ls_core *core, uint16_t format,
                                                 uint16_t *supports);
+
+/* How long ago a node may have left, and still rejoin by IST now (rule 30). */
+uint32_t ls_core_ist_window_s(const struct ls_core *core);
 
 /* Leader: what the member has reported as applied; -1: not known. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);

@@ -19,6 +19,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
@@ -371,11 +372,12 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
         /* Who still takes us for a voter must not win without what we acknowledged as one: all of
          * that stands before the entry that let us in, and a log that ends behind it, in its term
          * or a later one, has it (Raft section 3.6.3). */
-    } else if (ls_log_pos_is_higher(&c->last, &m->u.vote.pos) && m->u.vote.commit < c->base.index &&
+    } else if (ls_log_pos_is_higher(&c->last, &m->u.vote.pos) &&
+               m->u.vote.commit < core_reach_archived(c) &&
                (core_election_may_campaign(c) || !core_quorum_votes(c, from))) {
-        /* It would have to adopt our log, which does not reach back to where its own agrees. We can
-         * stand ourselves; or it was removed, and our term would rise for nothing whenever it
-         * stands, before the voters that have to win stand once. */
+        /* It would have to adopt our log, which does not reach back to where its own agrees, or
+         * does only with its archive. We can stand ourselves; or it was removed, and our term would
+         * rise for nothing whenever it stands, before the voters that have to win stand once. */
     } else if (m->u.vote.pre) {
         granted = m->term > c->term && (!leader_alive || m->u.vote.transfer);
     } else if (!leader_alive || m->u.vote.transfer) {

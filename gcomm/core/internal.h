@@ -96,6 +96,33 @@ struct peer_read_lease {
     int64_t sampled_us;
 };
 
+/* Where a node's log starts (rule 30). */
+struct reach {
+    bool told;
+    bool offered;
+    uint64_t index;
+    int64_t seqno;
+    uint32_t age_s;
+};
+
+/* The position after which a node needs the log. */
+struct want {
+    bool known;
+    uint64_t index; /* 0: it has no log, only a database at this seqno */
+    int64_t seqno;
+};
+
+/* reach.c, since the peer connected. */
+struct peer_reach {
+    struct reach log;
+    struct want want;
+    int64_t asked_us; /* its last JOIN */
+    bool declined;    /* leader: its log starts again although ours could continue it */
+    uint64_t deferred_term;
+    int64_t deferred_us; /* leader: since when it waits for a transfer, in that term */
+    int64_t logged_us;
+};
+
 /* Another node that we have a connection to, or that is a member. */
 struct peer {
     struct ls_uuid id;
@@ -112,6 +139,7 @@ struct peer {
     struct peer_vote vote;
     struct peer_placement placement;
     struct peer_read_lease read_lease;
+    struct peer_reach reach;
 
     /* leader only: its other requests */
     bool wants_leave;
@@ -313,6 +341,13 @@ struct placement_state {
     int64_t due_us;
 };
 
+/* reach.c (rule 30) */
+struct reach_state {
+    struct reach own; /* without its position, which is the core's base */
+    uint64_t archived;
+    struct want want; /* of our last JOIN */
+};
+
 /* epoch.c (rule 17) */
 struct epoch_state {
     struct epoch announced; /* what our peers were told */
@@ -455,6 +490,7 @@ struct ls_core {
     struct leader_state leader;
     struct lease_state lease;
     struct placement_state placement;
+    struct reach_state reach;
     struct epoch_state epoch;
     struct ddl_state ddl;
     struct reads_state reads;

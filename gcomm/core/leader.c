@@ -11,6 +11,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
@@ -99,9 +100,11 @@ static bool cannot_serve(struct ls_core *c, struct peer *p)
         core_leader_track(c, p, c->base.index);
         return false;
     }
-    core_members_refuse(c, p, LS_REFUSE_HISTORY,
-                        "the leader's write-set log no longer has the entries that this node "
-                        "needs: IST is not possible, an SST follows");
+    if (!core_reach_defers_refusal(c, p)) {
+        core_members_refuse(c, p, LS_REFUSE_HISTORY,
+                            "the leader's write-set log no longer has the entries that this node "
+                            "needs: IST is not possible, an SST follows");
+    }
     return true;
 }
 
@@ -361,6 +364,7 @@ void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg 
     if (p->progress.match > m->u.ack.pos.index) {
         p->progress.match = m->u.ack.pos.index;
     }
+    core_reach_on_nack(c, p, m);
     resume_at(c, p, m->u.ack.pos.index);
     c->leader.append_due = true;
 }

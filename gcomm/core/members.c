@@ -20,6 +20,7 @@
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
@@ -202,6 +203,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     if (!from_log && core_lineage_wanted(c, p) >= 0) {
         core_lineage_answer(c, p, m);
     }
+    core_reach_welcome_sent(c, p, m);
     p->join.wanted = false;
     p->join.welcomed_us = c->now_us;
     p->progress.match = 0;
@@ -382,6 +384,7 @@ static void send_leave(struct ls_core *c, const struct ls_uuid *to)
 void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     core_ddl_recovery_on_join(p, m);
+    core_reach_on_join(c, p, m);
     if (c->role != LS_ROLE_LEADER) {
         /* A joiner asks everybody it knows, and only a leader lets it in. Where there is none, who
          * has been removed hears from nobody else that we are there: we ask only voters for votes.
@@ -515,6 +518,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (!c->me.no_data) {
         c->keep = config->group;
     }
+    core_reach_on_welcome(c, from, m);
     follow(c, from);
     /* within one history: the data of another one have no position in this one anyway */
     c->parted = (c->parted || (m->flags & LS_WELCOME_PARTED) != 0) &&
@@ -675,6 +679,7 @@ static void send_join(struct ls_core *c)
         m->u.join.need_state = c->need_state;
         m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_HALF : 0;
         core_lineage_offer(c, p, m);
+        core_reach_join_sent(c, m);
     }
 }
 

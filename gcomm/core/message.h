@@ -29,6 +29,7 @@ enum ls_msg_type {
     LS_MSG_EPOCH = 17,    /* which history and epoch the sender belongs to (rule 17) */
     LS_MSG_CHANGE = 18,   /* member to all: change a weight, or who is shut out */
     LS_MSG_SPARE = 19,    /* leader to an arbitrator: nobody needs your log up to here */
+    LS_MSG_REACH = 20,    /* where the sender's log starts (rule 30); since version 3 */
 };
 
 enum ls_vote_flag {
@@ -69,6 +70,10 @@ enum ls_lineage_result {
 
 enum ls_epoch_flag {
     LS_EPOCH_BARE = 1, /* see ls_config */
+};
+
+enum ls_reach_flag {
+    LS_REACH_OFFERED = 1, /* as the leader, the sender would serve an IST from its log */
 };
 
 enum ls_change_kind {
@@ -178,6 +183,11 @@ struct ls_msg {
         struct {
             uint64_t index; /* every voter with data holds it, on disk where log.sync says so */
         } spare;
+        struct {
+            uint64_t index; /* of the position before its oldest entry, */
+            int64_t seqno;
+            uint32_t age_s; /* and how long ago the log was there */
+        } reach;
     } u;
 };
 

@@ -10,6 +10,7 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
@@ -85,6 +86,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     p->join.rebased_us = 0;
     p->epoch_told = false;
     core_epoch_greet(c, id);
+    core_reach_peer_up(c, p);
     p->progress.probed_us = 0;
     core_placement_forget_late(p);
     fresh = p->incarnation != incarnation;

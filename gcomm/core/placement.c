@@ -21,6 +21,7 @@
 #include "gcomm/core/lease.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/reconfigure.h"
 
 #define SAMPLE_US 1000000
@@ -167,7 +168,7 @@ static bool could_lead(struct ls_core *c, const struct peer *p)
     return m != NULL && m->role == LS_MEMBER_VOTER && !m->no_data && m->weight > 0 &&
            m->state == LS_NODE_SYNCED && !p->progress.unwilling &&
            m->incarnation == p->incarnation && core_reconfigure_is_heard(c, &p->id) &&
-           p->progress.match + BEHIND_ENTRIES >= c->last.index;
+           p->progress.match + BEHIND_ENTRIES >= c->last.index && core_reach_could_serve_all(c, p);
 }
 
 /* Who made nearly all of the last sample's write-sets, if it is somebody else. */

@@ -12,6 +12,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/reach.h"
 #include "gcomm/core/store.h"
 
 #include <stdio.h>
@@ -224,8 +225,8 @@ bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p)
 {
     struct ls_log_pos mine;
 
-    return !p->join.need_state && p->join.pos.index > 0 && p->join.pos.index >= c->base.index &&
-           core_store_pos_at(c, p->join.pos.index, &mine) &&
+    return !p->join.need_state && !p->reach.declined && p->join.pos.index > 0 &&
+           p->join.pos.index >= c->base.index && core_store_pos_at(c, p->join.pos.index, &mine) &&
            ls_hash128_equal(mine.chain, p->join.pos.chain);
 }
 
@@ -303,7 +304,8 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         struct peer *p = &c->peers[i];
         p->join.wanted &=
             !core_member_requests_is_evicted(c, &p->id); /* it may have asked before that */
-        if (!p->join.wanted || !p->up || core_format_refuses(c, p)) {
+        if (!p->join.wanted || !p->up || core_format_refuses(c, p) ||
+            core_reach_defers_join(c, p)) {
             continue;
         }
         if (is_waiting(next, p) && !core_reconfigure_can_continue(c, p) &&

@@ -478,8 +478,8 @@ static uint64_t find_position(struct ls_core *c, int64_t seqno)
     return pos.index;
 }
 
-/* Brings the state from the stored log: the context at its base, then the control entries. What is
- * not known to be committed stays pending; the next leader's first entry settles it. */
+/* Brings the state from the stored log: the context at the start's base, then the control entries.
+ * What is not known to be committed stays pending; the next leader's first entry settles it. */
 enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                            struct ls_error *err)
 {
@@ -528,6 +528,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
         commit_controls(c, c->commit);
         recompute(c);
     }
+    c->base = c->log.base(c->log.ctx); /* older entries are only for other nodes' IST */
     return LS_OK;
 }
 

@@ -279,6 +279,7 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
 {
     uint64_t first = msg->u.append.first;
     uint64_t last = msg->u.append.last;
+    bool meta_only = (msg->flags & LS_APPEND_META_ONLY) != 0;
     size_t count;
 
     if (last < first || first == 0) {
@@ -288,7 +289,8 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
     e->send_entries = grow(e->send_entries, &e->send_cap, count, sizeof(*e->send_entries));
     for (size_t i = 0; i < count; i++) {
         struct ls_entry *entry = &e->send_entries[i];
-        if (!engine_corruption_entry_get(e, first + i, entry)) {
+        if (meta_only ? !engine_corruption_entry_get(e, first + i, entry)
+                      : !engine_corruption_payload_get(e, first + i, entry)) {
             if (!engine_corruption_found(e)) {
                 ls_warn("Cannot send log entry %" PRIu64
                         ": it was purged from the write-set log. The node that needs it will "
@@ -297,7 +299,7 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
             }
             return false;
         }
-        if ((msg->flags & LS_APPEND_META_ONLY) != 0) {
+        if (meta_only) {
             entry->payload = NULL;
         } else if (first + i <= e->aged && !engine_corruption_payload_ok(e, entry)) {
             return false; /* who gets it would end the connection over it, each time */
@@ -377,7 +379,7 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
     if (ev.from_log && !e->welcomed) {
         size_t size;
         const void *context = ls_log_context(e->log, &size);
-        ev.base = ls_log_base(e->log);
+        ev.base = ls_log_recent_base(e->log);
         ev.base_cut = ls_core_context_cut(context, size);
     }
     e->welcomed = true;

@@ -22,12 +22,20 @@ static bool note_damage(struct ls_engine *e)
     return false;
 }
 
+/* Corruption in the archive only shortens the log. */
+static bool note_missing(struct ls_engine *e, uint64_t index)
+{
+    return index > ls_log_recent_base(e->log).index && index <= e->last_appended && note_damage(e);
+}
+
 bool engine_corruption_entry_get(struct ls_engine *e, uint64_t index, struct ls_entry *out)
 {
-    if (ls_log_get(e->log, index, out, NULL)) {
-        return true;
-    }
-    return index > ls_log_base(e->log).index && index <= e->last_appended && note_damage(e);
+    return ls_log_peek(e->log, index, out) || note_missing(e, index);
+}
+
+bool engine_corruption_payload_get(struct ls_engine *e, uint64_t index, struct ls_entry *out)
+{
+    return ls_log_get(e->log, index, out, NULL) || note_missing(e, index);
 }
 
 bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_log_pos *out)
@@ -35,7 +43,7 @@ bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_
     if (ls_log_find_seqno(e->log, seqno, out)) {
         return true;
     }
-    return ls_log_base(e->log).seqno <= seqno && note_damage(e);
+    return ls_log_recent_base(e->log).seqno <= seqno && note_damage(e);
 }
 
 bool engine_corruption_payload_ok(struct ls_engine *e, const struct ls_entry *entry)

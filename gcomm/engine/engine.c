@@ -22,6 +22,7 @@
 #include "gcomm/engine/read_index.h"
 #include "gcomm/engine/recovery.h"
 #include "gcomm/engine/reports.h"
+#include "gcomm/engine/retention.h"
 #include "gcomm/engine/stats.h"
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/submit.h"
@@ -334,6 +335,7 @@ static void tick(void *ctx)
     }
     if (!e->left) {
         engine_watchdog_disk_begin(e);
+        engine_retention_tick(e);
         engine_purge_check_space(e);
         engine_purge_continue(e);
         engine_disk_full_tick(e);
@@ -384,6 +386,7 @@ static void *loop_thread(void *arg)
     } else {
         engine_join(e);
     }
+    engine_retention_tick(e); /* before a write-set arrives: it may begin an encrypted segment */
     ls_timer_start(e->timer, TICK_US, TICK_US);
     ls_loop_run(e->loop);
     return NULL;
@@ -411,6 +414,9 @@ static void copy_options(struct ls_engine *e, const struct ls_engine_options *op
     e->opt.listen_addr = keep_string(e, 4, opt->listen_addr);
     e->opt.advertise = keep_string(e, 5, opt->advertise);
     e->opt.database_dir = keep_string(e, 6, opt->database_dir);
+    e->opt.key_file = keep_string(e, 7, opt->key_file);
+    e->retention.wanted = opt->retention;
+    e->retention.limit_bytes = opt->log_bytes;
     memset(&e->opt.tls_files, 0, sizeof(e->opt.tls_files)); /* e->tls has its own copies */
     if (e->opt.max_pending == 0) {
         e->opt.max_pending = 1024;

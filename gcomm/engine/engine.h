@@ -21,6 +21,14 @@
 struct ls_engine;
 struct ls_submission;
 
+/* What the log keeps for other nodes' IST, beside log_bytes. All zero: nothing more. */
+struct ls_retention {
+    bool by_disk;     /* gcache.size is not set; fixed for the life of an engine */
+    uint8_t percent;  /* log.disk_share, with by_disk */
+    uint32_t seconds; /* log.retention, with by_disk or strict */
+    bool strict;      /* it was set, and is a limit even below log_bytes */
+};
+
 struct ls_engine_options {
     /* all strings are copied */
     const char *data_dir;     /* base_dir */
@@ -39,7 +47,10 @@ struct ls_engine_options {
     uint8_t no_data;   /* arbitrator */
     uint8_t proto_app; /* the server's, 4 */
     struct ls_core_params params;
-    uint64_t log_bytes;         /* gcache.size */
+    uint64_t log_bytes; /* gcache.size */
+    struct ls_retention retention;
+    const char *key_file;       /* log.key_file; NULL or "": none */
+    bool decrypt_only;          /* log.encrypt=no */
     uint32_t max_pending;       /* local submissions under way at most, default 1024 */
     uint64_t max_pending_bytes; /* default 64 MiB. Half of it for write-sets above params.big_bytes;
                                    of those that are larger than that there is one at a time */
@@ -167,9 +178,9 @@ void ls_engine_isolate(struct ls_engine *e, bool on);
 /* ---- the ordered stream: one consumer thread ---- */
 /* Blocks for the next event; LS_E_CLOSED after LEFT was taken. Also returns LS_E_INTERRUPTED after
  * ls_engine_wake(). After CONNECTED the stream goes on behind `base`: for a first one with from_log
- * that is all the log still holds, also what the database has already (to fill the certification
- * index; the entries carry their stored verdicts). After CONNECTED without from_log it is what
- * follows the snapshot's base; entries ordered before and not yet taken are skipped. */
+ * that is all of the log's recent segments, also what the database has already (to fill the
+ * certification index; the entries carry their stored verdicts). After CONNECTED without from_log
+ * it is what follows the snapshot's base; entries ordered before and not yet taken are skipped. */
 enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out);
 /* Gives the event's pin and config back; any thread, any order. The event struct may be a copy. */
 void ls_engine_event_done(struct ls_engine *e, struct ls_stream_event *ev);
@@ -306,6 +317,10 @@ int64_t ls_engine_given_upto(const struct ls_engine *e);
 /* What was delivered in the last so many seconds stays in the log, whatever its disk has room for:
  * the database may not have it on disk. 10 s at least, up to 27,000 s; any thread. */
 void ls_engine_keep(struct ls_engine *e, unsigned seconds);
+void ls_engine_set_retention(struct ls_engine *e, const struct ls_retention *retention);
+/* Reads the key file of the log again; see ls_log_set_keys(). */
+enum ls_rc ls_engine_set_keys(struct ls_engine *e, const char *key_file, bool decrypt_only,
+                              struct ls_error *err);
 /* The provider has no more memory for what is above the commit cut: it goes on without members that
  * are far behind, as where a disk is short of room. Any thread. */
 void ls_engine_set_short(struct ls_engine *e, bool on);
@@ -357,7 +372,10 @@ struct ls_engine_stats {
     char stuck[LS_STUCK_TEXT_SIZE]; /* for a second nothing has moved here: why; else empty */
     bool stands_still; /* nor for suspect_us: the others have removed us, and nobody here knows */
     bool log_full;     /* we ask for a pause since the disk of the write-set log is nearly full */
-    uint32_t format;   /* the cluster format */
+    uint32_t log_seconds;        /* how far back this node's log reaches, */
+    uint32_t ist_window_seconds; /* and the longest that can serve an IST */
+    uint64_t log_limit_bytes;
+    uint32_t format;                         /* the cluster format */
     char format_obstacle[LS_NAME_SIZE + 48]; /* why it cannot be raised to the newest; or empty */
     double latency_min_s, latency_avg_s, latency_max_s, latency_stddev_s; /* submit to commit */
     uint64_t latency_count;

@@ -227,6 +227,15 @@ struct purge {
     atomic_uint keep_s;        /* the database may lack what was taken in so many seconds */
 };
 
+/* retention.c; loop thread */
+struct retention {
+    struct ls_retention wanted;       /* under mutex */
+    uint64_t limit_bytes;             /* of the log, now */
+    int64_t limits_us, report_us;     /* when those are due */
+    bool more;                        /* the archive is being purged */
+    char keys[LS_LOG_KEYS_TEXT_SIZE]; /* as last logged */
+};
+
 /* bulk_send.c and bulk_recv.c; loop thread */
 struct bulk {
     struct bulk_transfer *retries;
@@ -270,7 +279,7 @@ struct reports {
 
 struct ls_engine {
     struct ls_engine_options opt;
-    char *strings[7];
+    char *strings[8];
     struct ls_tls *tls; /* NULL: plain connections */
 
     struct ls_identity_file *identity_file;
@@ -379,6 +388,7 @@ struct ls_engine {
     struct disk disk;
     struct flow flow;
     struct purge purge;
+    struct retention retention;
     struct bulk bulk;
     struct submit submit;
     struct admin admin;

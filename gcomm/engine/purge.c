@@ -37,7 +37,8 @@ static uint64_t bytes_above_floor(const struct ls_engine *e)
 
     ls_log_get_stats(e->log, &stats);
     held = stats.bytes - stats.spare_bytes;
-    return stats.segments > 1 && held > e->opt.log_bytes ? held - e->opt.log_bytes : 0;
+    return stats.segments > 1 && held > e->retention.limit_bytes ? held - e->retention.limit_bytes
+                                                                 : 0;
 }
 
 void ls_engine_keep(struct ls_engine *e, unsigned seconds)
@@ -70,11 +71,11 @@ static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
     if (e->now_us >= e->purge.warned_us + TELL_US || e->purge.warned_us == 0) {
         e->purge.warned_us = e->now_us;
         ls_warn("The write-set log has grown to %llu MiB and its disk has %llu MiB free. It now "
-                "keeps only the last %zu s (gcache.size is %llu MiB), so a node that falls behind "
+                "keeps only the last %zu s (or %llu MiB), so a node that falls behind "
                 "may need an SST. Free disk space",
-                (unsigned long long)mebibytes(e->opt.log_bytes + extra),
+                (unsigned long long)mebibytes(e->retention.limit_bytes + extra),
                 (unsigned long long)mebibytes(free_bytes), seconds_to_keep(e, true),
-                (unsigned long long)mebibytes(e->opt.log_bytes));
+                (unsigned long long)mebibytes(e->retention.limit_bytes));
     }
     return true;
 }

@@ -14,6 +14,7 @@
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/retention.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/log/aside.h"
 #include "wsrep/os/address.h"
@@ -38,7 +39,6 @@ static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, st
 {
     struct ls_log_options opt = {
         .dir = e->opt.data_dir,
-        .max_bytes = e->opt.log_bytes,
         .context = log_context,
         .context_max = LS_CORE_CONTEXT_MAX,
         .context_ctx = e,
@@ -48,8 +48,9 @@ static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, st
         .reading = e->opt.reading,
         .reading_ctx = e->opt.chore_ctx,
     };
+    enum ls_rc rc = engine_retention_options(e, &opt, err);
 
-    return ls_log_open(&opt, &e->log, damaged, err);
+    return rc == LS_OK ? ls_log_open(&opt, &e->log, damaged, err) : rc;
 }
 
 bool engine_recovery_write_identity(struct ls_engine *e)
@@ -78,7 +79,7 @@ static struct ls_uuid log_group(struct ls_engine *e)
     const void *context = ls_log_newest_context(e->log, &base, &size);
 
     for (uint64_t i = ls_log_last(e->log).index; i > base; i--) {
-        if (ls_log_get(e->log, i, &entry, NULL) && entry.type == LS_ENTRY_CONFIG &&
+        if (ls_log_peek(e->log, i, &entry) && entry.type == LS_ENTRY_CONFIG &&
             ls_config_decode(entry.payload, entry.size, &config, NULL) == LS_OK) {
             return config.group;
         }
@@ -274,7 +275,7 @@ static struct ls_log_tail find_tail(struct ls_engine *e)
         t.epoch_id = e->identity.epoch_id;
     }
     for (uint64_t i = ls_log_last(e->log).index; i > base.index && t.last < 0; i--) {
-        if (!ls_log_get(e->log, i, &entry, NULL)) {
+        if (!ls_log_peek(e->log, i, &entry)) {
             continue;
         }
         if (entry.seqno <= applied) {
@@ -301,7 +302,7 @@ static void find_departure(struct ls_engine *e, struct ls_log_tail *t)
     bool member = false;
 
     t->voted = LS_SEQNO_UNDEFINED;
-    for (uint64_t i = ls_log_base(e->log).index + 1; ls_log_get(e->log, i, &entry, NULL); i++) {
+    for (uint64_t i = ls_log_recent_base(e->log).index + 1; ls_log_peek(e->log, i, &entry); i++) {
         if (is_inconsistency_vote(&entry)) {
             t->voted = entry.seqno;
         } else if (entry.type == LS_ENTRY_CONFIG &&
@@ -574,7 +575,7 @@ void engine_recovery_prepare_bootstrap(struct ls_engine *e)
  * while our log ends in entries of the same seqnos that were never committed. */
 uint64_t ls_engine_known_index(struct ls_engine *e)
 {
-    uint64_t base = ls_log_base(e->log).index;
+    uint64_t base = ls_log_recent_base(e->log).index;
     struct ls_log_pos pos = {.index = base};
     struct ls_entry entry;
 
@@ -582,12 +583,12 @@ uint64_t ls_engine_known_index(struct ls_engine *e)
         return base;
     }
     if (!e->opt.no_data && ls_log_find_seqno(e->log, e->position.seqno, &pos)) {
-        while (pos.index > base && ls_log_get(e->log, pos.index, &entry, NULL) &&
+        while (pos.index > base && ls_log_peek(e->log, pos.index, &entry) &&
                entry.verdict == LS_VERDICT_UNKNOWN) {
             pos.index--;
         }
     }
-    while (ls_log_get(e->log, pos.index + 1, &entry, NULL) && entry.verdict != LS_VERDICT_UNKNOWN) {
+    while (ls_log_peek(e->log, pos.index + 1, &entry) && entry.verdict != LS_VERDICT_UNKNOWN) {
         pos.index++;
     }
     return pos.index;
@@ -605,7 +606,7 @@ static bool core_entry_get(void *ctx, uint64_t index, struct ls_entry *out)
     struct ls_engine *e = ctx;
 
     if (e->core == NULL && e->opt.reading != NULL && index % 65536 == 0) {
-        e->opt.reading(e->opt.chore_ctx); /* all of the log is looked at for a new core */
+        e->opt.reading(e->opt.chore_ctx); /* a new core reads all recent segments */
     }
     return engine_corruption_entry_get(e, index, out);
 }
@@ -614,7 +615,9 @@ static bool core_entry_get(void *ctx, uint64_t index, struct ls_entry *out)
  * flush is not: the core is in the middle of a step. */
 static bool core_find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
 {
-    return engine_corruption_find_seqno(ctx, seqno, out);
+    struct ls_engine *e = ctx;
+
+    return engine_corruption_find_seqno(e, seqno, out) || ls_log_find_archived(e->log, seqno, out);
 }
 
 /* The address others are told: ours, or empty when only they can see it. */
@@ -642,7 +645,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
         .term = e->identity.term,
         .vote = e->identity.vote,
         .first_term = e->identity.incarnation / 1000, /* seconds: elections are rarer */
-        .base = ls_log_base(e->log),
+        .base = ls_log_recent_base(e->log),
         .last = ls_log_last(e->log),
         .commit = ls_engine_known_index(e),
         .position = e->log_usable && !e->opt.no_data ? e->position.seqno : -1,

@@ -120,6 +120,7 @@ enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err);
 enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decrypt_only,
                            struct ls_error *err);
 /* [R] The IDs of the keys in use, as in "none,1,2"; "none" stands for segments in clear. */
+#define LS_LOG_KEYS_TEXT_SIZE 384
 void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
 
 /* [W] Reserves the file of the next segment, unless there is one, once the present segment is a

@@ -41,6 +41,14 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     params->ignore_sb = s->ignore_sb;
 }
 
+struct ls_retention ls_settings_retention(const struct ls_provider_settings *s)
+{
+    return (struct ls_retention){.by_disk = !s->gcache_size_given,
+                                 .percent = s->log_disk_share,
+                                 .seconds = (uint32_t)(s->log_retention_us / 1000000),
+                                 .strict = s->log_retention_given};
+}
+
 void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_engine_options *o)
 {
     memset(o, 0, sizeof(*o));
@@ -55,6 +63,9 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->format = s->format;
     ls_settings_fill_params(s, &o->params);
     o->log_bytes = (uint64_t)s->gcache_size;
+    o->retention = ls_settings_retention(s);
+    o->key_file = s->log_key_file;
+    o->decrypt_only = !s->log_encrypt;
     o->max_pending = MAX_PENDING;
     o->max_pending_bytes = MAX_PENDING_BYTES;
     o->fc_factor = s->fc_factor;

@@ -7,6 +7,7 @@
 
 /* The evs.* time-outs are upper bounds of what the core finds out by itself (rule 13). */
 void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_core_params *params);
+struct ls_retention ls_settings_retention(const struct ls_provider_settings *s);
 
 /* All that follows from options; zero: the rest (names, callbacks). Strings stay the settings'. */
 void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_engine_options *o);

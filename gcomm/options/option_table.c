@@ -146,6 +146,11 @@ const struct ls_option_def ls_provider_option_defs[] = {
 
     /* Our own: shown only once set, since the server's suites compare the string. */
     {"log.sync", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|none")},
+    {"log.retention", LS_OPT_PERIOD, DYN | QUIET, "P1D", RANGE(0, 315360000)},
+    {"log.disk_share", LS_OPT_INT, DYN | QUIET, "20", RANGE(0, 90)},
+    {"log.key_file", LS_OPT_STRING, DYN | QUIET, "", ANY},
+    {"log.encrypt", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},
+    {"log.key_reload", LS_OPT_BOOL, TRIGGER, NULL, ANY},
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},

@@ -27,6 +27,8 @@ struct ls_provider_options {
     uint16_t published_port; /* node_port, where it is forwarded to the listening port; 0: none */
     bool node_port_probed, node_port_unused;
     bool listen_default;
+    bool size_given; /* gcache.size, at the start: scripts later set all the options that they read
+                      */
 };
 
 /* ---- checks that need more than a type and a range ---- */
@@ -394,6 +396,7 @@ static enum ls_rc load(struct ls_provider_options *po, const char *text, bool un
         if (rc != LS_OK) {
             break;
         }
+        po->size_given = po->size_given || strcmp(pair.name, "gcache.size") == 0;
         if (strcmp(pair.name, "base_port") == 0 && ls_options_is_set(po->options, "base_port")) {
             po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
         }
@@ -571,6 +574,19 @@ static void read_sst(const struct ls_options *o, struct ls_provider_settings *ou
     out->sst_timeout_us = ls_options_get_period_us(o, "sst.timeout");
 }
 
+static void read_log(const struct ls_provider_options *po, struct ls_provider_settings *s)
+{
+    const struct ls_options *o = po->options;
+
+    s->gcache_size = ls_options_get_int(o, "gcache.size");
+    s->gcache_size_given = po->size_given;
+    s->log_retention_us = ls_options_get_period_us(o, "log.retention");
+    s->log_retention_given = ls_options_is_set(o, "log.retention");
+    s->log_disk_share = (uint8_t)ls_options_get_int(o, "log.disk_share");
+    copy_text(s->log_key_file, sizeof(s->log_key_file), o, "log.key_file");
+    s->log_encrypt = ls_options_get_bool(o, "log.encrypt");
+}
+
 void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_settings *out)
 {
     const struct ls_options *o = po->options;
@@ -583,7 +599,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");
-    out->gcache_size = ls_options_get_int(o, "gcache.size");
+    read_log(po, out);
     out->log_sync_majority = strcasecmp(ls_options_get_text(o, "log.sync"), "majority") == 0;
     out->log_discard = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
     (void)ls_gtid_parse(ls_options_get_text(o, "log.discard"), &out->log_discard);

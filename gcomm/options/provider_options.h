@@ -45,6 +45,12 @@ struct ls_provider_settings {
     bool stateless;
 
     int64_t gcache_size;
+    bool gcache_size_given; /* by the user, at the start */
+    int64_t log_retention_us;
+    bool log_retention_given;
+    uint8_t log_disk_share;                  /* percent */
+    char log_key_file[LS_SETTING_PATH_SIZE]; /* "": none */
+    bool log_encrypt;
     bool log_sync_majority;     /* log.sync, else none */
     struct ls_gtid log_discard; /* zero uuid: not set */
     bool read_lease;            /* read.mode=lease */

@@ -477,6 +477,11 @@ static void put_body(struct ls_writer *w, const struct ls_msg *m, const struct l
     case LS_MSG_SPARE:
         ls_put_u64(w, m->u.spare.index);
         break;
+    case LS_MSG_REACH:
+        ls_put_u64(w, m->u.reach.index);
+        ls_put_i64(w, m->u.reach.seqno);
+        ls_put_u32(w, m->u.reach.age_s);
+        break;
     default:
         w->failed = true;
     }
@@ -571,6 +576,11 @@ static enum ls_rc get_plain(struct ls_wire_decoder *d, struct ls_reader *r, stru
         break;
     case LS_MSG_SPARE:
         m->u.spare.index = get_count(r);
+        break;
+    case LS_MSG_REACH:
+        m->u.reach.index = get_count(r);
+        m->u.reach.seqno = get_seqno(r);
+        m->u.reach.age_s = ls_get_u32(r);
         break;
     default:
         return ls_error_set(err, LS_E_PROTO, "a message of unknown type %u", (unsigned)m->type);

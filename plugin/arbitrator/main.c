@@ -53,6 +53,10 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
         return;
     }
     ls_service_log_reopen();
+    if (e != NULL && a->settings.log_key_file[0] != '\0' &&
+        ls_engine_set_keys(e, a->settings.log_key_file, !a->settings.log_encrypt, &err) != LS_OK) {
+        ls_warn("Cannot reload the keys of the write-set log: %s", err.text);
+    }
     if (e != NULL && a->settings.tls && ls_engine_reload_tls(e, &err) != LS_OK) {
         ls_warn("Cannot reload the TLS certificates, the previous ones stay in use: %s", err.text);
     } else {

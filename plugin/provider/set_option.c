@@ -82,6 +82,14 @@ static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_e
     return rc;
 }
 
+static bool changes_keys(const char *name, const char *value)
+{
+    bool on = false;
+
+    return strcmp(name, "log.key_file") == 0 || strcmp(name, "log.encrypt") == 0 ||
+           (strcmp(name, "log.key_reload") == 0 && ls_option_parse_bool(value, &on) && on);
+}
+
 void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_params *params)
 {
     ls_settings_fill_params(&p->settings, params);
@@ -115,6 +123,11 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     if (strcmp(name, "socket.ssl_reload") == 0) {
         return reload_tls(e, value, err);
     }
+    if (changes_keys(name, value)) {
+        return ls_engine_set_keys(e, p->settings.log_key_file, !p->settings.log_encrypt, err);
+    }
+    struct ls_retention retention = ls_settings_retention(&p->settings);
+    ls_engine_set_retention(e, &retention);
     /* under the lock, or what ls_set_option_watch_willing() tells at this moment could come out
      * first
      */

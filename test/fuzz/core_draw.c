@@ -283,6 +283,11 @@ static void draw_fields(struct core_node *n, struct ls_msg *m, struct ls_entry *
     case LS_MSG_SPARE:
         m->u.spare.index = draw_near(n, n->status.commit);
         break;
+    case LS_MSG_REACH:
+        m->flags = ls_get_u8(&n->in) & LS_REACH_OFFERED;
+        m->u.reach.index = draw_near(n, n->status.commit);
+        m->u.reach.seqno = (int64_t)draw_near(n, n->status.commit);
+        break;
     default:
         break;
     }

@@ -194,7 +194,12 @@ static void one_event(struct core_node *n)
         break;
     case 7:
         ls_disk_purge(&n->disk, ls_core_needed_index(n->core, what & 1 ? n->committed : 0));
-        return;
+        if ((what & 64) == 0) {
+            return;
+        }
+        ev.type = LS_EV_REACH;
+        ev.u.reach.archived = what & 32 ? n->committed : 0;
+        break;
     case 8:
         ev.type = LS_EV_FLUSH;
         if (what & 64) {

@@ -205,6 +205,7 @@ void ls_disk_reset(struct ls_disk *d, const struct ls_log_pos *base, const void 
     drop_log(d);
     add_segment(d, base, context, size);
     d->synced = d->verdicts_synced = base->index;
+    d->archived = 0;
 }
 
 void ls_disk_purge(struct ls_disk *d, uint64_t keep_from)

@@ -56,6 +56,7 @@ struct ls_disk {
     size_t head, count, capacity;
     struct ls_disk_segment *segments; /* the first one's base is the log's */
     size_t segment_count, segment_capacity;
+    uint64_t archived; /* whole segments up to this index are kept only for IST (archive.h) */
     uint64_t verdicts_synced; /* power loss forgets the verdicts put on entries above */
     uint64_t synced;          /* durable up to this index */
     uint32_t segment_entries; /* a new segment after so many */

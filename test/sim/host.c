@@ -1,5 +1,6 @@
 #include "test/sim/host.h"
 
+#include "test/sim/archive.h"
 #include "test/sim/backups.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
@@ -90,19 +91,21 @@ static struct ls_core *make_core(struct ls_node *n)
     struct ls_world *w = n->world;
     struct ls_disk *d = &n->disk;
     struct ls_error err = {0};
+    ls_sim_archive_start(n);
+    const struct ls_disk_segment *first = ls_sim_archive_first_recent(n);
     struct ls_core_start s = {.me = describe(n),
                               .keep = d->db.valid ? w->group : ls_uuid_zero,
                               .term = d->term,
                               .vote = d->vote,
                               .first_term = (uint64_t)(w->now / 100000),
-                              .base = ls_disk_base(d),
+                              .base = first->base,
                               .last = ls_disk_last(d),
                               .commit = committed(n),
                               .position = d->db.valid && !n->arbiter ? d->db.seqno : -1,
                               .stores_views = w->profile.backups > 0,
                               .lineage = ls_backups_lineage(n),
-                              .context = d->segments[0].context,
-                              .context_size = d->segments[0].context_size,
+                              .context = first->context,
+                              .context_size = first->context_size,
                               .seed = ls_prng_next(&w->rng),
                               .params = n->params,
                               .log = ls_disk_core_log(d)};
@@ -562,6 +565,7 @@ void ls_host_turn(struct ls_node *n)
         struct ls_event ev = {.type = LS_EV_TICK};
         n->next_tick = w->now + TICK_US;
         tell_resent(n);
+        ls_sim_archive_tick(n);
         ls_host_step(n, &ev);
     }
     while (n->running && ls_simnet_take(w, n->slot, &from, &item)) {

@@ -223,6 +223,25 @@ static const struct ls_profile profiles[] = {
      .nodes_max = 5,
      .sync_majority = 0.5},
     {.name = "leases", .leases = true}, /* draws like "streams" */
+    {.name = "archives",
+     LAN,
+     LOAD,
+     .archives = true,
+     .spike = 0.002,
+     .spite = 0.03,
+     .breaks = 0.1,
+     .cuts = 0.08,
+     .crashes = 0.08,
+     .crash_all = 0.01,
+     .power_cuts = 0.03,
+     .power_all = 0.01,
+     .leaves = 0.1,
+     .wipes = 0.03,
+     .desyncs = 0.1,
+     .lost_databases = 0.02,
+     .nodes_min = 3,
+     .nodes_max = 5,
+     .sync_majority = 0.7},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))

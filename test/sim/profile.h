@@ -25,6 +25,7 @@ struct ls_profile {
     double evictions, reweighs, lost_databases, lost_majorities;
     double backups;          /* wiped nodes are seeded from the last one (backups.h) */
     double raises, upgrades; /* with mixed releases (releases.h) */
+    bool archives;           /* long logs (archive.h) */
     double sync_majority;    /* chance that a run has log.sync=majority */
     double option_changes;   /* of one node, while it runs */
     bool odd_options;        /* every node begins with time-outs and limits of its own */

@@ -1,5 +1,6 @@
 #include "test/sim/server.h"
 
+#include "test/sim/archive.h"
 #include "test/sim/backups.h"
 #include "test/sim/host.h"
 #include "test/sim/streams.h"
@@ -98,7 +99,7 @@ void ls_server_reset(struct ls_node *n, const struct ls_log_pos *base)
 static void start_index(struct ls_node *n, const struct ls_action *a)
 {
     struct ls_server *s = &n->srv;
-    const struct ls_disk_segment *first = &n->disk.segments[0];
+    const struct ls_disk_segment *first = ls_sim_archive_first_recent(n);
     struct ls_log_pos base = a->u.welcome.base;
     int64_t cut = a->u.welcome.base_cut;
 
@@ -558,7 +559,7 @@ static void purge(struct ls_node *n)
         }
         keep = pos.index + 1 < keep ? pos.index + 1 : keep;
     }
-    ls_disk_purge(&n->disk, keep);
+    ls_sim_archive_purge(n, keep);
 }
 
 static void flush_db(struct ls_node *n)

@@ -98,10 +98,10 @@ static void put_entry(struct out *o, const struct ls_entry *e)
 
 static const char *msg_name(uint8_t type)
 {
-    static const char *const names[] = {"?",         "APPEND",    "ACK",     "NACK",    "VOTE_REQ",
-                                        "VOTE_RESP", "FETCH",     "ENTRIES", "SUBMIT",  "HELD",
-                                        "READ_REQ",  "READ_RESP", "JOIN",    "WELCOME", "REFUSE",
-                                        "LEAVE",     "CAMPAIGN",  "EPOCH",   "CHANGE",  "SPARE"};
+    static const char *const names[] = {
+        "?",       "APPEND", "ACK",      "NACK",     "VOTE_REQ",  "VOTE_RESP", "FETCH",
+        "ENTRIES", "SUBMIT", "HELD",     "READ_REQ", "READ_RESP", "JOIN",      "WELCOME",
+        "REFUSE",  "LEAVE",  "CAMPAIGN", "EPOCH",    "CHANGE",    "SPARE",     "REACH"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 
@@ -195,6 +195,9 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
     case LS_MSG_SPARE:
         put(o, " up to %" PRIu64, m->u.spare.index);
         break;
+    case LS_MSG_REACH:
+        put(o, " after %" PRIu64 "%s", m->u.reach.index, m->flags != 0 ? "" : ", not offered");
+        break;
     default:
         break;
     }
@@ -203,10 +206,10 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
 static const char *event_name(uint8_t type)
 {
     static const char *const names[] = {
-        "?",         "TICK",        "BOOTSTRAP", "JOIN",   "LEAVE",   "MESSAGE",      "PEER_UP",
-        "PEER_DOWN", "ARRIVING",    "RESENT",    "SUBMIT", "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD",
-        "DELIVERED", "APPLIED",     "READ",      "PARAMS", "REFORM",  "WEIGHT",       "EVICT",
-        "FLUSH",     "RAISE_FORMAT"};
+        "?",         "TICK",         "BOOTSTRAP", "JOIN",   "LEAVE",   "MESSAGE",      "PEER_UP",
+        "PEER_DOWN", "ARRIVING",     "RESENT",    "SUBMIT", "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD",
+        "DELIVERED", "APPLIED",      "READ",      "PARAMS", "REFORM",  "WEIGHT",       "EVICT",
+        "FLUSH",     "RAISE_FORMAT", "REACH"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

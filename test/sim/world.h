@@ -152,6 +152,7 @@ struct ls_node {
     bool primary; /* the core takes submissions */
     struct ls_core *core;
     int64_t next_tick;
+    int64_t report_at;  /* archive.c */
     int64_t busy_until; /* a loop turn takes time */
     int64_t due;        /* cached: when the next turn has something to do */
     bool up[LS_SIM_MAX_NODES];

@@ -325,6 +325,9 @@ static bool command(struct stage *s, const char *line)
         struct node *at = &s->nodes[a];
         ls_disk_purge(&at->disk, ls_core_needed_index(at->core, (uint64_t)n));
         stage_say(s, "n%d keeps what follows %" PRIu64, a, ls_disk_base(&at->disk).index);
+    } else if (sscanf(line, "offer n%d %" SCNd64, &a, &n) == 2) {
+        struct ls_event ev = {.type = LS_EV_REACH, .u.reach.archived = (uint64_t)n};
+        stage_turn(s, a, &ev);
     } else if (sscanf(line, "short-of-room %" SCNd64, &n) == 1) {
         s->params.short_of_room = 1;
         s->params.lag_us = n * 1000;

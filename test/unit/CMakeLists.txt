@@ -36,6 +36,7 @@ ls_test(test_log_encrypted SOURCES log/test_log_encrypted.c log/long_fixture.c l
 ls_test(test_identity SOURCES log/test_identity.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_identity_raised SOURCES log/test_identity_raised.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine PkgConfig::CMOCKA)
+ls_test(test_retention SOURCES engine/test_retention.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_gather SOURCES engine/test_gather.c log/fixture.c LINK ls_options PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_log_sync)
 ls_test(test_meter SOURCES sst/test_meter.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_session SOURCES sst/test_session.c LINK ls_transport PkgConfig::CMOCKA)

@@ -158,6 +158,7 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     int64_t depends_on = res->pass ? res->depends_on : e->seqno - 1;
     struct ls_item item = ls_item_of_entry(e, ev->pin, res->pass, depends_on);
 
+    ls_log_shed(ev->pin);
     ev->pin = NULL; /* the item's now */
     if (ls_ws_is_fragment(flags)) {
         item.stream = true;

@@ -413,6 +413,35 @@ static void add_log_position(struct ls_provider *p, struct text *t)
                              (json_int_t)last.term, "index", (json_int_t)last.index));
 }
 
+static void add_retention(struct ls_provider *p, struct text *t)
+{
+    struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
+    struct ls_engine *e = stats != NULL ? ls_node_use_engine(p) : NULL;
+    struct ls_log_stats log = {0};
+    char keys[LS_LOG_KEYS_TEXT_SIZE] = "";
+
+    if (stats == NULL) {
+        return;
+    }
+    if (e != NULL) {
+        ls_engine_get_stats(e, stats);
+        ls_log_get_stats(ls_engine_log(e), &log);
+        ls_log_describe_keys(ls_engine_log(e), keys, sizeof(keys));
+        ls_node_drop_engine(p);
+    }
+    begin(t, "ist_window_seconds");
+    more(t, "%u", stats->ist_window_seconds);
+    begin(t, "log_seconds");
+    more(t, "%u", stats->log_seconds);
+    begin(t, "log_limit_bytes");
+    more(t, "%llu", (unsigned long long)stats->log_limit_bytes);
+    begin(t, "log_encrypted");
+    more(t, "%s", log.encrypted ? "ON" : "OFF");
+    begin(t, "log_keys");
+    more(t, "%s", keys);
+    free(stats);
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -433,6 +462,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
     add_transfer(p, t);
     add_events(p, t);
     add_log_position(p, t);
+    add_retention(p, t);
     begin(t, "server_missing");
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");

@@ -471,7 +471,8 @@ static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_joi
         how = "This node has diverged: it has write-sets that the cluster has not, which will be "
               "lost";
     } else {
-        how = "This node was away for longer than the other nodes keep write-sets (gcache.size)";
+        how = "This node was away for longer than the other nodes keep write-sets (log.retention, "
+              "gcache.size)";
     }
     snprintf(why, sizeof(why),
              "%s. A running server cannot receive an SST: restart it (this node is at seqno %lld, "

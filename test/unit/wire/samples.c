@@ -134,7 +134,7 @@ static void fill_small(unsigned i, struct sample *s)
     static const uint8_t types[] = {
         LS_MSG_ACK,      LS_MSG_NACK,      LS_MSG_VOTE_REQ, LS_MSG_VOTE_RESP, LS_MSG_FETCH,
         LS_MSG_READ_REQ, LS_MSG_READ_RESP, LS_MSG_JOIN,     LS_MSG_REFUSE,    LS_MSG_LEAVE,
-        LS_MSG_CAMPAIGN, LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE};
+        LS_MSG_CAMPAIGN, LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE,     LS_MSG_REACH};
 
     m->type = types[i];
     if (i < 2) {
@@ -176,6 +176,11 @@ static void fill_small(unsigned i, struct sample *s)
         m->u.change.value = (uint32_t)next();
     } else if (i == 13) {
         m->u.spare.index = next();
+    } else if (i == 14) {
+        m->flags = LS_REACH_OFFERED;
+        m->u.reach.index = next();
+        m->u.reach.seqno = (int64_t)next();
+        m->u.reach.age_s = (uint32_t)next();
     }
 }
 
@@ -194,6 +199,8 @@ void sample_make(unsigned i, struct sample *out)
         fill_welcome(out, i == 8);
     } else if (i < 24) {
         fill_small(i - 10, out);
+    } else if (i == 26) {
+        fill_small(14, out);
     } else {
         /* A heartbeat and an entry without its payload, which the receiver is to ask for. */
         out->msg.type = LS_MSG_APPEND;

@@ -1,0 +1,179 @@
+/* Rule 20 says what the log must keep (purge.c); this file sets what it keeps beyond that, and
+ * tells the core how far back that reaches (rule 30).
+ *
+ * Without gcache.size the limit is a share of the space that the log could have: what is free and
+ * what it has already. It therefore shrinks as other files grow. A reserve stays free in any case,
+ * so that the long log is never the reason for a full disk. */
+#include "gcomm/engine/retention.h"
+
+#include "gcomm/engine/actions.h"
+#include "gcomm/engine/loop.h"
+#include "wsrep/os/file.h"
+
+#include <string.h>
+
+#define MEBIBYTE (UINT64_C(1) << 20)
+#define RECENT_BYTES (128 * MEBIBYTE)   /* stay open although they are not needed */
+#define RESERVE_PERCENT 10              /* of the file system, */
+#define RESERVE_BYTES (1024 * MEBIBYTE) /* and at least this */
+#define LIMITS_US 100000
+#define REPORT_US 1000000
+#define ROLLS 8 /* in one log.retention, where that is a strict limit */
+#define ROLL_LEAST_S 10
+
+static enum ls_rc check_key_file(const struct ls_engine *e, const char *path, struct ls_error *err)
+{
+    if (path != NULL && e->opt.database_dir != NULL &&
+        ls_file_is_below(path, e->opt.database_dir)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "the key file %s (log.key_file) is inside the data directory, where an "
+                            "SST would delete it. Move it elsewhere, best to another disk",
+                            path);
+    }
+    return LS_OK;
+}
+
+enum ls_rc engine_retention_options(const struct ls_engine *e, struct ls_log_options *opt,
+                                    struct ls_error *err)
+{
+    /* An arbitrator never leads, so it has no use for an archive. */
+    opt->recent_only =
+        !e->opt.no_data && (e->opt.retention.by_disk || e->opt.log_bytes > RECENT_BYTES);
+    opt->max_bytes =
+        opt->recent_only && e->opt.log_bytes > RECENT_BYTES ? RECENT_BYTES : e->opt.log_bytes;
+    opt->position = ls_uuid_is_zero(&e->position.uuid) ? LS_SEQNO_UNDEFINED : e->position.seqno;
+    opt->key_file = e->opt.key_file;
+    opt->decrypt_only = e->opt.decrypt_only;
+    return check_key_file(e, opt->key_file, err);
+}
+
+enum ls_rc ls_engine_set_keys(struct ls_engine *e, const char *key_file, bool decrypt_only,
+                              struct ls_error *err)
+{
+    enum ls_rc rc = check_key_file(e, key_file, err);
+
+    if (rc == LS_OK) {
+        rc = ls_log_set_keys(e->log, key_file, decrypt_only, err);
+    }
+    if (rc == LS_OK) {
+        ls_info("Reloaded the keys of the write-set log");
+    }
+    return rc;
+}
+
+void ls_engine_set_retention(struct ls_engine *e, const struct ls_retention *retention)
+{
+    ls_mutex_lock(&e->mutex);
+    e->retention.wanted = *retention;
+    ls_mutex_unlock(&e->mutex);
+}
+
+uint64_t engine_retention_share(uint64_t log_bytes, uint64_t free_bytes, uint64_t total_bytes,
+                                unsigned percent)
+{
+    uint64_t space = log_bytes + free_bytes;
+    uint64_t reserve = total_bytes / 100 * RESERVE_PERCENT;
+    uint64_t share = space / 100 * percent;
+
+    reserve = reserve > RESERVE_BYTES ? reserve : RESERVE_BYTES;
+    if (space <= reserve) {
+        return 0;
+    }
+    return share < space - reserve ? share : space - reserve;
+}
+
+static uint32_t seconds_before(uint32_t now_s, uint32_t seconds)
+{
+    return now_s > seconds ? now_s - seconds : 0;
+}
+
+/* Returns whether the disk is so full that even an IST in progress must not hold the archive. */
+static bool set_limits(struct ls_engine *e, const struct ls_log_stats *log, uint32_t now_s)
+{
+    struct ls_log_limits limits = {.bytes = e->opt.log_bytes};
+    uint64_t free_bytes, total_bytes;
+    bool urgent = false;
+
+    ls_mutex_lock(&e->mutex);
+    struct ls_retention r = e->retention.wanted;
+    ls_mutex_unlock(&e->mutex);
+    if (e->opt.retention.by_disk && !e->opt.no_data &&
+        ls_file_space(e->opt.data_dir, &free_bytes, &total_bytes, NULL) == LS_OK) {
+        uint64_t share = engine_retention_share(log->bytes, free_bytes, total_bytes, r.percent);
+
+        limits.bytes = share > limits.bytes ? share : limits.bytes;
+        urgent = free_bytes < RESERVE_BYTES;
+    }
+    if (r.strict || e->opt.retention.by_disk) {
+        limits.expired_s = seconds_before(now_s, r.seconds);
+    }
+    if (r.strict) {
+        uint32_t period_s = r.seconds / ROLLS;
+
+        limits.strict = true;
+        limits.end_s = seconds_before(now_s, period_s > ROLL_LEAST_S ? period_s : ROLL_LEAST_S);
+    }
+    ls_log_set_limits(e->log, &limits);
+    e->retention.limit_bytes = limits.bytes;
+    return urgent;
+}
+
+/* Logs each change, because an arbitrator has no status variables. */
+static void log_keys(struct ls_engine *e)
+{
+    char keys[sizeof(e->retention.keys)];
+
+    ls_log_describe_keys(e->log, keys, sizeof(keys));
+    if (strcmp(keys, e->retention.keys[0] != '\0' ? e->retention.keys : "none") != 0) {
+        ls_info("Keys that the write-set log uses now: %s", keys);
+    }
+    memcpy(e->retention.keys, keys, sizeof(keys));
+}
+
+static void report(struct ls_engine *e, uint32_t now_s)
+{
+    struct ls_event ev = {.type = LS_EV_REACH};
+    struct ls_log_stats log;
+
+    ls_log_get_stats(e->log, &log);
+    ev.u.reach.age_s = seconds_before(now_s, log.begun_s);
+    ev.u.reach.archived = ls_log_recent_base(e->log).index;
+    engine_step(e, &ev);
+    log_keys(e);
+
+    uint32_t window_s = ls_core_ist_window_s(e->core);
+    ls_mutex_lock(&e->mutex);
+    e->stats.log_seconds = ev.u.reach.age_s;
+    e->stats.ist_window_seconds = window_s;
+    e->stats.log_limit_bytes = e->retention.limit_bytes;
+    ls_mutex_unlock(&e->mutex);
+}
+
+void engine_retention_tick(struct ls_engine *e)
+{
+    struct retention *r = &e->retention;
+    struct ls_error err = {0};
+
+    if (!engine_actions_flush_log(e)) {
+        return;
+    }
+    if (ls_log_tend(e->log, &err) != LS_OK) {
+        engine_fail(e, "the write-set log cannot be written", &err);
+        return;
+    }
+    if (!r->more && e->now_us < r->limits_us) {
+        return;
+    }
+    uint32_t now_s = (uint32_t)(ls_clock_wall_ms() / 1000);
+    struct ls_log_stats log;
+
+    r->limits_us = e->now_us + LIMITS_US;
+    ls_log_get_stats(e->log, &log);
+    bool urgent = set_limits(e, &log, now_s);
+    r->more = log.segments > log.recent_segments &&
+              ls_log_purge_archive(e->log, urgent ? UINT64_MAX : ls_core_needed_index(e->core, 0));
+    if (e->now_us >= r->report_us) {
+        r->report_us = e->now_us + REPORT_US;
+        report(e, now_s);
+    }
+}
