@@ -2,6 +2,7 @@
 #
 # fill_table NODE MIB          t.big, of about that size, whose rows compress to about a quarter
 # transfer_is NODE EXPRESSION  the Python expression is true of lockstep_transfer_table, which is `t`
+# health_transfer_is NODE EXPRESSION  the same of "transfer" in /health
 # tls_nodes N                  prepares N nodes in namespaces, with TLS, and with port 4444 closed between them
 # join_slowly NODE DONOR [ARG...]  launches a joiner on a narrow link, and returns in the middle of its SST
 # shellcheck source=test/cluster/certs.sh
@@ -15,6 +16,9 @@ fill_table() {
 
 json_is() { /usr/bin/python3 -c "import json, sys; t = json.loads(sys.stdin.read().strip() or 'null'); sys.exit(not (t and ($1)))"; }
 transfer_is() { status "$1" lockstep_transfer_table | json_is "$2"; }
+health_transfer_is() {
+    health_get "$1" /health | /usr/bin/python3 -c 'import json, sys; print(json.dumps(json.load(sys.stdin).get("transfer")))' | json_is "$2"
+}
 
 tls_nodes() {
     local i

@@ -20,8 +20,15 @@ must join_slowly 3 2 --wsrep-sst-method=mariabackup
 copying="(t['kind'], t['method'], t['transport'], t['phase']) == ('SST', 'mariabackup', 'group', 'copying')"
 expect "mariabackup's donor shows compressed progress" wait_until 30 transfer_is 2 \
     "$copying and t['peer'] == 'node3' and 0 < 2 * t['wire_bytes'] < t['done']"
+must health_start 3
+expect "the joiner, which takes no SQL, shows its progress in /health" wait_until 30 health_transfer_is 3 \
+    "$copying and t['peer'] == 'node2' and 0 < t['done'] < t['total'] and t['seconds_left'] > 0"
+expect_same "without being up" 503 "$(health_code 3 /)"
+ctl_shows() { { ctl "$1" status 2>&1 || true; } | grep -qE "$2"; }
+expect "and in lockstepctl status" wait_until 30 ctl_shows 3 "SST from node2: .* of about .*/s"
+expect "which on another node shows the donor's side" wait_until 30 ctl_shows 1 "SST to node3: .* of about .*/s"
 load_start a 2 t.k
-expect "it takes writes" load_grows a
+expect "the donor takes writes" load_grows a
 load_stop a
 expect "and DDL" sql 2 "CREATE TABLE t.new AS SELECT 1 AS id; RENAME TABLE t.renamed TO t.moved; DROP TABLE t.dropped;
     ALTER TABLE t.k ADD COLUMN v INT DEFAULT 7"

@@ -28,10 +28,12 @@ for i in 1 2; do expect_silent "afterwards node$i shows none" status $i lockstep
 must node_stop 2
 must sql 1 "CREATE TABLE t.more LIKE t.big"
 seq 4000 | sed 's/.*/INSERT INTO t.more SELECT * FROM t.big WHERE id = &;/' | client 1
-must space_narrow 2 4mbit
+must space_narrow 2 2mbit
 node_launch 2
 counts='[1-9][0-9]* of [0-9]+ write-sets .* write-sets/s.* left'
 expect "the joiner logs the IST" wait_until 60 log_says 2 "Receiving IST\.\.\. .* complete\. IST: $counts"
+must health_start 2
+expect "its /health shows it" wait_until 30 health_transfer_is 2 "t['kind'] == 'IST' and 0 < t['done'] < t['total'] and t['rate'] > 0"
 expect "the leader logs it" wait_until 60 log_says 1 "IST to node2: $counts"
 must space_widen 2
 must node_wait 2
