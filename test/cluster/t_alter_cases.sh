@@ -32,10 +32,10 @@ expect "renamed, swapped, dropped and re-added columns" like_plain \
     "INSERT INTO @ SELECT seq, seq + 10, seq + 20, seq + 30, seq + 40, seq FROM seq_1_to_9" \
     "CHANGE id k BIGINT, CHANGE COLUMN A b INT, RENAME COLUMN b TO a, DROP c, ADD c INT DEFAULT 5, CHANGE É e INT -- , DROP a" \
     "UPDATE @ SET a = -a, c = 0 WHERE id IN (1, 5); DELETE FROM @ WHERE id = 6; INSERT INTO @ VALUES (10, 1, 2, 3, 4, 5)"
-expect "generated and invisible columns" like_plain \
+expect "generated and invisible columns, and a default that is computed" like_plain \
     "(id INT PRIMARY KEY, a INT, v INT AS (a + 1) VIRTUAL, p INT AS (a * 2) STORED, h INT INVISIBLE)" \
     "INSERT INTO @ (id, a, h) SELECT seq, seq, -seq FROM seq_1_to_9" \
-    "MODIFY p INT, ADD q INT AS (a * 3) STORED, MODIFY h BIGINT, ADD INDEX (q)" \
+    "MODIFY p INT, ADD q INT AS (a * 3) STORED, MODIFY h BIGINT, ADD INDEX (q), ADD d INT DEFAULT (a + 7)" \
     "UPDATE @ SET a = 50 WHERE id IN (1, 5); DELETE FROM @ WHERE id = 6"
 expect "new NOT NULL columns without a default" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
     "ADD e ENUM('x', 'y') NOT NULL, ADD t TEXT NOT NULL, ADD d DATE NOT NULL, ADD y YEAR NOT NULL, ADD u UUID NOT NULL,

@@ -260,17 +260,24 @@ static void find_cause(struct alter *a)
     r->end = LS_ALTER_IMPOSSIBLE;
 }
 
-/* Ctrl-C breaks the connection of a long statement, which would run on in the server. */
+/* Ctrl-C breaks the connection of a long statement, which would run on in the server. Behind a load
+ * balancer the new connection may reach another node, where the id is another client's. */
 static void end_statement(struct ls_alter_run *r)
 {
-    if (r->node->mysql == NULL && r->session != 0 && ls_ctl_interrupted()) {
-        r->node->timeout_us = ls_ctl_common.timeout_us;
-        if (ls_ctl_connect(r->node)) {
-            (void)ls_ctl_exec(r->node, "KILL %lu", r->session);
-            if (!ls_alter_prepare_session(r)) {
-                ls_ctl_disconnect(r->node);
-            }
-        }
+    struct ls_ctl_node *n = r->node;
+
+    if (n->mysql != NULL || r->session == 0 || !ls_ctl_interrupted()) {
+        return;
+    }
+    n->timeout_us = ls_ctl_common.timeout_us;
+    if (!ls_ctl_connect(n)) {
+        return;
+    }
+    if (strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), r->node_uuid) == 0) {
+        (void)ls_ctl_exec(n, "KILL %lu", r->session);
+    }
+    if (!ls_alter_prepare_session(r)) {
+        ls_ctl_disconnect(n);
     }
 }
 

@@ -190,6 +190,7 @@ bool ls_alter_prepare_session(struct ls_alter_run *r)
     const char *what = "prepare the session";
 
     r->session = mysql_thread_id(n->mysql);
+    snprintf(r->node_uuid, sizeof(r->node_uuid), "%s", ls_ctl_status(n, "wsrep_gcomm_uuid"));
     n->timeout_us = 0; /* DDL and commits wait for as long as the cluster does */
     return ls_alter_exec(r, what, "%s", session) &&
            ls_alter_exec(r, what, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") &&

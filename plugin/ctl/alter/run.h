@@ -29,6 +29,7 @@ struct ls_alter_run {
     struct ls_ctl_cluster cluster;
     struct ls_ctl_node *node; /* the first one, which runs all statements */
     unsigned long session;    /* its connection id */
+    char node_uuid[40];       /* and its wsrep_gcomm_uuid */
     char *db, *table;
     struct ls_ctl_buf quoted; /* `db`.`table` */
     struct ls_alter_change change;

@@ -88,6 +88,12 @@ static void write_update(struct writer *w)
             comma = ", ";
         }
     }
+    for (size_t i = 0; i < t->column_count; i++) {
+        const struct ls_alter_column *c = &t->columns[i];
+        if (c->source == NULL && strchr(c->fallback, '`') != NULL) { /* it names other columns */
+            ls_ctl_buf_sql(&w->sql, ", `%s` = DEFAULT", c->name);
+        }
+    }
     write_where(w, "NEW");
     ls_ctl_buf_add(&w->sql, ";\n");
 }
