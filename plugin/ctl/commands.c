@@ -7,6 +7,7 @@
 #include "plugin/ctl/migrate/verify.h"
 #include "plugin/ctl/recover/position.h"
 #include "plugin/ctl/recover/recover.h"
+#include "plugin/ctl/recover/reported.h"
 #include "plugin/ctl/restart/drain.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
@@ -26,6 +27,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_upgrade_format_command,
     &ls_ctl_position_command,
     &ls_ctl_recover_command,
+    &ls_ctl_recovery_position_command,
     &ls_ctl_verify_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,

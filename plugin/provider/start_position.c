@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/stored_view.h"
 #include "plugin/provider/node/node.h"
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 
 /* Logs the start position and, where the files disagree, why and what follows. A start without
@@ -115,6 +116,18 @@ enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *o
     return LS_OK;
 }
 
+/* A script may pass on the position that a cluster manager was given, which is the log's. */
+static void ignore_reported(struct ls_provider *p, const char *dir)
+{
+    struct ls_gtid *given = &p->server.start_position;
+    struct ls_gtid reported;
+
+    if (ls_recovery_mark_read(dir, LS_MARK_REPORTED, &reported) && given->seqno == reported.seqno &&
+        ls_uuid_equal(&given->uuid, &reported.uuid)) {
+        *given = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
+    }
+}
+
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,
                                   struct ls_gtid *position, struct ls_error *err)
 {
@@ -125,6 +138,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     if (rc != LS_OK) {
         return rc;
     }
+    ignore_reported(p, s->base_dir);
     half = ls_grastate_sst_interrupted(p->server.data_dir);
     if (half) {
         found.state.unnamed = false; /* the storage engine's word is for half of the data then */

@@ -5,6 +5,7 @@
 # on_node I COMMAND...   in node I's namespaces, as root: crm_mon, cibadmin, ...
 # pacemaker_resource XML adds it
 # pacemaker_shows REGEX  what crm_mon prints, on the first node that answers
+# pacemaker_power_cut    of all nodes, which are on disks of their own (disk.sh); pacemaker_start boots them
 # pacemaker_gets SECONDS COMMAND...  it comes to that, or what Pacemaker shows is printed
 #
 # What the daemons write lies under LS_WORK/pcmk. In the namespaces node I's directory is /mnt, so that one
@@ -60,7 +61,8 @@ mount --bind $dir/lib-pacemaker /var/lib/pacemaker
 mount --bind $dir/log /var/log/pacemaker
 mount --bind $dir/log /var/log/corosync
 mount --bind $dir/lib-lockstep /var/lib/lockstep
-mount --bind $(node_dir "$i") /mnt
+mount --rbind $(node_dir "$i") /mnt
+[ ! -e /mnt/boot_id ] || mount --bind /mnt/boot_id /proc/sys/kernel/random/boot_id
 touch $dir/ready
 while :; do sleep 3600 & wait \$!; done # and not sleep alone: the first process reaps the orphans
 SH
@@ -122,11 +124,11 @@ nvpairs() {
     shift
     for pair in "$@"; do printf '<nvpair id="%s-%s" name="%s" value="%s"/>' "$id" "${pair%%=*}" "${pair%%=*}" "${pair#*=}"; done
 }
-# The resource `galera` on so many nodes: galera_resource PROMOTED-MAX ADDRESSES
+# The resource `galera` on so many nodes: galera_resource PROMOTED-MAX ADDRESSES [BINARY]
 galera_resource() {
     printf '<clone id="galera-clone"><meta_attributes id="galera-meta">%s</meta_attributes><primitive id="galera" class="ocf" provider="heartbeat" type="galera"><instance_attributes id="galera-parameters">%s</instance_attributes><operations>%s</operations></primitive></clone>' \
         "$(nvpairs meta promotable=true promoted-max="$1" clone-max="$1" ordered=false interleave=true)" \
-        "$(nvpairs p binary="$(safe_program)" config=/mnt/my.cnf datadir=/mnt/data pid=/mnt/pid socket=/mnt/sock log=/mnt/error.log \
+        "$(nvpairs p binary="${3:-$(safe_program)}" config=/mnt/my.cnf datadir=/mnt/data pid=/mnt/pid socket=/mnt/sock log=/mnt/error.log \
             wsrep_cluster_address="gcomm://$2" cluster_host_map="db1:10.0.0.1;db2:10.0.0.2;db3:10.0.0.3" check_user=app)" \
         "<op id=\"o1\" name=\"start\" interval=\"0\" timeout=\"120s\"/><op id=\"o2\" name=\"promote\" interval=\"0\" timeout=\"300s\"/><op id=\"o3\" name=\"stop\" interval=\"0\" timeout=\"120s\"/><op id=\"o4\" name=\"monitor\" role=\"Promoted\" interval=\"3s\" timeout=\"30s\"/><op id=\"o5\" name=\"monitor\" role=\"Unpromoted\" interval=\"5s\" timeout=\"30s\"/>"
 }
@@ -140,4 +142,21 @@ pacemaker_end() {
         [ -z "${LS_LOGS:-}" ] || { mkdir -p "$LS_LOGS" && cp "$LS_WORK/pcmk/$i/log/pacemaker.log" "$LS_LOGS/pacemaker$i.log" 2>/dev/null; }
         kill -KILL "$(cat "$LS_WORK/pcmk/$i/holder")" 2>/dev/null
     done
+}
+
+pacemaker_power_cut() {
+    local i
+    for i in "${!LS_DISK[@]}"; do
+        on_node "$i" pkill -STOP -F /mnt/pid
+    done
+    for i in "${!LS_DISK[@]}"; do
+        disk_fail "$i" || return 1
+    done
+    pacemaker_end
+    for i in "${!LS_DISK[@]}"; do
+        wait_until 30 eval "! pid_alive ${LS_PID[pcmk$i]}" && disk_renew "$i" || return 1
+        cat /proc/sys/kernel/random/uuid >"$(node_dir "$i")/boot_id"
+        rm -f "$(node_dir "$i")/pid"
+    done
+    rm -rf "$LS_WORK/pcmk"
 }

@@ -1,6 +1,7 @@
 /* Reads, interprets and writes grastate.dat; see grastate.h. */
 #include "sst/state/grastate.h"
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -299,6 +300,9 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
         return rc;
     }
     s->written = *g;
+    if (g->position.seqno >= 0) {
+        ls_recovery_mark_clear(s->dir, LS_MARK_REPORTED);
+    }
     if (s->never) {
         s->never = ls_file_unlink(s->never_path, NULL) != LS_OK;
     }
@@ -377,7 +381,11 @@ static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *fo
         return ls_error_wrap(err, rc, "cannot read this node's position");
     }
     rc = interpret(s, found, err);
-    s->state = s->written = s->found = found->state;
+    s->written = s->found = found->state;
+    if (ls_recovery_mark_is_set(s->dir, LS_MARK_REPORTED)) {
+        found->state.position.seqno = LS_SEQNO_UNDEFINED; /* only the storage engine knows it */
+    }
+    s->state = found->state;
     return rc;
 }
 

@@ -13,6 +13,7 @@
 #include "plugin/provider/transfer/requests.h"
 
 #include "certification/index/index.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 
@@ -197,6 +198,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     struct ls_join *join = malloc(sizeof(*join));
 
     LS_ASSERT(join != NULL && ev->config != NULL);
+    ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_NO_QUORUM);
     join->bootstrap = ev->bootstrap;
     join->from_log = ev->from_log;
     join->proven = ev->proven;
@@ -223,6 +225,18 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
                                               .join = join});
 }
 
+/* Every commit that this node has acknowledged was delivered before it lost quorum. Without the
+ * mark, the end of its log counts. */
+static void mark_no_quorum(struct ls_provider *p)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_gtid committed = {p->cluster.group, atomic_load(&p->delivered_seqno)};
+
+    if (p->delivery->cert != NULL && !ls_recovery_mark_is_set(dir, LS_MARK_NO_QUORUM)) {
+        (void)ls_recovery_mark_set(dir, LS_MARK_NO_QUORUM, &committed, NULL);
+    }
+}
+
 void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
 {
     LS_ASSERT(ev->config != NULL);
@@ -241,6 +255,7 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
                                               .seqno = atomic_load(&p->delivered_seqno),
                                               .config = ev->config});
     ev->config = NULL; /* the item's now */
+    mark_no_quorum(p);
 }
 
 void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)

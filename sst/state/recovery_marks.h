@@ -1,0 +1,29 @@
+/* Two small files beside grastate.dat, for cluster managers that bootstrap the node with the
+ * highest seqno and get that seqno from the write-set log (lockstep-mariadbd-safe).
+ *
+ * lockstep-no-quorum.dat holds the last position that this node knew to be committed when it lost
+ * quorum. Its log may go on with entries that no other node received. They must not outbid a node
+ * that continued with the quorum, and whose shorter log has acknowledged commits in their place.
+ *
+ * lockstep-reported.dat shows that a manager was given a seqno which the storage engine has not
+ * reached. mariadb-operator copies that seqno into grastate.dat, and a node that believed it would
+ * skip the write-sets in between. */
+#ifndef LS_STATE_RECOVERY_MARKS_H
+#define LS_STATE_RECOVERY_MARKS_H
+
+#include "wsrep/base/error.h"
+#include "wsrep/base/uuid.h"
+
+#include <stdbool.h>
+
+enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED };
+
+/* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
+enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,
+                                const struct ls_gtid *position, struct ls_error *err);
+void ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark);
+bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark);
+/* False if the mark is not set, or holds no position. */
+bool ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark, struct ls_gtid *position);
+
+#endif
