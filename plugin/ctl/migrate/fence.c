@@ -142,8 +142,7 @@ static void set_isolate(struct ls_ctl_node *n, size_t index, void *ctx)
 {
     struct change *change = ctx;
 
-    change->failed[index] =
-        !ls_ctl_exec(n, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=%s'", change->value);
+    change->failed[index] = !ls_ctl_set_provider_option(n, "gmcast.isolate", change->value);
 }
 
 /* Returns the number of nodes that failed, each of which gets a line. */
