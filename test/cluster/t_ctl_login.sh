@@ -4,6 +4,11 @@
 . "$(dirname "$0")/ctl.sh"
 test_begin
 NODES=1
+must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=127.0.0.1 \
+    -addext subjectAltName=IP:127.0.0.1 -keyout "$LS_WORK/key.pem" -out "$LS_WORK/cert.pem" 2>/dev/null
+server_owns "$LS_WORK/key.pem"
+NODE_CNF="ssl-key=$LS_WORK/key.pem
+ssl-cert=$LS_WORK/cert.pem"
 must node_prepare 1
 socket=$(node_dir 1)/sock
 program=$(ctl_program)
@@ -31,8 +36,12 @@ expect "and JSON too" ctl_json '"Access denied" in j["error"]'
 expect "a password from standard input" exits_with 0 "$program" --no-defaults -S "$socket" -u admin -p wait <<<"$password"
 expect "a port chooses TCP" exits_with 0 "$program" --no-defaults -P "$(node_port 1)" -uadmin --password="$password" wait
 expect "so does --node" ctl_exits 0 1 wait --node "127.0.0.1:$(node_port 1)"
-expect "a server without TLS fails verification" \
-    eventually times_out "SSL.*--ssl" --node "127.0.0.1:$(node_port 1)" --ssl-verify-server-cert
+must sql 1 "CREATE USER secure@'%' REQUIRE SSL"
+secure=(--node "127.0.0.1:$(node_port 1)" --user=secure)
+expect "TLS is used if the server offers it" ctl_exits 0 1 wait "${secure[@]}"
+expect "but not with --skip-ssl" ctl_exits 3 1 wait "${secure[@]}" --skip-ssl
+expect "an unknown CA fails verification" eventually times_out "SSL.*--ssl" "${secure[@]}" --ssl-verify-server-cert
+expect "a known one passes" ctl_exits 0 1 wait "${secure[@]}" --ssl-verify-server-cert --ssl-ca="$LS_WORK/cert.pem" --timeout=60
 
 must kill -STOP "$(node_pid 1)"
 expect "a hung server ends a wait at its time-out" ctl_exits 1 1 wait --timeout=1
