@@ -4,7 +4,15 @@ NODE_OPTIONS="evs.suspect_timeout=PT60S"
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 test_begin
-must cluster_start 3
+# node1 keeps its log as usual, node2 encrypts it, and node3 has it on another path.
+must cluster_prepare 3
+echo "1;$(openssl rand -hex 32)" >"$LS_WORK/key"
+mkdir "$LS_WORK/log3"
+chmod 600 "$LS_WORK/key"
+server_owns "$LS_WORK/key" "$LS_WORK/log3"
+NODE_OPTIONS="$NODE_OPTIONS;log.key_file=$LS_WORK/key" node_configure 2
+NODE_OPTIONS="$NODE_OPTIONS;gcache.dir=$LS_WORK/log3" node_configure 3
+must cluster_launch
 must keys_table 1 t.k
 uuid=$(status 1 wsrep_cluster_state_uuid)
 
@@ -41,6 +49,7 @@ expect "with the missing nodes" ctl_said "^Missing: .*node1.*would be lost"
 expect_same "neither changes a file" "$before" "$(files 2)"
 expect "the files of one node are not taken for another socket's" exits_with 3 on 2 recover --dry-run --socket="$(node_dir 1)/sock"
 expect "a directory that does not exist is an error" exits_with 3 on 2 position "$LS_WORK/nowhere"
+expect "so is an encrypted log without its key" ctl_exits 3 2 position "$(node_dir 2)/data"
 expect "so is a file that is no position" exits_with 2 on 2 recover --start-command=false "$(state 1)"
 
 expect "a node with older data is refused" exits_with 4 on 3 recover --yes --start-command=false "$LS_WORK/2.json"
@@ -52,6 +61,10 @@ touch "$(node_dir 3)/data/sst_in_progress"
 expect "an interrupted SST is reported" exits_with 1 on 3 position
 expect "and never bootstrapped" exits_with 4 on 3 recover --yes --force --keep-commits --start-command=false
 rm "$(node_dir 3)/data/sst_in_progress"
+printf 'uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\nsafe_to_bootstrap: 0\nddl: %s:%s\n' "$uuid" "$last" >"$(state 1)"
+expect "a node that crashed during DDL can be marked" exits_with 0 on 1 recover --yes --start-command=
+must exits_with 0 on 1 position --json
+expect "and keeps that knowledge" ctl_json "j['grastate'] == {'uuid': None, 'seqno': -1, 'safe_to_bootstrap': True, 'ddl_seqno': $last}"
 cp "$(state 2)" "$LS_WORK/grastate"
 expect "a start command that fails" exits_with 3 on 2 recover --yes --start-command="exit 7"
 expect "is named" ctl_said "'exit 7' ended with exit status 7"

@@ -3,6 +3,7 @@
 # operator raises the format, which is refused while a member is too old. After that the old release stays out.
 # shellcheck source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
+. "$(dirname "$0")/ctl.sh"
 test_begin
 must "$LS_ROOT/scripts/build-release" 4fc6e78
 must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"
@@ -39,6 +40,11 @@ swap kill 2 1
 expect "the cluster keeps its format" has_format 1 2
 expect_same "the status names the obstacle" "node node3 supports only format 2" "$(status 1 lockstep_format_obstacle)"
 expect_same "and what raising would enable" "streaming replication, read leases" "$(status 1 lockstep_format_enables)"
+for i in 1 3; do
+    expect "lockstepctl on node$i shows old and new nodes" eventually ctl_exits 0 "$i" status --json
+    expect "as members" ctl_json '[(n["name"], n["member"], n["sql"]) for n in j["nodes"]] == [("node%d" % i, True, True) for i in (1, 2, 3)]'
+    expect "and does not raise the format" ctl_exits 4 "$i" upgrade-format --yes
+done
 expect "raising is refused" eval '! raise 2 3'
 expect "with the node's name" log_says 2 "Not raising the cluster format to 3: node node3 supports only format 2"
 expect "a fragment gets an error that clients do not retry" refused 1105 1 \

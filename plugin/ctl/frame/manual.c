@@ -259,7 +259,7 @@ static void print_index(void)
 static void print_manual(enum format f)
 {
     if (f == MAN) {
-        puts(".TH LOCKSTEPCTL 1 \"\" \"Lockstep " LS_VERSION "\" \"User Commands\"\n"
+        puts(".nr HY 0\n.TH LOCKSTEPCTL 1 \"\" \"Lockstep " LS_VERSION "\" \"User Commands\"\n"
              ".ad l\n.nh\n"
              ".SH NAME\nlockstepctl \\- show and operate a Lockstep cluster\n"
              ".SH SYNOPSIS\n.B lockstepctl\n.I COMMAND\n.RI [ OPTION ...]\n.RI [ ARGUMENT ...]\n"

@@ -151,7 +151,8 @@ static json_t *join_rows(const struct ls_ctl_cluster *c, const struct ls_ctl_nod
     {
         json_object_set_new(row, "member", json_true());
         for (size_t i = 0; i < c->count; i++) {
-            if (row_of[i] == NULL && is_member(c->nodes[i], row, place, witness)) {
+            if (witness != NULL && row_of[i] == NULL &&
+                is_member(c->nodes[i], row, place, witness)) {
                 row_of[i] = row;
                 break;
             }
