@@ -24,3 +24,5 @@ seqno=$(status 2 wsrep_last_committed)
 must node_stop 2
 expect "position reads Galera's files" ctl_exits 0 2 position --json "$(node_dir 2)/data"
 expect "which have no log" ctl_json "j['log'] is None and j['seqno'] >= $seqno"
+expect "recover marks such a node" ctl_exits 0 2 recover --yes --datadir="$(node_dir 2)/data" --start-command=
+expect "as Galera reads it" grep -qx "safe_to_bootstrap: 1" "$(node_dir 2)/data/grastate.dat"
