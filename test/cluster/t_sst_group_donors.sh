@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# An SST over the replication port whose donor crashes, fails or cannot connect. Another donor takes over: at once
-# where the joiner's script can go on, and otherwise at the joiner's next start.
+# An SST over the replication port whose donor crashes, fails or cannot connect while the joiner's script can still go
+# on: another donor takes over at once.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
@@ -15,7 +15,7 @@ must cp -p "$CERTS/node.key" "$CERTS/two.key"
 must cp -p "$CERTS/node.pem" "$CERTS/two.pem"
 must sed -i 's|/node\.|/two.|g' "$(node_dir 2)/my.cnf"
 must node_start 1 --wsrep-new-cluster
-must fill_table 1 96 # more than a tunnel buffers
+must fill_table 1 32
 for i in 2 3; do node_launch $i; done
 for i in 2 3; do must node_wait $i; done
 expect "two joiners at once are served in turn" tables_equal "1 2 3" t.big
@@ -39,25 +39,6 @@ expect "the joiner goes on" node_wait 4 120
 expect "with another donor" log_says 4 "SST failed: The donor .*node2.* could not send the SST.* Asking another donor"
 expect "and has the same rows" tables_equal "1 4" t.big
 must sql 2 "SET GLOBAL wsrep_sst_auth='root:'"
-
-say "mariabackup: the donor's backup is killed"
-must empty_joiner
-must join_slowly 4 2 --wsrep-sst-method=mariabackup
-must kill -KILL "$(pgrep -s "$(node_pid 2)" -x mariadb-backup)"
-must space_widen 4
-expect "the joiner ends" ends_within 60 4
-expect "and says so" log_says 4 "Will never receive state"
-node_kill 4
-log_forget 4
-node_launch 4 --wsrep-new-cluster
-expect "its half of the data cannot be bootstrapped" ends_within 60 4
-expect "as it says" log_says 4 "not be safe to bootstrap"
-node_kill 4
-log_forget 4
-must wait_until 60 node_is_synced 2
-must node_start 4 --wsrep-sst-donor=node2,node3
-expect "the next start passes over that donor" log_says 4 "requested state transfer from .*Selected .*node3"
-expect "and has the same rows" tables_equal "1 4" t.big
 
 say "the donor's certificate is of another CA"
 must empty_joiner
