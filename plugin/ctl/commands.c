@@ -1,5 +1,6 @@
 /* The commands of lockstepctl, in the order of the help. */
 #include "plugin/ctl/alter/alter.h"
+#include "plugin/ctl/doctor/doctor.h"
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/migrate/check.h"
 #include "plugin/ctl/migrate/fence.h"
@@ -28,6 +29,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_position_command,
     &ls_ctl_recover_command,
     &ls_ctl_recovery_position_command,
+    &ls_ctl_doctor_command,
     &ls_ctl_verify_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,

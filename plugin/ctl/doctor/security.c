@@ -1,0 +1,149 @@
+/* Checks of TLS, certificates, and what leaves a node or reaches its disk in clear text. */
+#include "plugin/ctl/doctor/security.h"
+
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/tls/node_tls.h"
+#include "sst/transport/script.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define URGENT_DAYS 7
+
+static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    struct ls_ctl_node_tls tls = ls_ctl_node_tls(n);
+
+    if (!tls.on) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Create certificates with `lockstepctl tls init`, or let a firewall admit "
+                         "only the nodes to the replication port.",
+                         "Replication does not use TLS. A host that reaches its port can read "
+                         "and change all data.");
+    } else if (tls.dynamic) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Once all members use TLS, remove socket.dynamic and restart.",
+                         "socket.dynamic is on, so hosts without a certificate can still join.");
+    }
+}
+
+static void check_certificate(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    const char *fix = "Renew it (`lockstepctl tls issue --renew`), install it, and run FLUSH SSL.";
+    struct ls_ctl_node_tls tls = ls_ctl_node_tls(n);
+
+    if (tls.on && !tls.days_known) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, "Run doctor on that node, through its socket.",
+                         "The certificate's expiry cannot be read from here.");
+    } else if (tls.on && tls.days < 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, fix,
+                         "The certificate or its CA has expired. After the next restart or "
+                         "network fault, the node cannot rejoin.");
+    } else if (tls.on && tls.days < LS_CTL_TLS_WARN_DAYS) {
+        ls_doctor_report(d, n, tls.days < URGENT_DAYS ? LS_DOCTOR_ERROR : LS_DOCTOR_WARNING, fix,
+                         "The certificate or its CA expires in %lld days. After that, the node "
+                         "cannot rejoin.",
+                         (long long)tls.days);
+    }
+}
+
+/* The groups of the option files that the SST scripts read, as my_print_defaults prints them. */
+struct groups {
+    struct ls_ctl_buf server, sst, backup;
+    bool has_provider;
+};
+
+static void collect(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct groups *g = ctx;
+    struct ls_ctl_buf *to = NULL;
+
+    if (ls_ctl_is_server_group(s->group)) {
+        to = &g->server;
+        g->has_provider = g->has_provider || strcmp(s->name, "wsrep-provider") == 0;
+    } else if (strcmp(s->group, "sst") == 0) {
+        to = &g->sst;
+    } else if (strcmp(s->group, "mariabackup") == 0 || strcmp(s->group, "xtrabackup") == 0) {
+        to = &g->backup;
+    }
+    if (to != NULL) {
+        ls_ctl_buf_add(to, "--%s%s%s\n", s->name, s->value != NULL ? "=" : "",
+                       s->value != NULL ? s->value : "");
+    }
+}
+
+/* False: the node's option files are not at hand. */
+static bool read_plain_methods(const struct ls_ctl_node *n, uint32_t *methods)
+{
+    struct groups g = {0};
+    bool known = n->address[0] == '/' && ls_ctl_option_files_read(collect, &g, NULL) == LS_OK &&
+                 g.has_provider;
+
+    *methods = ls_script_plain_methods(&(struct ls_script_options){
+        ls_ctl_buf_text(&g.server), ls_ctl_buf_text(&g.sst), ls_ctl_buf_text(&g.backup)});
+    ls_ctl_buf_free(&g.server);
+    ls_ctl_buf_free(&g.sst);
+    ls_ctl_buf_free(&g.backup);
+    return known;
+}
+
+/* Without TLS for replication, the check "tls" has said all. */
+static void check_sst_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    const char *name = ls_ctl_variable(n, "wsrep_sst_method");
+    uint32_t method = strncmp(name, "maria", 5) == 0   ? LS_SCRIPT_MARIABACKUP
+                      : strncmp(name, "rsync", 5) == 0 ? LS_SCRIPT_RSYNC
+                                                       : LS_SCRIPT_OTHER;
+    bool by_script = ls_doctor_option_is(n, "sst.transport", "script");
+    /* A release that shows this variable carries an unencrypted SST inside its own TLS. */
+    bool can_tunnel = json_object_get(n->status, "lockstep_transfer") != NULL;
+    uint32_t plain;
+
+    if (!ls_ctl_node_tls(n).on || strcmp(name, "skip") == 0 ||
+        (method != LS_SCRIPT_OTHER && can_tunnel && !by_script)) {
+        return;
+    }
+    const char *fix = method == LS_SCRIPT_OTHER ? "Use wsrep_sst_method=mariabackup."
+                      : by_script ? "Remove sst.transport=script, or configure TLS in [sst]."
+                                  : "Set ssl-mode=VERIFY_CA, tkey, tcert and tca in [sst].";
+    /* Without the plugin, Lockstep's release is unknown. */
+    if (method == LS_SCRIPT_OTHER || !read_plain_methods(n, &plain) ||
+        ((plain & method) != 0 && n->provider == LS_CTL_LOCKSTEP && !n->has_plugin && !by_script)) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, fix,
+                         "Replication uses TLS, but whether an SST by %s is encrypted cannot be "
+                         "told from here.",
+                         name);
+    } else if ((plain & method) != 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, fix,
+                         "Replication uses TLS, but an SST by %s sends all data in clear text.",
+                         name);
+    }
+}
+
+static void check_log_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    bool encrypts = ls_doctor_variable_is_not(n, "innodb_encrypt_tables", "OFF") ||
+                    ls_doctor_variable_is(n, "innodb_encrypt_log", "ON") ||
+                    ls_doctor_variable_is(n, "encrypt_binlog", "ON");
+    char *key_file = ls_ctl_provider_option(n, "log.key_file");
+    bool has_key =
+        key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
+
+    free(key_file);
+    if (encrypts && !has_key) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         n->provider == LS_CTL_LOCKSTEP
+                             ? "Set log.key_file, on arbitrators too, or encrypt the file system."
+                             : "Encrypt the file system of galera.cache.",
+                         "The server encrypts its data at rest, but the write-set log has recent "
+                         "rows in clear text.");
+    }
+}
+
+const struct ls_doctor_check ls_doctor_security_checks[] = {
+    {"tls", .node = check_tls},
+    {"certificate", .node = check_certificate},
+    {"sst-encryption", .node = check_sst_encryption},
+    {"log-encryption", .node = check_log_encryption},
+    {0},
+};

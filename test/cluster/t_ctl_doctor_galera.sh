@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# lockstepctl doctor, tls status and verify on a Galera cluster, with certificates from `tls init`.
+PROVIDER=/usr/lib/galera/libgalera_smm.so
+# shellcheck source=test/cluster/doctor.sh
+. "$(dirname "$0")/doctor.sh"
+test_begin
+must "$(ctl_program)" --no-defaults tls init --dir "$LS_WORK/ca" --days 20 all >/dev/null
+server_owns "$LS_WORK/ca"
+NODE_OPTIONS="socket.ssl_key=$LS_WORK/ca/all/key.pem;socket.ssl_cert=$LS_WORK/ca/all/cert.pem;socket.ssl_ca=$LS_WORK/ca/all/ca.pem"
+must cluster_start 2
+must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (a INT) SELECT 1 AS a"
+must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit=1, wsrep_provider_options='evs.suspect_timeout=PT7S'"
+
+expect "doctor runs" exits_with 1 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" --user app \
+    --socket "$(node_dir 1)/sock" doctor --json
+expect "and knows the provider" ctl_json '[n["provider"] for n in j["nodes"]] == ["Galera"] * 2'
+expect "Galera needs InnoDB to sync" finding durability error node1 "Galera syncs nothing"
+expect "a table" finding primary-key warning "" "without a primary key"
+expect "a difference" finding differences warning "" evs.suspect_timeout
+expect "quorum" finding quorum warning "node1 node2" "2 members"
+expect "the local certificate is read from its file" finding certificate warning node1 expires
+expect "the other one cannot be" finding certificate note node2 "cannot be read"
+expect "the SST is unencrypted" finding sst-encryption warning node1 "clear text"
+expect "nothing of Lockstep's own is asked for" no_finding status-plugin double-sync causal-reads cluster-format tls
+
+expect "tls status" ctl_exits 1 1 tls status
+expect "sees TLS" ctl_said '^node1 +on +(19|20) '
+expect "verify" ctl_exits 0 1 verify
+must sql 2 "SET wsrep_on=OFF; UPDATE d.t SET a = 2"
+expect "finds a row" ctl_exits 1 1 verify
