@@ -5,6 +5,7 @@
  * check that has been asked is spared: it waits for us, no longer than the sampler's time-out, and
  * its answer fits the socket's buffer whether anybody reads it or not. */
 #include "plugin/health/internal.h"
+#include "plugin/health/web/files.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
@@ -17,6 +18,7 @@
 #define HEADER_MAX 8192
 #define IDLE_SECONDS 5
 #define CONNECTION_LIMIT_US 8000000
+#define PLAIN "text/plain; charset=utf-8"
 
 struct connection {
     struct connection *older, *newer;
@@ -104,34 +106,69 @@ void ls_health_http_reap(struct ls_health *h)
 
 /* ---- requests ---- */
 
-static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status, const char *type,
-                             char *body, size_t size, const char *allow)
+struct header {
+    const char *name, *value;
+};
+
+/* Takes the response. extra is a header that only this kind of response has; its name may be NULL.
+ */
+static enum MHD_Result queue(struct MHD_Connection *connection, unsigned status, const char *type,
+                             struct MHD_Response *r, struct header extra)
 {
-    struct MHD_Response *r = MHD_create_response_from_buffer(size, body, MHD_RESPMEM_MUST_FREE);
     enum MHD_Result ok;
 
     if (r == NULL) {
-        free(body);
         return MHD_NO;
     }
     MHD_add_response_header(r, "Content-Type", type);
+    MHD_add_response_header(r, "X-Content-Type-Options", "nosniff");
     MHD_add_response_header(r, "Connection", "close");
     MHD_add_response_header(r, "Cache-Control", "no-store");
-    if (allow != NULL) {
-        MHD_add_response_header(r, "Allow", allow);
+    if (extra.name != NULL) {
+        MHD_add_response_header(r, extra.name, extra.value);
     }
     ok = MHD_queue_response(connection, status, r);
     MHD_destroy_response(r);
     return ok;
 }
 
+static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status, const char *type,
+                             char *body, size_t size)
+{
+    struct MHD_Response *r = MHD_create_response_from_buffer(size, body, MHD_RESPMEM_MUST_FREE);
+
+    if (r == NULL) {
+        free(body);
+    }
+    return queue(connection, status, type, r, (struct header){0});
+}
+
+static struct MHD_Response *constant(const void *bytes, size_t size)
+{
+    return MHD_create_response_from_buffer(size, (void *)bytes, MHD_RESPMEM_PERSISTENT);
+}
+
 static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned status, const char *text)
 {
-    char *body = strdup(text);
+    return queue(connection, status, PLAIN, constant(text, strlen(text)),
+                 (struct header){status == 405 ? "Allow" : NULL, "GET, HEAD, OPTIONS"});
+}
 
-    return body == NULL ? MHD_NO
-                        : reply(connection, status, "text/plain; charset=utf-8", body, strlen(body),
-                                status == 405 ? "GET, HEAD, OPTIONS" : NULL);
+/* The live page needs no sample, so it loads while the server is down or hangs. */
+static enum MHD_Result send_file(struct MHD_Connection *connection, const char *url)
+{
+    const struct ls_web_file *file = ls_web_find(url);
+
+    if (file != NULL) {
+        return queue(connection, 200, file->type, constant(file->bytes, file->size),
+                     (struct header){"Content-Security-Policy", LS_WEB_POLICY});
+    }
+    if (strcmp(url, LS_WEB_ROUTE "/") == 0) {
+        return queue(connection, 302, PLAIN, constant("", 0),
+                     (struct header){"Location", ".." LS_WEB_ROUTE});
+    }
+    return refuse(connection, 404,
+                  "Not found. Use /, /writer, /replica, /health, /metrics or /ui.\r\n");
 }
 
 static enum ls_health_page page_of(const char *url)
@@ -171,7 +208,7 @@ static enum MHD_Result send_page(struct ls_health *h, struct request *r,
     if (out.body == NULL) {
         return refuse(r->connection, 503, "Out of memory.\r\n");
     }
-    return reply(r->connection, out.status, out.type, out.body, out.size, NULL);
+    return reply(r->connection, out.status, out.type, out.body, out.size);
 }
 
 static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, const char *url,
@@ -188,8 +225,7 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
             return refuse(connection, 405, "Method not allowed. Use GET, HEAD or OPTIONS.\r\n");
         }
         if (page_of(url) == 0) {
-            return refuse(connection, 404,
-                          "Not found. Use /, /writer, /replica, /health or /metrics.\r\n");
+            return send_file(connection, url);
         }
         r = calloc(1, sizeof(*r));
         if (r == NULL) {

@@ -1,0 +1,213 @@
+// Keeps what the reports of /health have said: rates between one report and the next, and members that have left.
+// It decides how much is still current. It uses neither the document nor a clock.
+
+/** Seconds that points and departures are kept. */
+const KEPT = 900;
+/** Seconds after which a report no longer counts as current. */
+const CURRENT_FOR = 3.5;
+/** No rate is taken over a longer interval. Browsers run a hidden page's timers once a minute. */
+const LONGEST_INTERVAL = 90;
+
+/**
+ * @param {Report | null} report
+ * @returns {Contact}
+ */
+function contactOf(report) {
+    if (report === null) {
+        return "no-answer";
+    }
+    if (!report.answers) {
+        return "server-down";
+    }
+    return report.cluster_status === "Primary" && report.majority_heard !== false ? "live" : "cut-off";
+}
+
+/**
+ * The growth of a counter; null if it is unknown or was reset.
+ * @param {number=} before
+ * @param {number=} after
+ */
+function growth(before, after) {
+    return before !== undefined && after !== undefined && before >= 0 && after >= before ? after - before : null;
+}
+
+/**
+ * Mean and 99th percentile of the commits between two histograms, in ms. The percentile is interpolated in its bucket.
+ * @param {Histogram | null=} before
+ * @param {Histogram | null=} after
+ */
+function latency(before, after) {
+    const none = { meanLatency: null, p99Latency: null };
+    if (!before || !after || before.buckets.length !== after.buckets.length) {
+        return none;
+    }
+    const counts = after.buckets.map(([, n], i) => n - before.buckets[i][1]);
+    const total = counts.reduce((sum, n) => sum + n, after.over - before.over);
+    if (total <= 0 || counts.some((n) => n < 0) || after.sum < before.sum) {
+        return none;
+    }
+    const mean = (after.sum - before.sum) / total;
+    let rank = total * 0.99;
+    let p99 = 0;
+    for (let i = 0; i < counts.length && rank > 0; i++) {
+        p99 += (after.buckets[i][0] - p99) * (counts[i] > rank ? rank / counts[i] : 1);
+        rank -= counts[i];
+    }
+    return { meanLatency: mean * 1000, p99Latency: Math.max(p99, mean) * 1000 };
+}
+
+/**
+ * @param {Report} before
+ * @param {Report} after
+ */
+function newConflicts(before, after) {
+    const earlier = new Map(Object.entries(before.conflicts || {}));
+    return new Map(Object.entries(after.conflicts || {})
+        .map(([table, n]) => /** @type {[string, number]} */ ([table, n - (earlier.get(table) || 0)]))
+        .filter(([, n]) => n > 0));
+}
+
+/** @param {Report} report */
+function lags(report) {
+    if (report.members_stale) { // a paused node does not know how far the cluster is
+        return { localLag: null, worstLag: null };
+    }
+    const known = (report.member_rows || []).flatMap((m) => (m.stale || m.lag === undefined ? [] : [m.lag]));
+    const queue = report.receive_queue === undefined ? null : report.receive_queue;
+    const behind = growth(report.last_committed, report.ordered_seqno);
+    const localLag = behind === null ? queue : behind;
+    return { localLag, worstLag: known.length > 0 ? Math.max(localLag || 0, ...known) : null };
+}
+
+/**
+ * @param {number} time
+ * @returns {Point}
+ */
+function gap(time) {
+    return {
+        time, clusterCommits: null, localCommits: null, meanLatency: null, p99Latency: null,
+        worstLag: null, localLag: null, paused: null, conflicts: new Map(),
+    };
+}
+
+/**
+ * @param {Report} before
+ * @param {Report} after
+ * @param {number} seconds
+ * @param {number} time
+ * @returns {Point}
+ */
+function between(before, after, seconds, time) {
+    /** @param {number | null} amount */
+    const rate = (amount) => (amount === null ? null : amount / seconds);
+    /** @param {Report} report */
+    const seqno = (report) => (report.ordered_seqno === undefined ? report.last_committed : report.ordered_seqno);
+    const pausedNs = rate(growth(before.flow_control_paused_ns, after.flow_control_paused_ns));
+    // The seqno of a joiner or a paused donor does not follow the cluster's.
+    const following = [before, after].every((report) => report.state !== "Joining" && !report.members_stale);
+    return {
+        time,
+        clusterCommits: following ? rate(growth(seqno(before), seqno(after))) : null,
+        localCommits: rate(growth(before.local_commits, after.local_commits)),
+        paused: pausedNs === null ? null : Math.min(100, pausedNs / 1e7),
+        conflicts: newConflicts(before, after),
+        ...latency(before.commit_latency, after.commit_latency),
+        ...lags(after),
+    };
+}
+
+export class History {
+    constructor() {
+        /** @type {Report | null} */
+        this.report = null;
+        this.reportTime = 0;
+        /** @type {Report | null} */
+        this.known = null;
+        this.knownTime = 0;
+        /**
+         * The members in the last report that had a current list.
+         * @type {MemberRow[]}
+         */
+        this.members = [];
+        /** @type {Point[]} */
+        this.points = [];
+        /** @type {Departure[]} */
+        this.departures = [];
+    }
+
+    /**
+     * @param {Report | null} report null if the request failed
+     * @param {number} time when it ended
+     */
+    add(report, time) {
+        // A load balancer in front of the health port may answer from another node.
+        if (report !== null && report.answers && this.known !== null && report.node !== this.known.node) {
+            this.points = [];
+            this.report = null;
+        }
+        this.addPoint(report, time);
+        if (report !== null && contactOf(report) === "live" && !report.members_stale) {
+            this.followMembers(report.member_rows || [], time);
+        }
+        if (report !== null && report.answers) {
+            this.known = report;
+            this.knownTime = time;
+        }
+        this.report = report;
+        this.reportTime = time;
+    }
+
+    /**
+     * @param {Report | null} report
+     * @param {number} time
+     */
+    addPoint(report, time) {
+        const before = this.report;
+        const elapsed = time - this.reportTime;
+        let point = gap(time);
+        if (before !== null && report !== null && contactOf(before) === "live" && contactOf(report) === "live" &&
+            before.cluster_state_uuid === report.cluster_state_uuid && elapsed > 0 && elapsed < LONGEST_INTERVAL) {
+            const serverMs = growth(before.time_ms, report.time_ms); // free of the network's jitter
+            point = between(before, report, serverMs ? serverMs / 1000 : elapsed, time);
+        }
+        this.points = [...this.points.filter((p) => p.time > time - KEPT && p.time < time), point];
+    }
+
+    /**
+     * A node may return with a new UUID, so a departure ends when its name is back.
+     * @param {MemberRow[]} members
+     * @param {number} time
+     */
+    followMembers(members, time) {
+        /**
+         * @param {MemberRow[]} list
+         * @param {string} name
+         */
+        const named = (list, name) => list.filter((m) => m.name === name).length;
+        const gone = this.members.filter((m) => !members.some((other) => other.uuid === m.uuid) &&
+            named(members, m.name) < named(this.members, m.name));
+        this.departures = this.departures
+            .filter((d) => d.time > time - KEPT && named(members, d.member.name) <= named(this.members, d.member.name))
+            .concat(gone.map((member) => ({ member, time })));
+        this.members = members;
+    }
+
+    /**
+     * @param {number} now
+     * @returns {View}
+     */
+    view(now) {
+        const report = Math.abs(now - this.reportTime) <= CURRENT_FOR ? this.report : null;
+        const { known, knownTime, points, departures } = this;
+        return { contact: contactOf(report), report, known, knownTime, now, points, departures };
+    }
+}
+
+/**
+ * The points of the last seconds.
+ * @param {View} view
+ * @param {number} seconds
+ */
+export function recent(view, seconds) {
+    return view.points.filter((p) => p.time > view.now - seconds);
+}

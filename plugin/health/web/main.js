@@ -1,0 +1,57 @@
+// Requests /health once a second and draws the page. A second timer redraws it while a request hangs, so that old
+// figures disappear on time.
+import { createCharts } from "./charts.js";
+import { byId } from "./dom.js";
+import { History } from "./history.js";
+import { showMembers } from "./members.js";
+import { showConflicts, showEvents, showHeader, showSummary, showWork } from "./panels.js";
+
+const INTERVAL_MS = 1000;
+const TIMEOUT_MS = 3000;
+
+const reports = new History();
+const showCharts = createCharts();
+let drawnAt = 0;
+
+function draw() {
+    drawnAt = Date.now();
+    const view = reports.view(drawnAt / 1000);
+    for (const show of [showHeader, showSummary, showWork, showMembers, showConflicts, showEvents]) {
+        show(view);
+    }
+    const span = /** @type {HTMLInputElement} */ (byId("span").querySelector(":checked"));
+    showCharts(view, Number(span.value));
+}
+
+/**
+ * A node that is not up answers with 503 and the same JSON.
+ * @returns {Promise<Report | null>} null: no valid answer
+ */
+async function request() {
+    const abort = new AbortController();
+    const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
+    try {
+        const body = await (await fetch("health", { cache: "no-store", signal: abort.signal })).json();
+        return typeof body.answers === "boolean" && Array.isArray(body.reasons) ? body : null;
+    } catch (error) {
+        return null;
+    } finally {
+        clearTimeout(timer);
+    }
+}
+
+async function poll() {
+    const started = Date.now();
+    const report = await request();
+    const elapsed = Date.now() - started;
+    setTimeout(poll, Math.min(INTERVAL_MS, INTERVAL_MS - elapsed));
+    // An answer that spent a suspension of the computer in a buffer is old.
+    reports.add(elapsed <= TIMEOUT_MS ? report : null, Date.now() / 1000);
+    draw();
+}
+
+poll().then(() => {
+    byId("span").addEventListener("change", draw);
+    document.addEventListener("visibilitychange", draw);
+    setInterval(() => Math.abs(Date.now() - drawnAt) > INTERVAL_MS * 1.2 && draw(), INTERVAL_MS / 4);
+});

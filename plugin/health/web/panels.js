@@ -1,0 +1,136 @@
+// Draws the header, the summary, work in progress, conflicts and events.
+import { SYMBOLS, byId, html, printable, update } from "./dom.js";
+import { ddlName, findings, nodeName } from "./findings.js";
+import { bytes, clock, count, duration, moment, percent } from "./format.js";
+import { recent } from "./history.js";
+
+/**
+ * The report, if the server answers now. What it says of itself is current even without quorum.
+ * @param {View} view
+ */
+function answered(view) {
+    return view.report !== null && view.report.answers ? view.report : null;
+}
+
+/** @param {string} text */
+function empty(text) {
+    return html("p", { class: "empty" }, text);
+}
+
+/** @param {View} view */
+export function showHeader(view) {
+    const cluster = view.known && view.known.cluster_name;
+    update(byId("source"), cluster ? html("b", {}, cluster) : null, ` seen from ${nodeName(view)}`);
+    const fresh = answered(view) !== null;
+    const last = view.known === null ? "No data" : `No data since ${clock(view.knownTime)}`;
+    update(byId("updated"), html("span", { class: `state ${fresh ? "good" : "bad"}` },
+        fresh ? `Updated ${clock(view.knownTime)}` : last));
+    document.body.dataset.contact = view.contact;
+}
+
+/** @param {View} view */
+export function showSummary(view) {
+    const [first, ...others] = findings(view);
+    byId("summary").className = first.level;
+    update(byId("symbol"), SYMBOLS[first.level]);
+    update(byId("headline"), first.title);
+    update(byId("findings"), ...first.details.map((detail) => html("p", {}, detail)),
+        others.length === 0 ? null : html("ul", {}, ...others.map((other) => html("li", {},
+            html("b", { class: `state ${other.level}` }, `${other.title}.`), ` ${other.details.join(" ")}`))));
+    document.title = printable(`${SYMBOLS[first.level]} ${first.title} · Lockstep`);
+}
+
+/**
+ * @param {string} title
+ * @param {string} figures
+ * @param {number | null} share from 0 to 1; null if it is not known
+ */
+function task(title, figures, share) {
+    return html("div", { class: "task" }, html("b", {}, title), html("span", {}, figures),
+        share === null ? null : html("progress", { "aria-label": title, max: 1, value: share.toFixed(3) }));
+}
+
+/** @param {LongDdl} ddl */
+function ddlTask(ddl) {
+    return task(ddlName(ddl), `running for ${duration(ddl.seconds)}${ddl.node ? ` · from ${ddl.node}` : ""}`, null);
+}
+
+/** @param {Transfer} transfer */
+function transferTask(transfer) {
+    const { kind, peer, phase, done, total, rate } = transfer;
+    const title = peer ? `${kind} ${transfer.role === "donor" ? "to" : "from"} ${peer}` : kind;
+    /** @param {number} n */
+    const amount = (n) => (transfer.unit === "bytes" ? bytes(n) : `${count(n)} write-sets`);
+    if (phase === "waiting") {
+        return task(title, "waiting to begin", null);
+    }
+    if (phase === "preparing") {
+        return task(title, `${amount(done)} copied; the joiner prepares the data`, 1);
+    }
+    const whole = `${kind === "SST" ? `${amount(done)} of about` : `${count(done)} of`} ${amount(total)}`;
+    const parts = [
+        total > 0 ? `${percent(Math.floor((100 * done) / total))} · ${whole}` : amount(done),
+        rate ? `${amount(rate)}/s` : "",
+        typeof transfer.seconds_left === "number" ? `${duration(transfer.seconds_left)} left` : "",
+    ];
+    return task(title, parts.filter(Boolean).join(" · "), total > 0 ? done / total : null);
+}
+
+/** @param {View} view */
+export function showWork(view) {
+    const { transfer, long_ddl: ddl } = answered(view) || { transfer: null, long_ddl: null };
+    byId("running").hidden = !transfer && !ddl;
+    update(byId("work"), ddl ? ddlTask(ddl) : null, transfer ? transferTask(transfer) : null);
+}
+
+/**
+ * @param {Record<string, number>} conflicts
+ * @param {Point[]} points
+ */
+function conflictTable(conflicts, points) {
+    const seconds = points.length > 0 ? Math.round(points[points.length - 1].time - points[0].time) : 0;
+    /** @param {string} table */
+    const recently = (table) => points.reduce((n, p) => n + (p.conflicts.get(table) || 0), 0);
+    const rows = Object.entries(conflicts)
+        .map(([table, total]) => ({ table, total, last: recently(table) }))
+        .sort((a, b) => b.total - a.total || a.table.localeCompare(b.table));
+    return html("table", {},
+        html("thead", {}, html("tr", {}, html("th", { scope: "col", colspan: 2 }, "Table"),
+            html("th", { scope: "col", class: "number" }, seconds < 55 ? `Last ${seconds} s` : "Last minute"),
+            html("th", { scope: "col", class: "number" }, "Since start"))),
+        html("tbody", {}, ...rows.map(({ table, total, last }) => html("tr", {},
+            html("th", { scope: "row" }, html("bdi", {}, table)),
+            html("td", { class: "share" },
+                html("progress", { max: rows[0].total, value: total, "aria-hidden": "true" })),
+            html("td", { class: "number" }, count(last)),
+            html("td", { class: "number" }, count(total))))));
+}
+
+/** @param {View} view */
+export function showConflicts(view) {
+    const report = answered(view);
+    update(byId("conflicts-note"), `lost on ${nodeName(view)}`);
+    if (report === null || !report.conflicts) {
+        update(byId("conflicts"), empty("Not known."));
+    } else if (Object.keys(report.conflicts).length === 0) {
+        update(byId("conflicts"), empty("No conflicts."));
+    } else {
+        update(byId("conflicts"), conflictTable(report.conflicts, recent(view, 60)));
+    }
+}
+
+/**
+ * Events carry their time, so they stay when the node is down. They may explain why.
+ * @param {View} view
+ */
+export function showEvents(view) {
+    const events = view.known && view.known.events;
+    update(byId("events-note"), events && answered(view) === null ? `until ${clock(view.knownTime)}` : "");
+    if (!events || events.length === 0) {
+        update(byId("events"), empty(events ? "No events." : "Not known."));
+        return;
+    }
+    update(byId("events"), html("ol", {}, ...[...events].reverse().map((event) => html("li", {},
+        html("time", {}, moment(event.time_ms / 1000, view.now)),
+        html("span", { class: event.level === "warning" ? "state warning" : "" }, event.text)))));
+}

@@ -1,0 +1,128 @@
+// The types that the page's modules share. Report is the body of /health; see docs/reference/health-api.md.
+
+type Level = "good" | "warning" | "bad" | "unknown";
+
+interface MemberRow {
+    name: string;
+    uuid: string;
+    self?: boolean;
+    role?: string;
+    state: string;
+    reachable: boolean;
+    stale: boolean;
+    silent_seconds?: number;
+    lag?: number;
+    version?: string;
+    drained?: boolean;
+    weight: number;
+    sql_address?: string;
+    health_port?: number;
+    rtt_ms?: number;
+}
+
+interface Transfer {
+    kind: string;
+    role?: string;
+    peer?: string;
+    phase?: string;
+    unit?: string;
+    done: number;
+    total: number;
+    rate?: number;
+    seconds_left?: number | null;
+}
+
+interface LongDdl {
+    table?: string;
+    statement?: string;
+    seconds: number;
+    node?: string;
+    advice?: string;
+}
+
+interface ClusterEvent {
+    time_ms: number;
+    level: string;
+    text: string;
+}
+
+interface Histogram {
+    buckets: [number, number][];
+    over: number;
+    sum: number;
+}
+
+/** A field is absent if the server does not answer, lacks the status plugin, or has another provider. */
+interface Report {
+    up: boolean;
+    answers: boolean;
+    donor: boolean;
+    disabled: boolean;
+    reasons: string[];
+    time_ms?: number;
+    node?: string;
+    state?: string;
+    read_only?: boolean;
+    cluster_name?: string;
+    cluster_status?: string;
+    cluster_size?: number;
+    cluster_state_uuid?: string;
+    majority_heard?: boolean;
+    members_stale?: boolean;
+    member_rows?: MemberRow[];
+    last_committed?: number;
+    ordered_seqno?: number;
+    receive_queue?: number;
+    local_commits?: number;
+    commit_latency?: Histogram | null;
+    flow_control_paused_ns?: number;
+    flow_control_by?: string;
+    flow_control_last?: string;
+    conflicts?: Record<string, number> | null;
+    events?: ClusterEvent[];
+    transfer?: Transfer | null;
+    long_ddl?: LongDdl | null;
+    server_missing?: string;
+}
+
+/** How much of the page is current: all; only what the node knows of itself; or nothing, for one of two causes. */
+type Contact = "live" | "cut-off" | "server-down" | "no-answer";
+
+/** The figures of one interval. A figure that is not known is null, and is a gap in its chart. */
+interface Point {
+    /** Seconds since 1970, by the browser's clock. */
+    time: number;
+    clusterCommits: number | null;
+    localCommits: number | null;
+    meanLatency: number | null;
+    p99Latency: number | null;
+    worstLag: number | null;
+    localLag: number | null;
+    paused: number | null;
+    /** New conflicts by table. */
+    conflicts: Map<string, number>;
+}
+
+interface Departure {
+    member: MemberRow;
+    time: number;
+}
+
+/** All that the page is drawn from. */
+interface View {
+    contact: Contact;
+    /** The current report; null without an answer. */
+    report: Report | null;
+    /** The latest report in which the server answered, and its time. */
+    known: Report | null;
+    knownTime: number;
+    now: number;
+    points: Point[];
+    departures: Departure[];
+}
+
+interface Finding {
+    level: Level;
+    title: string;
+    details: string[];
+}
