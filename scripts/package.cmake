@@ -1,4 +1,4 @@
-# Where the built files go: `cmake --install build` (DESTDIR= works), and the Debian package of scripts/package.
+# Where the built files go: `cmake --install build` (DESTDIR= works), and with that the Debian package (debian/rules).
 if(CMAKE_INSTALL_PREFIX_INITIALIZED_TO_DEFAULT)
   set_property(CACHE CMAKE_INSTALL_PREFIX PROPERTY VALUE /usr) # the server looks for its plugins there
 endif()
@@ -18,7 +18,8 @@ install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
 install(FILES scripts/service/10-lockstep.conf DESTINATION lib/systemd/system/mariadb.service.d)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.
-foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf)
+foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf
+                 61-lockstep.cnf=/etc/mysql/mariadb.conf.d/61-lockstep.cnf)
   string(REPLACE "=" ";" settings ${settings})
   list(GET settings 0 from)
   list(GET settings 1 to)
@@ -29,6 +30,10 @@ foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health
          FILES \"${CMAKE_SOURCE_DIR}/scripts/service/${from}\")
   endif()")
 endforeach()
+install(FILES plugin/provider/lockstep.7 DESTINATION share/man/man7)
+install(FILES plugin/arbitrator/lockstep-arbitrator.8 plugin/health/lockstep-health.8 scripts/service/garb-systemd.8
+        DESTINATION share/man/man8)
+install(CODE "file(CREATE_LINK lockstep-arbitrator.8 \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/man/man8/garbd.8\" SYMBOLIC)")
 install(FILES README.md CONTRIBUTING.md LICENSE DESTINATION share/doc/lockstep)
 install(DIRECTORY docs scripts/examples DESTINATION share/doc/lockstep)
 # Paths that release 0.1.0 installed stay valid, as links to the pages that have their subjects.
@@ -40,17 +45,3 @@ foreach(link configuration.md=reference/options.md failures.md=operating/failure
   list(GET link 1 page)
   install(CODE "file(CREATE_LINK ${page} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/lockstep/docs/${name}\" SYMBOLIC)")
 endforeach()
-
-set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_CONTACT "The Lockstep authors <lockstep@localhost>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "synchronous multi-master replication for MariaDB")
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION database)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-# Its garbd, and the settings of that, have the same names. It has to go first (apt sees to it): with Replaces, dpkg
-# would remove it behind ours, and with it the unit of this name by way of /lib.
-set(CPACK_DEBIAN_PACKAGE_CONFLICTS "galera-arbitrator-3, galera-arbitrator-4")
-set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
-    ${CMAKE_SOURCE_DIR}/scripts/service/conffiles ${CMAKE_SOURCE_DIR}/scripts/service/postinst
-    ${CMAKE_SOURCE_DIR}/scripts/service/prerm ${CMAKE_SOURCE_DIR}/scripts/service/postrm)
-include(CPack)

@@ -1,0 +1,23 @@
+# MariaDB's official image with Lockstep. Build it in the root of a checkout:
+#   docker build -f scripts/examples/container/Dockerfile --build-arg MARIADB=10.11 -t lockstep:10.11 .
+# docs/operating/containers.md describes the image.
+ARG MARIADB=10.11
+
+# The same image, so that the status plugin is built with the headers of the server that loads it.
+FROM mariadb:${MARIADB} AS build
+COPY . /src
+WORKDIR /src
+RUN apt-get update && apt-get install -y --no-install-recommends git && scripts/package
+
+FROM mariadb:${MARIADB}
+COPY --from=build /src/build/lockstep_*.deb /tmp/
+RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb && \
+    rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/*
+COPY scripts/examples/container/container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf
+COPY scripts/examples/container/lockstep-entrypoint /usr/local/bin/
+# The official entrypoint creates this account for mariadb-backup, which makes the copy for an SST.
+ENV MARIADB_MYSQL_LOCALHOST_USER=1 \
+    MARIADB_MYSQL_LOCALHOST_GRANTS="RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR"
+EXPOSE 3306 4444 4567 9200
+ENTRYPOINT ["lockstep-entrypoint"]
+CMD ["mariadbd"]
