@@ -21,7 +21,7 @@ must tables_equal "1 2 3" shop.orders
 
 transactions() {
     local tables=(stock carts orders) rows=(20 80 200) t
-    while t=$((RANDOM % 3)); do
+    while [ -d "$LS_WORK" ] && t=$((RANDOM % 3)); do
         echo "BEGIN; UPDATE shop.${tables[t]} SET n = n + 1 WHERE id = $((RANDOM % rows[t] + 1)); DO SLEEP(0.01); COMMIT;" || return
     done
 }
