@@ -91,7 +91,8 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
     }
-    return status_of_append(rc);
+    /* The client would see an internal error of InnoDB. The commit fails, and names the limit. */
+    return rc == LS_E_TOOBIG ? WSREP_OK : status_of_append(rc);
 }
 
 wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
