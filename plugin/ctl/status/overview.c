@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/status/problems.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -168,6 +169,7 @@ static json_t *join_rows(const struct ls_ctl_cluster *c, const struct ls_ctl_nod
             row_of[i] = json_pack("{s:b}", "member", false);
             json_array_append_new(rows, row_of[i]);
         }
+        LS_ASSERT(c->nodes[i] != NULL);
         add_own_word(row_of[i], c->nodes[i]);
     }
     return sorted(rows);
