@@ -85,7 +85,7 @@ fi
 
 for unit in garb lockstep-health; do
     expect_silent "$unit.service is as systemd wants it" \
-        inside env "SYSTEMD_UNIT_PATH=$dir/units" systemd-analyze verify --recursive-errors=no $unit.service
+        inside env "SYSTEMD_UNIT_PATH=$dir/units" "MANPATH=$dir/installed/usr/share/man" systemd-analyze verify --recursive-errors=no $unit.service
 done
 
 say "  the arbitrator"
