@@ -444,7 +444,7 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "another change or `--cancel` removes it. Only one run at a time works on a table.\n"
         "\n"
         "A table without a primary key, or with foreign keys or triggers, is not copied. The exit "
-        "code is 4 after such a refusal, and 1 if the copy had to be given up, as for a value that "
+        "code is 4 after such a refusal, and 1 if the copy was discarded, as for a value that "
         "does not fit.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
