@@ -290,7 +290,7 @@ bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer);
 /* For the functions of gcomm/net/sst.h. [loop] callbacks only. */
 struct ls_net *ls_engine_net(struct ls_engine *e);
 /* With ack.level=applied: returns when every healthy member has applied seqno, or without a primary
- * component. Healthy is who is synced and did not stand still for 1.5 s while it was waited for. */
+ * component. A healthy member is Synced and has not stalled for 1.5 s while it was waited for. */
 void ls_engine_await_applied(struct ls_engine *e, int64_t seqno);
 /* Whether that would wait. */
 bool ls_engine_awaits_applied(struct ls_engine *e, int64_t seqno);

@@ -76,7 +76,7 @@ static bool may_tell_bad(struct ls_log *log)
 }
 
 /* Parses what was checked when it was read or written; checked again since the page may have been
- * read from the disk anew. An encrypted payload is left out. */
+ * read from the disk again. An encrypted payload is left out. */
 static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uint8_t *bytes,
                        uint64_t index, struct ls_entry *out)
 {

@@ -1,4 +1,4 @@
-/* Who reads the status, and how much that reader is shown. */
+/* Identifies the client that reads the status, and how much it is shown. */
 #ifndef LS_STATUS_READER_H
 #define LS_STATUS_READER_H
 

@@ -44,7 +44,7 @@ static void add_list_row(void *ctx, const char *name, const char *value)
 }
 
 /* The long lists would flood SHOW STATUS, and monitors that collect the global status would store
- * key values. So they appear only in a query of this session's status. */
+ * key values. So they appear only in a query of SESSION_STATUS. */
 static void add_long_lists(struct list *l)
 {
     status_each_row(LOCKSTEP_ROWS_EVENTS, add_list_row, l);

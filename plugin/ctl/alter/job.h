@@ -2,7 +2,7 @@
  *
  * Its first row names the run that owns the copy, and has a counter which that run raises twice a
  * second. Certification orders all changes of the row, so runs on different nodes exclude each
- * other; a run whose counter stands still is replaced. The second row is the triggers': they record
+ * other; a run whose counter is stalled is replaced. The second row is the triggers': they record
  * there that a write did not fit the shadow table. */
 #ifndef LS_CTL_ALTER_JOB_H
 #define LS_CTL_ALTER_JOB_H

@@ -11,8 +11,8 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n);
 void ls_ctl_survivors_add(json_t *survivors, json_t *survivor);
 
 /* Positive if a has newer data than b, negative if b has. A later epoch wins, then a later term,
- * then the longer log: what only the other log has beyond that was never committed, or was given up
- * by a bootstrap. Without two logs, the higher seqno wins. */
+ * then the longer log: what only the other log has beyond that was never committed, or was lost
+ * in a bootstrap. Without two logs, the higher seqno wins. */
 int ls_ctl_survivor_compare(const json_t *a, const json_t *b);
 
 /* What continuing from `source`, one of the survivors, means; for json_decref():
