@@ -33,8 +33,10 @@ class DriverForm:
         Metric("CPU s per 1,000 write-sets", LESS),
         Metric("certify p50, ms", LESS),
         Metric("certify p99, ms", LESS),
+        Metric("longest gap, ms", TOLD),
     )
     sizes = {"128 B": 128, "1 KiB": 1024, "16 KiB": 16384, "1 MiB": 1048576}
+    hot_percent = 0
 
     @classmethod
     def cells(cls, quick):
@@ -76,6 +78,7 @@ class DriverForm:
             "--nodes=3",
             "--rows=65536",  # so many that clients hardly ever wait for each other's row locks
             "--clients=0",
+            f"--hot={self.hot_percent}",
             f"--options={side.options}",
         ]
         with open(f"{folder}/log", "w") as log:
@@ -133,6 +136,7 @@ class DriverForm:
             "CPU s per 1,000 write-sets": cpu * 1e3 / sum(commits),
             "certify p50, ms": percentile_ms("certify_us_p50"),
             "certify p99, ms": percentile_ms("certify_us_p99"),
+            "longest gap, ms": max(int(result["longest_gap_ms"]) for result in results[:len(writing)]),
         }
 
     def check(self):
@@ -154,6 +158,17 @@ class DriverForm:
         for node in self.nodes:
             node.end(10)
         shutil.rmtree(self.dir, ignore_errors=True)
+
+
+class HotForm(DriverForm):
+    """The provider alone, with conflicts between the nodes and dependencies between the appliers."""
+
+    title = "Provider alone, every second key is one of 16 that all nodes write (ls-driver, 3 processes, 4 appliers)"
+    hot_percent = 50
+
+    @classmethod
+    def cells(cls, quick):
+        return [("1 KiB", count, writers) for count in (4, 16) for writers in ("one", "all")]
 
 
 class SysbenchForm:
@@ -237,4 +252,4 @@ class ReadsForm(SysbenchForm):
         super().__init__(side._replace(env=dict(side.env, BENCH_CNF=settings)))
 
 
-FORMS = {"driver": DriverForm, "sysbench": SysbenchForm, "reads": ReadsForm}
+FORMS = {"driver": DriverForm, "hot": HotForm, "sysbench": SysbenchForm, "reads": ReadsForm}
