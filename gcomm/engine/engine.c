@@ -8,6 +8,7 @@
 
 #include "gcomm/engine/actions.h"
 #include "gcomm/engine/admin.h"
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/bootstrap.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
@@ -245,6 +246,7 @@ static void turn_end(void *ctx)
         engine_flow_update(e); /* a pause begins at a tick and ends at once */
     }
     engine_peer_applied_turn(e);
+    engine_batching_yield(e);
     engine_submit_take_queue(e);
     if (!e->left) {
         feed_reports(e);
@@ -462,6 +464,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     atomic_store(&e->applied, -1);
     engine_stream_init(e);
     engine_flow_init(e);
+    engine_batching_init(e);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
     if (rc == LS_OK) {
         rc = engine_recovery_open(e, state, err);

@@ -226,7 +226,8 @@ struct ls_submission {
     struct ls_piece pieces[4];
     size_t piece_count;
     uint64_t size;
-    uint8_t entry_type; /* enum ls_entry_type */
+    uint8_t entry_type;         /* enum ls_entry_type */
+    uint32_t open_transactions; /* on this node, with this one (batching.h); may be 0 */
     /* called immediately before the bytes are hashed and sent: the place to write last_seen into
      * the first piece. On the engine's thread; for a big one (params.big_bytes) on the submitting
      * thread, inside ls_engine_submit(), so that copying it holds up nobody. May be NULL. Must not

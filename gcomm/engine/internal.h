@@ -265,6 +265,15 @@ struct submit {
     atomic_uint kick;
 };
 
+/* batching.c */
+struct batching {
+    unsigned cpus;
+    atomic_uint queued;      /* counts the write-sets that entered the queue */
+    atomic_bool saturated;   /* one of them came with more open transactions than CPUs */
+    int64_t credit_us;       /* loop thread: time that the yields saved, less what they took */
+    int64_t paused_until_us; /* loop thread */
+};
+
 /* admin.c; under mutex */
 struct admin {
     struct admin_request requests[ADMIN_REQUESTS_MAX];
@@ -391,6 +400,7 @@ struct ls_engine {
     struct retention retention;
     struct bulk bulk;
     struct submit submit;
+    struct batching batching;
     struct admin admin;
     struct reports reports;
     struct stream stream;

@@ -13,6 +13,7 @@
  * LS_CORE_MAX_PENDING behind. A big one has a window of its own, and may take minutes. */
 #include "gcomm/engine/submit.h"
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
@@ -311,6 +312,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
             }
             wake = e->submit.queue == NULL;
             enqueue(e, s);
+            engine_batching_note(e, s);
             rc = LS_OK;
         } else if (kick == atomic_load(&e->submit.kick)) {
             wait_for_room(e, s->size);

@@ -136,4 +136,10 @@ void ls_thread_yield(void)
     sched_yield();
 }
 
-/* The file's first number is how long it has run. */
+unsigned ls_thread_cpu_count(void)
+{
+    cpu_set_t set;
+
+    /* It fails only on a machine with more CPUs than the set has room for. */
+    return sched_getaffinity(0, sizeof(set), &set) == 0 ? (unsigned)CPU_COUNT(&set) : CPU_SETSIZE;
+}

@@ -44,5 +44,7 @@ void ls_thread_detach(ls_thread t); /* instead of joining it */
 void ls_thread_sleep(int64_t us);
 /* Who is ready to run does so before this thread goes on. */
 void ls_thread_yield(void);
+/* The CPUs that this thread may run on. */
+unsigned ls_thread_cpu_count(void);
 
 #endif

@@ -1,6 +1,7 @@
 /* Hands write-sets to the replication engine, and receives its callbacks about them. */
 #include "plugin/provider/client/submit.h"
 
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/pad_space.h"
 #include "plugin/provider/mariadb/server.h"
@@ -178,6 +179,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sub.piece_count = ls_ws_encode(trx->builder, &header, trx->sub.pieces);
     trx->sub.size = ls_ws_size(trx->builder);
     trx->sub.entry_type = LS_ENTRY_WRITESET;
+    trx->sub.open_transactions = ls_trx_count(&p->client->trxs);
     trx->sub.before_send = before_send;
     trx->sub.copied = copied;
     trx->sub.rejected = rejected;

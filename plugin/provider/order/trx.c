@@ -263,7 +263,7 @@ struct ls_trx *ls_trx_create(struct ls_trx_table *t, uint64_t id)
         trx_renew(trx, id);
         trx->hash_next = *b;
         *b = trx;
-        s->count++;
+        atomic_fetch_add(&t->count, 1);
     }
     ls_mutex_unlock(&s->lock);
     return trx;
@@ -283,7 +283,7 @@ void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx)
     }
     LS_ASSERT(*link == trx);
     *link = trx->hash_next;
-    s->count--;
+    atomic_fetch_sub(&t->count, 1);
     bool keep = s->spare_count < LS_TRX_SPARE;
     if (keep) {
         trx->hash_next = s->spare;
@@ -298,13 +298,7 @@ void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx)
 
 uint32_t ls_trx_count(struct ls_trx_table *t)
 {
-    uint32_t n = 0;
-    for (int i = 0; i < LS_TRX_SHARDS; i++) {
-        ls_mutex_lock(&t->shards[i].lock);
-        n += t->shards[i].count;
-        ls_mutex_unlock(&t->shards[i].lock);
-    }
-    return n;
+    return atomic_load(&t->count);
 }
 
 bool ls_trx_with(struct ls_trx_table *t, uint64_t id, void (*fn)(struct ls_trx *trx, void *arg),

@@ -42,6 +42,7 @@
 #include "wsrep/os/thread.h"
 #include "wsrep/writeset/writeset.h"
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -135,11 +136,11 @@ struct ls_trx_shard {
     struct ls_trx *buckets[LS_TRX_BUCKETS];
     struct ls_trx *spare;
     uint32_t spare_count;
-    uint32_t count;
 };
 
 struct ls_trx_table {
     struct ls_trx_shard shards[LS_TRX_SHARDS];
+    _Atomic uint32_t count;
 };
 
 void ls_trx_table_init(struct ls_trx_table *t);
