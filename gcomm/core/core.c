@@ -341,6 +341,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
             c->leader.append_due = true;
         }
         break;
+    case LS_EV_LOG_WRITTEN:
+        core_store_written(c, event->u.index);
+        break;
     case LS_EV_DELIVERED:
         c->delivered = event->u.index;
         c->leader.append_due = c->role == LS_ROLE_LEADER;

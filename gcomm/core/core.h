@@ -64,10 +64,12 @@ struct ls_core_params {
     int64_t suspect_us;      /* evs.suspect_timeout: silence until a view turns non-primary */
     int64_t inactive_us;     /* evs.inactive_timeout: only an upper bound of suspect_us */
     uint64_t big_bytes;      /* write-sets above go apart (rule 1), default 64 KiB */
-    uint64_t window_bytes;   /* entries in flight to one peer, default 8 MiB */
-    uint32_t window_entries; /* default 8192 */
-    uint32_t fetch_entries;  /* of a log that a candidate adopts, in one message; default 512 */
-    int64_t cut_interval;    /* seqnos between commit cuts, default 128 */
+    uint64_t background_bytes; /* an entry above is held only once LOG_WRITTEN covers it (rule 19);
+                            default 0: each is written within its step */
+    uint64_t window_bytes;     /* entries in flight to one peer, default 8 MiB */
+    uint32_t window_entries;   /* default 8192 */
+    uint32_t fetch_entries;    /* of a log that a candidate adopts, in one message; default 512 */
+    int64_t cut_interval;      /* seqnos between commit cuts, default 128 */
     int64_t lag_limit; /* who has applied so much less than the leader holds up no cut, default
                           16384: certification refuses its own write-sets in any case */
     int64_t lag_us;    /* while some member is short of room, neither does who has not applied what
@@ -143,6 +145,8 @@ enum ls_event_type {
     LS_EV_FLUSH,
     LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
     LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
+    LS_EV_LOG_WRITTEN,  /* up to index; after an entry above background_bytes, until it covers the
+                           last */
 };
 
 struct ls_event {

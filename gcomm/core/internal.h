@@ -432,6 +432,7 @@ struct ls_core {
     uint64_t commit;
     uint64_t data;        /* the entry that the database stood at when we started; 0: none */
     uint64_t commit_told; /* the host was told to deliver up to here */
+    uint64_t unwritten;   /* the first entry that a crash of the process may lose; 0: none */
     uint64_t log_held;    /* durable up to here, with sync_majority */
     int64_t applied;      /* see LS_EV_APPLIED */
     uint64_t delivered;   /* certified here */

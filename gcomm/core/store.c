@@ -42,7 +42,18 @@ uint64_t core_store_self_held(const struct ls_core *c)
     if (c->params.sync_majority && c->log_held < held) {
         held = c->log_held;
     }
-    return held;
+    return c->unwritten != 0 && c->unwritten <= held ? c->unwritten - 1 : held;
+}
+
+void core_store_written(struct ls_core *c, uint64_t index)
+{
+    if (c->unwritten != 0 && index >= c->unwritten) {
+        c->unwritten = index < c->last.index ? index + 1 : 0;
+        if (!c->params.sync_majority) { /* else the sync is still to come */
+            c->follower.ack_due = true;
+            c->leader.append_due = true;
+        }
+    }
 }
 
 static void apply_state(struct ls_config *config, const struct ls_member_state *s)
@@ -180,6 +191,10 @@ void core_store_append(struct ls_core *c, struct ls_entry *e)
     a = core_act(c, LS_ACT_APPEND);
     a->u.append.entry = *e;
     c->last = ls_entry_pos(e);
+    if (c->unwritten == 0 && c->params.background_bytes != 0 &&
+        e->size > c->params.background_bytes) {
+        c->unwritten = e->index;
+    }
     if (e->term == c->term && c->term_first == 0) {
         c->term_first = e->index;
     }
@@ -207,6 +222,9 @@ void core_store_truncate(struct ls_core *c, uint64_t index)
     }
     if (c->log_held > keep.index) {
         c->log_held = keep.index;
+    }
+    if (c->unwritten > keep.index) {
+        c->unwritten = 0;
     }
     if (c->term_first > keep.index) {
         c->term_first = 0;
@@ -547,6 +565,7 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->commit_told = base->index;
     c->delivered = base->index;
     c->log_held = base->index;
+    c->unwritten = 0;
     c->term_first = 0;
     c->follower.matched = (struct ls_log_pos){0};
     for (uint32_t i = 0; i < c->peer_count; i++) {

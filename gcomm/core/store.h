@@ -19,5 +19,6 @@ void core_store_catch_up_config(struct ls_core *c, const struct ls_config *confi
 enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                            struct ls_error *err);
 uint64_t core_store_self_held(const struct ls_core *c);
+void core_store_written(struct ls_core *c, uint64_t index);
 
 #endif

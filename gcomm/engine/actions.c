@@ -2,6 +2,7 @@
  * behind it. */
 #include "gcomm/engine/actions.h"
 
+#include "gcomm/engine/blob.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
@@ -13,6 +14,7 @@
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/sync.h"
 #include "gcomm/engine/watchdog.h"
+#include "gcomm/engine/written.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -65,7 +67,7 @@ static void own_drop_from(struct ls_engine *e, uint64_t index)
     }
 }
 
-static void own_commit(struct ls_engine *e, uint64_t index)
+void engine_actions_commit_own(struct ls_engine *e, uint64_t index)
 {
     while (e->own_count > 0 && own_at(e, 0)->index <= index) {
         engine_submit_committed(e, own_at(e, 0)->id);
@@ -84,7 +86,7 @@ bool engine_actions_flush_log(struct ls_engine *e)
     if (e->failed) {
         return false;
     }
-    if (!e->log_dirty) {
+    if (!e->log_dirty && !e->log_writing) {
         return true;
     }
     e->log_dirty = false;
@@ -118,38 +120,72 @@ static void notice_older_files(struct ls_engine *e, const struct ls_sub_id *sub)
     }
 }
 
+/* A reference to the payload of a large write-set, if this node holds it. */
+static struct blob *find_blob(struct ls_engine *e, const struct ls_entry *entry)
+{
+    uint64_t hash = 0;
+    struct blob *b;
+
+    if (!is_own(e, &entry->sub)) {
+        b = engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash);
+        if (b != NULL) {
+            b->refs++;
+        }
+        return b;
+    }
+    b = engine_submit_own_blob(e, entry->sub.id, &hash);
+    if (b != NULL && (hash != entry->payload_hash || b->size != entry->size)) {
+        engine_blob_unref(e, b);
+        return NULL;
+    }
+    return b;
+}
+
+/* LS_E_PROTO: the payload is neither with the entry nor on this node. */
+static enum ls_rc append_to_log(struct ls_engine *e, const struct ls_entry *entry,
+                                struct ls_error *err)
+{
+    struct ls_piece pieces[4] = {{.data = entry->payload, .len = entry->size}};
+
+    if (entry->payload != NULL || entry->size == 0) {
+        return ls_log_append(e->log, entry, pieces, entry->size > 0 ? 1 : 0, err);
+    }
+    if ((entry->flags & LS_EF_BIG) != 0) {
+        struct blob *b = find_blob(e, entry);
+
+        if (b != NULL) {
+            struct ls_log_loan loan = engine_blob_lend(e, b);
+            return ls_log_append_lent(e->log, entry, &loan, err);
+        }
+    } else if (is_own(e, &entry->sub)) {
+        size_t count = engine_submit_acquire_pieces(e, entry->sub.id, entry->payload_hash, pieces);
+
+        if (count > 0) {
+            enum ls_rc rc = ls_log_append(e->log, entry, pieces, count, err);
+            engine_submit_release_pieces(e, entry->sub.id);
+            return rc;
+        }
+    }
+    return ls_error_set(err, LS_E_PROTO, "entry %" PRIu64 " was ordered without its payload",
+                        entry->index);
+}
+
 static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
 {
     struct ls_entry copy = *asked;
     const struct ls_entry *entry = &copy;
-    struct ls_piece pieces[4] = {{.data = entry->payload, .len = entry->size}};
     bool own = is_own(e, &entry->sub);
-    bool acquired = false;
     struct ls_error err = {0};
-    size_t count = entry->size > 0 ? 1 : 0;
-    enum ls_rc rc;
 
-    if (entry->payload == NULL && entry->size > 0) {
-        if (own) {
-            count = engine_submit_acquire_pieces(e, entry->sub.id, entry->payload_hash, pieces);
-            acquired = count > 0;
-        } else {
-            count = engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash, pieces);
-        }
-        if (count == 0) {
-            ls_error_set(&err, LS_E_PROTO, "entry %" PRIu64 " was ordered without its payload",
-                         entry->index);
-            engine_fail(e, "replication cannot continue", &err);
-            return;
-        }
-    }
     notice_older_files(e, &entry->sub);
     if (!e->message_verdicts) {
         copy.verdict = LS_VERDICT_UNKNOWN; /* a claim that nobody made */
     }
-    rc = ls_log_append(e->log, entry, pieces, count, &err);
-    if (acquired) {
-        engine_submit_release_pieces(e, entry->sub.id);
+    e->log_writing = e->log_writing || entry->size > LS_LOG_LARGE_BYTES;
+    enum ls_rc rc = append_to_log(e, entry, &err);
+    if (rc == LS_E_PROTO) {
+        engine_fail(e, "replication cannot continue", &err);
+        return;
     }
     if (rc != LS_OK) {
         engine_fail(e, "the write-set log cannot be written", &err);
@@ -188,7 +224,7 @@ static void truncate_log(struct ls_engine *e, uint64_t index)
 {
     struct ls_error err = {0};
 
-    if (!lower_durable_mark(e, index - 1)) {
+    if (!engine_written_drain(e) || !lower_durable_mark(e, index - 1)) {
         return;
     }
     own_drop_from(e, index);
@@ -245,6 +281,9 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
     struct ls_uuid group = ls_core_context_group(context, context_size);
     struct ls_error err = {0};
 
+    if (!engine_written_drain(e)) {
+        return;
+    }
     engine_stream_skip(e, base->index);
     engine_submit_fail_all(e, true);
     mark_between(e, base->index, &group);
@@ -425,7 +464,8 @@ void engine_actions_follow_seen(struct ls_engine *e)
         return;
     }
     ls_core_get_seen(e->core, &seen);
-    if (!are_same_members(&seen, &e->seen_told) && are_same_members(&seen, &e->seen_last)) {
+    if (!are_same_members(&seen, &e->seen_told) && are_same_members(&seen, &e->seen_last) &&
+        engine_written_drain(e)) {
         tell_nonprimary(e, &seen);
     }
     e->seen_last = seen;
@@ -434,8 +474,7 @@ void engine_actions_follow_seen(struct ls_engine *e)
 static void commit(struct ls_engine *e, uint64_t index)
 {
     if (engine_actions_flush_log(e)) {
-        own_commit(e, index);
-        engine_stream_commit(e, index);
+        engine_written_commit(e, index);
     }
 }
 
@@ -503,10 +542,14 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         commit(e, a->u.index);
         break;
     case LS_ACT_WELCOME:
-        welcome(e, a);
+        if (engine_written_drain(e)) {
+            welcome(e, a);
+        }
         break;
     case LS_ACT_NONPRIMARY:
-        nonprimary(e, a->u.nonprimary.config);
+        if (engine_written_drain(e)) {
+            nonprimary(e, a->u.nonprimary.config);
+        }
         break;
     case LS_ACT_PRIMARY:
         set_open(e, true, true);

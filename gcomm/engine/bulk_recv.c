@@ -6,6 +6,7 @@
  * always complete. */
 #include "gcomm/engine/bulk_recv.h"
 
+#include "gcomm/engine/blob.h"
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
@@ -13,14 +14,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define FIRST_BYTES ((size_t)4 << 20) /* allocated at the first chunk, at most */
+
 struct bulk_payload {
     struct bulk_payload *next;
     struct ls_sub_id sub;
     uint64_t total;
     uint64_t hash;
     uint64_t held;
-    size_t cap;
-    uint8_t *bytes;
+    struct blob *blob;
+    struct ls_hasher *hasher; /* of the bytes held */
     bool complete;
     int64_t touched_us;
 };
@@ -35,12 +38,13 @@ static struct bulk_payload **payload_place(struct ls_engine *e, const struct ls_
     return at;
 }
 
-static void payload_remove(struct bulk_payload **at)
+static void payload_remove(struct ls_engine *e, struct bulk_payload **at)
 {
     struct bulk_payload *p = *at;
 
     *at = p->next;
-    free(p->bytes);
+    engine_blob_unref(e, p->blob);
+    ls_hasher_destroy(p->hasher);
     free(p);
 }
 
@@ -85,7 +89,7 @@ static void drop_unfinished(struct ls_engine *e, const struct ls_sub_id *sub)
         struct bulk_payload *p = *at;
         if (!p->complete && ls_uuid_equal(&p->sub.origin, &sub->origin) &&
             p->sub.incarnation < sub->incarnation) {
-            payload_remove(at);
+            payload_remove(e, at);
         } else {
             at = &p->next;
         }
@@ -117,7 +121,7 @@ void engine_bulk_recv_ordered(struct ls_engine *e, const struct ls_sub_id *sub, 
         e->bulk.ordered_next = (e->bulk.ordered_next + 1) % BULK_RECV_ORDERED;
     }
     if (!from_buffer && *at != NULL && !(*at)->complete) {
-        payload_remove(at);
+        payload_remove(e, at);
     }
 }
 
@@ -145,34 +149,32 @@ static struct bulk_payload *payload_begin(struct ls_engine *e, const struct ls_s
     return p;
 }
 
+/* The blob's size is its capacity, which is the payload's size in the end. */
 static bool payload_grow(struct bulk_payload *p, size_t need)
 {
-    size_t cap = p->cap == 0 ? (size_t)1 << 20 : p->cap;
-    uint8_t *grown;
+    size_t cap = p->blob == NULL ? FIRST_BYTES : p->blob->size;
 
-    if (need <= p->cap) {
+    if (p->hasher == NULL && (p->hasher = ls_hasher_create()) == NULL) {
+        return false;
+    }
+    if (p->blob != NULL && need <= cap) {
         return true;
     }
     while (cap < need) {
         cap *= 2;
     }
-    if (cap > p->total) {
-        cap = (size_t)p->total;
+    struct blob *grown = engine_blob_resize(p->blob, cap < p->total ? cap : (size_t)p->total);
+    if (grown != NULL) {
+        p->blob = grown;
     }
-    grown = realloc(p->bytes, cap);
-    if (grown == NULL) {
-        return false;
-    }
-    p->bytes = grown;
-    p->cap = cap;
-    return true;
+    return grown != NULL;
 }
 
 static void payload_complete(struct ls_engine *e, struct bulk_payload *p)
 {
     struct ls_event ev = {.type = LS_EV_PAYLOAD_HELD};
 
-    if (ls_hash64(p->bytes, (size_t)p->total) != p->hash) {
+    if (ls_hasher_result(p->hasher) != p->hash) {
         ls_warn("A large write-set from node %s arrived corrupt and is discarded; it will be sent "
                 "again. If this repeats, check the network and the memory of both nodes",
                 LS_UUID_STR(&p->sub.origin));
@@ -216,23 +218,21 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
         engine_bulk_recv_drop(e, sub);
         return;
     }
-    memcpy(p->bytes + offset, data, len);
+    size_t known = (size_t)(p->held - offset);
+    memcpy(p->blob->bytes + p->held, (const uint8_t *)data + known, len - known);
+    ls_hasher_add(p->hasher, p->blob->bytes + p->held, len - known);
     p->held = offset + len;
     if (p->held == p->total) {
         payload_complete(e, p);
     }
 }
 
-bool engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
-                           uint64_t hash, struct ls_piece *out)
+struct blob *engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
+                                   uint64_t hash)
 {
     const struct bulk_payload *p = *payload_place(e, sub);
 
-    if (p == NULL || !p->complete || p->total != size || p->hash != hash) {
-        return false;
-    }
-    *out = (struct ls_piece){.data = p->bytes, .len = (size_t)p->total};
-    return true;
+    return p != NULL && p->complete && p->total == size && p->hash == hash ? p->blob : NULL;
 }
 
 void engine_bulk_recv_drop(struct ls_engine *e, const struct ls_sub_id *sub)
@@ -240,7 +240,7 @@ void engine_bulk_recv_drop(struct ls_engine *e, const struct ls_sub_id *sub)
     struct bulk_payload **at = payload_place(e, sub);
 
     if (*at != NULL) {
-        payload_remove(at);
+        payload_remove(e, at);
     }
 }
 
@@ -253,7 +253,7 @@ void engine_bulk_recv_expire(struct ls_engine *e)
     while (*at != NULL) {
         struct bulk_payload *p = *at;
         if (!p->complete && e->now_us - p->touched_us > BULK_RECV_IDLE_US) {
-            payload_remove(at);
+            payload_remove(e, at);
         } else {
             at = &p->next;
         }
@@ -263,6 +263,6 @@ void engine_bulk_recv_expire(struct ls_engine *e)
 void engine_bulk_recv_destroy(struct ls_engine *e)
 {
     while (e->bulk.buffered != NULL) {
-        payload_remove(&e->bulk.buffered);
+        payload_remove(e, &e->bulk.buffered);
     }
 }

@@ -12,8 +12,9 @@
 void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
                             const struct ls_sub_id *sub, uint64_t total, uint64_t payload_hash,
                             uint64_t offset, const void *data, size_t len);
-bool engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
-                           uint64_t hash, struct ls_piece *out);
+/* The payload, complete and checked, without a new reference; or NULL. */
+struct blob *engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
+                                   uint64_t hash);
 /* The entry is in our log; with its buffered bytes, or with bytes that came with it. */
 void engine_bulk_recv_ordered(struct ls_engine *e, const struct ls_sub_id *sub, bool from_buffer);
 /* What was ordered may be needed again. */

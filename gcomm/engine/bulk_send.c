@@ -4,6 +4,7 @@
  * breaks. This file then retries until the submission is settled or the peer is down. */
 #include "gcomm/engine/bulk_send.h"
 
+#include "gcomm/engine/blob.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/submit.h"
@@ -12,7 +13,7 @@
 
 static void transfer_free(struct bulk_transfer *s)
 {
-    engine_submit_blob_unref(s->blob);
+    engine_blob_unref(s->engine, s->blob);
     free(s);
 }
 
@@ -139,7 +140,7 @@ void engine_bulk_send_retry(struct ls_engine *e)
         } else {
             transfer_free(s);
         }
-        engine_submit_blob_unref(b);
+        engine_blob_unref(e, b);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/disk_full.h"
+#include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/minority.h"
@@ -29,6 +30,7 @@
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/sync.h"
 #include "gcomm/engine/watchdog.h"
+#include "gcomm/engine/written.h"
 #include "wsrep/base/text.h"
 
 #include <stdio.h>
@@ -58,11 +60,13 @@ void engine_step(struct ls_engine *e, struct ls_event *ev)
 
 void engine_finish(struct ls_engine *e, const char *text)
 {
-    struct ls_stream_event ev = {.type = LS_STREAM_LEFT, .failed = e->failed};
-
+    if (!e->left) {
+        engine_written_drain(e); /* if it fails, it finishes the engine itself */
+    }
     if (e->left) {
         return;
     }
+    struct ls_stream_event ev = {.type = LS_STREAM_LEFT, .failed = e->failed};
     if (engine_corruption_found(e)) {
         ev.failed = true;
         text = LOG_DAMAGED;
@@ -240,6 +244,7 @@ static void turn_end(void *ctx)
     }
     take_requests(e);
     engine_admin_take(e);
+    engine_written_collect(e);
     engine_sync_collect(e);
     engine_read_index_issue(e);
     if (atomic_load_explicit(&e->flow.requested, memory_order_relaxed)) {
@@ -340,6 +345,7 @@ static void tick(void *ctx)
         engine_retention_tick(e);
         engine_purge_check_space(e);
         engine_purge_continue(e);
+        engine_eviction_tick(e);
         engine_disk_full_tick(e);
         engine_watchdog_disk_end(e);
         engine_flow_update(e);
@@ -427,6 +433,7 @@ static void copy_options(struct ls_engine *e, const struct ls_engine_options *op
         e->opt.max_pending_bytes = UINT64_C(64) << 20;
     }
     e->params = opt->params;
+    e->params.background_bytes = LS_LOG_LARGE_BYTES;
     e->sync_on = opt->params.sync_majority != 0;
 }
 
@@ -623,6 +630,7 @@ void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *para
 {
     ls_mutex_lock(&e->mutex);
     e->params = *params;
+    e->params.background_bytes = LS_LOG_LARGE_BYTES;
     e->new_params = true;
     ls_mutex_unlock(&e->mutex);
     engine_wake_loop(e);
@@ -682,6 +690,7 @@ void ls_engine_destroy(struct ls_engine *e)
     engine_bulk_recv_destroy(e);
     if (e->loop != NULL) {
         ls_loop_destroy(e->loop);
+        e->loop = NULL;
     }
     engine_recovery_close(e, clean && !e->failed);
     if (e->core != NULL) {

@@ -318,6 +318,7 @@ struct ls_engine {
     bool sync_on;          /* log.sync=majority */
     bool welcomed;         /* a CONNECTED is in the stream */
     bool turn_dirty;       /* the core had an event since the last FLUSH */
+    bool log_writing;      /* a large entry was appended, and the core waits for LOG_WRITTEN */
     bool log_dirty;        /* appended and not flushed */
     bool config_dirty;     /* look at the configuration again */
     bool message_verdicts; /* the APPEND being stepped carries verdicts */
@@ -349,6 +350,8 @@ struct ls_engine {
      * and a second ago. */
     struct ls_config seen_told, seen_last;
     uint64_t last_appended;
+    uint64_t commit_owed; /* committed, but not yet written and in the stream; 0: nothing is */
+    struct ls_log_pin *evicting; /* eviction.c */
     uint64_t aged;         /* written a second ago or earlier: maybe read from the disk anew, */
     uint64_t aging;        /* and soon this, too */
     struct own_index *own; /* ring: own submissions in the log, not yet committed */

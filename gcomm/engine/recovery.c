@@ -35,6 +35,11 @@ static size_t log_context(void *ctx, void *buf, size_t size)
     return e->core != NULL ? ls_core_context_encode(e->core, buf, size) : 0;
 }
 
+static void log_written(void *ctx)
+{
+    engine_wake_loop(ctx);
+}
+
 static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, struct ls_error *err)
 {
     struct ls_log_options opt = {
@@ -42,6 +47,7 @@ static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, st
         .context = log_context,
         .context_max = LS_CORE_CONTEXT_MAX,
         .context_ctx = e,
+        .written = log_written,
         .rebooted = rebooted,
         .reread = e->opt.params.sync_majority && !rebooted,
         .durable = e->identity.durable_index,
@@ -611,13 +617,14 @@ static bool core_entry_get(void *ctx, uint64_t index, struct ls_entry *out)
     return engine_corruption_entry_get(e, index, out);
 }
 
-/* Looks at what is flushed: the answer may be lower than it could be, which all its uses allow. A
- * flush is not: the core is in the middle of a step. */
+/* Misses what this turn has buffered: the answer may be lower than it could be, which all its uses
+ * allow. A flush is not allowed: the core is in the middle of a step. */
 static bool core_find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
 {
     struct ls_engine *e = ctx;
 
-    return engine_corruption_find_seqno(e, seqno, out) || ls_log_find_archived(e->log, seqno, out);
+    return ls_log_find_unwritten(e->log, seqno, out) ||
+           engine_corruption_find_seqno(e, seqno, out) || ls_log_find_archived(e->log, seqno, out);
 }
 
 /* The address others are told: ours, or empty when only they can see it. */

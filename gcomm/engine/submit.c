@@ -14,6 +14,7 @@
 #include "gcomm/engine/submit.h"
 
 #include "gcomm/engine/batching.h"
+#include "gcomm/engine/blob.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/internal.h"
@@ -22,50 +23,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-/* ---- bytes of our own ---- */
-
-static struct blob *blob_new(size_t size)
-{
-    struct blob *b = malloc(sizeof(*b) + size);
-
-    if (b != NULL) {
-        b->refs = 1;
-        b->size = size;
-    }
-    return b;
-}
-
-static void blob_fill(struct blob *b, const struct ls_piece *pieces, size_t count)
-{
-    size_t at = 0;
-
-    for (size_t i = 0; i < count; i++) {
-        LS_ASSERT(pieces[i].len <= b->size - at);
-        if (pieces[i].len > 0) {
-            memcpy(b->bytes + at, pieces[i].data, pieces[i].len);
-        }
-        at += pieces[i].len;
-    }
-    LS_ASSERT(at == b->size);
-}
-
-static struct blob *blob_create(const struct ls_piece *pieces, size_t count, size_t size)
-{
-    struct blob *b = blob_new(size);
-
-    if (b != NULL) {
-        blob_fill(b, pieces, count);
-    }
-    return b;
-}
-
-void engine_submit_blob_unref(struct blob *b)
-{
-    if (b != NULL && --b->refs == 0) {
-        free(b);
-    }
-}
 
 /* ---- the table; all under mutex ---- */
 
@@ -240,7 +197,7 @@ static void prepare_big(struct ls_submission *s)
     if (s->before_send != NULL) {
         s->before_send(s);
     }
-    blob_fill(copy, s->pieces, s->piece_count);
+    engine_blob_fill(copy, s->pieces, s->piece_count);
     if (s->copied != NULL) {
         s->copied(s);
     }
@@ -259,7 +216,7 @@ static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
                 (unsigned long long)(s->size >> 20));
         return false;
     }
-    s->copy = big ? blob_new((size_t)s->size) : NULL;
+    s->copy = big ? engine_blob_new((size_t)s->size) : NULL;
     if (big && s->copy == NULL) {
         ls_warn("A write-set of %llu MiB is refused: there is no memory to send it. Its "
                 "transaction is rolled back. Free memory, or split the transaction",
@@ -323,7 +280,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
         ls_mutex_unlock(&e->mutex);
     }
     if (rc != LS_OK) {
-        engine_submit_blob_unref(s->copy);
+        free(s->copy);
         s->copy = NULL;
     }
     if (wake) {
@@ -352,7 +309,7 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
         return LS_E_TOOBIG;
     }
     c = calloc(1, sizeof(*c));
-    if (c == NULL || (c->blob = blob_create(&piece, 1, size)) == NULL) {
+    if (c == NULL || (c->blob = engine_blob_create(&piece, 1, size)) == NULL) {
         free(c);
         return LS_E_NOMEM;
     }
@@ -368,7 +325,7 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     }
     ls_mutex_unlock(&e->mutex);
     if (!open) {
-        engine_submit_blob_unref(c->blob);
+        free(c->blob);
         free(c);
         return LS_E_NOT_PRIMARY;
     }
@@ -397,7 +354,7 @@ static void detach(struct ls_engine *e, struct ls_submission *s)
     LS_ASSERT(slot != NULL && slot->sub == s);
     if (!slot->committed) {
         if (slot->blob == NULL) {
-            slot->blob = blob_create(s->pieces, s->piece_count, s->size);
+            slot->blob = engine_blob_create(s->pieces, s->piece_count, s->size);
             LS_ASSERT(slot->blob != NULL); /* the core may ask for the bytes again */
         }
         push_give_up(e, s->id);
@@ -467,7 +424,7 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
         forgotten = false;
     }
     ls_mutex_unlock(&e->mutex);
-    engine_submit_blob_unref(copy);
+    free(copy);
     if (forgotten) {
         engine_wake_loop(e);
     }
@@ -552,10 +509,10 @@ static void reject_queue(struct ls_engine *e)
         }
         if (s->rejected == NULL) {
             struct control_submission *control = s->user;
-            engine_submit_blob_unref(control->blob);
+            engine_blob_unref(e, control->blob);
             free(control);
         } else {
-            engine_submit_blob_unref(s->copy);
+            engine_blob_unref(e, s->copy);
             s->rejected(s, LS_E_NOT_PRIMARY);
         }
     }
@@ -612,12 +569,11 @@ void engine_submit_release_pieces(struct ls_engine *e, uint64_t id)
 
 bool engine_submit_has_payload(struct ls_engine *e, const struct ls_entry *entry)
 {
-    struct ls_piece staged;
     struct slot *slot;
     bool has;
 
     if (!ls_uuid_equal(&entry->sub.origin, &e->identity.id)) {
-        return engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash, &staged);
+        return engine_bulk_recv_find(e, &entry->sub, entry->size, entry->payload_hash) != NULL;
     }
     ls_mutex_lock(&e->mutex);
     slot = entry->sub.incarnation == e->identity.incarnation
@@ -647,7 +603,8 @@ struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *
     }
     ls_mutex_unlock(&e->mutex);
     if (copy) {
-        made = blob_create(pieces, count, (size_t)slot->size); /* only we remove slots under way */
+        made = engine_blob_create(pieces, count,
+                                  (size_t)slot->size); /* only we remove slots under way */
         engine_submit_release_pieces(e, id);
     }
     ls_mutex_lock(&e->mutex);
@@ -686,7 +643,7 @@ void engine_submit_committed(struct ls_engine *e, uint64_t id)
         }
     }
     ls_mutex_unlock(&e->mutex);
-    engine_submit_blob_unref(b);
+    engine_blob_unref(e, b);
 }
 
 /* Ends a slot: the waiter, if any, is told. */
@@ -709,7 +666,7 @@ static void settle(struct ls_engine *e, uint64_t id, enum ls_rc rc)
         }
     }
     ls_mutex_unlock(&e->mutex);
-    engine_submit_blob_unref(b);
+    engine_blob_unref(e, b);
     if (s != NULL) {
         s->rejected(s, rc);
     }

@@ -15,7 +15,6 @@ void engine_submit_release_pieces(struct ls_engine *e, uint64_t id);
 bool engine_submit_has_payload(struct ls_engine *e, const struct ls_entry *entry);
 /* A reference to the payload as one buffer of ours; NULL when the submission is settled. */
 struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash);
-void engine_submit_blob_unref(struct blob *b);
 /* Under mutex: there may be room for submitters that wait; or each of them has to look why not. */
 void engine_submit_capacity_changed(struct ls_engine *e);
 void engine_submit_wake_all(struct ls_engine *e);

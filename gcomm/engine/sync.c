@@ -4,6 +4,7 @@
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/written.h"
 
 #define MEAN_SYNCS 16
 
@@ -140,11 +141,12 @@ void engine_sync_stop(struct ls_engine *e)
 void engine_sync_request(struct ls_engine *e)
 {
     struct sync *s = &e->sync;
+    uint64_t written = engine_written_index(e);
 
-    if (!e->sync_on || e->left || e->last_appended <= e->sync_asked) {
+    if (!e->sync_on || e->left || written <= e->sync_asked) {
         return;
     }
-    e->sync_asked = e->last_appended;
+    e->sync_asked = written;
     ls_mutex_lock(&s->mutex);
     s->asked++;
     ls_mutex_unlock(&s->mutex);

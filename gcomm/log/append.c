@@ -11,12 +11,12 @@
 
 #define DIRECT_BYTES (128u * 1024)         /* larger payloads are not copied to the buffer */
 #define GROW_BYTES ((uint64_t)1024 * 1024) /* a segment grows in steps of at most this */
-#define AHEAD_BYTES ((uint64_t)128 * 1024) /* see zeros_behind() */
+#define AHEAD_BYTES ((uint64_t)128 * 1024) /* see ls_log_zeros_behind() */
 #define PIECES_MAX 16
 
-static enum ls_rc ensure_room(struct ls_log *log, struct ls_segment *s, uint64_t bytes,
-                              struct ls_error *err)
+enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *err)
 {
+    struct ls_segment *s = ls_log_active(log);
     uint64_t need = s->used + bytes + ls_log_head_bytes(s->cipher != NULL); /* and an end mark */
     uint64_t step = log->segment_bytes / 4 < GROW_BYTES ? log->segment_bytes / 4 : GROW_BYTES;
     uint64_t to = (need + step - 1) / step * step;
@@ -51,7 +51,7 @@ static uint64_t rest_of(uint64_t unit, uint64_t begin, uint64_t end)
  * reads a page that is written in part from the disk first, when it has it in memory no more.
  * Further behind a small one: the first sync of a block that was only reserved has the file system
  * write its own records as well, which it then does once for many syncs. */
-static struct ls_piece zeros_behind(const struct ls_segment *s, uint64_t bytes)
+struct ls_piece ls_log_zeros_behind(const struct ls_segment *s, uint64_t bytes)
 {
     static const uint8_t zeros[AHEAD_BYTES];
     uint64_t end = s->used + bytes;
@@ -62,8 +62,10 @@ static struct ls_piece zeros_behind(const struct ls_segment *s, uint64_t bytes)
     return (struct ls_piece){.data = zeros, .len = rest};
 }
 
-static void publish(struct ls_log *log, struct ls_segment *s, uint64_t bytes)
+void ls_log_publish(struct ls_log *log, uint64_t bytes)
 {
+    struct ls_segment *s = ls_log_active(log);
+
     ls_mutex_lock(&log->lock);
     s->used += bytes;
     s->count += log->pending;
@@ -94,15 +96,15 @@ static enum ls_rc write_out(struct ls_log *log, const struct ls_piece *more, siz
     if (bytes == 0) {
         return LS_OK;
     }
-    rc = ensure_room(log, s, bytes, &why);
+    rc = ls_log_allocate(log, bytes, &why);
     if (rc == LS_OK) {
-        pieces[more_count + 1] = zeros_behind(s, bytes);
+        pieces[more_count + 1] = ls_log_zeros_behind(s, bytes);
         rc = ls_file_write_pieces_at(s->fd, pieces, more_count + 2, s->used, s->path, &why);
     }
     if (rc != LS_OK) {
         return ls_log_fail(log, &why, err);
     }
-    publish(log, s, bytes);
+    ls_log_publish(log, bytes);
     return LS_OK;
 }
 
@@ -111,11 +113,16 @@ enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err)
     return write_out(log, NULL, 0, err);
 }
 
-static enum ls_rc check_entry(const struct ls_log *log, const struct ls_entry *e,
+static enum ls_rc check_entry(struct ls_log *log, const struct ls_entry *e,
                               const struct ls_piece *pieces, size_t count, struct ls_error *err)
 {
+    struct ls_log_pos tail = ls_backlog_tail(log);
+    enum ls_rc rc = ls_log_check_failed(log, err);
     uint64_t size = 0;
 
+    if (rc != LS_OK) {
+        return rc;
+    }
     for (size_t i = 0; i < count; i++) {
         size += pieces[i].len;
     }
@@ -124,17 +131,17 @@ static enum ls_rc check_entry(const struct ls_log *log, const struct ls_entry *e
                             "log entry %" PRIu64 " says %u bytes and has %" PRIu64 " in %zu pieces",
                             e->index, e->size, size, count);
     }
-    if (e->index != log->tail.index + 1 || e->seqno < log->tail.seqno || e->type == 0) {
+    if (e->index != tail.index + 1 || e->seqno < tail.seqno || e->type == 0) {
         return ls_error_set(err, LS_E_INVAL,
                             "log entry %" PRIu64 " (seqno %" PRId64 ", type %u) cannot follow "
                             "entry %" PRIu64 " (seqno %" PRId64 ")",
-                            e->index, e->seqno, e->type, log->tail.index, log->tail.seqno);
+                            e->index, e->seqno, e->type, tail.index, tail.seqno);
     }
-    if (!ls_hash128_equal(e->chain, ls_entry_chain(log->tail.chain, e))) {
+    if (!ls_hash128_equal(e->chain, ls_entry_chain(tail.chain, e))) {
         return ls_error_set(err, LS_E_CORRUPT,
                             "the chain hash of log entry %" PRIu64 " does not follow from entry "
                             "%" PRIu64 " as this node has it",
-                            e->index, log->tail.index);
+                            e->index, tail.index);
     }
     return LS_OK;
 }
@@ -147,81 +154,43 @@ static enum ls_rc wrong_payload(const struct ls_entry *e, struct ls_error *err)
                         e->index);
 }
 
-static struct ls_entry_head head_of(struct ls_log *log, const struct ls_entry *e)
+/* The first entry of a batch draws a nonce, and the rest count up from it (seal.c). */
+struct ls_entry_head ls_log_make_head(struct ls_log *log, const struct ls_entry *e)
 {
+    const struct ls_segment *s = ls_log_active(log);
     struct ls_entry_head head;
 
-    ls_entry_header_encode(e, log->generation, atomic_load(&log->durable), ls_log_active(log)->key,
-                           &head.h);
+    ls_entry_header_encode(e, log->generation, atomic_load(&log->durable), s->key, &head.h);
+    if (s->cipher != NULL) {
+        if (log->pending == 0) {
+            ls_cipher_random(log->nonce, sizeof(log->nonce));
+        }
+        for (size_t i = 0; i < sizeof(log->nonce) && ++log->nonce[i] == 0; i++) {
+        }
+        memcpy(head.nonce, log->nonce, sizeof(head.nonce));
+    }
     return head;
 }
 
-/* The first entry of a batch draws a nonce, and the rest count up from it (seal.c). */
-static struct ls_cipher_run begin_encrypting(struct ls_log *log, struct ls_entry_head *head)
-{
-    if (log->pending == 0) {
-        ls_cipher_random(log->nonce, sizeof(log->nonce));
-    }
-    for (size_t i = 0; i < sizeof(log->nonce) && ++log->nonce[i] == 0; i++) {
-    }
-    memcpy(head->nonce, log->nonce, sizeof(head->nonce));
-    return ls_seal_begin(ls_log_active(log)->cipher, head);
-}
-
-static enum ls_rc cannot_encrypt(const struct ls_entry *e, struct ls_error *err)
+enum ls_rc ls_log_cannot_encrypt(const struct ls_entry *e, struct ls_error *err)
 {
     return ls_error_set(err, LS_E_NOMEM, "OpenSSL cannot encrypt log entry %" PRIu64, e->index);
 }
 
-/* Passes the pieces through the empty buffer into the file, from offset `at` on. */
-static enum ls_rc write_encrypted(struct ls_log *log, struct ls_cipher_run *run,
-                                  const struct ls_piece *pieces, size_t count, uint64_t at,
-                                  struct ls_error *err)
-{
-    const struct ls_segment *s = ls_log_active(log);
-    enum ls_rc rc = LS_OK;
-
-    for (size_t i = 0; i < count; i++) {
-        for (size_t done = 0, n; done < pieces[i].len && rc == LS_OK; done += n, at += n) {
-            n = pieces[i].len - done < log->buf_room ? pieces[i].len - done : log->buf_room;
-            ls_cipher_update(run, (const uint8_t *)pieces[i].data + done, log->buf, n);
-            rc = ls_file_write_at(s->fd, log->buf, n, at, s->path, err);
-        }
-    }
-    return rc;
-}
-
-/* A large entry is encrypted in steps, and its head, which has the tag, is written last. */
-static enum ls_rc append_large_encrypted(struct ls_log *log, const struct ls_entry *e,
-                                         const struct ls_piece *pieces, size_t count,
-                                         struct ls_error *err)
+enum ls_rc ls_log_reserve_offset(struct ls_log *log, struct ls_error *err)
 {
     struct ls_segment *s = ls_log_active(log);
-    struct ls_entry_head head = head_of(log, e);
-    uint64_t stride = ls_log_stride(true, e->size);
-    struct ls_error why;
-    enum ls_rc rc = write_out(log, NULL, 0, err);
 
-    if (rc != LS_OK) {
-        return rc;
+    if (s->count + log->pending == s->offsets_room) {
+        ls_mutex_lock(&log->lock);
+        bool ok = ls_segment_reserve_offsets(s, s->count + log->pending + 1);
+        ls_mutex_unlock(&log->lock);
+        if (!ok) {
+            return ls_error_set(err, LS_E_NOMEM, "no memory for the index of the write-set log");
+        }
     }
-    struct ls_cipher_run run = begin_encrypting(log, &head);
-    rc = ensure_room(log, s, stride, &why);
-    if (rc == LS_OK) {
-        rc = write_encrypted(log, &run, pieces, count, s->used + sizeof(head), &why);
-    }
-    if (!ls_seal_end(&run, &head, s->key) && rc == LS_OK) {
-        rc = cannot_encrypt(e, &why);
-    }
-    if (rc == LS_OK) {
-        rc = ls_file_write_at(s->fd, &head, sizeof(head), s->used, s->path, &why);
-    }
-    if (rc != LS_OK) {
-        return ls_log_fail(log, &why, err);
-    }
-    log->pending++;
-    log->tail = ls_entry_pos(e);
-    publish(log, s, stride);
+    LS_ASSERT((s->used + log->buf_used) / LS_LOG_ALIGN <= UINT32_MAX);
+    s->offsets[s->count + log->pending] = (uint32_t)((s->used + log->buf_used) / LS_LOG_ALIGN);
     return LS_OK;
 }
 
@@ -231,14 +200,8 @@ static enum ls_rc append_direct(struct ls_log *log, const struct ls_entry *e,
 {
     static const uint8_t zeros[LS_LOG_ALIGN];
     struct ls_piece all[PIECES_MAX + 2];
+    struct ls_entry_header h = ls_log_make_head(log, e).h;
 
-    if (ls_hash64_pieces(pieces, count) != e->payload_hash) {
-        return wrong_payload(e, err);
-    }
-    if (ls_log_active(log)->cipher != NULL) {
-        return append_large_encrypted(log, e, pieces, count, err);
-    }
-    struct ls_entry_header h = head_of(log, e).h;
     all[0] = (struct ls_piece){.data = &h, .len = sizeof(h)};
     memcpy(all + 1, pieces, count * sizeof(*pieces));
     all[count + 1] = (struct ls_piece){
@@ -263,15 +226,12 @@ static enum ls_rc append_buffered(struct ls_log *log, const struct ls_entry *e,
             at += pieces[i].len;
         }
     }
-    if (ls_hash64(payload, e->size) != e->payload_hash) {
-        return wrong_payload(e, err);
-    }
-    struct ls_entry_head head = head_of(log, e);
+    struct ls_entry_head head = ls_log_make_head(log, e);
     if (s->cipher != NULL) {
-        struct ls_cipher_run run = begin_encrypting(log, &head);
+        struct ls_cipher_run run = ls_seal_begin(s->cipher, &head);
         ls_cipher_update(&run, payload, payload, e->size);
         if (!ls_seal_end(&run, &head, s->key)) {
-            return cannot_encrypt(e, err);
+            return ls_log_cannot_encrypt(e, err);
         }
     }
     memcpy(start, &head, (size_t)(payload - start));
@@ -282,33 +242,74 @@ static enum ls_rc append_buffered(struct ls_log *log, const struct ls_entry *e,
     return LS_OK;
 }
 
-enum ls_rc ls_log_append(struct ls_log *log, const struct ls_entry *entry,
-                         const struct ls_piece *pieces, size_t count, struct ls_error *err)
+enum ls_rc ls_log_append_checked(struct ls_log *log, const struct ls_entry *e,
+                                 const struct ls_piece *pieces, size_t count, struct ls_error *err)
 {
-    struct ls_segment *s = ls_log_active(log);
-    enum ls_rc rc = ls_log_check_failed(log, err);
-    uint64_t stride = ls_log_stride(s->cipher != NULL, entry->size);
+    bool encrypted = ls_log_active(log)->cipher != NULL;
+    enum ls_rc rc = LS_OK;
 
-    if (rc == LS_OK) {
-        rc = check_entry(log, entry, pieces, count, err);
+    if (encrypted && e->size >= DIRECT_BYTES) {
+        return ls_large_append(log, e, pieces, count, err);
     }
-    if (rc == LS_OK && log->buf_used + stride > log->buf_room) {
+    if (log->buf_used + ls_log_stride(encrypted, e->size) > LS_LOG_BUFFER_BYTES) {
         rc = write_out(log, NULL, 0, err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_log_reserve_offset(log, err);
     }
     if (rc != LS_OK) {
         return rc;
     }
-    if (s->count + log->pending == s->offsets_room) {
-        bool ok;
-        ls_mutex_lock(&log->lock);
-        ok = ls_segment_reserve_offsets(s, s->count + log->pending + 1);
-        ls_mutex_unlock(&log->lock);
-        if (!ok) {
-            return ls_error_set(err, LS_E_NOMEM, "no memory for the index of the write-set log");
+    return e->size >= DIRECT_BYTES ? append_direct(log, e, pieces, count, err)
+                                   : append_buffered(log, e, pieces, count, err);
+}
+
+/* The pieces are not needed after the call. */
+static enum ls_rc append_in_order(struct ls_log *log, const struct ls_entry *e,
+                                  const struct ls_piece *pieces, size_t count, struct ls_error *err)
+{
+    if (log->backlog.count > 0) {
+        if (ls_backlog_has_room(log, e->size)) {
+            return ls_backlog_add_copy(log, e, pieces, count, err);
+        }
+        enum ls_rc rc = ls_log_drain(log, err);
+        if (rc != LS_OK) {
+            return rc;
         }
     }
-    LS_ASSERT((s->used + log->buf_used) / LS_LOG_ALIGN <= UINT32_MAX);
-    s->offsets[s->count + log->pending] = (uint32_t)((s->used + log->buf_used) / LS_LOG_ALIGN);
-    return entry->size >= DIRECT_BYTES ? append_direct(log, entry, pieces, count, err)
-                                       : append_buffered(log, entry, pieces, count, err);
+    return ls_log_append_checked(log, e, pieces, count, err);
+}
+
+enum ls_rc ls_log_append(struct ls_log *log, const struct ls_entry *entry,
+                         const struct ls_piece *pieces, size_t count, struct ls_error *err)
+{
+    enum ls_rc rc = check_entry(log, entry, pieces, count, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    if (ls_hash64_pieces(pieces, count) != entry->payload_hash) {
+        return wrong_payload(entry, err);
+    }
+    return append_in_order(log, entry, pieces, count, err);
+}
+
+enum ls_rc ls_log_append_lent(struct ls_log *log, const struct ls_entry *entry,
+                              const struct ls_log_loan *loan, struct ls_error *err)
+{
+    struct ls_piece piece = {.data = loan->payload, .len = entry->size};
+    bool large = entry->size > LS_LOG_LARGE_BYTES;
+    enum ls_rc rc = check_entry(log, entry, &piece, 1, err);
+
+    if (rc == LS_OK && large && !ls_backlog_has_room(log, LS_LOG_LARGE_BYTES)) {
+        rc = ls_log_drain(log, err);
+    }
+    if (rc == LS_OK && large) {
+        return ls_backlog_add_lent(log, entry, loan, err);
+    }
+    if (rc == LS_OK) {
+        rc = append_in_order(log, entry, &piece, 1, err);
+    }
+    loan->release(loan->ctx, loan->payload);
+    return rc;
 }

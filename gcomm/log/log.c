@@ -84,8 +84,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BUFFER_BYTES (1024u * 1024) /* written out when this much has gathered */
-
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err)
 {
     enum ls_rc rc;
@@ -123,34 +121,37 @@ enum ls_rc ls_log_fail(struct ls_log *log, const struct ls_error *why, struct ls
 
 /* ---- flush ---- */
 
-static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
+/* An eighth is left so that the batch that crosses the line rarely makes the file longer. */
+bool ls_log_is_segment_due(const struct ls_log *log, uint64_t used)
 {
-    const struct ls_segment *active = ls_log_active(log);
-    struct ls_segment_header h = {.flags = 0};
-    struct ls_segment *s;
-    size_t size = 0;
-    void *context = NULL;
-    struct ls_error why;
-    enum ls_rc rc = LS_OK;
+    return used >= log->segment_bytes - log->segment_bytes / 8;
+}
 
-    if (active->count == 0) { /* the position is still that of its own context */
-        size = active->context_size;
-    } else if (log->context != NULL) {
-        context = malloc(log->context_max);
-        size = context != NULL ? log->context(log->context_ctx, context, log->context_max) : 0;
-        LS_ASSERT(size <= log->context_max);
-        if (size == 0) {
+void *ls_log_ask_context(struct ls_log *log, size_t *size)
+{
+    void *context = malloc(log->context_max + 1);
+
+    *size = 0;
+    if (context != NULL && log->context != NULL) {
+        *size = log->context(log->context_ctx, context, log->context_max);
+        LS_ASSERT(*size <= log->context_max);
+        if (*size == 0) {
             free(context);
-            return LS_OK;
+            return NULL;
         }
     }
-    h.number = active->number + 1;
-    h.base = log->last;
-    h.context_size = (uint32_t)size;
-    rc = ls_log_segment_create(
-        log, &h, context != NULL ? context : active->map + ls_log_context_start(active->format), &s,
-        &why);
-    free(context);
+    return context;
+}
+
+enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, struct ls_error *err)
+{
+    struct ls_segment_header h = {.number = ls_log_active(log)->number + 1,
+                                  .base = log->last,
+                                  .context_size = (uint32_t)size};
+    struct ls_segment *s;
+    struct ls_error why;
+    enum ls_rc rc = ls_log_segment_create(log, &h, context, &s, &why);
+
     if (rc == LS_E_NOSPC || rc == LS_E_NOFILES || rc == LS_E_NOMEM) {
         return LS_OK; /* nothing is lost: the present segment goes on as long as it can grow */
     }
@@ -172,6 +173,21 @@ static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
     return LS_OK;
 }
 
+static enum ls_rc roll(struct ls_log *log, struct ls_error *err)
+{
+    const struct ls_segment *active = ls_log_active(log);
+    size_t size;
+
+    if (active->count == 0) { /* the position is still that of its own context */
+        return ls_log_roll(log, active->map + ls_log_context_start(active->format),
+                           active->context_size, err);
+    }
+    void *context = ls_log_ask_context(log, &size);
+    enum ls_rc rc = context != NULL ? ls_log_roll(log, context, size, err) : LS_OK;
+    free(context);
+    return rc;
+}
+
 static bool has_other_key(const struct ls_log *log, const struct ls_segment *s)
 {
     return s->key_id != atomic_load_explicit(&log->write_key, memory_order_relaxed);
@@ -179,18 +195,17 @@ static bool has_other_key(const struct ls_log *log, const struct ls_segment *s)
 
 enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err)
 {
-    const struct ls_segment *s = ls_log_active(log);
     enum ls_rc rc = ls_log_check_failed(log, err);
 
     if (rc == LS_OK) {
-        rc = ls_log_write_out(log, err);
+        rc = log->backlog.count > 0 ? ls_backlog_flush(log, err) : ls_log_write_out(log, err);
     }
     ls_log_forget_plain(log);
-    /* An eighth is left so that the batch that crosses the line rarely makes the file longer. What
-     * an older version began is ended at once: its checksums have no key. */
-    if (rc == LS_OK && s->count > 0 &&
-        (s->used >= log->segment_bytes - log->segment_bytes / 8 ||
-         s->format < LS_LOG_FORMAT_CURRENT || has_other_key(log, s))) {
+    /* What an older version began is ended at once: its checksums have no key. */
+    const struct ls_segment *s = ls_log_active(log);
+    if (rc == LS_OK && s->count > 0 && log->backlog.count == 0 &&
+        (ls_log_is_segment_due(log, s->used) || s->format < LS_LOG_FORMAT_CURRENT ||
+         has_other_key(log, s))) {
         rc = roll(log, err);
     }
     return rc;
@@ -202,7 +217,7 @@ enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err)
     const struct ls_segment *s = ls_log_active(log);
 
     ls_archive_rest(&log->archive);
-    if (rc == LS_OK &&
+    if (rc == LS_OK && log->backlog.count == 0 &&
         (has_other_key(log, s) || (s->count > 0 && s->begun_s <= log->limits.end_s))) {
         rc = roll(log, err);
     }
@@ -380,7 +395,7 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
     struct ls_log_pos last = log->segments[0]->base;
     struct ls_error why;
     struct ls_entry e;
-    enum ls_rc rc = ls_log_check_failed(log, err);
+    enum ls_rc rc = ls_log_drain(log, err);
 
     if (rc == LS_OK) {
         rc = ls_log_write_out(log, err);
@@ -461,7 +476,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
     struct ls_segment *s;
     struct ls_error why;
     size_t old_count;
-    enum ls_rc rc = ls_log_check_failed(log, err);
+    enum ls_rc rc = ls_log_drain(log, err);
 
     if (rc != LS_OK) {
         return rc;
@@ -491,6 +506,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
 
 static void free_log(struct ls_log *log)
 {
+    ls_backlog_free(log);
     for (size_t i = 0; i < log->segment_count; i++) {
         ls_segment_unref(log->segments[i]);
     }
@@ -517,6 +533,7 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
         return ls_error_set(err, LS_E_NOMEM, "no memory for the write-set log");
     }
     ls_mutex_init(&log->lock);
+    ls_large_init(&log->backlog.thread, opt);
     log->max_bytes = opt->max_bytes;
     log->segment_bytes_given = opt->segment_bytes != 0;
     log->segment_bytes = opt->segment_bytes != 0 ? (opt->segment_bytes + 4095) & ~(uint64_t)4095
@@ -527,8 +544,8 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
     LS_ASSERT(log->context_max <= LS_LOG_CONTEXT_CAP);
     log->dir = strdup(opt->dir);
     log->dir_fd = -1;
-    log->buf_room = BUFFER_BYTES;
-    log->buf = malloc(log->buf_room);
+    log->buf = malloc(LS_LOG_BUFFER_BYTES);
+    log->evict_from = UINT64_MAX;
     if (log->dir == NULL || log->buf == NULL) {
         rc = ls_error_set(err, LS_E_NOMEM, "no memory for the write-set log");
     } else {
@@ -556,7 +573,8 @@ void ls_log_close(struct ls_log *log)
     }
     /* The mark spares the next start a search for what may stand behind. Failures have been logged,
      * or do no harm. A mark of damage stays unless something was written over it. */
-    if (!log->failed && ls_log_write_out(log, NULL) == LS_OK && !log->end_marked) {
+    if (ls_log_drain(log, NULL) == LS_OK && ls_log_write_out(log, NULL) == LS_OK &&
+        !log->end_marked) {
         (void)ls_log_mark_end(log, log->durable, NULL);
     }
     free_log(log);

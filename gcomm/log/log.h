@@ -23,6 +23,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* A lent payload above this size is written by a thread of the log. */
+#define LS_LOG_LARGE_BYTES ((uint32_t)1 << 20)
+
 struct ls_log;
 struct ls_log_pin;
 
@@ -36,6 +39,9 @@ struct ls_log_options {
     size_t (*context)(void *ctx, void *buf, size_t size);
     size_t context_max;
     void *context_ctx;
+    /* A large entry is written, and the next flush publishes it. Called with context_ctx on the
+     * log's thread; it must not block or call the log. May be NULL. */
+    void (*written)(void *ctx);
     bool rebooted; /* the machine was started anew since the log was last open: bytes that were not
                       synced may be missing in the middle, which is then no damage */
     bool reread;   /* a sync may have failed: what stands above `durable` is read from the disk */
@@ -87,6 +93,19 @@ const void *ls_log_newest_context(struct ls_log *log, uint64_t *base, size_t *si
  * by [R] calls after ls_log_flush() at the latest; by ls_log_get() without pin at once. */
 enum ls_rc ls_log_append(struct ls_log *log, const struct ls_entry *entry,
                          const struct ls_piece *pieces, size_t count, struct ls_error *err);
+/* A payload that stays in place until release() is called on the writer's thread. */
+struct ls_log_loan {
+    const void *payload;
+    void (*release)(void *ctx, const void *payload);
+    void *ctx;
+};
+/* [W] ls_log_append() for a payload whose hash the caller has checked. The loan is released in any
+ * case. Above LS_LOG_LARGE_BYTES it is written in the background: until then no flush publishes
+ * this entry or a later one, which ls_log_last() shows. */
+enum ls_rc ls_log_append_lent(struct ls_log *log, const struct ls_entry *entry,
+                              const struct ls_log_loan *loan, struct ls_error *err);
+/* [W] Waits until those entries are published. It may be called between the appends of a step. */
+enum ls_rc ls_log_drain(struct ls_log *log, struct ls_error *err);
 /* [W] Writes what is buffered, one system call where possible. Here, and only here, a new segment
  * is begun and `context` asked: call it when the core stands exactly behind the last append, that
  * is after all appends of a step were performed.
@@ -114,6 +133,13 @@ void ls_log_set_limits(struct ls_log *log, const struct ls_log_limits *limits); 
 /* [W] Often, and where ls_log_flush() may be called: frees what reading left in memory, ends the
  * active segment if its time or its key is outdated, and advances a rotation. Fails as a flush. */
 enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err);
+
+/* [W] Some segment of a write burst is still in the page cache (cache.c). */
+bool ls_log_has_burst(struct ls_log *log);
+/* [W] Pins the oldest of them, unless it has a pin or an entry >= keep_from: then NULL. */
+struct ls_log_pin *ls_log_take_burst(struct ls_log *log, uint64_t keep_from);
+/* [R] Drops that segment from the page cache, and unpins it. Waits for the disk. */
+void ls_log_evict(struct ls_log_pin *pin);
 
 /* [R] Reads the key file again; ls_log_tend() then moves the log to its newest key. LS_E_INVAL,
  * and nothing changes, if the file is invalid or lacks a key that is still in use. */
@@ -166,6 +192,8 @@ void ls_log_read_ahead(struct ls_log *log, uint64_t index);
 /* [R] highest index whose seqno in force is at or below seqno, among what is flushed; the base
  * counts as well. False when the recent segments start later. */
 bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
+/* [W] The same among the entries that wait for a write in the background. */
+bool ls_log_find_unwritten(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 /* [W] The same in the archive, for a seqno below that of ls_log_recent_base(). */
 bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 /* [R] lowest seqno held (LS_SEQNO_UNDEFINED when none). */

@@ -8,6 +8,7 @@
 #define LS_LOG_INTERNAL_H
 
 #include "gcomm/log/archive.h"
+#include "gcomm/log/backlog.h"
 #include "gcomm/log/keys.h"
 #include "gcomm/log/log.h"
 #include "gcomm/log/segment.h"
@@ -20,6 +21,7 @@
 #define LS_LOG_SPARE "lockstep-spare.log"
 #define LS_LOG_TEMP "lockstep-temp.log"
 #define LS_LOG_PAGE 4096u /* what the kernel reads from the disk to have a part of it changed */
+#define LS_LOG_BUFFER_BYTES ((size_t)1 << 20) /* written out when this much has gathered */
 
 struct ls_log_plain;
 
@@ -52,12 +54,13 @@ struct ls_log {
     _Atomic int64_t bad_told_us; /* that an entry has gone bad; 0: not yet */
 
     /* the writer's own */
-    struct ls_log_pos tail; /* newest appended */
+    struct ls_log_pos tail; /* newest appended, without the backlog */
     uint8_t *buf;           /* entries appended and not yet written; belongs at active->used */
     size_t buf_used;
-    size_t buf_room;
     size_t pending;  /* entries in it */
     bool end_marked; /* nothing was written behind the last end mark */
+    struct ls_backlog backlog;
+    uint64_t evict_from; /* no segment with a lower number is to be evicted; UINT64_MAX: none is */
     struct ls_log_limits limits;
     struct ls_log_plain *plain; /* decrypted payloads that ls_log_get() gave out without a pin */
     uint8_t nonce[LS_CIPHER_NONCE_BYTES]; /* the last one used */
@@ -74,6 +77,11 @@ static inline struct ls_segment *ls_log_active(const struct ls_log *log)
 /* The first failure counts and stays (rule 19). Returns its code, and its text in err. */
 enum ls_rc ls_log_fail(struct ls_log *log, const struct ls_error *why, struct ls_error *err);
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err);
+
+/* log.c: the end of a segment. The context is for free(); NULL: there is none now. */
+bool ls_log_is_segment_due(const struct ls_log *log, uint64_t used);
+void *ls_log_ask_context(struct ls_log *log, size_t *size);
+enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, struct ls_error *err);
 
 /* "dir/name" into a buffer on the heap, NULL when memory is short. */
 char *ls_log_path(const struct ls_log *log, const char *name);
@@ -102,6 +110,16 @@ void ls_log_forget_plain(struct ls_log *log);
 
 /* append.c: writes what is buffered, and publishes it. */
 enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err);
+/* Appends an entry that was checked, past the backlog. */
+enum ls_rc ls_log_append_checked(struct ls_log *log, const struct ls_entry *e,
+                                 const struct ls_piece *pieces, size_t count, struct ls_error *err);
+/* Its steps, for large.c. Each concerns the next entry of the active segment. */
+enum ls_rc ls_log_reserve_offset(struct ls_log *log, struct ls_error *err);
+enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *err);
+struct ls_entry_head ls_log_make_head(struct ls_log *log, const struct ls_entry *e);
+struct ls_piece ls_log_zeros_behind(const struct ls_segment *s, uint64_t bytes);
+void ls_log_publish(struct ls_log *log, uint64_t bytes);
+enum ls_rc ls_log_cannot_encrypt(const struct ls_entry *e, struct ls_error *err);
 
 /* recover.c: fills the table from the directory, or starts a new log in it. */
 enum ls_rc ls_log_recover(struct ls_log *log, const struct ls_log_options *opt, bool *damaged,

@@ -165,7 +165,7 @@ static bool get_unpinned(struct ls_log *log, uint64_t index, bool peek, struct l
         return ls_archive_get(log, index, out);
     }
     if (index > log->tail.index) {
-        return false;
+        return ls_backlog_get(log, index, out);
     }
     const struct ls_segment *s = find_segment(log, index);
     uint64_t offset = ls_segment_offset(s, index - s->base.index - 1);

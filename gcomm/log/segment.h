@@ -17,6 +17,13 @@ struct ls_log_pin {
     bool of_entry; /* not a segment's own: it holds a decrypted payload too, see read.c */
 };
 
+/* What becomes of a segment's pages in the page cache (cache.c). */
+enum ls_segment_cache {
+    LS_CACHE_NEW = 0,
+    LS_CACHE_BURST,   /* to be evicted */
+    LS_CACHE_SETTLED, /* evicted, or left to the kernel */
+};
+
 struct ls_segment {
     struct ls_log_pin pin; /* first: a pin is its segment */
     int fd;
@@ -31,6 +38,7 @@ struct ls_segment {
     uint32_t begun_s;
     struct ls_cipher *cipher; /* NULL: it is in clear */
     uint8_t data_key[LS_CIPHER_KEY_BYTES];
+    enum ls_segment_cache cache; /* the writer's own */
 
     /* Changed by the writer under the log's lock, read under it by others. */
     uint32_t key_id;

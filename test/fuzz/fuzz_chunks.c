@@ -28,10 +28,10 @@ static bool huge[ORIGINS]; /* one that takes all the room may be under way */
 static void check_held(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
                        uint64_t hash)
 {
-    struct ls_piece piece;
+    const struct blob *blob = engine_bulk_recv_find(e, sub, size, hash);
 
-    LS_ASSERT(engine_bulk_recv_find(e, sub, size, hash, &piece));
-    LS_ASSERT(piece.len == size && ls_hash64(piece.data, piece.len) == hash);
+    LS_ASSERT(blob != NULL);
+    LS_ASSERT(blob->size == size && ls_hash64(blob->bytes, blob->size) == hash);
 }
 
 void __wrap_engine_step(struct ls_engine *e, struct ls_event *ev)
@@ -141,7 +141,6 @@ static void whole_payload(struct ls_engine *e)
 static void one_event(struct ls_engine *e)
 {
     static struct payload p;
-    struct ls_piece piece;
     uint8_t what = ls_get_u8(&in);
 
     switch (what % 8) {
@@ -152,7 +151,7 @@ static void one_event(struct ls_engine *e)
     case 1:
         draw_payload(&p);
         engine_bulk_recv_drop(e, &p.sub);
-        LS_ASSERT(!engine_bulk_recv_find(e, &p.sub, p.total, p.hash, &piece));
+        LS_ASSERT(!engine_bulk_recv_find(e, &p.sub, p.total, p.hash));
         break;
     case 2:
         e->now_us += (int64_t)1000000 << what / 32;
@@ -160,7 +159,7 @@ static void one_event(struct ls_engine *e)
         break;
     case 3:
         draw_payload(&p);
-        if (engine_bulk_recv_find(e, &p.sub, p.total, p.hash, &piece)) {
+        if (engine_bulk_recv_find(e, &p.sub, p.total, p.hash)) {
             check_held(e, &p.sub, p.total, p.hash);
         }
         break;

@@ -1,4 +1,5 @@
 /* Performing the core's actions, in their order (the duties at the top of core.h). */
+#include "test/sim/background.h"
 #include "test/sim/backups.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
@@ -68,6 +69,7 @@ static void do_append(struct ls_node *n, const struct ls_entry *e)
         }
     }
     ls_disk_append(d, e, blob);
+    ls_background_appended(n, e);
 }
 
 static void do_truncate(struct ls_node *n, uint64_t index)
@@ -145,6 +147,7 @@ static void do_send(struct ls_node *n, const struct ls_action *a)
 {
     int to = a->u.send.to.b[15];
 
+    ls_background_check_sent(n, &a->u.send.msg);
     if (to >= n->world->count || !n->up[to] || !ls_uuid_equal(&n->up_id[to], &a->u.send.to)) {
         return; /* no connection to this one */
     }
@@ -260,11 +263,20 @@ static void do_commit(struct ls_node *n, uint64_t index)
     if (n->world->plant == LS_PLANT_DELIVER_EARLY) {
         index = last;
     }
-    ls_server_commit(n, index);
+    ls_background_commit(n, index);
+}
+
+static bool drains(const struct ls_action *a)
+{
+    return a->type == LS_ACT_TRUNCATE || a->type == LS_ACT_RESET || a->type == LS_ACT_WELCOME ||
+           a->type == LS_ACT_NONPRIMARY || a->type == LS_ACT_LEFT;
 }
 
 static void perform(struct ls_node *n, const struct ls_action *a)
 {
+    if (drains(a)) {
+        ls_background_drain(n);
+    }
     switch (a->type) {
     case LS_ACT_APPEND:
         do_append(n, &a->u.append.entry);

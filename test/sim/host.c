@@ -1,6 +1,7 @@
 #include "test/sim/host.h"
 
 #include "test/sim/archive.h"
+#include "test/sim/background.h"
 #include "test/sim/backups.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
@@ -151,6 +152,7 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
                    ls_disk_last(&n->disk).index, n->disk.db.valid ? "valid" : "none",
                    n->disk.db.seqno);
     n->params = n->options;
+    ls_background_start(n);
     ls_disk_start(&n->disk, n->params.sync_majority);
     n->core = make_core(n);
     if (n->core == NULL) {
@@ -202,6 +204,7 @@ void ls_host_crash(struct ls_node *n, bool power)
     }
     ls_world_trace(w, n, "--- %s", power ? "loses power" : "crashes");
     drop_process(n, power);
+    ls_background_crash(n);
     if (power) {
         ls_disk_lose_unsynced(&n->disk, &w->rng);
     }
@@ -213,6 +216,7 @@ void ls_host_stop(struct ls_node *n)
         return;
     }
     ls_world_trace(n->world, n, "--- stops");
+    ls_background_drain(n);
     ls_server_apply(n);
     if (n->srv.data) {
         n->disk.db = n->srv.db;
@@ -514,7 +518,7 @@ static void log_held(struct ls_node *n)
         n->sync_done_at = LS_SIM_NEVER;
         ls_host_step(n, &ev);
     }
-    uint64_t last = ls_disk_last(&n->disk).index;
+    uint64_t last = ls_background_written(n);
     if (n->running && n->sync_target == 0 && last > n->disk.synced) {
         n->sync_target = last;
         n->sync_done_at = w->now + ls_world_between(w, 50, 1500) * n->slowness;
@@ -528,8 +532,12 @@ static void log_held(struct ls_node *n)
 static void compute_due(struct ls_node *n)
 {
     int64_t due = n->next_tick;
-    int64_t other[] = {ls_simnet_due(n->world, n->slot), ls_server_due(n), n->sync_done_at,
-                       ls_workload_due(n), n->kill_at};
+    int64_t other[] = {ls_simnet_due(n->world, n->slot),
+                       ls_server_due(n),
+                       n->sync_done_at,
+                       ls_workload_due(n),
+                       n->kill_at,
+                       n->background.done_at};
 
     for (size_t i = 0; i < sizeof(other) / sizeof(other[0]); i++) {
         due = other[i] < due ? other[i] : due;
@@ -573,6 +581,9 @@ void ls_host_turn(struct ls_node *n)
     }
     while (n->running && ls_simnet_take_bulk(w, n->slot, &bulk)) {
         take_bulk(n, &bulk);
+    }
+    if (n->running) {
+        ls_background_turn(n);
     }
     if (n->running) {
         log_held(n);

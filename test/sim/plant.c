@@ -27,6 +27,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_FORGET_VIEW] = "forget-view",
     [LS_PLANT_SLOW_CLOCK] = "slow-clock",
     [LS_PLANT_PASS_LEASE] = "pass-lease",
+    [LS_PLANT_ACK_UNWRITTEN] = "ack-unwritten",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -29,6 +29,7 @@ enum ls_plant {
     LS_PLANT_FORGET_VIEW,       /* a database that diverged has not stored the view of that */
     LS_PLANT_SLOW_CLOCK,        /* a lease holder's clock runs at half speed */
     LS_PLANT_PASS_LEASE,        /* followers are not told of read leases */
+    LS_PLANT_ACK_UNWRITTEN,     /* the core is not told that large entries are written later */
     LS_PLANT__COUNT
 };
 

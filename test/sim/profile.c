@@ -223,6 +223,7 @@ static const struct ls_profile profiles[] = {
      .nodes_max = 5,
      .sync_majority = 0.5},
     {.name = "leases", .leases = true}, /* draws like "streams" */
+    {.name = "large", .background = true},
     {.name = "archives",
      LAN,
      LOAD,
@@ -260,7 +261,7 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
 {
     struct ls_prng rng;
 
-    if (p->leases) {
+    if (p->leases || p->background) {
         p = ls_profile_find("streams");
     }
     if (strcmp(p->name, "all") != 0 && !p->streams) {

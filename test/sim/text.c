@@ -206,10 +206,11 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
 static const char *event_name(uint8_t type)
 {
     static const char *const names[] = {
-        "?",         "TICK",         "BOOTSTRAP", "JOIN",   "LEAVE",   "MESSAGE",      "PEER_UP",
-        "PEER_DOWN", "ARRIVING",     "RESENT",    "SUBMIT", "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD",
-        "DELIVERED", "APPLIED",      "READ",      "PARAMS", "REFORM",  "WEIGHT",       "EVICT",
-        "FLUSH",     "RAISE_FORMAT", "REACH"};
+        "?",       "TICK",    "BOOTSTRAP",    "JOIN",     "LEAVE",
+        "MESSAGE", "PEER_UP", "PEER_DOWN",    "ARRIVING", "RESENT",
+        "SUBMIT",  "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD", "DELIVERED",
+        "APPLIED", "READ",    "PARAMS",       "REFORM",   "WEIGHT",
+        "EVICT",   "FLUSH",   "RAISE_FORMAT", "REACH",    "LOG_WRITTEN"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 
@@ -253,6 +254,7 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
         put_sub(o, &ev->u.held.sub);
         break;
     case LS_EV_LOG_HELD:
+    case LS_EV_LOG_WRITTEN:
     case LS_EV_DELIVERED:
         put(o, " index=%" PRIu64, ev->u.index);
         break;

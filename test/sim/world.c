@@ -134,6 +134,10 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         w->profile.drift = 0.05;
         w->profile.pauses += 0.05;
     }
+    if (profile->background) {
+        w->profile.background = true;
+        w->profile.big += 0.05;
+    }
     w->plant = plant;
     w->verbose = verbose;
     ls_prng_seed(&w->rng, seed);

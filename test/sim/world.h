@@ -167,6 +167,12 @@ struct ls_node {
     const struct ls_sim_msg *event_msg;
     uint64_t sync_target; /* an fdatasync is under way up to here, 0: none */
     int64_t sync_done_at;
+    struct ls_sim_background {
+        uint64_t index; /* of the entry being written; 0: none */
+        int64_t done_at;
+        uint64_t commit_owed;
+        bool awaited; /* by the core */
+    } background;
     uint8_t role;
     uint64_t role_term;
     uint64_t led_term;   /* the last one it led, 0: none */

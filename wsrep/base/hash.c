@@ -39,3 +39,28 @@ uint64_t ls_hash64_pieces(const struct ls_piece *pieces, size_t count)
     }
     return XXH3_64bits_digest(&state);
 }
+
+struct ls_hasher *ls_hasher_create(void)
+{
+    XXH3_state_t *state = XXH3_createState();
+
+    if (state != NULL) {
+        XXH3_64bits_reset(state);
+    }
+    return (struct ls_hasher *)state;
+}
+
+void ls_hasher_add(struct ls_hasher *h, const void *data, size_t len)
+{
+    XXH3_64bits_update((XXH3_state_t *)h, data, len);
+}
+
+uint64_t ls_hasher_result(const struct ls_hasher *h)
+{
+    return XXH3_64bits_digest((const XXH3_state_t *)h);
+}
+
+void ls_hasher_destroy(struct ls_hasher *h)
+{
+    XXH3_freeState((XXH3_state_t *)h);
+}

@@ -31,4 +31,11 @@ struct ls_piece {
 };
 uint64_t ls_hash64_pieces(const struct ls_piece *pieces, size_t count);
 
+/* The same for pieces that arrive one by one. Create returns NULL when there is no memory. */
+struct ls_hasher;
+struct ls_hasher *ls_hasher_create(void);
+void ls_hasher_add(struct ls_hasher *h, const void *data, size_t len);
+uint64_t ls_hasher_result(const struct ls_hasher *h);
+void ls_hasher_destroy(struct ls_hasher *h); /* h may be NULL */
+
 #endif

@@ -306,6 +306,30 @@ void ls_file_expect_read(int fd, uint64_t offset, uint64_t size)
     (void)posix_fadvise(fd, (off_t)offset, (off_t)size, POSIX_FADV_WILLNEED);
 }
 
+void ls_file_begin_writeback(int fd, uint64_t offset, uint64_t size)
+{
+    (void)sync_file_range(fd, (off_t)offset, (off_t)size, SYNC_FILE_RANGE_WRITE);
+}
+
+void ls_file_drop_mapped(const uint8_t *map, size_t size)
+{
+    (void)madvise((void *)map, size, MADV_DONTNEED);
+}
+
+/* The kernel reports a write error once for each open file, hence a descriptor of its own. */
+void ls_file_evict(const char *path)
+{
+    const unsigned flags =
+        SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+    int fd;
+
+    if (ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK &&
+        sync_file_range(fd, 0, 0, flags) == 0) {
+        (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+    }
+    ls_file_close(fd);
+}
+
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
 {
     int rc;

@@ -72,6 +72,13 @@ void ls_file_unmap(const uint8_t *map, size_t size);
 void ls_file_read_ahead(const uint8_t *at, size_t size);
 /* The same for a part of a file. */
 void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
+/* Starts to write this part to the disk. The next sync reports an error. */
+void ls_file_begin_writeback(int fd, uint64_t offset, uint64_t size);
+/* Releases the pages of a whole mapping, which stays valid. */
+void ls_file_drop_mapped(const uint8_t *map, size_t size);
+/* Writes the file's changed pages and drops those that are not mapped from the page cache. After
+ * a write error they stay, and the next sync on any other descriptor still reports it. */
+void ls_file_evict(const char *path);
 
 /* Exclusive advisory lock, held until the descriptor is closed; LS_E_BUSY when another has had it
  * for a second. A lock can outlive its owner for a moment: in a child between fork and exec, in a
