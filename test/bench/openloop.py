@@ -13,11 +13,13 @@ class Sample(NamedTuple):
     per_second: float
     median_ms: float
     p99_ms: float
+    histogram: str
 
 
-def percentile(histogram: str, percent: int) -> float:
-    """The lowest latency that covers so many percent of a histogram, given as ascending MS:COUNT,..."""
-    buckets = [(float(ms), int(count)) for ms, count in (word.split(":") for word in histogram.split(",") if word)]
+def percentile(histogram: str, percent: float) -> float:
+    """The lowest latency that covers so many percent of a histogram, given as MS:COUNT,..."""
+    words = (word.split(":") for word in histogram.split(",") if word)
+    buckets = sorted((float(ms), int(count)) for ms, count in words)
     total = sum(count for _, count in buckets)
     seen = 0
     for ms, count in buckets:
@@ -43,18 +45,28 @@ class Point(NamedTuple):
         return (statistics.median(self.ratios("median_ms")) <= MEDIAN_BOUND
                 and statistics.median(self.ratios("p99_ms")) < P99_BOUND)
 
+    def medians(self, field: str) -> list[float]:
+        """Of A and of B, over the rounds."""
+        return [statistics.median(getattr(sample, field) for sample in side) for side in (self.a, self.b)]
+
+    def p999_ms(self) -> list[float]:
+        """Of A and of B, over the transactions of all rounds: one round has too few."""
+        return [percentile(",".join(sample.histogram for sample in side), 99.9) for side in (self.a, self.b)]
+
     def cells(self, field: str, form: str) -> list[str]:
         """The medians of A and of B over the rounds, and that of the ratios with their range."""
         ratios = self.ratios(field)
-        sides = [format(statistics.median(getattr(s, field) for s in side), form) for side in (self.a, self.b)]
+        sides = [format(median, form) for median in self.medians(field)]
         return sides + [f"{statistics.median(ratios):.2f} ({min(ratios):.2f}–{max(ratios):.2f})"]
 
 
 def table(points: list[Point]) -> list[str]:
     """Markdown, a row for each rate."""
-    heads = ["load", "offered/s", "median A, ms", "B", "B/A", "p99 A, ms", "B", "B/A", "within bounds"]
+    heads = ["load", "offered/s", "median A, ms", "B", "B/A", "p99 A, ms", "B", "B/A", "p99.9 A, ms", "B",
+             "within bounds"]
     rows = [heads, ["--:"] * (len(heads) - 1) + ["---"]]
     for point in points:
         rows.append([f"{point.share:.0%}", f"{point.rate:,}", *point.cells("median_ms", ".2f"),
-                     *point.cells("p99_ms", ".1f"), "yes" if point.is_within_bounds() else "no"])
+                     *point.cells("p99_ms", ".1f"), *(f"{ms:.1f}" for ms in point.p999_ms()),
+                     "yes" if point.is_within_bounds() else "no"])
     return ["| " + " | ".join(row) + " |" for row in rows]
