@@ -374,4 +374,12 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
  * (P4), and it can take a copy. 0: all count. */
 uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up);
 
+/* Rule 32, for readers on other threads: the index with which LS_EV_READ would be answered at once.
+ * That holds until the time `until_us`, and until an action of the next step is performed. */
+struct ls_leased_read {
+    uint64_t index;
+    int64_t until_us; /* 0: a read needs the event */
+};
+struct ls_leased_read ls_core_leased_read(const struct ls_core *core);
+
 #endif

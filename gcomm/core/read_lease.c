@@ -86,6 +86,28 @@ static void renew(struct ls_core *c)
     finish_round(c); /* a sole voter needs no answer */
 }
 
+/* Followers can commit before the leader knows, but not without a follower that holds a lease. */
+static uint64_t leased_index(const struct ls_core *c)
+{
+    uint64_t index = c->role == LS_ROLE_LEADER ? c->last.index : c->follower.highest_ack;
+
+    index = index > c->read_lease.floor ? index : c->read_lease.floor;
+    return index > c->commit ? index : c->commit;
+}
+
+/* It ends halfway to IDLE_US, so that a read comes as an event in time to keep the lease. */
+struct ls_leased_read ls_core_leased_read(const struct ls_core *core)
+{
+    const struct read_lease_state *l = &core->read_lease;
+    int64_t wanted_us = l->wanted_until_us - IDLE_US / 2;
+
+    if (!core_read_lease_is_held(core) || leased_index(core) > core->commit) {
+        return (struct ls_leased_read){0};
+    }
+    return (struct ls_leased_read){.index = core->commit,
+                                   .until_us = l->until_us < wanted_us ? l->until_us : wanted_us};
+}
+
 bool core_read_lease_read(struct ls_core *c, uint64_t *index)
 {
     struct read_lease_state *l = &c->read_lease;
@@ -95,10 +117,7 @@ bool core_read_lease_read(struct ls_core *c, uint64_t *index)
         renew(c);
         return false;
     }
-    /* Followers can commit before the leader knows, but not without a follower that holds one. */
-    *index = c->role == LS_ROLE_LEADER ? c->last.index : c->follower.highest_ack;
-    *index = *index > l->floor ? *index : l->floor;
-    *index = *index > c->commit ? *index : c->commit;
+    *index = leased_index(c);
     return true;
 }
 

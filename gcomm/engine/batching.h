@@ -6,7 +6,8 @@
  * the queue. With no other thread ready to run, that returns at once.
  *
  * A long query keeps the CPU for a whole time slice and submits nothing. The loop therefore keeps
- * an account of the time that its yields take and save, and stops yielding while they do not pay. */
+ * an account of the time that its yields take and save, and stops yielding while they do not pay.
+ */
 #ifndef LS_ENGINE_BATCHING_H
 #define LS_ENGINE_BATCHING_H
 

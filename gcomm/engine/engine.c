@@ -54,8 +54,10 @@ void engine_step(struct ls_engine *e, struct ls_event *ev)
     if (ev->type != LS_EV_FLUSH && ev->type != LS_EV_TICK) {
         e->turn_dirty = true;
     }
+    engine_read_index_withdraw(e);
     engine_actions_perform(e);
     ls_core_actions_done(e->core);
+    engine_read_index_publish(e);
 }
 
 void engine_finish(struct ls_engine *e, const char *text)

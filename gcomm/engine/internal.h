@@ -367,6 +367,8 @@ struct ls_engine {
     ls_mutex mutex;
     ls_cond state;                /* waiting for the primary component */
     struct read_batch *reads_new; /* who comes now; read_index.c */
+    struct ls_leased_read leased; /* only the loop thread writes these two */
+    int64_t leased_seqno;
     ls_cond applied_moved;
     int64_t applied_by_all;  /* peer_applied.c; INT64_MAX: nobody is waited for */
     int64_t applied_awaited; /* highest seqno that anybody waited for */

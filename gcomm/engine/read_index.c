@@ -89,6 +89,12 @@ enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_
         ls_mutex_unlock(&e->mutex);
         return LS_E_NOT_PRIMARY;
     }
+    if (e->leased.until_us != 0 && ls_clock_us() < e->leased.until_us) {
+        *index = e->leased.index;
+        *seqno = e->leased_seqno;
+        ls_mutex_unlock(&e->mutex);
+        return LS_OK;
+    }
     first = e->reads_new == NULL;
     if (first) {
         e->reads_new = batch_create();
@@ -100,6 +106,38 @@ enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_
         engine_wake_loop(e);
     }
     return batch_wait(b, timeout_us, index, seqno);
+}
+
+static bool is_published(const struct ls_engine *e, const struct ls_leased_read *now)
+{
+    return now->index == e->leased.index && now->until_us == e->leased.until_us;
+}
+
+void engine_read_index_withdraw(struct ls_engine *e)
+{
+    if (e->leased.until_us == 0) {
+        return;
+    }
+    struct ls_leased_read now = ls_core_leased_read(e->core);
+    if (!is_published(e, &now)) {
+        ls_mutex_lock(&e->mutex);
+        e->leased = (struct ls_leased_read){0};
+        ls_mutex_unlock(&e->mutex);
+    }
+}
+
+void engine_read_index_publish(struct ls_engine *e)
+{
+    struct ls_leased_read now = ls_core_leased_read(e->core);
+    struct ls_entry entry;
+
+    if (!e->left && now.until_us > e->now_us && !is_published(e, &now) &&
+        engine_corruption_entry_get(e, now.index, &entry)) {
+        ls_mutex_lock(&e->mutex);
+        e->leased = now;
+        e->leased_seqno = entry.seqno;
+        ls_mutex_unlock(&e->mutex);
+    }
 }
 
 static struct read_batch *take_new(struct ls_engine *e)

@@ -82,8 +82,8 @@ static void write_entry(struct ls_large_write *w, const struct ls_piece *pieces,
     for (size_t i = 0; i < count; i++) {
         for (size_t done = 0, n; done < pieces[i].len && w->rc == LS_OK; done += n, at += n) {
             n = pieces[i].len - done < SLICE_BYTES ? pieces[i].len - done : SLICE_BYTES;
-            w->rc = write_slice(
-                w, &run, (struct ls_piece){(const uint8_t *)pieces[i].data + done, n}, at);
+            w->rc = write_slice(w, &run,
+                                (struct ls_piece){(const uint8_t *)pieces[i].data + done, n}, at);
             if (t != NULL) {
                 note_progress(t);
             }

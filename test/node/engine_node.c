@@ -16,6 +16,7 @@
 
 bool node_sync_majority;
 bool node_ack_all;
+bool node_read_lease;
 bool node_ignore_quorum;
 bool node_usual_times;
 uint32_t node_fc_limit;
@@ -332,6 +333,7 @@ void node_start(struct node *n, struct node *const *peers, size_t count, bool bo
     }
     opt.params.sync_majority = node_sync_majority;
     opt.params.ack_all = node_ack_all;
+    opt.read_lease = node_read_lease;
     opt.params.ignore_quorum = node_ignore_quorum;
     if (forget || ls_uuid_is_zero(&n->group)) {
         state.position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};

@@ -68,6 +68,7 @@ void node_submit_forget(struct node *n, size_t size);
 
 extern bool node_sync_majority;
 extern bool node_ack_all;
+extern bool node_read_lease;
 extern bool node_ignore_quorum;
 extern bool node_usual_times; /* as by default, not as short as most tests can bear */
 extern uint32_t node_fc_limit;

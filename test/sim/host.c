@@ -333,6 +333,12 @@ void ls_host_read(struct ls_node *n)
         ls_oracle_read(&n->world->oracle, n->slot, floor, n->srv.commit);
         return;
     }
+    struct ls_leased_read leased = ls_core_leased_read(n->core);
+    if (ls_node_clock_us(n) < leased.until_us) {
+        ls_oracle_read(&n->world->oracle, n->slot, floor, leased.index);
+        n->world->stats.reads_leased++;
+        return;
+    }
     ev.u.token = ++n->next_token;
     n->reads[n->read_count++] = (struct ls_sim_read){.token = ev.u.token, .floor = floor};
     ls_host_step(n, &ev);

@@ -5,8 +5,8 @@
 
 #include <stdbool.h>
 
-/* Files below dir ("": all) stop at the second slice of each large entry. The log takes such a write
- * for one that makes progress, however long the test waits, unless it is `stalled`. */
+/* Files below dir ("": all) stop at the second slice of each large entry. The log takes such a
+ * write for one that makes progress, however long the test waits, unless it is `stalled`. */
 void held_write_hold(const char *dir, bool stalled);
 /* Waits until so many writes are stopped. False after 20 s. */
 bool held_write_await(int count);

@@ -230,7 +230,8 @@ static void test_the_backlog_is_bounded(void **state)
 
 static void test_encrypted(void **state)
 {
-    static const char key[] = "1;000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n";
+    static const char key[] =
+        "1;000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n";
     struct fixture *f = *state;
     uint8_t clear[16];
     char path[128];
