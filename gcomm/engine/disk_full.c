@@ -39,7 +39,9 @@ bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
 {
     uint64_t free_bytes;
 
-    return bytes < HUGE_BYTES || has_room(e->opt.data_dir, bytes + LEAST_BYTES, &free_bytes);
+    return bytes < HUGE_BYTES ||
+           has_room(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + LEAST_BYTES,
+                    &free_bytes);
 }
 
 static bool suffice_in(struct ls_engine *e, const struct ls_config *config, bool smaller)

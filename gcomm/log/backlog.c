@@ -54,6 +54,11 @@ bool ls_log_find_unwritten(struct ls_log *log, int64_t seqno, struct ls_log_pos 
     return false;
 }
 
+uint64_t ls_log_unallocated_bytes(struct ls_log *log)
+{
+    return log->backlog.unallocated;
+}
+
 /* ---- adding ---- */
 
 static enum ls_rc no_memory(struct ls_error *err)
@@ -78,6 +83,8 @@ static bool push(struct ls_log *log, const struct ls_backlog_item *item)
     }
     if (b->count == 0) {
         b->segment_used = s->used + log->buf_used;
+    } else {
+        b->unallocated += item->entry.size;
     }
     b->items[b->count++] = *item;
     b->bytes += counted_bytes(item);
@@ -132,6 +139,7 @@ static void drop_first(struct ls_backlog *b, size_t count)
         struct ls_backlog_item *item = &b->items[i];
 
         b->bytes -= counted_bytes(item);
+        b->unallocated -= i + 1 < b->count ? b->items[i + 1].entry.size : 0;
         free(item->context);
         if (is_lent(item)) {
             item->loan.release(item->loan.ctx, item->loan.payload);

@@ -26,6 +26,8 @@ struct ls_backlog {
     uint64_t bytes;        /* counted against LS_BACKLOG_MAX_BYTES */
     uint64_t segment_used; /* of the segment that the last item will be in */
     struct ls_large_thread thread;
+
+    _Atomic uint64_t unallocated; /* payloads behind the first, which take no disk space yet */
 };
 
 /* The position of the newest entry, in the backlog or before it. */

@@ -467,10 +467,8 @@ static enum ls_rc drop_old_segments(struct ls_log *log, struct ls_segment **old,
 enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const void *context,
                         size_t context_size, struct ls_error *err)
 {
-    struct ls_segment_header h = {.number = ls_log_active(log)->number + 1,
-                                  .base = *base,
-                                  .flags = LS_SEGMENT_RESET,
-                                  .context_size = (uint32_t)context_size};
+    struct ls_segment_header h = {
+        .base = *base, .flags = LS_SEGMENT_RESET, .context_size = (uint32_t)context_size};
     struct ls_segment **fresh;
     struct ls_segment **old;
     struct ls_segment *s;
@@ -491,6 +489,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
     }
     /* The entries left in the spare may have higher indexes than the new ones will. */
     ls_log_spare_drop(log);
+    h.number = ls_log_active(log)->number + 1; /* the drain may have begun a segment */
     rc = ls_log_segment_create(log, &h, context, &s, &why);
     if (rc != LS_OK) {
         free(fresh);

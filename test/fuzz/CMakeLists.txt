@@ -33,5 +33,5 @@ set(MEETING SOURCES node.c stranger.c stranger_tls.c ../unit/net/certs.c
 ls_fuzz(handshake ${MEETING})
 ls_fuzz(connect ${MEETING})
 ls_fuzz(context LINK ls_core)
-ls_fuzz(chunks LINK ls_engine -Wl,--wrap=engine_step -Wl,--wrap=ls_core_get_status)
+ls_fuzz(chunks LINK ls_engine -Wl,--wrap=engine_step -Wl,--wrap=ls_core_get_status -Wl,--wrap=ls_log_unallocated_bytes)
 ls_fuzz(health LINK ls_health)

@@ -17,6 +17,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 void __wrap_engine_step(struct ls_engine *e, struct ls_event *ev);
 void __wrap_ls_core_get_status(const struct ls_core *c, struct ls_core_status *out);
+uint64_t __wrap_ls_log_unallocated_bytes(struct ls_log *log);
 
 static struct ls_reader in;
 static struct ls_sub_id held; /* the last one that was called complete */
@@ -51,6 +52,11 @@ void __wrap_ls_core_get_status(const struct ls_core *c, struct ls_core_status *o
         config.members[i].id.b[0] = (uint8_t)i;
     }
     *out = (struct ls_core_status){.config = &config};
+}
+
+uint64_t __wrap_ls_log_unallocated_bytes(struct ls_log *log)
+{
+    return 0;
 }
 
 /* ---- payloads ---- */

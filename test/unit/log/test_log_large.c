@@ -83,6 +83,7 @@ static void test_the_writer_goes_on(void **state)
     assert_int_equal(ls_log_sync(f->log, NULL), LS_OK);
     assert_int_equal(ls_log_durable(f->log), 2);
     assert_int_equal(loans, 1);
+    assert_int_equal(ls_log_unallocated_bytes(f->log), 2 * SMALL);
     for (uint64_t index = 3; index <= 5; index++) {
         assert_false(ls_log_get(f->log, index, &e, &pin));
         assert_true(ls_log_get(f->log, index, &e, NULL));
@@ -95,6 +96,7 @@ static void test_the_writer_goes_on(void **state)
     held_write_release(false);
     flush_until(f, 5);
     assert_int_equal(loans, 0);
+    assert_int_equal(ls_log_unallocated_bytes(f->log), 0);
     fixture_check_all(f, 5, 0);
     fixture_check_reopened(f, 5, 0);
 }
@@ -171,6 +173,21 @@ static void test_truncation_waits(void **state)
     assert_int_equal(ls_log_truncate(f->log, 5, NULL), LS_OK);
     assert_int_equal(loans, 0);
     fixture_check_reopened(f, 4, 0);
+}
+
+static void test_a_reset_follows_the_segment_that_the_backlog_begins(void **state)
+{
+    struct fixture *f = *state;
+    struct ls_log_pos base = {.index = 100, .term = 1, .seqno = 50};
+
+    fixture_open(f);
+    hold_third(f, false);
+    fixture_flush(f);
+    held_write_release(false);
+    assert_int_equal(ls_log_reset(f->log, &base, "new", 3, NULL), LS_OK);
+    f->tail = base;
+    fixture_append(f, 1, SMALL, 0);
+    fixture_check_reopened(f, 101, 0);
 }
 
 static void test_a_failed_write_is_final(void **state)
@@ -265,6 +282,7 @@ int main(void)
         TEST(test_waiting_entries_are_checked),
         TEST(test_segments_end_while_the_backlog_never_does),
         TEST(test_truncation_waits),
+        TEST(test_a_reset_follows_the_segment_that_the_backlog_begins),
         TEST(test_a_failed_write_is_final),
         TEST(test_a_stalled_write_stalls_the_writer),
         TEST(test_the_backlog_is_bounded),
