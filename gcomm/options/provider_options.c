@@ -92,7 +92,7 @@ static enum ls_rc check_addr(const char *name, const char *value, struct ls_erro
     return LS_OK;
 }
 
-/* Addresses are made of it. */
+/* Addresses are made of it, so it must be valid as a host and as a setting of its own. */
 static enum ls_rc check_host(const char *name, const char *value, struct ls_error *err)
 {
     char text[LS_SETTING_ADDR_SIZE];
@@ -100,7 +100,8 @@ static enum ls_rc check_host(const char *name, const char *value, struct ls_erro
 
     if (value[0] == '\0' || (ls_address_format(value, 1, text, sizeof(text)) &&
                              ls_address_parse(value, 1, &addr, NULL) == LS_OK && !addr.has_port &&
-                             strcmp(addr.host, value) == 0)) {
+                             strcmp(addr.host, value) == 0 &&
+                             ls_address_parse_setting(value, 1, &addr, NULL) == LS_OK)) {
         return LS_OK;
     }
     if (value[0] == '[' && ls_address_parse(value, 1, &addr, NULL) == LS_OK && !addr.has_port &&

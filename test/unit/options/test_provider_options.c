@@ -102,8 +102,8 @@ static void test_bad_addresses(void **state)
     assert_int_equal(ls_provider_options_create("/d/", "a:99999", &po, &err), LS_E_INVAL);
     assert_null(po);
     /* Addresses are made of base_host, and the string of options must load again. */
-    static const char *const hosts[] = {"base_host=a:", "base_host='9", "base_host=a:1",
-                                        "base_host=[::1]:1", "base_host=a b"};
+    static const char *const hosts[] = {"base_host=a:",      "base_host='9",  "base_host=a:1",
+                                        "base_host=[::1]:1", "base_host=a b", "base_host=a:b:"};
     for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
         assert_int_equal(ls_provider_options_create("/d/", NULL, &po, &err), LS_OK);
         assert_int_equal(ls_provider_options_load(po, hosts[i], &err), LS_E_INVAL);
