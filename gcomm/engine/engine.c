@@ -136,12 +136,12 @@ void engine_config_changed(struct ls_engine *e)
     }
     ls_net_set_members(e->net, c);
     engine_reports_changed(e);
-    bool raised = c->format > LS_RECORD_FORMAT_LOWEST;
-    bool lowered = e->identity.raised && !raised;
-    if (raised != e->identity.raised || !ls_uuid_equal(&c->group, &e->identity.group) ||
+    uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
+    bool lowered = raised_to < e->identity.raised_to;
+    if (raised_to != e->identity.raised_to || !ls_uuid_equal(&c->group, &e->identity.group) ||
         c->epoch != e->identity.epoch || !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
         ls_mutex_lock(&e->identity_mutex);
-        e->identity.raised = raised;
+        e->identity.raised_to = raised_to;
         e->identity.group = c->group;
         e->identity.epoch = c->epoch;
         e->identity.epoch_id = c->epoch_id;

@@ -378,6 +378,7 @@ struct ls_engine_stats {
     uint64_t log_limit_bytes;
     uint32_t format;                         /* the cluster format */
     char format_obstacle[LS_NAME_SIZE + 48]; /* why it cannot be raised to the newest; or empty */
+    uint16_t format_possible;                /* the newest that every member supports */
     double latency_min_s, latency_avg_s, latency_max_s, latency_stddev_s; /* submit to commit */
     uint64_t latency_count;
     double latency_sum_s;

@@ -20,7 +20,7 @@
  *    176     24   home: name, address, file. Older releases ignore it and write zeros
  *    200          zeros
  *
- * Formats 1 and 2 have the same layout. 2 is written while the cluster format is 3, so that a
+ * Formats 1 to 3 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
  *
  * A slot lies in one sector of common disks, and in one page: a killed process never leaves half of
@@ -40,7 +40,7 @@
 #define FILE_NAME "lockstep-identity.log"
 #define MAGIC "LOCKSTID"
 #define FORMAT_LOWEST 1
-#define FORMAT 2
+#define FORMAT 3
 #define SLOT_BYTES 512
 #define SLOT_DISTANCE 4096
 #define FILE_BYTES (2 * SLOT_DISTANCE)
@@ -68,7 +68,7 @@ struct slot {
 static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t buf[SLOT_BYTES])
 {
     struct ls_writer w = ls_writer_init(buf, SLOT_BYTES);
-    uint16_t format = id->raised ? FORMAT : FORMAT_LOWEST;
+    uint16_t format = id->raised_to != 0 ? (uint16_t)(id->raised_to - 1) : FORMAT_LOWEST;
 
     memset(buf, 0, SLOT_BYTES);
     ls_put_bytes(&w, MAGIC, 8);
@@ -134,7 +134,7 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
         out->state = SLOT_NEWER_FORMAT;
     } else {
         out->id.boot_id[sizeof(out->id.boot_id) - 1] = '\0';
-        out->id.raised = needs > FORMAT_LOWEST;
+        out->id.raised_to = needs > FORMAT_LOWEST ? (uint16_t)(needs + 1) : 0;
         out->state = SLOT_GOOD;
     }
 }

@@ -154,15 +154,15 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
-    {"cluster.format", LS_OPT_INT, QUIET, "3", RANGE(2, 3)},
-    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 3)},
+    {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},
+    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 4)},
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
     {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 
-_Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 3, "the options cluster.*");
+_Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 4, "the options cluster.*");
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);

@@ -23,7 +23,7 @@ static enum ls_rc check_members(struct ls_engine *e, unsigned format, struct ls_
     struct ls_engine_stats stats;
 
     ls_engine_get_stats(e, &stats);
-    if (stats.primary && stats.format_obstacle[0] == '\0') {
+    if (stats.primary && format <= stats.format_possible) {
         return LS_OK;
     }
     return ls_error_set(

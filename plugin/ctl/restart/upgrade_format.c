@@ -48,7 +48,8 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
     if (ls_ctl_status(n, "lockstep_format_supported")[0] == '\0') {
         return ls_ctl_fail(
             LS_CTL_REFUSED,
-            "%s runs a release without format 3. Upgrade and restart every node first", n->name);
+            "%s runs a release with only one format. Upgrade and restart every node first",
+            n->name);
     }
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);

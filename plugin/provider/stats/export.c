@@ -342,8 +342,10 @@ static void add_format(struct text *t, const struct ls_members *all)
     begin(t, "format_supported");
     more(t, "%u", LS_RECORD_FORMAT);
     begin(t, "format_enables");
-    more(t, "%s",
-         format > 0 && format < LS_FORMAT_STREAMING ? "streaming replication, read leases" : "");
+    if (format > 0 && format < LS_FORMAT_STREAMING) {
+        more(t, "streaming replication, read leases, ");
+    }
+    more(t, "%s", format > 0 && format < LS_RECORD_FORMAT ? "stricter consistency checks" : "");
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
 }

@@ -1,4 +1,5 @@
-/* The identity file keeps a release that lacks cluster format 3 from starting, and only then. */
+/* The identity file keeps a release that lacks the cluster's format from starting, and only then.
+ */
 #include "test/unit/log/fixture.h"
 
 #include "gcomm/log/identity.h"
@@ -19,17 +20,17 @@ static struct ls_identity load(struct fixture *f, struct ls_identity_file **file
 }
 
 /* Writes one slot, and reads it back after a new start. */
-static void store(struct fixture *f, bool raised)
+static void store(struct fixture *f, uint16_t raised_to)
 {
     struct ls_identity_file *file;
     struct ls_identity id = load(f, &file);
     struct ls_error err = {0};
 
     id.id.b[0] = 1;
-    id.raised = raised;
+    id.raised_to = raised_to;
     assert_int_equal(ls_identity_write(file, &id, &err), LS_OK);
     ls_identity_close(file);
-    assert_int_equal(load(f, &file).raised, raised);
+    assert_int_equal(load(f, &file).raised_to, raised_to);
     ls_identity_close(file);
 }
 
@@ -47,20 +48,22 @@ static int needs(struct fixture *f)
 
 static void test_format_follows_raise(void **state)
 {
-    store(*state, false);
-    store(*state, false);
+    store(*state, 0);
+    store(*state, 0);
     assert_int_equal(needs(*state), 1);
-    store(*state, true);
+    store(*state, 3);
     assert_int_equal(needs(*state), 2);
+    store(*state, 4);
+    assert_int_equal(needs(*state), 3);
 }
 
 /* The entry that raised the format was never committed, and is truncated. */
 static void test_raise_is_taken_back(void **state)
 {
-    store(*state, true);
-    store(*state, true);
-    store(*state, false);
-    store(*state, false);
+    store(*state, 3);
+    store(*state, 3);
+    store(*state, 0);
+    store(*state, 0);
     assert_int_equal(needs(*state), 1);
 }
 
