@@ -212,14 +212,18 @@ void core_election_campaign(struct ls_core *c, bool transfer)
 /* Somebody who neither leads nor asks for our vote knows a later term. While a majority has
  * promised to elect nobody but us (lease.c), no leader can have come with it: it stood, won nothing
  * and died, and the term was on its disk. Its word ends our term all the same (Raft section 5.1),
- * and the next one takes a round trip instead of a time of silence. */
+ * and the next one takes a round trip instead of a time of silence. Any closed connection voids
+ * that promise for a tick or two. A leader that a quorum still answers then starts a pre-vote, which
+ * fails if another node leads. */
 void core_election_overtaken(struct ls_core *c, uint64_t term)
 {
-    bool sure = c->role == LS_ROLE_LEADER && c->now_us < c->lease.sure_until_us;
+    bool leads = c->role == LS_ROLE_LEADER;
+    bool sure = leads && c->now_us < c->lease.sure_until_us;
+    bool followed = leads && core_lease_is_followed(c);
 
     core_follower_set_term(c, term);
-    if (sure && core_election_may_campaign(c)) {
-        core_election_campaign(c, true);
+    if ((sure || followed) && core_election_may_campaign(c)) {
+        core_election_campaign(c, sure);
     }
 }
 

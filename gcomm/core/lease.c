@@ -46,6 +46,11 @@ static bool hands_over(const struct ls_core *c)
     return c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < HANDED_US;
 }
 
+bool core_lease_is_followed(struct ls_core *c)
+{
+    return core_quorum_majority(c, core_reconfigure_is_fresh) && !hands_over(c);
+}
+
 static void ask_all(struct ls_core *c)
 {
     c->lease.round = (c->lease.round + 1) | LEASE_ROUND;
@@ -69,8 +74,7 @@ void core_lease_tick(struct ls_core *c)
         ask_all(c);
     }
     c->lease.sure_until_us = 0;
-    if (c->lease.confirmed_us != 0 && core_quorum_majority(c, core_reconfigure_is_fresh) &&
-        !hands_over(c)) {
+    if (c->lease.confirmed_us != 0 && core_lease_is_followed(c)) {
         c->lease.sure_until_us = c->lease.confirmed_us + c->params.election_min_us - MARGIN_US;
     }
 }

@@ -8,6 +8,8 @@
  * anew with the next tick. */
 void core_lease_doubt(struct ls_core *c);
 void core_lease_tick(struct ls_core *c);
+/* A quorum was heard just now, and no transfer of leadership is in progress. */
+bool core_lease_is_followed(struct ls_core *c);
 /* False: it is the answer to a read. */
 bool core_lease_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m);
