@@ -557,6 +557,8 @@ void core_election_win(struct ls_core *c)
         p->progress.nonprimary = false;
         p->progress.sent_us = 0;
         p->progress.probed_us = 0;
+        p->join.wanted = false; /* another leader may have served these; else they are repeated */
+        p->wants_weight = false;
         core_submit_forget_ids(p);
     }
     core_placement_reset(c);

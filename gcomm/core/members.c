@@ -406,6 +406,9 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
                             "to an empty value on a member and restart this node");
         return;
     }
+    /* Here and not at the admission: a request may be outdated, and the submissions behind it on
+     * the connection are still waited for. */
+    core_bulk_forgotten(c, &p->id);
     if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_PATIENCE_US) {
         return; /* sent before our answer came: that is on its way */
     }

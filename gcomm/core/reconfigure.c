@@ -256,7 +256,6 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
                  : LS_MEMBER_LEARNER;
     m.state = LS_NODE_JOINER;
     m.joined_index = c->last.index + 1;
-    core_bulk_forgotten(c, &p->id);
     ls_config_remove(next, &p->id);
     replace_lost(c, &m, next);
     if (!ls_config_add(next, &m)) {
