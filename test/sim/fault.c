@@ -220,6 +220,20 @@ static bool data_without(struct ls_world *w, const struct ls_config *c, const st
     return false;
 }
 
+/* The leader may remove the nodes that are leaving at any moment. */
+static bool majority_without_leavers(struct ls_world *w, const struct ls_config *c,
+                                     const struct ls_node *n)
+{
+    struct ls_config rest = *c;
+
+    for (int i = 0; i < w->count; i++) {
+        if (w->nodes[i].leaving && i != n->slot) {
+            ls_config_remove(&rest, &w->nodes[i].disk.id);
+        }
+    }
+    return majority_without(w, &rest, n);
+}
+
 /* Only while nothing else is wrong: a group that removes another member at the same moment might
  * need this one for its new majority, and rightly wait for ever. */
 static bool may_lose_disk(struct ls_world *w, const struct ls_node *n)
@@ -247,7 +261,8 @@ static bool may_lose_disk(struct ls_world *w, const struct ls_node *n)
         }
     }
     return best.role == LS_ROLE_LEADER && data_without(w, best.config, n) && w->config.count > 0 &&
-           majority_without(w, best.config, n) && majority_without(w, &w->config, n);
+           majority_without(w, best.config, n) && majority_without(w, &w->config, n) &&
+           majority_without_leavers(w, best.config, n);
 }
 
 static void wipe(struct ls_world *w)
