@@ -27,8 +27,9 @@ static bool heard_by(const struct ls_world *w, const struct ls_node *leader,
     int a = leader->slot < n->slot ? leader->slot : n->slot;
     int b = leader->slot < n->slot ? n->slot : leader->slot;
     const struct ls_net_pair *p = &w->net.pair[a][b];
+    bool cut = w->net.dir[a][b].cut || w->net.dir[b][a].cut; /* the connection may stay up */
 
-    return is_well(w, n) && p->up && is_calm(w, p->troubled_at);
+    return is_well(w, n) && p->up && !cut && is_calm(w, p->troubled_at);
 }
 
 /* Of the voters it counts; weights that are all zero count one each. */

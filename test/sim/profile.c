@@ -243,6 +243,13 @@ static const struct ls_profile profiles[] = {
      .nodes_min = 3,
      .nodes_max = 5,
      .sync_majority = 0.7},
+    {.name = "cuts", /* without spikes, so that the oracle "calm" applies */
+     LAN,
+     LOAD,
+     .cuts = 0.12,
+     .one_way = 0.06,
+     .breaks = 0.1,
+     .sync_majority = 0.3},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
