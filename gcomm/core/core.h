@@ -346,6 +346,10 @@ struct ls_core_status {
 };
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out);
 
+/* The first invariant that the state breaks, as source text; NULL: none. For tests, between steps.
+ */
+const char *ls_core_check_invariants(const struct ls_core *core);
+
 /* The committed configuration without the members that have been silent for suspect_us: what is
  * left of a component that is not primary. */
 void ls_core_get_seen(struct ls_core *core, struct ls_config *out);

@@ -138,6 +138,7 @@ static void ask_voter(struct ls_core *c, struct peer *p)
 {
     struct ls_msg *m;
 
+    LS_ASSERT(c->role == LS_ROLE_CANDIDATE);
     if (!p->up || p->vote.asked ||
         !(c->epoch.reforming ? core_epoch_reform_concerns(c, p) : core_quorum_votes(c, &p->id))) {
         return;
@@ -175,6 +176,8 @@ static void stand(struct ls_core *c, bool reforming)
 {
     struct ls_action *a;
 
+    LS_ASSERT(c->role != LS_ROLE_IDLE && c->role != LS_ROLE_LEFT);
+    LS_ASSERT(!c->me.no_data);
     c->candidate.pre_vote = false;
     core_follower_set_term(c, next_term(c)); /* role becomes follower for a moment: set below */
     c->epoch.reforming = reforming;
@@ -193,6 +196,7 @@ static void stand(struct ls_core *c, bool reforming)
 
 void core_election_campaign(struct ls_core *c, bool transfer)
 {
+    LS_ASSERT(c->role != LS_ROLE_LEADER && core_election_may_campaign(c));
     c->role = LS_ROLE_CANDIDATE;
     c->leader_id = ls_uuid_zero;
     c->candidate.transfer = transfer;
@@ -213,14 +217,15 @@ void core_election_campaign(struct ls_core *c, bool transfer)
  * promised to elect nobody but us (lease.c), no leader can have come with it: it stood, won nothing
  * and died, and the term was on its disk. Its word ends our term all the same (Raft section 5.1),
  * and the next one takes a round trip instead of a time of silence. Any closed connection voids
- * that promise for a tick or two. A leader that a quorum still answers then starts a pre-vote, which
- * fails if another node leads. */
+ * that promise for a tick or two. A leader that a quorum still answers then starts a pre-vote,
+ * which fails if another node leads. */
 void core_election_overtaken(struct ls_core *c, uint64_t term)
 {
     bool leads = c->role == LS_ROLE_LEADER;
     bool sure = leads && c->now_us < c->lease.sure_until_us;
     bool followed = leads && core_lease_is_followed(c);
 
+    LS_ASSERT(term > c->term);
     core_follower_set_term(c, term);
     if ((sure || followed) && core_election_may_campaign(c)) {
         core_election_campaign(c, sure);
@@ -241,6 +246,7 @@ static void fetch_more(struct ls_core *c, uint64_t index)
 {
     struct ls_log_pos pos = c->last;
 
+    LS_ASSERT(c->role == LS_ROLE_CATCHUP);
     if (index < c->last.index && !core_store_pos_at(c, index, &pos)) {
         return; /* what is missing is asked for again by the next who stands */
     }
@@ -251,6 +257,7 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
 {
     struct ls_log_pos from;
 
+    LS_ASSERT(best->vote.granted && ls_log_pos_is_higher(&best->vote.pos, &c->last));
     /* From what is committed here on: that much is the same in both logs. */
     if (!core_store_pos_at(c, c->commit, &from)) {
         from = c->base;
@@ -287,6 +294,7 @@ static void try_win(struct ls_core *c)
 {
     const struct peer *best = NULL;
 
+    LS_ASSERT(c->role == LS_ROLE_CANDIDATE);
     if (c->epoch.reforming ? !core_epoch_may_reform(c) : !core_election_may_campaign(c)) {
         core_follower_become(c, &ls_uuid_zero); /* the adopted log says that we were removed */
         return;
@@ -536,6 +544,8 @@ void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, con
 
 void core_election_win(struct ls_core *c)
 {
+    LS_ASSERT(c->role == LS_ROLE_CANDIDATE && !c->candidate.pre_vote);
+    LS_ASSERT(ls_uuid_equal(&c->vote, &c->me.id));
     c->role = LS_ROLE_LEADER;
     c->leader_id = c->me.id;
     c->candidate.transfer = false;

@@ -480,6 +480,7 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
     struct ls_log_pos best = c->last;
     const struct peer *better = NULL;
 
+    LS_ASSERT(c->role == LS_ROLE_CANDIDATE && c->epoch.reforming);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].vote.granted && ls_log_pos_is_higher(&c->peers[i].vote.pos, &best)) {
             best = c->peers[i].vote.pos;
@@ -547,6 +548,7 @@ void core_epoch_reform_lead(struct ls_core *c)
 {
     struct ls_config next = c->latest;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER && c->epoch.reforming);
     c->epoch.reforming = false;
     c->epoch.reform_until_us = 0;
     for (uint32_t i = next.count; i-- > 0;) {

@@ -76,6 +76,7 @@ static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const stru
 {
     struct ls_msg *m = core_send(c, &p->id, LS_MSG_APPEND);
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     m->u.append.prev = *prev;
     m->u.append.first = prev->index + 1;
     m->u.append.last = prev->index;
@@ -238,6 +239,7 @@ static void send_to(struct ls_core *c, struct peer *p)
 
 void core_leader_flush(struct ls_core *c)
 {
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     if (!c->leader.append_due) {
         return;
     }
@@ -485,6 +487,7 @@ void core_leader_on_spare(struct ls_core *c, const struct peer *p, const struct 
 
 void core_leader_tick(struct ls_core *c)
 {
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     if (core_quorum_majority(c, core_reconfigure_is_fresh)) {
         c->quorum_seen_us = c->now_us;
     } else if (core_quorum_majority(c, core_reconfigure_is_heard)) {

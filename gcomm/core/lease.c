@@ -70,6 +70,7 @@ void core_lease_tick(struct ls_core *c)
 {
     int64_t wait_us = c->lease.open ? LEASE_RETRY_US : c->params.heartbeat_us;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     if (c->lease.sent_us == 0 || c->now_us - c->lease.sent_us >= wait_us) {
         ask_all(c);
     }

@@ -37,6 +37,7 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     uint32_t size;
     bool ok;
 
+    LS_ASSERT(is_bootstrap ? is_view : c->pending_index == 0);
     next->is_view = is_view;
     next->is_bootstrap = is_bootstrap;
     next->view += is_view;
@@ -57,6 +58,7 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     struct ls_config *copy = core_scratch(c, sizeof(*copy));
     struct ls_action *a;
 
+    LS_ASSERT(c->want_join);
     *copy = *config;
     c->want_join = false;
     /* Let in by a view that we have had already, before our server was shown a non-primary one: it
@@ -166,6 +168,7 @@ static struct ls_msg *welcome_to(struct ls_core *c, struct peer *p, bool from_lo
     struct ls_config *copy = core_scratch(c, sizeof(*copy));
     struct ls_msg *m;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     *copy = *config;
     m = core_send(c, &p->id, LS_MSG_WELCOME);
     m->u.welcome.from_log = from_log;
@@ -246,6 +249,7 @@ void core_members_transfer_to_best(struct ls_core *c)
 {
     const struct peer *best = NULL;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         const struct ls_member *m = ls_config_find(&c->committed, &p->id);
@@ -647,6 +651,7 @@ void core_members_nonprimary(struct ls_core *c)
 {
     struct ls_config *seen = core_scratch(c, sizeof(*seen));
 
+    LS_ASSERT(c->primary);
     ls_core_get_seen(c, seen);
     c->primary = false;
     c->need_view = true;
@@ -659,6 +664,7 @@ static void send_join(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
+    LS_ASSERT(c->want_join && c->role != LS_ROLE_LEADER);
     c->asked_us = c->now_us;
     /* Also what only the database knows to be committed: a component that was formed without it
      * (pc.bootstrap) would bring other write-sets of the same seqnos, and they would be skipped. */

@@ -92,6 +92,7 @@ bool core_quorum_vote_hinders(struct ls_core *c, const struct ls_uuid *dead)
     uint32_t without = total - core_quorum_weight(config, dead);
     uint32_t alive = 0;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_uuid *id = &config->members[i].id;
         alive += core_reconfigure_is_heard(c, id) ? core_quorum_weight(config, id) : 0;
@@ -129,6 +130,7 @@ static uint64_t quorum_index(struct ls_core *c, const struct ls_config *config)
     uint32_t n = 0;
     uint32_t sum = 0;
 
+    LS_ASSERT(config->count <= LS_MAX_MEMBERS);
     for (uint32_t i = 0; i < config->count; i++) {
         uint64_t held;
         uint32_t at;
@@ -171,6 +173,7 @@ static bool keeps_pace(const struct ls_core *c, struct pace *pace, bool heard, u
  * up: a sick member holds the others up for quiet_us and no longer. */
 static uint64_t held_by_all(struct ls_core *c, const struct ls_config *config, uint64_t n)
 {
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         bool me = ls_uuid_equal(&m->id, &c->me.id);
@@ -192,6 +195,7 @@ static uint64_t known_to_leader(struct ls_core *c, uint64_t n)
 {
     uint64_t held = acked_by(c, &c->leader_id);
 
+    LS_ASSERT(c->role != LS_ROLE_LEADER);
     return held < n ? held : n;
 }
 

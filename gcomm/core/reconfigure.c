@@ -144,6 +144,7 @@ static bool all_leave(struct ls_core *c)
 
 static void dissolve(struct ls_core *c)
 {
+    LS_ASSERT(c->leaving && c->commit == c->last.index);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].wants_leave) {
             core_members_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all nodes are shutting down");
@@ -251,6 +252,8 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
     const struct ls_member *old = ls_config_find(next, &p->id);
     struct ls_member m = p->join.member;
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER && !c->leaving);
+    LS_ASSERT(p->up && p->join.wanted);
     m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
                  : LS_MEMBER_LEARNER;
@@ -279,6 +282,7 @@ bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base)
 
 void core_reconfigure_ask_again(struct ls_core *c, struct peer *p)
 {
+    LS_ASSERT(c->role == LS_ROLE_LEADER);
     core_members_refuse(c, p, LS_REFUSE_HISTORY,
                         "the leader's write-set log does not reach back to the commit cut yet; the "
                         "join is retried");
@@ -375,6 +379,7 @@ static bool holds_enough(struct ls_core *c, struct peer *p, const struct ls_conf
     uint32_t total = ls_config_votes(next);
     uint32_t others = total - core_quorum_weight(next, &p->id);
 
+    LS_ASSERT(core_quorum_is_voter(next, &p->id));
     if (p->progress.match < c->leader.commit_then) {
         p->progress.near_us = 0;
     } else if (p->progress.near_us == 0) {
@@ -387,6 +392,7 @@ static bool holds_enough(struct ls_core *c, struct peer *p, const struct ls_conf
 
 static bool change_promotions(struct ls_core *c, struct ls_config *next)
 {
+    LS_ASSERT(c->pending_index == 0 && c->commit >= c->term_first);
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
         struct peer *p = core_peers_find(c, &m->id);

@@ -243,6 +243,7 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
 {
     struct ls_sub_id id = own_id(c, s->id);
 
+    LS_ASSERT(c->role == LS_ROLE_LEADER && s->index == 0);
     if (ls_config_find(&c->latest, &c->me.id) == NULL) {
         /* We leave: behind the entry that says so nothing of ours has a place in the order. What
          * went to nobody is not ordered; the rest ends with our membership. */
@@ -271,6 +272,7 @@ static void send_own(struct ls_core *c, struct submission *s)
 {
     struct ls_msg *m;
 
+    LS_ASSERT(c->role == LS_ROLE_FOLLOWER && s->index == 0);
     s->sent_term = c->term;
     m = core_send(c, &c->leader_id, LS_MSG_SUBMIT);
     m->u.submit.sub = own_id(c, s->id);

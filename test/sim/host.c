@@ -378,6 +378,10 @@ void ls_host_step(struct ls_node *n, struct ls_event *ev)
     }
     n->event = ev;
     ls_core_step(n->core, ev);
+    const char *broken = ls_core_check_invariants(n->core);
+    if (broken != NULL) {
+        ls_oracle_fail(&w->oracle, "invariant: node %d breaks %s", n->slot, broken);
+    }
     if (w->verbose) {
         size_t count;
         const struct ls_action *a = ls_core_actions(n->core, &count);

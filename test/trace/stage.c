@@ -196,6 +196,10 @@ static void step(struct stage *s, int me, struct ls_event *ev)
     LS_ASSERT(n->running);
     ev->now_us = s->now_us;
     ls_core_step(n->core, ev);
+    const char *broken = ls_core_check_invariants(n->core);
+    if (broken != NULL) {
+        ls_assert_failed(broken, __FILE__, __LINE__, __func__);
+    }
     const struct ls_action *a = ls_core_actions(n->core, &count);
     if (count > 0 ||
         (ev->type != LS_EV_TICK && ev->type != LS_EV_RESENT && ev->type != LS_EV_FLUSH)) {
