@@ -1,7 +1,7 @@
 /* Finds the CREATE TABLE among binary log events and rewrites it. */
 #include "plugin/provider/apply/ctas.h"
 
-#include "plugin/provider/mariadb/events.h"
+#include "plugin/binlog/events.h"
 
 #include "wsrep/base/assert.h"
 

@@ -1,7 +1,7 @@
 /* Replaces the text of each query event, and keeps the other events. */
 #include "plugin/provider/mariadb/noop.h"
 
-#include "plugin/provider/mariadb/events.h"
+#include "plugin/binlog/events.h"
 
 #include "wsrep/base/assert.h"
 

@@ -1,7 +1,7 @@
 /* Sums up a write-set's row events by table, or takes the subject of its statement. */
 #include "plugin/provider/mariadb/summary.h"
 
-#include "plugin/provider/mariadb/events.h"
+#include "plugin/binlog/events.h"
 #include "plugin/provider/mariadb/statement.h"
 
 #include "wsrep/base/text.h"

@@ -1,6 +1,6 @@
 /* Clearances of TOI statements: which one counts, when one is sent, and what counts as refused. */
+#include "plugin/binlog/events.h"
 #include "plugin/provider/apply/ballot.h"
-#include "plugin/provider/mariadb/events.h"
 #include "plugin/provider/mariadb/noop.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/order/clearances.h"

@@ -1,7 +1,7 @@
 /* Reads the binary log events in a write-set: version 4, little endian. They come from other nodes
  * and may be any bytes. Only those of a TOI statement have checksums, which count as its text. */
-#ifndef LS_PROVIDER_MARIADB_EVENTS_H
-#define LS_PROVIDER_MARIADB_EVENTS_H
+#ifndef LS_BINLOG_EVENTS_H
+#define LS_BINLOG_EVENTS_H
 
 #include "wsrep/base/cursor.h"
 
@@ -12,8 +12,22 @@
 enum {
     LS_EVENT_HEADER = 19, /* u32 time, u8 type, u32 server id, u32 size of the event, u32, u16 */
     LS_EVENT_TYPE_AT = 4,
+    LS_EVENT_SERVER_AT = 5,
     LS_EVENT_SIZE_AT = 9,
+    LS_EVENT_END_AT = 13, /* its end in the file */
+    LS_EVENT_FLAGS_AT = 17,
+    LS_EVENT_CHECKSUM_SIZE = 4,
+};
+
+enum ls_event_type {
     LS_EVENT_QUERY = 2,
+    LS_EVENT_FORMAT = 15,
+    LS_EVENT_XID = 16,
+    LS_EVENT_TABLE_MAP = 19,
+    LS_EVENT_WRITE_ROWS = 23, /* then UPDATE and DELETE */
+    LS_EVENT_ANNOTATE = 160,
+    LS_EVENT_GTID = 162,
+    LS_EVENT_QUERY_COMPRESSED = 165,
 };
 
 struct ls_event {
@@ -24,6 +38,9 @@ struct ls_event {
 
 /* False at the end, and at an event that does not fit. */
 bool ls_events_next(struct ls_reader *r, struct ls_event *out);
+
+/* The rest of a compressed event (log_bin_compress), for free(). NULL: it is corrupt. */
+void *ls_events_inflate(struct ls_reader *r, size_t *size);
 
 /* The texts have no NUL. */
 struct ls_query {

@@ -1,10 +1,9 @@
 /* Splits a write-set into events, and finds the statement of a query event. */
-#include "plugin/provider/mariadb/events.h"
+#include "plugin/binlog/events.h"
 
 #include <stdlib.h>
 #include <zlib.h>
 
-#define EVENT_QUERY_COMPRESSED 165
 #define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
 #define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
 #define ZLIB_RATIO_MAX 1032
@@ -24,30 +23,28 @@ bool ls_events_next(struct ls_reader *r, struct ls_event *out)
 }
 
 /* The mark, the length of the text in one to four bytes (big endian), then a zlib stream. */
-static bool inflate_text(struct ls_reader *r, struct ls_query *out)
+void *ls_events_inflate(struct ls_reader *r, size_t *size)
 {
     unsigned mark = ls_get_u8(r);
     unsigned length_bytes = mark & LENGTH_BYTES_MASK;
     uLongf len = 0;
 
     if (mark - length_bytes != ZLIB_MARK || length_bytes > sizeof(uint32_t)) {
-        return false;
+        return NULL;
     }
     for (unsigned i = 0; i < length_bytes; i++) {
         len = len << 8 | ls_get_u8(r);
     }
     if (r->failed || len == 0 || len > STATEMENT_MAX || len / ZLIB_RATIO_MAX > ls_reader_left(r)) {
-        return false;
+        return NULL;
     }
     Bytef *text = malloc(len);
     if (text == NULL || uncompress(text, &len, r->pos, ls_reader_left(r)) != Z_OK) {
         free(text);
-        return false;
+        return NULL;
     }
-    out->inflated = text;
-    out->text = (const char *)text;
-    out->len = len;
-    return true;
+    *size = len;
+    return text;
 }
 
 bool ls_events_query(const struct ls_event *e, struct ls_query *out)
@@ -55,7 +52,7 @@ bool ls_events_query(const struct ls_event *e, struct ls_query *out)
     struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
 
     *out = (struct ls_query){0};
-    if (e->type != LS_EVENT_QUERY && e->type != EVENT_QUERY_COMPRESSED) {
+    if (e->type != LS_EVENT_QUERY && e->type != LS_EVENT_QUERY_COMPRESSED) {
         return false;
     }
     (void)ls_get_u32(&r); /* thread id */
@@ -69,8 +66,9 @@ bool ls_events_query(const struct ls_event *e, struct ls_query *out)
         return false;
     }
     out->head = (size_t)(r.pos - e->bytes);
-    if (e->type == EVENT_QUERY_COMPRESSED) {
-        return inflate_text(&r, out);
+    if (e->type == LS_EVENT_QUERY_COMPRESSED) {
+        out->text = out->inflated = ls_events_inflate(&r, &out->len);
+        return out->inflated != NULL;
     }
     out->text = (const char *)r.pos;
     out->len = ls_reader_left(&r);
