@@ -138,6 +138,9 @@ void engine_config_changed(struct ls_engine *e)
     engine_reports_changed(e);
     uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
     bool lowered = raised_to < e->identity.raised_to;
+    if (lowered && !engine_retention_link_names(e, raised_to)) {
+        return;
+    }
     if (raised_to != e->identity.raised_to || !ls_uuid_equal(&c->group, &e->identity.group) ||
         c->epoch != e->identity.epoch || !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
         ls_mutex_lock(&e->identity_mutex);
@@ -151,6 +154,7 @@ void engine_config_changed(struct ls_engine *e)
             engine_recovery_write_identity(e);
         }
     }
+    engine_retention_link_names(e, raised_to);
     engine_flow_update(e);
 }
 

@@ -11,23 +11,33 @@
 #include <stdio.h>
 #include <string.h>
 
-#define HELD ".held"
-#define IDENTITY LS_LOG_PREFIX "identity" LS_LOG_SUFFIX
-#define DROPPED IDENTITY ".dropped"
+/* Held files have the same names in all releases, so that each can put them back. */
+#define HELD LS_LOG_HELD_SUFFIX
+#define IDENTITY LS_IDENTITY_STEM
+#define DROPPED LS_IDENTITY_OLD_NAME ".dropped"
 
 enum action { PUT, RESTORE, REMOVE };
 
-/* name: the usual one. */
-static enum ls_rc act(const char *dir, const char *name, enum action action, struct ls_error *err)
+/* stem: the name without its ending. */
+static enum ls_rc act(const char *dir, const char *stem, enum action action, struct ls_error *err)
 {
-    char usual[PATH_MAX], held[PATH_MAX + sizeof(HELD)];
+    char usual[PATH_MAX], held[PATH_MAX];
+    enum ls_rc rc;
 
-    snprintf(usual, sizeof(usual), "%s/%s", dir, name);
-    snprintf(held, sizeof(held), "%s" HELD, usual);
+    snprintf(usual, sizeof(usual), "%s/%s" LS_LOG_SUFFIX, dir, stem);
+    snprintf(held, sizeof(held), "%s/%s" HELD, dir, stem);
     if (action == REMOVE) {
         return ls_file_unlink(held, err);
     }
-    return action == PUT ? ls_file_rename(usual, held, err) : ls_file_rename(held, usual, err);
+    if (action == RESTORE) {
+        rc = ls_names_link(usual, err);
+        return rc == LS_OK ? ls_file_rename(held, usual, err) : rc;
+    }
+    rc = ls_file_rename(usual, held, err);
+    if (rc == LS_OK) {
+        ls_names_unlink(usual);
+    }
+    return rc;
 }
 
 static enum ls_rc act_on_identity(const char *dir, enum action action, struct ls_error *err)
@@ -39,7 +49,7 @@ static enum ls_rc act_on_identity(const char *dir, enum action action, struct ls
 
 static enum ls_rc act_on_segments(const char *dir, enum action action, struct ls_error *err)
 {
-    const char *suffix = action == PUT ? LS_LOG_SUFFIX : LS_LOG_SUFFIX HELD;
+    const char *suffix = action == PUT ? LS_LOG_SUFFIX : HELD;
     struct ls_file_list list;
     enum ls_rc rc = ls_file_list_dir(dir, LS_LOG_PREFIX, suffix, &list, err);
 
@@ -49,10 +59,8 @@ static enum ls_rc act_on_segments(const char *dir, enum action action, struct ls
     for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
         char *name = list.names[i];
 
-        if (action != PUT) {
-            name[strlen(name) - strlen(HELD)] = '\0';
-        }
-        if (ls_log_parse_name(name, NULL)) {
+        if (ls_names_is_segment(name, suffix, NULL)) {
+            name[strlen(name) - strlen(suffix)] = '\0';
             rc = act(dir, name, action, err);
         }
     }

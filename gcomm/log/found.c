@@ -20,7 +20,7 @@ static int compare_numbers(const void *a, const void *b)
 static enum ls_rc list_files(const struct ls_log *log, struct ls_found *r, struct ls_error *err)
 {
     struct ls_file_list list;
-    enum ls_rc rc = ls_file_list_dir(log->dir, LS_LOG_PREFIX, LS_LOG_SUFFIX, &list, err);
+    enum ls_rc rc = ls_file_list_dir(log->dir, LS_LOG_PREFIX, log->suffix, &list, err);
 
     if (rc != LS_OK) {
         return rc;
@@ -29,7 +29,7 @@ static enum ls_rc list_files(const struct ls_log *log, struct ls_found *r, struc
     for (size_t i = 0; r->files != NULL && i < list.count && rc == LS_OK; i++) {
         struct ls_found_file *f = &r->files[r->count];
 
-        if (!ls_log_parse_name(list.names[i], &f->number)) {
+        if (!ls_names_is_segment(list.names[i], log->suffix, &f->number)) {
             continue;
         }
         f->path = ls_log_path(log, list.names[i]);

@@ -1,4 +1,4 @@
-/* lockstep-identity.log: two slots of 512 bytes, at 0 and at 4096, little endian.
+/* lockstep-identity.sst: two slots of 512 bytes, at 0 and at 4096, little endian.
  *
  *     offset size
  *      0      8   "LOCKSTID"
@@ -28,16 +28,17 @@
  */
 #include "gcomm/log/identity.h"
 
+#include "gcomm/log/names.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_NAME "lockstep-identity.log"
 #define MAGIC "LOCKSTID"
 #define FORMAT_LOWEST 1
 #define FORMAT 3
@@ -235,6 +236,28 @@ static enum ls_rc open_locked(const char *path, unsigned flags, int *fd, struct 
         path);
 }
 
+/* Locks the file by the name that it has, so that no server uses dir, and migrates the names. */
+static enum ls_rc open_migrated(const char *dir, const char *path, unsigned flags, int *fd,
+                                struct ls_error *err)
+{
+    char found[PATH_MAX];
+    const char *name;
+    enum ls_rc rc = ls_names_find_identity(dir, &name, err);
+
+    snprintf(found, sizeof(found), "%s/%s", dir, name);
+    rc = rc == LS_OK ? open_locked(found, flags, fd, err) : rc;
+    if (rc != LS_OK) {
+        return rc;
+    }
+    rc = ls_names_migrate(dir, err);
+    if (rc == LS_OK && ls_file_is_at(*fd, path)) {
+        return LS_OK;
+    }
+    ls_file_close(*fd);
+    *fd = -1;
+    return rc == LS_OK ? open_locked(path, flags, fd, err) : rc;
+}
+
 enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
                             struct ls_identity *out, enum ls_rc *state, struct ls_error *err)
 {
@@ -249,11 +272,14 @@ enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
     }
     f->fd = -1;
     f->dir = strdup(dir);
-    if (f->dir == NULL || asprintf(&f->path, "%s/" FILE_NAME, dir) < 0) {
+    if (f->dir == NULL || asprintf(&f->path, "%s/" LS_IDENTITY_NAME, dir) < 0) {
         f->path = NULL;
         rc = ls_error_set(err, LS_E_NOMEM, "no memory to open the identity file");
     } else {
-        rc = open_locked(f->path, LS_FILE_WRITE | LS_FILE_CREATE, &f->fd, err);
+        rc = open_migrated(dir, f->path, LS_FILE_WRITE | LS_FILE_CREATE, &f->fd, err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_names_link(f->path, err);
     }
     if (rc == LS_OK) {
         rc = load(f, true, out, state, err);
@@ -270,15 +296,16 @@ enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc
                             bool *in_use, struct ls_error *err)
 {
     struct ls_identity_file f = {.fd = -1};
-    enum ls_rc rc;
+    const char *name;
+    enum ls_rc rc = ls_names_find_identity(dir, &name, err);
 
     *state = LS_E_NOTFOUND;
     *in_use = false;
     memset(out, 0, sizeof(*out));
-    if (asprintf(&f.path, "%s/" FILE_NAME, dir) < 0) {
+    if (asprintf(&f.path, "%s/%s", dir, name) < 0) {
         return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
     }
-    rc = ls_file_open(f.path, LS_FILE_READ, &f.fd, err);
+    rc = rc == LS_OK ? ls_file_open(f.path, LS_FILE_READ, &f.fd, err) : rc;
     if (rc == LS_OK) {
         *in_use = ls_file_lock(f.fd, f.path, NULL) == LS_E_BUSY;
         rc = load(&f, false, out, state, err);
@@ -342,15 +369,11 @@ void ls_identity_close(struct ls_identity_file *file)
 
 bool ls_identity_is_in(const char *dir)
 {
-    char *path;
-    bool is;
+    char path[PATH_MAX], old_path[PATH_MAX];
 
-    if (asprintf(&path, "%s/" FILE_NAME, dir) < 0) {
-        return false;
-    }
-    is = ls_file_exists(path);
-    free(path);
-    return is;
+    snprintf(path, sizeof(path), "%s/" LS_IDENTITY_NAME, dir);
+    snprintf(old_path, sizeof(old_path), "%s/" LS_IDENTITY_OLD_NAME, dir);
+    return ls_file_exists(path) || ls_file_exists(old_path);
 }
 
 enum ls_rc ls_identity_remove(const char *dir, struct ls_error *err)
@@ -359,13 +382,13 @@ enum ls_rc ls_identity_remove(const char *dir, struct ls_error *err)
     enum ls_rc rc;
     int fd;
 
-    if (asprintf(&path, "%s/" FILE_NAME, dir) < 0) {
+    if (asprintf(&path, "%s/" LS_IDENTITY_NAME, dir) < 0) {
         return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
     }
     /* With the lock: a server that runs must not lose its identity. */
-    rc = open_locked(path, LS_FILE_WRITE, &fd, err);
+    rc = open_migrated(dir, path, LS_FILE_WRITE, &fd, err);
     if (rc == LS_OK) {
-        rc = ls_file_unlink(path, err);
+        rc = ls_names_remove(path, err);
         ls_file_close(fd);
         if (rc == LS_OK) {
             rc = ls_file_sync_dir(dir, err);

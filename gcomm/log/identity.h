@@ -1,4 +1,4 @@
-/* Who this node is, durably: lives beside the log as `lockstep-identity.log` (rule 16).
+/* Who this node is, durably: lives beside the log as `lockstep-identity.sst` (rule 16).
  *
  * Two checksummed slots written in turn and synced; the newer intact one counts. Votes are always
  * synced before they are sent. A missing or damaged file means a new identity, a learner. */

@@ -2,9 +2,9 @@
  *
  * FORMAT 2. All integers little endian. A log is a row of segment files with consecutive numbers,
  *
- *     lockstep-NNNNNNNN.log    NNNNNNNN: number, decimal, eight digits or more
- *     lockstep-spare.log       a reserved file for the next segment; its content means nothing
- *     lockstep-temp.log        a segment in the making; removed at start
+ *     lockstep-NNNNNNNN.sst    NNNNNNNN: number, decimal, eight digits or more
+ *     lockstep-spare.sst       a reserved file for the next segment; its content means nothing
+ *     lockstep-temp.sst        a segment in the making; removed at start
  *
  * Segment file:
  *
@@ -325,7 +325,7 @@ static enum ls_rc drop_later_segments(struct ls_log *log, uint64_t last_kept, st
         log->dir_writes++;
         ls_mutex_unlock(&log->lock);
         LS_ASSERT(before->base.index + before->count == s->base.index);
-        rc = ls_file_unlink(s->path, err);
+        rc = ls_names_remove(s->path, err);
         ls_segment_unref(s);
     }
     return rc;
@@ -456,7 +456,7 @@ static enum ls_rc drop_old_segments(struct ls_log *log, struct ls_segment **old,
     }
     for (size_t i = 0; i < count; i++) {
         if (rc == LS_OK) {
-            rc = ls_file_unlink(old[i]->path, err);
+            rc = ls_names_remove(old[i]->path, err);
         }
         ls_segment_unref(old[i]);
     }
@@ -520,6 +520,18 @@ static void free_log(struct ls_log *log)
     free(log);
 }
 
+/* A log that is only read keeps the names that it has. */
+static enum ls_rc settle_names(struct ls_log *log, const struct ls_log_options *opt,
+                               struct ls_error *err)
+{
+    bool old = false;
+    enum ls_rc rc =
+        opt->read_only ? ls_names_are_old(log->dir, &old, err) : ls_names_migrate(log->dir, err);
+
+    log->suffix = old ? LS_LOG_OLD_SUFFIX : LS_LOG_SUFFIX;
+    return rc == LS_OK && !opt->read_only ? ls_log_set_old_names(log, opt->old_names, err) : rc;
+}
+
 enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bool *damaged,
                        struct ls_error *err)
 {
@@ -552,6 +564,9 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
     }
     if (rc == LS_OK) {
         rc = ls_log_set_keys(log, opt->key_file, opt->decrypt_only, err);
+    }
+    if (rc == LS_OK) {
+        rc = settle_names(log, opt, err);
     }
     if (rc == LS_OK) {
         rc = ls_log_recover(log, opt, damaged, err);

@@ -1,8 +1,8 @@
 /* The write-set log: one copy of every ordered write-set, for durability, state transfer and
  * replay.
  *
- * Segmented, checksummed, plain top-level files `lockstep-*.log` in the data directory (the stock
- * SST scripts keep `*.log` and wipe or replace other names). The format is specified at the top of
+ * Segmented, checksummed, plain top-level files `lockstep-*.sst` in the data directory (names.h).
+ * The format is specified at the top of
  * log.c. Written with pwritev into preallocated segments (a full disk is an error, not a SIGBUS),
  * read through shared read-only mappings.
  *
@@ -52,6 +52,7 @@ struct ls_log_options {
     int64_t position; /* ones are the archive. Negative: not known */
     bool read_only;   /* change no file, and refuse every write. LS_E_NOTFOUND: there is no log */
     const char *key_file; /* keys.h; NULL or "": none. A missing or wrong key is LS_E_INVAL */
+    bool old_names;       /* see ls_log_set_old_names() */
     bool decrypt_only;    /* new segments are in clear although there are keys */
 };
 
@@ -73,7 +74,7 @@ void ls_log_close(struct ls_log *log);
 /* Moves log and identity from one directory to another of the same file system that has none; as
  * far as that goes, and nothing is lost. */
 void ls_log_move_all(const char *from, const char *to);
-/* Removes all lockstep-*.log segment files of a directory (not the identity file). */
+/* Removes all segment files of a directory (not the identity file). */
 enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err);
 
 /* [R] position before the oldest entry held, and of the newest flushed (= base when empty). */
@@ -155,6 +156,8 @@ void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
  * quarter full, or `now`: the rest is for what comes until somebody has acted on it. LS_E_NOSPC:
  * the log cannot go on behind the present segment; nothing has failed yet. */
 enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *err);
+/* [W] Whether the segments also have the names by which an older release finds them (names.h). */
+enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err);
 /* [W] gcache.size changed, etc. */
 void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes);
 

@@ -11,15 +11,12 @@
 #include "gcomm/log/backlog.h"
 #include "gcomm/log/keys.h"
 #include "gcomm/log/log.h"
+#include "gcomm/log/names.h"
 #include "gcomm/log/segment.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
 
-#define LS_LOG_PREFIX "lockstep-"
-#define LS_LOG_SUFFIX ".log"
-#define LS_LOG_SPARE "lockstep-spare.log"
-#define LS_LOG_TEMP "lockstep-temp.log"
 #define LS_LOG_PAGE 4096u /* what the kernel reads from the disk to have a part of it changed */
 #define LS_LOG_BUFFER_BYTES ((size_t)1 << 20) /* written out when this much has gathered */
 
@@ -27,7 +24,8 @@ struct ls_log_plain;
 
 struct ls_log {
     char *dir;
-    int dir_fd; /* open all the time: a sync must not fail for want of a descriptor */
+    const char *suffix; /* of the segments' names: the old one only where the log is just read */
+    int dir_fd;         /* open all the time: a sync must not fail for want of a descriptor */
     uint64_t max_bytes;
     uint64_t segment_bytes;
     bool segment_bytes_given;
@@ -65,6 +63,7 @@ struct ls_log {
     struct ls_log_plain *plain; /* decrypted payloads that ls_log_get() gave out without a pin */
     uint8_t nonce[LS_CIPHER_NONCE_BYTES]; /* the last one used */
     int64_t rotate_us;                    /* no step of a rotation before this time */
+    bool old_names;                       /* segments have their links (names.h) */
     bool have_spare;
     _Atomic uint64_t spare_bytes; /* also shown in the statistics */
 };
@@ -86,8 +85,6 @@ enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, str
 /* "dir/name" into a buffer on the heap, NULL when memory is short. */
 char *ls_log_path(const struct ls_log *log, const char *name);
 char *ls_log_segment_path(const struct ls_log *log, uint64_t number);
-/* True for names of segment files; *number may be NULL. */
-bool ls_log_parse_name(const char *name, uint64_t *number);
 
 /* space.c: making and removing of files */
 uint64_t ls_log_new_key(void); /* never 0 */

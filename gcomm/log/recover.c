@@ -301,7 +301,7 @@ static enum ls_rc remove_rest(struct recovery *r, struct ls_error *err)
 
     for (size_t i = r->count; i > 0 && rc == LS_OK; i--) {
         if (i - 1 < r->first || i - 1 >= r->used) {
-            rc = ls_file_unlink(r->files[i - 1].path, err);
+            rc = ls_names_remove(r->files[i - 1].path, err);
             r->log->dir_writes++;
         }
     }

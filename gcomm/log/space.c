@@ -45,35 +45,9 @@ char *ls_log_segment_path(const struct ls_log *log, uint64_t number)
 {
     char *path;
 
-    return asprintf(&path, "%s/" LS_LOG_PREFIX "%08" PRIu64 LS_LOG_SUFFIX, log->dir, number) < 0
+    return asprintf(&path, "%s/" LS_LOG_PREFIX "%08" PRIu64 "%s", log->dir, number, log->suffix) < 0
                ? NULL
                : path;
-}
-
-bool ls_log_parse_name(const char *name, uint64_t *number)
-{
-    const size_t prefix = strlen(LS_LOG_PREFIX);
-    uint64_t n = 0;
-    size_t digits = 0;
-
-    if (strncmp(name, LS_LOG_PREFIX, prefix) != 0) {
-        return false;
-    }
-    for (name += prefix; *name >= '0' && *name <= '9'; name++, digits++) {
-        if (digits == 18) {
-            return false;
-        }
-        n = n * 10 + (uint64_t)(*name - '0');
-    }
-    /* Eight digits at least: a host named lockstep-1 has a general log of the name lockstep-1.log.
-     */
-    if (digits < 8 || strcmp(name, LS_LOG_SUFFIX) != 0) {
-        return false;
-    }
-    if (number != NULL) {
-        *number = n;
-    }
-    return true;
 }
 
 uint64_t ls_log_table_bytes(const struct ls_log *log)
@@ -243,9 +217,14 @@ static enum ls_rc finish_file(struct ls_log *log, int fd, char *from, uint64_t b
         rc = ls_file_rename(from, path, err);
     }
     if (rc == LS_OK) {
-        rc = ls_segment_open(fd, path, h, bytes, out, err);
+        rc = log->old_names ? ls_names_link(path, err) : LS_OK;
+        if (rc == LS_OK) {
+            rc = ls_segment_open(fd, path, h, bytes, out, err);
+        } else {
+            ls_file_close(fd);
+        }
         if (rc != LS_OK) {
-            (void)ls_file_unlink(path, NULL); /* the segment before it may go on */
+            (void)ls_names_remove(path, NULL); /* the segment before it may go on */
         }
     } else {
         ls_file_close(fd);
@@ -410,17 +389,29 @@ void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes)
     ls_mutex_unlock(&log->lock);
 }
 
+enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err)
+{
+    if (wanted == log->old_names) {
+        return LS_OK;
+    }
+    log->old_names = wanted;
+    return ls_names_link_segments(log->dir, wanted, err);
+}
+
 void ls_log_move_all(const char *from, const char *to)
 {
     struct ls_file_list list;
 
     if (ls_identity_is_in(to) || !ls_identity_is_in(from) ||
-        ls_file_list_dir(from, LS_LOG_PREFIX, LS_LOG_SUFFIX, &list, NULL) != LS_OK) {
+        ls_file_list_dir(from, LS_LOG_PREFIX, "", &list, NULL) != LS_OK) {
         return;
     }
     for (size_t i = 0; i < list.count; i++) {
         char *old, *new;
 
+        if (!ls_names_is_ours(list.names[i])) {
+            continue;
+        }
         if (asprintf(&old, "%s/%s", from, list.names[i]) < 0) {
             break;
         }
@@ -436,8 +427,11 @@ void ls_log_move_all(const char *from, const char *to)
 enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err)
 {
     struct ls_file_list list;
-    enum ls_rc rc = ls_file_list_dir(dir, LS_LOG_PREFIX, LS_LOG_SUFFIX, &list, err);
+    enum ls_rc rc = ls_names_migrate(dir, err);
 
+    if (rc == LS_OK) {
+        rc = ls_file_list_dir(dir, LS_LOG_PREFIX, LS_LOG_SUFFIX, &list, err);
+    }
     if (rc != LS_OK) {
         return rc;
     }
@@ -445,14 +439,14 @@ enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err)
         const char *name = list.names[i];
         char *path;
 
-        if (!ls_log_parse_name(name, NULL) && strcmp(name, LS_LOG_SPARE) != 0 &&
+        if (!ls_names_is_segment(name, LS_LOG_SUFFIX, NULL) && strcmp(name, LS_LOG_SPARE) != 0 &&
             strcmp(name, LS_LOG_TEMP) != 0) {
             continue;
         }
         if (asprintf(&path, "%s/%s", dir, name) < 0) {
             rc = ls_error_set(err, LS_E_NOMEM, "no memory for a path");
         } else {
-            rc = ls_file_unlink(path, err);
+            rc = ls_names_remove(path, err);
             free(path);
         }
     }

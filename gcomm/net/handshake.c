@@ -426,7 +426,7 @@ static void refuse_copy(struct conn *c)
     snprintf(
         text, sizeof(text),
         "a running node has the same UUID %s: the new node was started from a copy of its data "
-        "directory. Stop the new node and remove its grastate.dat and lockstep-identity.log",
+        "directory. Stop the new node and remove its grastate.dat and lockstep-identity.sst",
         LS_UUID_STR(&c->peer->id));
     ls_net_warn(c->net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", c->name, c->addr,
                 text);
@@ -484,7 +484,7 @@ static bool greet(struct conn *c, const struct ls_hello *h)
     } else {
         snprintf(text, sizeof(text),
                  "both nodes have the UUID %s: one was started from a copy of the other's data "
-                 "directory. Stop the copy and remove its grastate.dat and lockstep-identity.log",
+                 "directory. Stop the copy and remove its grastate.dat and lockstep-identity.sst",
                  LS_UUID_STR(&net->id));
     }
     ls_net_warn(net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", h->name, c->addr, text);

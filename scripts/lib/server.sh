@@ -35,6 +35,10 @@ node_agent_port() { if [ -n "${LS_OWN_PORTS:-}" ]; then echo 9201; else port_of 
 node_host() { echo "${LS_HOST[$1]:-127.0.0.1}"; }
 node_dir() { echo "$LS_WORK/n$1"; }
 node_log() { echo "$LS_WORK/n$1/error.log"; }
+# log_segments DIR: the paths of the write-set log's segments, oldest first. identity_file DIR: that of the identity file.
+# Released builds end these names in .log; this one ends them in .sst, and keeps the old names as links.
+log_segments() { find "$1" -maxdepth 1 -type f -regex '.*/lockstep-[0-9]+\.\(sst\|log\)' | sort; }
+identity_file() { if [ -e "$1/lockstep-identity.sst" ] || [ ! -e "$1/lockstep-identity.log" ]; then echo "$1/lockstep-identity.sst"; else echo "$1/lockstep-identity.log"; fi; }
 node_pid() { echo "${LS_PID[$1]:-}"; }
 node_alive() { [ -n "${LS_PID[$1]:-}" ] && pid_alive "${LS_PID[$1]}"; }
 

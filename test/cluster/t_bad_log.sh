@@ -10,7 +10,7 @@ must load_grows a
 must load_grows b
 load_stop b
 data=$(node_dir 3)/data
-newest() { ls "$data"/lockstep-[0-9]*.log | tail -n 1; }
+newest() { ls "$data"/lockstep-[0-9]*.sst | tail -n 1; }
 # Where the newest segment ends: behind its last byte that is not zero.
 used() { python3 -c 'import sys; print(len(open(sys.argv[1], "rb").read().rstrip(b"\0")))' "$(newest)"; }
 # flip FILE OFFSET: all bits of one byte.
@@ -37,7 +37,7 @@ comes_back() {
     expect "$what: the same rows everywhere" tables_equal "1 2 3" t.still
     must load_grows a
 }
-where='lockstep-[0-9]+\.log'
+where='lockstep-[0-9]+\.sst'
 flip_middle() { flip "$(newest)" $(($(used) / 2)); }
 comes_back "a flipped byte after a crash" "corrupt after entry [0-9]+.*$where, offset.*Check the disk" node_kill flip_middle
 comes_back "a flipped byte after a clean stop" "corrupt after entry [0-9]+.*$where, offset" node_stop flip_middle
@@ -47,11 +47,11 @@ cut_half() { truncate -s $(($(used) / 2)) "$(newest)"; }
 comes_back "a file cut to its half" "corrupt after entry [0-9]+|ends at entry [0-9]+, but was on disk up to" node_stop cut_half
 no_bytes() { : >"$(newest)"; }
 comes_back "an empty file" "log is corrupt|ends at entry [0-9]+, but|write-set log of a former member is missing" node_kill no_bytes
-no_segments() { rm "$data"/lockstep-[0-9]*.log; }
+no_segments() { rm "$data"/lockstep-[0-9]*.sst; }
 comes_back "no file at all" "write-set log of a former member is missing|ends at entry 0, but" node_stop no_segments
-no_identity() { rm "$data/lockstep-identity.log"; }
+no_identity() { rm "$data/lockstep-identity.sst"; }
 comes_back "no identity" "identity file is missing" node_kill no_identity
-flip_identity() { flip "$data/lockstep-identity.log" 40; flip "$data/lockstep-identity.log" 4136; }
+flip_identity() { flip "$data/lockstep-identity.sst" 40; flip "$data/lockstep-identity.sst" 4136; }
 comes_back "a damaged identity" "identity file is corrupt" node_stop flip_identity
 
 # What it must not use and cannot replace is refused, with the reason, and left as it was.
@@ -78,16 +78,16 @@ expect "a log of a newer version: the server ends" ends_within 60 3
 expect "a log of a newer version: it is told" log_says 3 "version 99"
 node_kill 3
 cp "$LS_WORK/whole" "$(newest)"
-mv "$data/lockstep-identity.log" "$LS_WORK/identity"
-mkdir "$data/lockstep-identity.log"
+mv "$data/lockstep-identity.sst" "$LS_WORK/identity"
+mkdir "$data/lockstep-identity.sst"
 server_owns "$data"
 log_forget 3
 node_launch 3
 expect "a directory in its place: the server ends" ends_within 60 3
-expect "a directory in its place: it is told" log_says 3 "lockstep-identity.log"
+expect "a directory in its place: it is told" log_says 3 "lockstep-identity.sst"
 node_kill 3
-rmdir "$data/lockstep-identity.log"
-mv "$LS_WORK/identity" "$data/lockstep-identity.log"
+rmdir "$data/lockstep-identity.sst"
+mv "$LS_WORK/identity" "$data/lockstep-identity.sst"
 log_forget 3
 must node_start 3
 expect "with the files as they were it comes back as itself" eval "! log_says 3 'as a new member|SST received'"

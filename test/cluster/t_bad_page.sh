@@ -13,7 +13,7 @@ away=$((leader % 3 + 1))
 other=$((away % 3 + 1))
 # damage TEXT: one byte of it, where the leader's log has it. Its mapping shows what the file has.
 damage() {
-    python3 - "$1" "$(node_dir "$leader")"/data/lockstep-[0-9]*.log <<'PY'
+    python3 - "$1" "$(node_dir "$leader")"/data/lockstep-[0-9]*.sst <<'PY'
 import sys
 hits = 0
 for name in sys.argv[2:]:

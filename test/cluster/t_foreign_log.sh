@@ -24,9 +24,9 @@ put() {
     shift
     (cd "$from" && cp -a "$@" "$data/")
 }
-segments() { (cd "$1" && ls lockstep-[0-9]*.log); }
+segments() { (cd "$1" && ls lockstep-[0-9]*.sst); }
 replace_segments() {
-    rm "$data"/lockstep-[0-9]*.log
+    rm "$data"/lockstep-[0-9]*.sst
     # shellcheck disable=SC2046 # names without spaces
     put "$1" $(segments "$1")
 }
@@ -58,9 +58,9 @@ must load_grows a
 
 foreign_segments() { replace_segments "$other"; }
 comes_back "only the log of another cluster" "the write-set log belongs to cluster .* the identity file to" foreign_segments
-foreign_all() { replace_segments "$other" && put "$other" lockstep-identity.log; }
+foreign_all() { replace_segments "$other" && put "$other" lockstep-identity.sst; }
 comes_back "log and identity of another cluster" "database belongs to cluster" foreign_all
-foreign_identity() { put "$other" lockstep-identity.log; }
+foreign_identity() { put "$other" lockstep-identity.sst; }
 comes_back "only the identity of another cluster" "the write-set log belongs to cluster .* the identity file to|was on disk up to" foreign_identity
 foreign_grastate() { put "$other" grastate.dat; }
 comes_back "the grastate.dat of another cluster" "another cluster's" foreign_grastate
@@ -69,14 +69,14 @@ comes_back "everything but the database of another cluster" "another cluster's" 
 
 older_log() { replace_segments "$early"; }
 comes_back "an older copy of the log" "log ends at entry [0-9]+, but was on disk up to|only reaches to" older_log
-older_state() { older_log && put "$early" lockstep-identity.log; }
+older_state() { older_log && put "$early" lockstep-identity.sst; }
 comes_back "an older copy of log and identity" "database is at seqno [0-9]+, the write-set log only reaches to" older_state
 older_grastate() { put "$early" grastate.dat; }
 comes_back "an older copy of grastate.dat" "using the database's" older_grastate
 # The engine of an earlier time, log and grastate.dat of today.
 older_engine() {
-    mkdir "$LS_WORK/today" && (cd "$data" && cp -a lockstep-*.log grastate.dat "$LS_WORK/today/") &&
-        rm -rf "$data" && cp -a "$early" "$data" && rm "$data"/lockstep-[0-9]*.log &&
+    mkdir "$LS_WORK/today" && (cd "$data" && cp -a lockstep-*.sst grastate.dat "$LS_WORK/today/") &&
+        rm -rf "$data" && cp -a "$early" "$data" && rm "$data"/lockstep-[0-9]*.sst &&
         (cd "$LS_WORK/today" && cp -a . "$data/")
 }
 comes_back "an older copy of the database" "using the database's" older_engine
@@ -116,14 +116,14 @@ must node_start 3
 log_forget 4
 node_launch 4
 expect "a copy of a living node is told that it is one" wait_until 60 log_says 4 "copy of"
-expect "with what to do" log_says 4 "remove its grastate.dat and lockstep-identity.log"
+expect "with what to do" log_says 4 "remove its grastate.dat and lockstep-identity.sst"
 expect "and is not let in" eval "! node_is_synced 4"
 for i in 1 2 3; do
     expect "node$i goes on" node_is_synced "$i"
     expect_same "node$i sees three members" 3 "$(status "$i" wsrep_cluster_size)"
 done
 node_kill 4
-rm "$other/grastate.dat" "$other/lockstep-identity.log"
+rm "$other/grastate.dat" "$other/lockstep-identity.sst"
 must node_start 4
 expect "after that it joins as another member" cluster_wait_size 4 1 2 3 4
 load_stop a

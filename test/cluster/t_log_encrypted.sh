@@ -25,9 +25,9 @@ is_refused() { ! set_option "$@" 2>/dev/null; }
 uses_keys() { [ "$(status "$1" lockstep_log_keys)" = "$2" ]; }
 encrypts() { [ "$(status "$1" lockstep_log_encrypted)" = "$2" ]; }
 log_dir() { if [ "$1" = 3 ]; then arbitrator_state 3; else echo "$(node_dir "$1")/data"; fi; }
-shows() { grep -qs "$2" "$(log_dir "$1")"/lockstep-*.log; }
-hides() { compgen -G "$(log_dir "$1")/lockstep-0*.log" >/dev/null && ! shows "$@"; }
-log_sum() { cat "$(log_dir 2)"/lockstep-0*.log | md5sum; }
+shows() { grep -qs "$2" "$(log_dir "$1")"/lockstep-*.sst; }
+hides() { compgen -G "$(log_dir "$1")/lockstep-0*.sst" >/dev/null && ! shows "$@"; }
+log_sum() { cat "$(log_dir 2)"/lockstep-0*.sst | md5sum; }
 
 must sql 1 "INSERT INTO t.k VALUES ('first-secret')"
 must tables_equal "1 2" t.k

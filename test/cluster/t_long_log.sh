@@ -12,7 +12,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, b LONGBLOB)
     CREATE TABLE t.k (id INT PRIMARY KEY, n INT); INSERT INTO t.k SELECT seq, 0 FROM t.seq_1_to_100"
 
 data=$(node_dir 1)/data
-segments() { find "$data" -name 'lockstep-[0-9]*.log' | sort; }
+segments() { find "$data" -name 'lockstep-[0-9]*.sst' | sort; }
 is_open() { find "/proc/$(node_pid 1)/fd" -lname "$1" | grep -q . || grep -qF "$1" "/proc/$(node_pid 1)/maps"; }
 is_closed() { [ -e "$1" ] && ! is_open "$1"; }
 at_least() { [ "$(status "$1" "$2")" -ge "$3" ]; }

@@ -10,7 +10,7 @@ for i in 1 2 3; do must load_grows "l$i"; done
 for i in 2 1 3; do node_kill "$i"; done
 for i in 1 2 3; do load_stop "l$i"; done
 for i in 2 3; do
-    for segment in "$(node_dir "$i")"/data/lockstep-[0-9]*.log; do
+    for segment in "$(node_dir "$i")"/data/lockstep-[0-9]*.sst; do
         dd if=/dev/urandom of="$segment" bs=4096 seek=1 count=4 conv=notrunc status=none
     done
 done

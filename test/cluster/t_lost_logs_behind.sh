@@ -15,7 +15,7 @@ must tables_equal "2 3" t.k
 at=$(status 2 wsrep_last_committed)
 for i in 2 3; do node_kill $i; done
 for i in 2 3; do
-    for segment in "$(node_dir "$i")"/data/lockstep-[0-9]*.log; do
+    for segment in "$(node_dir "$i")"/data/lockstep-[0-9]*.sst; do
         dd if=/dev/urandom of="$segment" bs=4096 seek=1 count=4 conv=notrunc status=none
     done
 done

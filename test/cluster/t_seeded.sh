@@ -71,7 +71,7 @@ must node_start 4 --wsrep-cluster-address=gcomm:// --wsrep-cluster-name=elsewher
     --wsrep-provider-options="gmcast.listen_addr=tcp://127.0.0.1:$(node_ist_port 4);gcache.size=64M"
 must sql 4 "INSERT INTO t.k VALUES ('diverged')"
 must node_stop 4
-must rm "$(data_of 4)"/lockstep-*.log
+must rm "$(data_of 4)"/lockstep-*.sst
 log_mark 4
 must node_start 4
 expect "a diverged backup says why it needs an SST" log_adds 4 "IST is not possible from this node's position.*it has diverged"

@@ -22,14 +22,14 @@ must node_start 1 --wsrep-new-cluster
 for i in $(seq 20); do echo "INSERT INTO t.k VALUES ('row-$i-');"; done | client 1
 last=$(status 1 wsrep_last_committed)
 node_kill 1
-must cp -a "$data"/lockstep-*.log "$state" "$LS_WORK/crashed/"
+must cp -a "$data"/lockstep-*.sst "$state" "$LS_WORK/crashed/"
 crashed() {
     node_kill 1
     rm -rf "$data" "$(node_dir 1)/started" && cp -a "$LS_WORK/crashed" "$data"
     log_forget 1
 }
 rows() { sql 1 "SELECT COUNT(*) FROM t.k"; }
-files() { (cd "$data" && { ls lockstep-[0-9]*; cat grastate.dat lockstep-identity.log 2>/dev/null; } | cksum); }
+files() { (cd "$data" && { ls lockstep-[0-9]*.sst; cat grastate.dat lockstep-identity.sst 2>/dev/null; } | cksum); }
 # refuses DESCRIPTION REGEX ARG...
 refuses() {
     local what=$1 regex=$2 before
@@ -57,7 +57,7 @@ printf '\xEF\xBB\xBFUUID = %s\r\nseqno: -1\r\nsafe_to_bootstrap=1\r\n' "$uuid" >
 must node_start 1 --wsrep-new-cluster
 expect_same "with the UUID, as an editor saves it, nothing is lost" 20 "$(rows)"
 
-for file in grastate.dat lockstep-identity.log; do
+for file in grastate.dat lockstep-identity.sst; do
     crashed
     must rm "$data/$file"
     must node_start 1 --wsrep-new-cluster
@@ -65,7 +65,7 @@ for file in grastate.dat lockstep-identity.log; do
 done
 
 crashed
-segment=$(grep -l row-15- "$data"/lockstep-[0-9]*.log)
+segment=$(grep -l row-15- "$data"/lockstep-[0-9]*.sst)
 printf X | dd of="$segment" bs=1 seek="$(grep -abo row-15- "$segment" | head -n 1 | cut -d: -f1)" conv=notrunc status=none
 must node_start 1 --wsrep-new-cluster
 expect_same "of a corrupt log, the commits before the damage are kept" 14 "$(rows)"

@@ -39,7 +39,7 @@ static void write_slots(const uint8_t *data, size_t size, uint8_t mode)
     int fd;
 
     memcpy(image, data, size < sizeof(image) ? size : sizeof(image));
-    snprintf(path, sizeof(path), "%s/lockstep-identity.log", dir);
+    snprintf(path, sizeof(path), "%s/lockstep-identity.sst", dir);
     LS_ASSERT(ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_EMPTY, &fd, NULL) ==
               LS_OK);
     for (size_t i = 0; i < 2; i++) {

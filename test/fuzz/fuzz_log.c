@@ -183,7 +183,7 @@ static void open_twice(const uint8_t *data, size_t size)
     int fd;
 
     LS_ASSERT(ls_log_remove_all(dir, NULL) == LS_OK);
-    snprintf(path, sizeof(path), "%s/lockstep-00000001.log", dir);
+    snprintf(path, sizeof(path), "%s/lockstep-00000001.sst", dir);
     LS_ASSERT(ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE, &fd, NULL) == LS_OK);
     LS_ASSERT(ls_file_write_at(fd, data, size, 0, path, NULL) == LS_OK);
     ls_file_close(fd);

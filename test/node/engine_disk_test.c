@@ -247,7 +247,7 @@ static void damage(struct node *n, uint64_t index, long at)
     int hits = 0;
 
     assert_true(ls_log_get(ls_engine_log(n->engine), index, &e, &pin));
-    snprintf(pattern, sizeof(pattern), "%s/lockstep-[0-9]*.log", n->dir);
+    snprintf(pattern, sizeof(pattern), "%s/lockstep-[0-9]*.sst", n->dir);
     assert_int_equal(glob(pattern, 0, NULL, &files), 0);
     for (size_t i = 0; i < files.gl_pathc; i++) {
         int fd = open(files.gl_pathv[i], O_RDWR | O_CLOEXEC);

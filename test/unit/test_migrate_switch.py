@@ -99,6 +99,15 @@ class Switch(unittest.TestCase):
         self.switch("lockstep")
         self.assertTrue(stale[1].exists())
 
+    def test_removes_only_the_providers_files(self):
+        ours = [self.data / f"lockstep-{name}" for name in ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat")]
+        foreign = [self.data / f"lockstep-{name}" for name in ("1.log", "1-slow.log", "1.err", "db.sst")]
+        for path in ours + foreign:
+            path.touch()
+        (self.data / "lockstep-identity.log").symlink_to("lockstep-identity.sst")
+        self.switch("galera")
+        self.assertEqual(sorted(self.data.glob("lockstep-*")), sorted(foreign))
+
     def test_refusals_change_nothing(self):
         (self.data / "lockstep-00000001.log").touch()
         before = self.files()

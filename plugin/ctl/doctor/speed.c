@@ -265,7 +265,7 @@ static void check_disk_space(struct ls_doctor *d, const struct ls_ctl_node *n)
         ls_doctor_number(n->status, "lockstep_data_disk_free_bytes", LOW_DISK_BYTES);
 
     if (ls_ctl_status_is(n, "lockstep_log_disk_full", "ON")) {
-        ls_doctor_report(d, n, LS_DOCTOR_ERROR, "Free space on it. Never delete lockstep-*.log.",
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, "Free space on it. Never delete lockstep-*.sst.",
                          "The disk of the write-set log is nearly full, and commits wait.");
     }
     if (free_bytes < LOW_DISK_BYTES) {

@@ -252,7 +252,7 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     }
     int64_t cache = option_number(n, "gcache.size", 0);
     if (cache != (int64_t)128 << 20) {
-        add(r, NOTE, "gcache.size (%s) sizes the write-set log, which is lockstep-*.log",
+        add(r, NOTE, "gcache.size (%s) sizes the write-set log, which is lockstep-*.sst",
             ls_ctl_bytes(cache).text);
     }
     check_commits(r);

@@ -2,6 +2,7 @@
  * checked before the first change, and each change can be repeated. */
 #include "plugin/ctl/migrate/switch.h"
 
+#include "gcomm/log/names.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
@@ -195,7 +196,11 @@ static void add_stale(struct job *job, const char *dir, const char *name)
     bool wanted = ls_file_exists(path);
 
     for (size_t i = 0; i < json_array_size(job->stale); i++) {
-        wanted = wanted && !ls_file_is_same(path, json_string_value(json_array_get(job->stale, i)));
+        const char *listed = json_string_value(json_array_get(job->stale, i));
+
+        /* A directory may be listed twice. A link and its file are two names, and both must go. */
+        wanted = wanted && !(strcmp(strrchr(path, '/'), strrchr(listed, '/')) == 0 &&
+                             ls_file_is_same(path, listed));
     }
     if (wanted) {
         json_array_append(job->stale, text);
@@ -204,14 +209,31 @@ static void add_stale(struct job *job, const char *dir, const char *name)
     free(path);
 }
 
+/* A host named lockstep-1 has logs of its own that begin like these. */
+static bool is_provider_file(const char *name)
+{
+    static const char *const others[] = {"lockstep-empty.log", "lockstep-recovery.log",
+                                         "lockstep-failed-donor.log", "lockstep-no-quorum.dat",
+                                         "lockstep-reported.dat"};
+
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        if (strcmp(name, others[i]) == 0) {
+            return true;
+        }
+    }
+    return ls_names_is_ours(name);
+}
+
 static void add_stale_log(struct job *job, const char *dir)
 {
     struct ls_file_list list = {0};
     char *full = path_in(job, dir, "");
 
-    if (ls_file_list_dir(full, "lockstep-", ".log", &list, NULL) == LS_OK) {
+    if (ls_file_list_dir(full, "lockstep-", "", &list, NULL) == LS_OK) {
         for (size_t i = 0; i < list.count; i++) {
-            add_stale(job, dir, list.names[i]);
+            if (is_provider_file(list.names[i])) {
+                add_stale(job, dir, list.names[i]);
+            }
         }
         ls_file_list_free(&list);
     }

@@ -101,7 +101,7 @@ const char *long_segment(uint64_t number)
 {
     static char name[48];
 
-    snprintf(name, sizeof(name), "lockstep-%08llu.log", (unsigned long long)number);
+    snprintf(name, sizeof(name), "lockstep-%08llu.sst", (unsigned long long)number);
     return name;
 }
 
@@ -125,7 +125,7 @@ uint64_t long_hash_files(struct fixture *f)
     struct ls_file_list list;
     uint64_t hash = 1;
 
-    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-", ".log", &list, NULL), LS_OK);
+    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-", ".sst", &list, NULL), LS_OK);
     for (size_t i = 0; i < list.count; i++) {
         size_t size;
         uint8_t *data = fixture_read_file(f, list.names[i], &size);

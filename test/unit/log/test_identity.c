@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAME "lockstep-identity.log"
+#define NAME "lockstep-identity.sst"
 #define SLOT 4096
 
 static struct ls_identity make_identity(uint64_t term, bool this_boot)

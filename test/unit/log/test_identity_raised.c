@@ -38,7 +38,7 @@ static void store(struct fixture *f, uint16_t raised_to)
 static int needs(struct fixture *f)
 {
     size_t size;
-    uint8_t *data = fixture_read_file(f, "lockstep-identity.log", &size);
+    uint8_t *data = fixture_read_file(f, "lockstep-identity.sst", &size);
 
     assert_true(size > SLOT_DISTANCE + NEEDS_AT);
     int first = data[NEEDS_AT], second = data[SLOT_DISTANCE + NEEDS_AT];

@@ -277,10 +277,10 @@ static void test_truncate(void **state)
 static void reopen_as_killed(struct fixture *f)
 {
     size_t size;
-    uint8_t *image = fixture_read_file(f, "lockstep-00000001.log", &size);
+    uint8_t *image = fixture_read_file(f, "lockstep-00000001.sst", &size);
 
     fixture_close(f);
-    fixture_write_file(f, "lockstep-00000001.log", image, size);
+    fixture_write_file(f, "lockstep-00000001.sst", image, size);
     free(image);
     fixture_open(f);
     assert_false(f->damaged);
@@ -300,7 +300,7 @@ static void test_truncated_entries_stay_away(void **state)
     fixture_flush(f);
     assert_int_equal(ls_log_truncate(f->log, 11, &err), LS_OK);
     f->tail = ls_log_last(f->log);
-    image = fixture_read_file(f, "lockstep-00000001.log", &size);
+    image = fixture_read_file(f, "lockstep-00000001.sst", &size);
     fixture_append(f, 1, 100, 0);
     fixture_flush(f);
     reopen_as_killed(f);
@@ -308,7 +308,7 @@ static void test_truncated_entries_stay_away(void **state)
     fixture_close(f);
 
     /* and as it stood right after the truncation */
-    fixture_write_file(f, "lockstep-00000001.log", image, size);
+    fixture_write_file(f, "lockstep-00000001.sst", image, size);
     free(image);
     fixture_open(f);
     assert_false(f->damaged);
@@ -334,12 +334,12 @@ static void test_torn_entry_behind_a_cut(void **state)
     fixture_flush(f);
     struct ls_entry e;
     assert_true(ls_log_get(f->log, 11, &e, NULL));
-    image = fixture_read_file(f, "lockstep-00000001.log", &size);
+    image = fixture_read_file(f, "lockstep-00000001.sst", &size);
     uint8_t *payload = memmem(image, size, e.payload, 800);
     assert_non_null(payload);
     memset(payload + 400, 0, 400);
     fixture_close(f);
-    fixture_write_file(f, "lockstep-00000001.log", image, size);
+    fixture_write_file(f, "lockstep-00000001.sst", image, size);
     free(image);
     fixture_open(f);
     assert_false(f->damaged);
@@ -359,7 +359,7 @@ static void test_spare_is_removed(void **state)
     fixture_append(f, 1, 1000, 0);
     fixture_flush(f);
     assert_int_equal(ls_log_reserve_next(f->log, true, &err), LS_OK);
-    fixture_path(f, "lockstep-spare.log", path);
+    fixture_path(f, "lockstep-spare.sst", path);
     assert_int_equal(unlink(path), 0);
     fixture_append(f, 60, 1000, 0);
     fixture_flush(f);
@@ -583,7 +583,7 @@ static void test_remove_all(void **state)
         fixture_flush(f);
     }
     fixture_close(f);
-    fixture_write_file(f, "lockstep-identity.log", "x", 1);
+    fixture_write_file(f, "lockstep-identity.sst", "x", 1);
     fixture_write_file(f, "lockstep-1.log", "x", 1);
     fixture_write_file(f, "lockstep-000000012.log.old", "x", 1);
     assert_int_equal(ls_log_remove_all(f->dir, &err), LS_OK);

@@ -111,7 +111,7 @@ static void corruption_in_the_archive_shortens_the_log_when_it_is_read(void **st
     for (; ls_log_get(f->log, index, &e, NULL); index++) {
         assert_true(fixture_entry_is_good(&e));
     }
-    assert_non_null(strstr(long_logged, "lockstep-00000005.log is corrupt at offset"));
+    assert_non_null(strstr(long_logged, "lockstep-00000005.sst is corrupt at offset"));
     assert_non_null(strstr(long_logged, "seqnos 1 to "));
     assert_in_range(ls_log_base(f->log).index, index, index + 60);
     assert_false(ls_log_get(f->log, 1, &e, NULL));
@@ -153,7 +153,7 @@ static void a_corrupt_old_header_costs_only_older_segments(void **state)
     long_flip(f, 7, 40);
     long_open(f, recent(f->tail.seqno));
     assert_false(f->damaged);
-    assert_non_null(strstr(long_logged, "lockstep-00000008.log is missing or corrupt"));
+    assert_non_null(strstr(long_logged, "lockstep-00000008.sst is missing or corrupt"));
     assert_int_equal(f->tail.index, last);
     assert_int_equal(fixture_count_files(f, "lockstep-0"), SEGMENTS - 7);
     long_check(f);

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define FIRST "lockstep-00000001.log"
+#define FIRST "lockstep-00000001.sst"
 
 /* Offset of each entry of a segment image; returns their number. */
 static size_t find_entries(const uint8_t *data, size_t size, size_t *offsets, size_t room)
@@ -137,7 +137,7 @@ static size_t make_images(struct fixture *f, struct segment_image *images, size_
         fixture_flush(f);
     }
     fixture_close(f);
-    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-0", ".log", &list, NULL), LS_OK);
+    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-0", ".sst", &list, NULL), LS_OK);
     n = list.count;
     assert_true(n > 2 && n <= room);
     for (size_t i = 0; i < n; i++) {
@@ -396,10 +396,10 @@ static void test_garbage_files(void **state)
         garbage[i] = (uint8_t)ls_prng_next(&prng);
     }
     fixture_write_file(f, FIRST, garbage, sizeof(garbage));
-    fixture_write_file(f, "lockstep-00000002.log", garbage, 0);
-    fixture_write_file(f, "lockstep-00000009.log", garbage, 17);
-    fixture_write_file(f, "lockstep-temp.log", garbage, 100);
-    fixture_write_file(f, "lockstep-spare.log", garbage, 100);
+    fixture_write_file(f, "lockstep-00000002.sst", garbage, 0);
+    fixture_write_file(f, "lockstep-00000009.sst", garbage, 17);
+    fixture_write_file(f, "lockstep-temp.sst", garbage, 100);
+    fixture_write_file(f, "lockstep-spare.sst", garbage, 100);
     fixture_open(f);
     assert_int_equal(ls_log_last(f->log).index, 0);
     fixture_append(f, 10, 100, 0);

@@ -36,7 +36,7 @@ static bool files_contain(struct fixture *f, const void *bytes, size_t count)
     struct ls_file_list list;
     bool found = false;
 
-    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-", ".log", &list, NULL), LS_OK);
+    assert_int_equal(ls_file_list_dir(f->dir, "lockstep-", ".sst", &list, NULL), LS_OK);
     for (size_t i = 0; i < list.count && !found; i++) {
         size_t size;
         uint8_t *data = fixture_read_file(f, list.names[i], &size);

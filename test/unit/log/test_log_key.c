@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define FIRST "lockstep-00000001.log"
+#define FIRST "lockstep-00000001.sst"
 #define FORGED_BYTES 1000u
 
 /* Whole headers at all eight alignments, as a client can make them that knows the format but
@@ -186,7 +186,7 @@ static void test_earlier_life(void **state)
 /* Two segments of 5 entries each, the header of the second one overwritten. */
 static void lose_second_header(struct fixture *f, bool synced)
 {
-    char name[] = "lockstep-00000002.log";
+    char name[] = "lockstep-00000002.sst";
     uint8_t *image;
     size_t size;
 
@@ -288,7 +288,7 @@ static void write_old_log(struct fixture *f)
         end += ls_log_entry_stride(100 + i);
     }
     memset(data + end, 0, OLD_BYTES - end);
-    fixture_write_file(f, "lockstep-00000002.log", data, OLD_BYTES);
+    fixture_write_file(f, "lockstep-00000002.sst", data, OLD_BYTES);
     free(data);
 }
 
@@ -330,8 +330,8 @@ static void test_old_format_goes_on(void **state)
     fixture_append(f, 3, 50, 0);
     fixture_flush(f);
     fixture_check_all(f, 36, 0);
-    assert_int_equal(format_of(f, "lockstep-00000002.log"), 1);
-    assert_int_equal(format_of(f, "lockstep-00000003.log"), LS_LOG_FORMAT_CURRENT);
+    assert_int_equal(format_of(f, "lockstep-00000002.sst"), 1);
+    assert_int_equal(format_of(f, "lockstep-00000003.sst"), LS_LOG_FORMAT_CURRENT);
     fixture_close(f);
     for (int round = 0; round < 2; round++) {
         f->rebooted = round == 1;
@@ -397,9 +397,9 @@ static void test_old_format_damage(void **state)
     size_t size;
 
     write_old_log(f);
-    image = fixture_read_file(f, "lockstep-00000002.log", &size);
+    image = fixture_read_file(f, "lockstep-00000002.sst", &size);
     image[128 + ls_log_entry_stride(100) + 20] ^= 1;
-    fixture_write_file(f, "lockstep-00000002.log", image, size);
+    fixture_write_file(f, "lockstep-00000002.sst", image, size);
     free(image);
     fixture_open(f);
     assert_true(f->damaged);
@@ -422,7 +422,7 @@ static void test_older_reader_refuses(void **state)
     fixture_append(f, 5, 700, 0);
     fixture_flush(f);
     fixture_close(f);
-    image = fixture_read_file(f, "lockstep-00000002.log", &size);
+    image = fixture_read_file(f, "lockstep-00000002.sst", &size);
     memcpy(&needs, image + 10, sizeof(needs));
     memcpy(&checksum, image + 16, sizeof(checksum));
     memcpy(&behind, image + 76, sizeof(behind));

@@ -90,7 +90,7 @@ static void test_only_what_the_scripts_copy_is_counted(void **state)
     assert_non_null(mkdtemp(dir));
     shell(dir, "mkdir -p db .sst/db && truncate -s 1 ibdata1 && truncate -s 2 db/t.ibd && "
                "truncate -s 4 ib_logfile0 && truncate -s 8 .sst/db/t.ibd && "
-               "truncate -s 16 lockstep-00000001.log bin.000001 && touch -d @1000 db/t.ibd");
+               "truncate -s 16 lockstep-00000001.sst bin.000001 && touch -d @1000 db/t.ibd");
     assert_int_equal(ls_data_size_to_send(dir, "mariabackup"), 1 + 2);
     assert_int_equal(ls_data_size_to_send(dir, "rsync_wan"), 1 + 2 + 4);
     assert_int_equal(ls_data_size_received(dir, 2000000), 1 + 4 + 8);

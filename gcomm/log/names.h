@@ -1,0 +1,52 @@
+/* The names of the log's files and of the identity file, and their migration (rule 23).
+ *
+ * They end in ".sst": the stock SST scripts neither wipe nor copy such files, and no rule for
+ * rotating or deleting logs matches them. Releases up to 0a71a58 know the same files by their *old
+ * names*, which end in ".log". For those releases an old name is a symbolic link to the file, which
+ * logrotate skips. The identity file always has its link, so that an older release locks the same
+ * file and sees the cluster format. Segments have theirs while that format allows a downgrade. */
+#ifndef LS_LOG_NAMES_H
+#define LS_LOG_NAMES_H
+
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LS_LOG_PREFIX "lockstep-"
+#define LS_LOG_SUFFIX ".sst"
+#define LS_LOG_OLD_SUFFIX ".log"
+#define LS_LOG_HELD_SUFFIX LS_LOG_OLD_SUFFIX ".held" /* see aside.h */
+#define LS_LOG_SPARE LS_LOG_PREFIX "spare" LS_LOG_SUFFIX
+#define LS_LOG_TEMP LS_LOG_PREFIX "temp" LS_LOG_SUFFIX
+#define LS_IDENTITY_STEM LS_LOG_PREFIX "identity"
+#define LS_IDENTITY_NAME LS_IDENTITY_STEM LS_LOG_SUFFIX
+#define LS_IDENTITY_OLD_NAME LS_IDENTITY_STEM LS_LOG_OLD_SUFFIX
+
+/* From this cluster format on, no release that needs the old names can use the log. */
+#define LS_NAMES_FORMAT 4
+
+/* True for the name of a segment with this ending; number may be NULL. */
+bool ls_names_is_segment(const char *name, const char *suffix, uint64_t *number);
+/* True for every name that the log or the identity file has in any release. */
+bool ls_names_is_ours(const char *name);
+
+/* Whether an older release has written segments in dir since the last migration. The old names
+ * are then the ones to read. */
+enum ls_rc ls_names_are_old(const char *dir, bool *old, struct ls_error *err);
+/* The name of the identity file that counts in dir, whether or not it exists. */
+enum ls_rc ls_names_find_identity(const char *dir, const char **name, struct ls_error *err);
+/* Gives the files of an older release their names. The caller holds the lock of the identity file.
+ * After a crash at any point, both releases find the whole log. */
+enum ls_rc ls_names_migrate(const char *dir, struct ls_error *err);
+
+/* Creates the old name of the file at path, unless it has it. */
+enum ls_rc ls_names_link(const char *path, struct ls_error *err);
+/* Removes that name. */
+void ls_names_unlink(const char *path);
+/* Creates or removes the old names of all segments, durably. */
+enum ls_rc ls_names_link_segments(const char *dir, bool wanted, struct ls_error *err);
+/* Removes a file together with its old name. */
+enum ls_rc ls_names_remove(const char *path, struct ls_error *err);
+
+#endif
