@@ -56,19 +56,17 @@ expect "the second change stands" defined 3 t.m 'n. int.*by_s'
 expect "no write is lost, and no row is back" model_holds
 expect "all nodes are alike" tables_equal "1 2 3" t.m
 
-# lags_behind ACCOUNT: node 3 applies nothing, and flow control would allow that for long.
-must sql 1 "CREATE TABLE t.gate (id INT AUTO_INCREMENT PRIMARY KEY); CREATE USER local@localhost; GRANT ALL ON *.* TO local@localhost"
+# lags_behind: node 3 applies nothing, and flow control would allow that for long.
+must sql 1 "CREATE TABLE t.gate (id INT AUTO_INCREMENT PRIMARY KEY)"
 must sql 3 "SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=100000'"
 session_open gate 3
 lags_behind() {
-    ALTER_USER=$1 alter_launch 1 t.m FORCE --chunk-rows=100 --pause=50ms
+    alter_launch 1 t.m FORCE --chunk-rows=100 --pause=50ms
     wait_until 60 is_copying 3 && session gate "LOCK TABLES t.gate READ" && sql 1 "INSERT INTO t.gate VALUES (NULL)" &&
         wait_until 60 alter_says "waiting for node3, which lags behind" && [ "$(shadow_rows 1)" -lt 15000 ] &&
         session gate "UNLOCK TABLES" && alter_ends 0
 }
-expect "the copy waits for a node that lags" lags_behind app
-expect "also with an account that reaches only one node" lags_behind local
-expect "which is told what it could not check" ctl_said "check yourself that .* has .* of free disk space"
+expect "the copy waits for a node that lags" lags_behind
 
 must disk_fill "${LS_DISK[3]}" 110000
 expect "too little disk space on one node is refused" ctl_exits 4 1 alter t.m FORCE

@@ -3,7 +3,9 @@
 #include "plugin/ctl/alter/alter.h"
 
 #include "plugin/ctl/alter/checks.h"
+#include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/shadow.h"
+#include "plugin/ctl/alter/triggers.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
@@ -151,7 +153,8 @@ static bool can_resume(struct alter *a, bool *can)
 {
     struct ls_alter_run *r = &a->run;
 
-    *can = a->job.owned && is_same_change(a) && ls_alter_check_copy(&a->copy);
+    *can = a->job.owned && is_same_change(a) && ls_alter_check_copy(&a->copy) &&
+           ls_alter_triggers_check(r);
     if (r->end == LS_ALTER_IMPOSSIBLE) {
         ls_ctl_say(LS_CTL_PLAIN, "The earlier copy cannot be resumed: %s", r->why.text);
         r->end = LS_ALTER_GOING;
@@ -200,6 +203,7 @@ static bool begin_copy(struct alter *a)
 static bool run_copy(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
+    int64_t view;
 
     a->copy = (struct ls_alter_copy){.run = r,
                                      .plan = &a->plan,
@@ -207,7 +211,8 @@ static bool run_copy(struct alter *a)
                                      .chunk_us = chunk_us,
                                      .chunk_rows = chunk_rows,
                                      .pause_us = pause_us};
-    if (!ls_alter_plan_copy(r, &a->plan) || !can_resume(a, &a->resumed) || !check(a)) {
+    if (!ls_alter_plan_copy(r, &a->plan) || !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view) ||
+        !can_resume(a, &a->resumed) || !check(a)) {
         return false;
     }
     print_plan(a);

@@ -187,11 +187,7 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
     }
     for (size_t i = 0; i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
-        if (n->mysql == NULL) {
-            ls_ctl_warn("check yourself that %s has %s of free disk space and is no replica of "
-                        "another server, because it cannot be asked: %s",
-                        n->name, ls_ctl_bytes(needed).text, n->error);
-        } else if (!check_space(r, n, needed) || !check_replica(r, n)) {
+        if (n->mysql != NULL && (!check_space(r, n, needed) || !check_replica(r, n))) {
             return false;
         }
     }

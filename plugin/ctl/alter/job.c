@@ -1,7 +1,9 @@
 /* Ownership of a copy, its phases, and the removal of its objects; see job.h. */
 #include "plugin/ctl/alter/job.h"
 
+#include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/table.h"
+#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
 
@@ -13,6 +15,7 @@
 #define BEAT_US 500000
 #define LEASE_US 10000000
 #define POLL_US 200000
+#define SWEEP_ROUNDS 5
 #define WHAT "update the job table"
 #define REMOVE "remove the copy"
 
@@ -329,19 +332,60 @@ bool ls_alter_job_seal(struct ls_alter_job *j)
     return set_phase(j, LS_ALTER_SWAP, " AND two.fault IS NULL") && ls_alter_job_check(j);
 }
 
-bool ls_alter_job_sweep(struct ls_alter_job *j, bool all)
+struct sweep {
+    struct ls_alter_job *job;
+    const char *kind;
+    size_t dropped;
+};
+
+static bool sweep_node(struct ls_alter_run *r, void *ctx)
 {
-    struct ls_alter_run *r = j->run;
+    struct sweep *s = ctx;
     json_t *objects = list_objects(r);
     /* In this order, so that no object of a later owner is on the list. */
-    bool ok = objects != NULL && still_owned(j, NULL);
+    bool ok = objects != NULL && still_owned(s->job, NULL);
 
     for (size_t i = 0; ok && i < json_array_size(objects); i++) {
         const json_t *object = json_array_get(objects, i);
-        ok = ls_alter_exec(r, REMOVE, "DROP %s IF EXISTS `%s`.`%s`",
-                           ls_ctl_json_get(object, "kind"), r->db, ls_ctl_json_get(object, "name"));
+        if (strcmp(ls_ctl_json_get(object, "kind"), s->kind) != 0) {
+            continue;
+        }
+        if (s->dropped++ > 0 && strcmp(s->kind, "TRIGGER") == 0) {
+            (void)ls_ctl_sleep(LS_ALTER_SETTLE_US);
+        }
+        ok = ls_alter_exec(r, REMOVE, "DROP %s IF EXISTS `%s`.`%s`", s->kind, r->db,
+                           ls_ctl_json_get(object, "name"));
     }
     json_decref(objects);
+    return ok;
+}
+
+/* DROP TRIGGER is not replicated by a node that lacks the trigger, and can fail on single nodes. A
+ * trigger that outlives its shadow table makes every write fail, so all nodes are read until none
+ * has one. */
+static bool sweep_triggers(struct ls_alter_job *j)
+{
+    struct sweep s = {j, "TRIGGER", 1};
+
+    for (int round = 0; s.dropped > 0; round++) {
+        if (round == SWEEP_ROUNDS) {
+            return ls_alter_stop(j->run, LS_ALTER_CUT_OFF,
+                                 "a node keeps a trigger of the copy. See the error logs");
+        }
+        s.dropped = 0;
+        if (!ls_alter_nodes_each(j->run, sweep_node, &s)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool ls_alter_job_sweep(struct ls_alter_job *j, bool all)
+{
+    struct ls_alter_run *r = j->run;
+    bool ok = ls_alter_nodes_refresh(r) && sweep_triggers(j) &&
+              sweep_node(r, &(struct sweep){j, "TABLE", 0});
+
     if (ok && all && (ok = still_owned(j, NULL))) {
         stop_beating(j);
         ok = ls_alter_exec(r, REMOVE, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, r->job);

@@ -8,6 +8,7 @@
 
 #define LS_ALTER_NAME_SIZE 65
 #define LS_ALTER_PREFIX_SIZE 44
+#define LS_ALTER_SETTLE_US 250000 /* between two statements on triggers; see triggers.c */
 
 enum ls_alter_end {
     LS_ALTER_GOING,

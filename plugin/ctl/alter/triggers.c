@@ -11,8 +11,13 @@
 #include "plugin/ctl/alter/triggers.h"
 
 #include "plugin/ctl/alter/job.h"
+#include "plugin/ctl/alter/nodes.h"
 
+#include <mysqld_error.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define ATTEMPTS 5
 
 struct writer {
     struct ls_ctl_buf sql;
@@ -155,6 +160,89 @@ static const struct {
     {"INSERT", "ins", write_on_insert},
 };
 
+struct census {
+    int wanted;
+    char lacks[sizeof(((struct ls_ctl_node *)NULL)->name)]; /* a node that has fewer; "": none */
+};
+
+static bool count_on_node(struct ls_alter_run *r, void *ctx)
+{
+    struct census *c = ctx;
+    char *other = NULL;
+    int ours;
+    bool ok = ls_alter_triggers(r, r->table, &ours, &other);
+
+    if (ok && ours < c->wanted) {
+        memcpy(c->lacks, r->node->name, sizeof(c->lacks));
+    }
+    free(other);
+    return ok;
+}
+
+static bool take_census(struct ls_alter_run *r, struct census *c, int wanted, int64_t *view)
+{
+    *c = (struct census){.wanted = wanted};
+    return ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, view) &&
+           ls_alter_nodes_each(r, count_on_node, c);
+}
+
+static bool stop_lacking(struct ls_alter_run *r, const struct census *c)
+{
+    return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                         "%s lacks a trigger of the copy, so its writes would be lost. See its "
+                         "error log",
+                         c->lacks);
+}
+
+bool ls_alter_triggers_check(struct ls_alter_run *r)
+{
+    struct census c;
+    int64_t view;
+
+    return take_census(r, &c, LS_ALTER_TRIGGERS, &view) &&
+           (c.lacks[0] == '\0' || stop_lacking(r, &c));
+}
+
+/* The statement aborts the table's writers. One that is just parsing the earlier triggers leaves
+ * them marked as broken in the table cache, and the statement then fails on that node. Writers
+ * parse them right after each such statement, so the next one waits until they are through. */
+static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body)
+{
+    struct census c = {0};
+
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        int64_t before, after;
+        if (!ls_alter_sleep(r, i > 0 ? LS_ALTER_SETTLE_US : 0) ||
+            !ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &before)) {
+            return false;
+        }
+        if (!ls_ctl_exec(r->node,
+                         "CREATE TRIGGER IF NOT EXISTS `%s`.`%s_%s` AFTER %s ON `%s`.`%s` "
+                         "FOR EACH ROW BEGIN\n%sEND",
+                         r->db, r->names.stem, triggers[i].suffix, triggers[i].event, r->db,
+                         r->table, body) &&
+            r->node->error_number != ER_PARSE_ERROR && !ls_alter_conflicted(r->node) &&
+            !ls_alter_undecided(r->node)) {
+            return ls_alter_failed(r, "create a trigger");
+        }
+        if (!take_census(r, &c, (int)i + 1, &after)) {
+            return false;
+        }
+        if (after != before) { /* a node that has left cannot be asked, and may come back */
+            return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                                 "a node has left or joined while a trigger was created, and may "
+                                 "lack it. Start again");
+        }
+        if (c.lacks[0] == '\0') {
+            return true;
+        }
+        if (!ls_alter_exec(r, "flush the table", "FLUSH TABLES %s", r->quoted.text)) {
+            return false;
+        }
+    }
+    return stop_lacking(r, &c);
+}
+
 bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     struct writer w = {.plan = p, .run = r};
@@ -164,11 +252,7 @@ bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan
     for (size_t i = 0; ok && i < LS_ALTER_TRIGGERS; i++) {
         write_fault_handler(&w);
         triggers[i].write(&w);
-        ok = ls_alter_exec(r, "create a trigger",
-                           "CREATE TRIGGER IF NOT EXISTS `%s`.`%s_%s` AFTER %s ON `%s`.`%s` "
-                           "FOR EACH ROW BEGIN\n%sEND",
-                           r->db, r->names.stem, triggers[i].suffix, triggers[i].event, r->db,
-                           r->table, w.sql.text);
+        ok = create_everywhere(r, i, w.sql.text);
         ls_ctl_buf_free(&w.sql);
     }
     ls_ctl_buf_free(&w.with);

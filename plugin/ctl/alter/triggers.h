@@ -7,5 +7,7 @@
 #define LS_ALTER_TRIGGERS 3
 
 bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan *p);
+/* Fails unless every node has all of them. */
+bool ls_alter_triggers_check(struct ls_alter_run *r);
 
 #endif
