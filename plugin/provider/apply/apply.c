@@ -9,6 +9,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/noop.h"
+#include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -137,6 +138,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.stid.conn = view.header.conn_id;
     meta.depends_on = item->depends_on;
     void *rewritten = rewrite(p, item, flags, &data);
+    if (isolated || (ls_backup_hold_applies(p) && ls_ctas_is_in(data.ptr, data.len))) {
+        ls_backup_hold_ordered(p, item->seqno);
+    }
     if (isolated) {
         struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta.gtid.uuid), item->seqno};
         ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
@@ -149,6 +153,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     bool adopted = adopt_strict_mode(p, flags);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
+    ls_backup_hold_end();
     ls_running_fragment(false);
     ls_running_set_statement(false);
     if (adopted) {

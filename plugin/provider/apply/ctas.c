@@ -59,3 +59,17 @@ void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size)
     }
     return copy;
 }
+
+bool ls_ctas_is_in(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_event e;
+    struct ls_query q;
+    bool found = false;
+
+    while (!found && ls_events_next(&r, &e)) {
+        found = ls_events_query(&e, &q) && begins_with(&q, "CREATE ");
+        free(q.inflated);
+    }
+    return found;
+}

@@ -14,5 +14,7 @@
  * free(); NULL: there is none in them, they can be applied as they are. Bytes of any kind are
  * borne. */
 void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size);
+/* Whether these events create a table. */
+bool ls_ctas_is_in(const void *events, size_t size);
 
 #endif

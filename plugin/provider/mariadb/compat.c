@@ -20,6 +20,7 @@ static const struct guarantee {
      "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
     {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
     {LS_FOR_KILL, "kill", "killed DDL may hang, or run on the other nodes only"},
+    {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
     {LS_FOR_DURABILITY, "durability",
      "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
     {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},

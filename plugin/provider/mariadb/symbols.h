@@ -22,11 +22,12 @@ enum ls_guarantee {
     LS_FOR_GTID = 1 << 9,
     LS_FOR_READ_ONLY = 1 << 10,
     LS_FOR_WAITS = 1 << 11,
+    LS_FOR_BACKUP = 1 << 14,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
-     LS_FOR_PURGE | LS_FOR_WAITS)
+     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
 
 struct ls_server_text {
@@ -76,7 +77,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
-    FN(LS_FOR_DEADLOCK, lock_context, "thd_mdl_context", void *, void *thd)                        \
+    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP, lock_context, "thd_mdl_context", void *, void *thd)        \
     FN(LS_FOR_DEADLOCK, visit_waits,                                                               \
        "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor", bool, void *context,      \
        void *visitor)                                                                              \
@@ -91,6 +92,25 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void, void *context, void *thd)                                                             \
     FN(LS_FOR_DEADLOCK, close_connection, "_Z16close_connectionP3THDj", void, void *thd,           \
        unsigned error)                                                                             \
+    /* DDL waits for a donor's backup */                                                           \
+    VAR(LS_FOR_BACKUP, sst_method, "wsrep_sst_method", const char *const volatile)                 \
+    FN(LS_FOR_BACKUP, init_request,                                                                \
+       "_ZN11MDL_request16init_with_sourceEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_"        \
+       "type17enum_"                                                                               \
+       "mdl_durationS3_j",                                                                         \
+       void, void *request, int space, const char *db, const char *name, int type, int duration,   \
+       const char *file, unsigned line)                                                            \
+    FN(LS_FOR_BACKUP, try_lock, "_ZN11MDL_context16try_acquire_lockEP11MDL_request", bool,         \
+       void *context, void *request)                                                               \
+    FN(LS_FOR_BACKUP, find_lock,                                                                   \
+       "_ZN11MDL_context11find_ticketEP11MDL_requestP17enum_mdl_duration", void *, void *context,  \
+       void *request, int *duration)                                                               \
+    FN(LS_FOR_BACKUP, release_lock, "_ZN11MDL_context12release_lockEP10MDL_ticket", void,          \
+       void *context, void *lock)                                                                  \
+    FN(LS_FOR_BACKUP, each_lock, "_Z11mdl_iteratePFiP10MDL_ticketPvbES1_", int,                    \
+       int (*fn)(void *lock, void *ctx, bool granted), void *ctx)                                  \
+    FN(LS_FOR_BACKUP, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",                              \
+       const struct ls_server_text *, const void *lock)                                            \
     /* InnoDB's settings */                                                                        \
     VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
     VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \

@@ -117,7 +117,7 @@ struct ls_state {
     _Atomic int phase; /* enum ls_phase */
     bool sync_asked;
     int desyncs;                  /* nested */
-    int donations;                /* in flight */
+    _Atomic int donations;        /* in flight */
     int64_t unreported_sst_error; /* of an ended donation, until it is ordered; 0: none */
     struct ls_lag lag;
     struct ls_ist ist;

@@ -1,0 +1,12 @@
+/* The server's TOI calls: those of toi.h, inside the hold of node/backup_hold.h. */
+#ifndef LS_PROVIDER_CLIENT_DONOR_TOI_H
+#define LS_PROVIDER_CLIENT_DONOR_TOI_H
+
+#include "wsrep/api/wsrep_api.h"
+
+wsrep_status_t ls_donor_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
+                                  size_t keys_num, const wsrep_buf_t *action, size_t count,
+                                  uint32_t flags, wsrep_trx_meta_t *meta);
+wsrep_status_t ls_donor_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error);
+
+#endif

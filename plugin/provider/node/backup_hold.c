@@ -1,0 +1,81 @@
+/* Waits for a backup's lock by polling: the server makes no replicated statement wait for it. */
+#include "plugin/provider/node/backup_hold.h"
+
+#include "plugin/provider/mariadb/backup_lock.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#define POLL_US 10000
+
+static _Thread_local void *held;
+
+bool ls_backup_hold_applies(struct ls_provider *p)
+{
+    return atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_needed();
+}
+
+bool ls_backup_hold_unordered(struct ls_provider *p)
+{
+    while (ls_backup_hold_applies(p) && (held = ls_backup_lock_try()) == NULL) {
+        if (ls_server_is_killed()) {
+            return false;
+        }
+        ls_server_wait_begin();
+        ls_thread_sleep(POLL_US);
+        ls_server_wait_end();
+    }
+    return true;
+}
+
+/* FLUSH TABLES WITH READ LOCK waits for this statement, and may be what denies it the lock. */
+static bool is_awaited_by_pause(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool draining = p->gate.pause == LS_PAUSE_DRAINING;
+    ls_mutex_unlock(&p->lock);
+    return draining;
+}
+
+/* The check before the lock spares the backup under wsrep_mode=BF_ABORT_MARIABACKUP. The one after
+ * it decides: from then on the backup cannot reach BLOCK_DDL. */
+static bool try_hold(struct ls_provider *p)
+{
+    if (ls_backup_lock_blocks_ddl()) {
+        return false;
+    }
+    held = ls_backup_lock_try();
+    if (ls_backup_lock_blocks_ddl()) {
+        ls_backup_hold_end();
+        return false;
+    }
+    return held != NULL || is_awaited_by_pause(p);
+}
+
+void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno)
+{
+    if (held != NULL || !ls_backup_hold_applies(p) || try_hold(p)) {
+        return;
+    }
+    int64_t since_us = ls_clock_us();
+    ls_info("Holding back the DDL statement with seqno %lld until the backup for the SST ends. "
+            "Later commits on this node wait for it",
+            (long long)seqno);
+    ls_server_wait_begin();
+    do {
+        ls_thread_sleep(POLL_US);
+    } while (ls_backup_hold_applies(p) && !try_hold(p));
+    ls_server_wait_end();
+    ls_info("Held back the DDL statement with seqno %lld for %.1f s", (long long)seqno,
+            (double)(ls_clock_us() - since_us) / 1e6);
+}
+
+void ls_backup_hold_end(void)
+{
+    if (held != NULL) {
+        ls_backup_lock_release(held);
+        held = NULL;
+    }
+}

@@ -1,0 +1,25 @@
+/* Keeps DDL out of the last stages of a donor's backup (rule 37).
+ *
+ * mariabackup copies table definitions under BACKUP STAGE BLOCK_DDL, and takes its position later.
+ * The server lets replicated statements pass that lock, and on a donor it does not pause the
+ * provider either. So each thread that runs DDL on a donor waits for the backup here, and holds the
+ * lock until the statement's position is stored. */
+#ifndef LS_PROVIDER_NODE_BACKUP_HOLD_H
+#define LS_PROVIDER_NODE_BACKUP_HOLD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* Whether this node is a donor whose DDL has to be held. */
+bool ls_backup_hold_applies(struct ls_provider *p);
+/* A client waits before its statement is ordered, so no other node waits with it. False: the client
+ * was killed meanwhile. */
+bool ls_backup_hold_unordered(struct ls_provider *p);
+/* This thread is about to execute DDL that has been ordered. */
+void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno);
+/* After either, whether or not it took the lock. */
+void ls_backup_hold_end(void);
+
+#endif
