@@ -121,9 +121,17 @@ static void ignore_reported(struct ls_provider *p, const char *dir)
 {
     struct ls_gtid *given = &p->server.start_position;
     struct ls_gtid reported;
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_recovery_mark_read(dir, LS_MARK_REPORTED, &reported, &err);
+    bool unreadable = rc != LS_OK && rc != LS_E_NOTFOUND;
 
-    if (ls_recovery_mark_read(dir, LS_MARK_REPORTED, &reported) && given->seqno == reported.seqno &&
-        ls_uuid_equal(&given->uuid, &reported.uuid)) {
+    if (unreadable) {
+        ls_warn("The position that a cluster manager was given is unknown: %s. Ignoring "
+                "--wsrep_start_position, and asking the storage engine",
+                err.text);
+    }
+    if (unreadable || (rc == LS_OK && given->seqno == reported.seqno &&
+                       ls_uuid_equal(&given->uuid, &reported.uuid))) {
         *given = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
     }
 }

@@ -3,6 +3,7 @@
 
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/link.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -12,8 +13,11 @@
 
 static const char *path_of(const char *dir, enum ls_recovery_mark mark, char path[PATH_MAX])
 {
-    snprintf(path, PATH_MAX, "%s/lockstep-%s.dat", dir,
-             mark == LS_MARK_NO_QUORUM ? "no-quorum" : "reported");
+    static const char *const names[] = {[LS_MARK_NO_QUORUM] = "no-quorum",
+                                        [LS_MARK_REPORTED] = "reported",
+                                        [LS_MARK_GTID_DOMAIN] = "gtid-domain"};
+
+    snprintf(path, PATH_MAX, "%s/lockstep-%s.dat", dir, names[mark]);
     return path;
 }
 
@@ -38,20 +42,24 @@ void ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark)
 
 bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark)
 {
-    char path[PATH_MAX];
+    struct ls_gtid position;
 
-    return ls_file_exists(path_of(dir, mark, path));
+    return ls_recovery_mark_read(dir, mark, &position, NULL) != LS_E_NOTFOUND;
 }
 
-bool ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark, struct ls_gtid *position)
+enum ls_rc ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark,
+                                 struct ls_gtid *position, struct ls_error *err)
 {
-    char path[PATH_MAX];
+    char path[PATH_MAX], target[PATH_MAX];
     char *text = NULL;
     size_t size;
-    bool found =
-        ls_file_read_small(path_of(dir, mark, path), MAX_FILE_BYTES, &text, &size, NULL) == LS_OK &&
-        ls_gtid_parse(ls_text_trim(text), position) && position->seqno >= 0;
+    enum ls_rc rc = ls_file_read_small(path_of(dir, mark, path), MAX_FILE_BYTES, &text, &size, err);
 
+    if (rc == LS_E_NOTFOUND && ls_link_read(path, target, sizeof(target))) {
+        rc = ls_error_set(err, LS_E_IO, "%s is a link to a missing file", path);
+    } else if (rc == LS_OK && !ls_gtid_parse(ls_text_trim(text), position)) {
+        rc = ls_error_set(err, LS_E_CORRUPT, "%s is corrupt", path);
+    }
     free(text);
-    return found;
+    return rc;
 }

@@ -1,5 +1,6 @@
-/* Two small files beside grastate.dat, for cluster managers that bootstrap the node with the
- * highest seqno and get that seqno from the write-set log (lockstep-mariadbd-safe).
+/* Small files beside grastate.dat, for the start after an outage. Two are for cluster managers that
+ * bootstrap the node with the highest seqno and get that seqno from the write-set log
+ * (lockstep-mariadbd-safe).
  *
  * lockstep-no-quorum.dat holds the last position that this node knew to be committed when it lost
  * quorum. Its log may go on with entries that no other node received. They must not outbid a node
@@ -7,7 +8,9 @@
  *
  * lockstep-reported.dat shows that a manager was given a seqno which the storage engine has not
  * reached. mariadb-operator copies that seqno into grastate.dat, and a node that believed it would
- * skip the write-sets in between. */
+ * skip the write-sets in between.
+ *
+ * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -16,14 +19,16 @@
 
 #include <stdbool.h>
 
-enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED };
+enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED, LS_MARK_GTID_DOMAIN };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
 enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,
                                 const struct ls_gtid *position, struct ls_error *err);
 void ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark);
+/* True also if the mark cannot be read. */
 bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark);
-/* False if the mark is not set, or holds no position. */
-bool ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark, struct ls_gtid *position);
+/* LS_E_NOTFOUND if the mark is not set. After any other error it may hold any position. */
+enum ls_rc ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark,
+                                 struct ls_gtid *position, struct ls_error *err);
 
 #endif

@@ -443,11 +443,27 @@ static bool dir_of(const char *path, char *out, size_t size)
     return true;
 }
 
+/* Keeps the mode for agents that read the file as another user. What root writes into the server's
+ * directory must stay the server's. Where root may not give files away, readers report that. */
+static enum ls_rc inherit_access(int fd, const char *path, const char *dir, struct ls_error *err)
+{
+    struct stat st;
+    bool replaces = lstat(path, &st) == 0 && S_ISREG(st.st_mode);
+
+    if (geteuid() == 0 && (replaces || stat(dir, &st) == 0) &&
+        fchown(fd, st.st_uid, st.st_gid) != 0 && errno != EPERM && errno != EINVAL) {
+        return ls_error_errno(err, errno, "cannot set the owner of %s", path);
+    }
+    if (replaces && fchmod(fd, st.st_mode & 0777) != 0) {
+        return ls_error_errno(err, errno, "cannot set the mode of %s", path);
+    }
+    return LS_OK;
+}
+
 enum ls_rc ls_file_replace(const char *path, const void *data, size_t size, struct ls_error *err)
 {
     char tmp[PATH_MAX];
     char dir[PATH_MAX];
-    struct stat st;
     enum ls_rc rc;
     int fd;
 
@@ -455,14 +471,13 @@ enum ls_rc ls_file_replace(const char *path, const void *data, size_t size, stru
         !dir_of(path, dir, sizeof(dir))) {
         return ls_error_set(err, LS_E_INVAL, "path too long: %s", path);
     }
-    rc = ls_file_open(tmp, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_EMPTY, &fd, err);
+    /* Created anew, so that no link of this name is followed. */
+    (void)unlink(tmp);
+    rc = ls_file_open(tmp, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, err);
     if (rc != LS_OK) {
         return rc;
     }
-    /* Keeping the mode is a courtesy to agents that read the file as another user. */
-    if (stat(path, &st) == 0 && fchmod(fd, st.st_mode & 07777) != 0) {
-        rc = ls_error_errno(err, errno, "cannot set the mode of %s", tmp);
-    }
+    rc = inherit_access(fd, path, dir, err);
     if (rc == LS_OK) {
         rc = ls_file_write_at(fd, data, size, 0, tmp, err);
     }

@@ -105,7 +105,8 @@ enum ls_rc ls_file_rename(const char *from, const char *to, struct ls_error *err
 
 /* Small text files: replaces path as a whole (temporary file beside it, synced, renamed, directory
  * synced), so that a reader or a crash sees the old or the new one. The mode of an existing file
- * stays. */
+ * stays. If root writes, so does its owner, and a new file belongs to the directory's. No link is
+ * followed. */
 enum ls_rc ls_file_replace(const char *path, const void *data, size_t size, struct ls_error *err);
 /* The whole file, with a NUL behind it, to be given to free(). LS_E_TOOBIG above cap bytes. */
 enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *size,

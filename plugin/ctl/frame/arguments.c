@@ -22,6 +22,8 @@ const struct ls_ctl_option ls_ctl_general_options[] = {
     {"defaults-file", "FILE", "Read only this option file.", .text = &ls_ctl_file_choice.only},
     {"defaults-extra-file", "FILE", "Read this option file too, before `~/.my.cnf`.",
      .text = &ls_ctl_file_choice.extra},
+    {"defaults-group-suffix", "SUFFIX", "Also read the groups whose names end in this.",
+     .text = &ls_ctl_file_choice.suffix},
     {"no-defaults", NULL, "Read no option file.", .flag = &ls_ctl_file_choice.none},
     {"help", NULL, "Describe the command.", .flag = &help, .letter = '?'},
     {"version", NULL, "Print the version.", .flag = &version, .letter = 'V'},
@@ -325,11 +327,12 @@ static void store_setting(const struct ls_ctl_setting *s, void *ctx)
     const struct ls_ctl_option *o = find_in(ls_ctl_login_options, s->name, &value);
 
     for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
-        if (o == NULL || *code != LS_CTL_OK || strcmp(s->group, groups[i]) != 0) {
+        if (o == NULL || *code != LS_CTL_OK || !ls_ctl_group_is(s->group, groups[i])) {
             continue;
         }
         wanted = store(o, value != NULL ? ls_ctl_format("%s", value) : NULL);
-        if (wanted != NULL) {
+        /* MariaDB's programs go on after "port=", which a template leaves for an unset variable. */
+        if (wanted != NULL && (value == NULL || value[0] != '\0')) {
             *code = ls_ctl_fail(LS_CTL_USAGE, "%s, line %d: %s needs %s", s->path, s->line, s->name,
                                 wanted);
         }

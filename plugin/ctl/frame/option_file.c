@@ -5,17 +5,21 @@
 #include "plugin/ctl/frame/text.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/input.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define MAX_FILE_BYTES (4 << 20)
 #define MAX_DEPTH 10
 
 struct ls_ctl_file_choice ls_ctl_file_choice;
+static json_t *overrides; /* see ls_ctl_server_override() */
 
 struct reader {
     ls_ctl_setting_fn *fn;
@@ -59,13 +63,34 @@ static char *unescape(char *value)
     return value;
 }
 
-static char *normalize(char *name)
+/* Only the first and the last character count, whatever quotes stand between them. */
+static char *unquote(char *value)
+{
+    size_t size = strlen(value);
+
+    if (size >= 2 && (value[0] == '"' || value[0] == '\'') && value[size - 1] == value[0]) {
+        value[size - 1] = '\0';
+        return value + 1;
+    }
+    return ls_text_unquote(value);
+}
+
+static char *lower_case(char *name)
 {
     name = ls_text_trim(name);
     for (char *p = name; *p != '\0'; p++) {
-        *p = *p == '_' ? '-' : (char)tolower((unsigned char)*p);
+        *p = (char)tolower((unsigned char)*p);
     }
     return name;
+}
+
+static char *option_name(char *name)
+{
+    name = lower_case(name);
+    for (char *mark = name; (mark = strchr(mark, '_')) != NULL;) {
+        *mark = '-';
+    }
+    return name + (strncmp(name, "loose-", 6) == 0 ? 6 : 0);
 }
 
 static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth)
@@ -103,11 +128,11 @@ static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, ch
                                 s->path, s->line);
         }
         *mark = '\0';
-        s->group = normalize(line + 1);
+        s->group = lower_case(line + 1);
         return LS_OK;
     }
     if (s->group == NULL) {
-        return ls_error_set(r->err, LS_E_INVAL,
+        return ls_error_set(r->err, LS_E_CORRUPT,
                             "%.300s, line %d: an option stands before the first group. Put a line "
                             "such as [client] above it",
                             s->path, s->line);
@@ -117,10 +142,9 @@ static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, ch
     s->value = NULL;
     if (mark != NULL) {
         *mark = '\0';
-        s->value = unescape(ls_text_unquote(ls_text_trim(mark + 1)));
+        s->value = unescape(unquote(ls_text_trim(mark + 1)));
     }
-    s->name = normalize(line);
-    s->name += strncmp(s->name, "loose-", 6) == 0 ? 6 : 0;
+    s->name = option_name(line);
     r->fn(s, r->ctx);
     return LS_OK;
 }
@@ -183,7 +207,8 @@ static enum ls_rc read_file(const struct reader *r, const char *path, bool requi
         }
     }
     free(text);
-    return rc;
+    /* They also go on after an included file whose first option has no group. */
+    return rc == LS_E_CORRUPT ? (depth > 0 ? LS_OK : LS_E_INVAL) : rc;
 }
 
 enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void *ctx,
@@ -228,21 +253,78 @@ enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_
     return rc != LS_OK ? rc : read_in(&r, getenv("HOME"), ".my.cnf");
 }
 
+bool ls_ctl_group_is(const char *group, const char *name)
+{
+    const char *suffix = ls_ctl_file_choice.suffix;
+    size_t size = strlen(name);
+
+    suffix = suffix != NULL ? suffix : getenv("MYSQL_GROUP_SUFFIX");
+    return strncmp(group, name, size) == 0 &&
+           (group[size] == '\0' || (suffix != NULL && strcasecmp(group + size, suffix) == 0));
+}
+
+/* "10.11", as the installed server says; empty if there is none. */
+static const char *server_series(void)
+{
+    static const char *const programs[] = {"mariadbd", "/usr/sbin/mariadbd",
+                                           "/usr/libexec/mariadbd", "mysqld"};
+    static char series[16];
+    static bool asked;
+
+    for (size_t i = 0; !asked && i < sizeof(programs) / sizeof(programs[0]); i++) {
+        const char *const argv[] = {programs[i], "--no-defaults", "--version", NULL};
+        char *out;
+        const char *at = ls_capture(argv, &out, NULL) == LS_OK ? strstr(out, " Ver ") : NULL;
+        const char *dot = at != NULL ? strchr(at, '.') : NULL;
+
+        if (dot != NULL) {
+            at += strlen(" Ver ");
+            snprintf(series, sizeof(series), "%.*s",
+                     (int)(dot + 1 + strspn(dot + 1, "0123456789") - at), at);
+            asked = true;
+        }
+        free(out);
+    }
+    asked = true;
+    return series;
+}
+
 bool ls_ctl_is_server_group(const char *group)
 {
-    static const char *const groups[] = {"mysqld",   "server",        "mariadb",
-                                         "mariadbd", "client-server", "galera"};
+    static const struct {
+        const char *name;
+        bool versioned;
+    } groups[] = {{"mysqld", true},  {"mariadb", true},        {"mariadbd", true},
+                  {"server", false}, {"client-server", false}, {"galera", false}};
 
     for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
-        size_t size = strlen(groups[i]);
+        size_t size = strlen(groups[i].name);
+        char name[32];
 
-        if (strncmp(group, groups[i], size) == 0 &&
-            (group[size] == '\0' ||
-             (group[size] == '-' && isdigit((unsigned char)group[size + 1])))) {
+        if (ls_ctl_group_is(group, groups[i].name)) {
             return true;
+        }
+        if (groups[i].versioned && strncmp(group, groups[i].name, size) == 0 &&
+            group[size] == '-' && isdigit((unsigned char)group[size + 1])) {
+            snprintf(name, sizeof(name), "%s-%s", groups[i].name, server_series());
+            return ls_ctl_group_is(group, name);
         }
     }
     return false;
+}
+
+void ls_ctl_server_override(const char *option)
+{
+    char *copy = ls_ctl_format("%s", option);
+    char *mark = strchr(copy, '=');
+
+    if (mark != NULL) {
+        *mark = '\0';
+    }
+    overrides = overrides != NULL ? overrides : json_object();
+    json_object_set_new_nocheck(overrides, option_name(copy),
+                                json_string_nocheck(mark != NULL ? mark + 1 : ""));
+    free(copy);
 }
 
 struct search {
@@ -263,9 +345,14 @@ static void keep_last(const struct ls_ctl_setting *s, void *ctx)
 char *ls_ctl_server_setting(const char *name)
 {
     char *copy = ls_ctl_format("%s", name);
-    struct search search = {.name = normalize(copy)};
+    struct search search = {.name = option_name(copy)};
+    const char *given = json_string_value(json_object_get(overrides, search.name));
 
-    (void)ls_ctl_option_files_read(keep_last, &search, NULL); /* main() has reported errors */
+    if (given != NULL) {
+        search.value = ls_ctl_format("%s", given);
+    } else {
+        (void)ls_ctl_option_files_read(keep_last, &search, NULL); /* main() has reported errors */
+    }
     free(copy);
     return search.value;
 }

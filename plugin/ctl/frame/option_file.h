@@ -7,10 +7,10 @@
 
 #include <stdbool.h>
 
-/* --no-defaults, --defaults-file and --defaults-extra-file. */
+/* --no-defaults, --defaults-file, --defaults-extra-file and --defaults-group-suffix. */
 struct ls_ctl_file_choice {
     bool none;
-    const char *only, *extra;
+    const char *only, *extra, *suffix;
 };
 extern struct ls_ctl_file_choice ls_ctl_file_choice;
 
@@ -28,9 +28,13 @@ enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_
 /* The same for one file and those that it includes. */
 enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void *ctx,
                                    struct ls_error *err);
-/* mariadbd reads this group: [mysqld], [server], [galera], [mariadb-10.11] and so on. */
+/* The group is the one of this name, without or with the group suffix. */
+bool ls_ctl_group_is(const char *group, const char *name);
+/* The installed mariadbd reads this group: [mysqld], [galera], [mariadb-10.11] and so on. */
 bool ls_ctl_is_server_group(const char *group);
-/* The server's setting in the option files, for free(); NULL if there is none. */
+/* Takes NAME=VALUE from the server's command line, which overrides the option files. */
+void ls_ctl_server_override(const char *option);
+/* The server's setting, for free(); NULL if there is none. */
 char *ls_ctl_server_setting(const char *name);
 /* The same for one provider option, in wsrep_provider_options or a variable of MariaDB 11. */
 char *ls_ctl_provider_setting(const char *name);

@@ -89,7 +89,7 @@ char *ls_ctl_state_dir(const char *datadir)
 }
 
 /* The provider keeps the log out of a directory that an SST would replace. */
-static char *log_dir(const char *datadir)
+char *ls_ctl_log_dir(const char *datadir)
 {
     char *dir = provider_dir("gcache.dir", datadir);
 
@@ -172,7 +172,7 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
 
 static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_error *err)
 {
-    char *state = ls_ctl_state_dir(datadir), *dir = log_dir(datadir);
+    char *state = ls_ctl_state_dir(datadir), *dir = ls_ctl_log_dir(datadir);
     struct ls_saved_state *saved = NULL;
     struct ls_file_list list = {0};
     enum ls_rc identity, rc = ls_file_list_dir(datadir, "", ".dat", &list, err);

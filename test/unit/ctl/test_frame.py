@@ -79,6 +79,22 @@ class Frame(unittest.TestCase):
             self.assertEqual(disabled.exists(), exists)
         self.refused(3, "cannot connect", f"--defaults-file={path}", f"--socket={self.folder}/another", "drain")
 
+    def test_option_files_are_read_as_mariadb_reads_them(self):
+        path, included = self.folder / "my.cnf", self.folder / "included.cnf"
+        included.write_text("no_group=1\n")
+        groups = ["mariadb-10.5", "mysqld-5.7", "mysqld_2", "mariadb-10.11", "mariadb-11.8", "galera-10.11", "server_b"]
+        for group, suffix in [(group, []) for group in groups] + [("server_b", ["--defaults-group-suffix=_b"])]:
+            path.write_text(f'!include {included}\n[client]\nport=\n[client-server]\nsocket={self.folder}/sock\n[mysqld]\n'
+                            f'wsrep_provider_options="writer.disabled_file={self.folder}/a\\"b"\n'
+                            f"[{group}]\nwsrep_provider_options=writer.disabled_file={self.folder}/other\n")
+            path.chmod(0o600)
+            choice = [f"--defaults-file={path}", *suffix]
+            printed = subprocess.run(["my_print_defaults", *choice, "--mysqld"], capture_output=True, text=True, check=True)
+            wanted = self.folder / printed.stdout.strip().rpartition("/")[2]
+            self.assertEqual(ctl(*choice, "drain").returncode, 0, group)
+            self.assertTrue(wanted.exists(), group)
+            wanted.unlink()
+
     def test_completion(self):
         script = ctl("--generate", "bash").stdout + \
             'COMP_WORDS=(lockstepctl "$@"); COMP_CWORD=$#; _lockstepctl; echo "${COMPREPLY[*]}"'

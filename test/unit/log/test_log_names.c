@@ -148,8 +148,7 @@ static void test_after_a_downgrade(void **state)
 static void test_a_log_that_it_did_not_see_is_kept(void **state)
 {
     migrate_with_crashes(
-        *state,
-        "rm *.log && for f in *.sst; do cp $f ${f%sst}log; echo unseen >$f; done",
+        *state, "rm *.log && for f in *.sst; do cp $f ${f%sst}log; echo unseen >$f; done",
         "grep -q unseen lockstep-00000002.sst.stale && grep -q unseen lockstep-identity.sst.stale");
 }
 
