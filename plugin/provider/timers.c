@@ -13,6 +13,7 @@
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/ist_sender.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
@@ -119,6 +120,7 @@ void ls_timers_once_a_second(void *ctx)
     ls_ist_sender_once_a_second(ctx);
     ls_watch_once_a_second(ctx);
     ls_node_storage_watch(ctx);
+    ls_gtid_domain_save(ctx);
     watch_index(ctx);
     recommend_lease(ctx);
 }

@@ -57,12 +57,19 @@ must sql 1 "INSERT INTO t.k VALUES ('while node 2 was away')"
 must node_start 2
 same_gtids "stopped and back"
 expect "without a copy" log_says 2 "IST received"
-# With nobody left who could tell it a server starts without: its own setting counts when it
-# bootstraps, and when somebody sets it. That is told. Who died in the middle of a commit has lost the last number as well.
+# After an outage of all nodes there is no donor, and no bootstrap.
+last=$(where 3)
 for n in 1 2 3; do node_kill $n; done
 for n in 1 2 3; do node_launch $n; done
 for n in 1 2 3; do must node_wait $n 60; done
-expect "all killed: what to do is told" any_log_says "SET GLOBAL wsrep_gtid_domain_id"
+same_gtids "all killed"
+expect_same "the domain is back, and the numbers go on" "100 100-1-$((${last##*-} + 3))" "$(where 3)"
+# A node that has not stored the domain says what to do.
+for n in 1 2 3; do node_kill $n; done
+for n in 1 2 3; do rm -f "$(node_dir $n)/data/lockstep-gtid-domain.dat"; done
+for n in 1 2 3; do node_launch $n; done
+for n in 1 2 3; do must node_wait $n 60; done
+expect "without the stored domain, what to do is logged" any_log_says "SET GLOBAL wsrep_gtid_domain_id"
 for n in 1 2 3; do must sql $n "SET GLOBAL wsrep_gtid_domain_id=100"; done
 must sql 1 "SET SESSION wsrep_gtid_seq_no=1000; INSERT INTO t.k VALUES ('numbers go on from here')"
 same_gtids "all killed, back, and set"

@@ -212,9 +212,9 @@ static void add_stale(struct job *job, const char *dir, const char *name)
 /* A host named lockstep-1 has logs of its own that begin like these. */
 static bool is_provider_file(const char *name)
 {
-    static const char *const others[] = {"lockstep-empty.log", "lockstep-recovery.log",
+    static const char *const others[] = {"lockstep-empty.log",        "lockstep-recovery.log",
                                          "lockstep-failed-donor.log", "lockstep-no-quorum.dat",
-                                         "lockstep-reported.dat"};
+                                         "lockstep-reported.dat",     "lockstep-gtid-domain.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {

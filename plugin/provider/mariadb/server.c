@@ -27,6 +27,25 @@ bool ls_server_gtid_mode(void)
     return ls_symbols.gtid_mode != NULL && *ls_symbols.gtid_mode != 0;
 }
 
+bool ls_server_gtid_domain(uint32_t *domain)
+{
+    if (!ls_server_gtid_mode() || ls_symbols.gtid_domain == NULL) {
+        return false;
+    }
+    *domain = *ls_symbols.gtid_domain;
+    return true;
+}
+
+bool ls_server_set_gtid_domain(uint32_t domain)
+{
+    if (ls_symbols.gtid_domain == NULL || ls_symbols.gtid_domain_changed == NULL) {
+        return false;
+    }
+    *ls_symbols.gtid_domain = domain;
+    (void)ls_symbols.gtid_domain_changed(NULL, NULL, 0); /* it reads no argument */
+    return true;
+}
+
 bool ls_server_restarts_replica(void)
 {
     return ls_symbols.restart_slave != NULL && *ls_symbols.restart_slave != 0;

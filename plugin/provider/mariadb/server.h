@@ -4,6 +4,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* Sets wsrep_ready: while it is off statements get error 1047. False: it was so, or there is none.
  */
@@ -56,6 +57,10 @@ void ls_server_follow_rollback(void);
 /* The error with which a kill or a time-out has ended its statement; 0: none of these. */
 unsigned ls_server_kill_error(void);
 bool ls_server_gtid_mode(void); /* the server numbers transactions by the group's order */
+/* wsrep_gtid_domain_id. False without wsrep_gtid_mode. */
+bool ls_server_gtid_domain(uint32_t *domain);
+/* What SET GLOBAL wsrep_gtid_domain_id does. False: this server does not allow it. */
+bool ls_server_set_gtid_domain(uint32_t domain);
 /* For a wait inside of release(), where the server holds the lock of the connection whose thread
  * this is: KILL, the list of processes and whoever else looks at the connection would wait as well.
  * Gives the lock back; NULL: it is not known to be held, and stays as it is. */

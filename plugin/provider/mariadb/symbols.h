@@ -133,6 +133,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EARLY_REFUSAL, restart_slave, "wsrep_restart_slave", const volatile char)           \
     VAR(LS_FOR_EARLY_REFUSAL, mode, "wsrep_mode", const volatile unsigned long long)               \
     /* settings that the provider follows */                                                       \
+    VAR(LS_FOR_GTID, gtid_domain, "wsrep_gtid_domain_id", volatile unsigned)                       \
+    FN(LS_FOR_GTID, gtid_domain_changed,                                                           \
+       "_Z27wsrep_gtid_domain_id_updateP7sys_varP3THD13enum_var_type", bool, void *variable,       \
+       void *thd, int scope)                                                                       \
     VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
     VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
     /* a waiting client does not hold up other connections */                                      \

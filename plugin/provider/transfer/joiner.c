@@ -10,6 +10,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/failed_donors.h"
+#include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
@@ -619,7 +620,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
 }
 
 /* With wsrep_gtid_mode a server that starts learns the domain of the group's GTIDs from the script
- * of a donor and from nowhere else. As with Galera's IST the scripts shake hands and send no data.
+ * of a donor, if there is one. As with Galera's IST the scripts shake hands and send no data.
  */
 bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
 {
@@ -632,9 +633,7 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     /* Once asked, the server does not start without an answer: only where somebody can give it. */
     if (look_for_donor(p, &choice) != LS_OK) {
-        ls_warn("wsrep_gtid_mode: no donor is available to send the cluster's GTID domain, and the "
-                "server uses its own setting only when it bootstraps. Once it is up, SET GLOBAL "
-                "wsrep_gtid_domain_id on each node");
+        ls_gtid_domain_restore(p, &join->config.group);
         return true;
     }
     ls_info("wsrep_gtid_mode: asking a donor for the cluster's GTID domain");
