@@ -156,6 +156,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 4)},
+    {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
     {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},

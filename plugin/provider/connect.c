@@ -9,6 +9,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
+#include "plugin/provider/fence.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/services.h"
@@ -379,6 +380,10 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
 
     LS_ASSERT(url != NULL);
     enum ls_rc rc = ls_cluster_url_load(address, p->options, url, err);
+    if (rc == LS_OK) {
+        ls_provider_options_get(p->options, &s);
+        rc = ls_fence_check_connect(s.base_dir, err);
+    }
     if (rc == LS_OK && (bootstrap || url->count == 0)) {
         bootstrap = true;
         rc = check_bootstrap(p, err);

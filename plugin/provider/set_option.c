@@ -4,6 +4,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/fence.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -171,8 +172,11 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
 {
     struct ls_provider *p = ctx;
     struct ls_engine *e;
-    enum ls_rc rc = LS_OK;
+    enum ls_rc rc = ls_fence_follow_option(p->settings.base_dir, name, value, err);
 
+    if (rc != LS_OK) {
+        return rc;
+    }
     ls_set_option_take_settings(p);
     ls_state_update_flow(p);
     e = ls_node_use_engine(p);

@@ -3,6 +3,7 @@
 import fcntl
 import os
 import re
+import struct
 import subprocess
 import sys
 import tempfile
@@ -100,13 +101,81 @@ class Switch(unittest.TestCase):
         self.assertTrue(stale[1].exists())
 
     def test_removes_only_the_providers_files(self):
-        ours = [self.data / f"lockstep-{name}" for name in ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat")]
+        names = ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat")
+        ours = [self.data / f"lockstep-{name}" for name in names]
         foreign = [self.data / f"lockstep-{name}" for name in ("1.log", "1-slow.log", "1.err", "db.sst")]
         for path in ours + foreign:
             path.touch()
         (self.data / "lockstep-identity.log").symlink_to("lockstep-identity.sst")
         self.switch("galera")
         self.assertEqual(sorted(self.data.glob("lockstep-*")), sorted(foreign))
+
+    def fenced(self, state="held whole", disk="flushed"):
+        self.configure("lockstep")
+        (self.data / "lockstep-fence.dat").write_text(f"{state} 3,{UUID}:7,{disk},root@db1\n")
+
+    def position(self):
+        text = (self.data / "grastate.dat").read_text()
+        return tuple(re.search(rf"{key}: +(\S+)", text)[1] for key in ("uuid", "seqno"))
+
+    def test_only_a_node_at_its_fence_keeps_its_position(self):
+        none = ("00000000-0000-0000-0000-000000000000", "-1")
+        for state, seqno, position in (("held whole", 7, (UUID, "7")), ("held whole", -1, (UUID, "7")),
+                                       ("lifted whole", 7, (UUID, "7")), ("lifted whole", 8, none),
+                                       ("held passed", 7, none), ("corrupt", 7, none)):
+            with self.subTest(state=state, seqno=seqno):
+                self.fenced(state)
+                self.stopped_at(seqno)
+                for _ in range(2):
+                    self.switch("galera")
+                    self.assertEqual(self.position(), position)
+                    self.assertFalse((self.data / "lockstep-fence.dat").exists())
+
+    def test_a_crash_away_from_the_fence_needs_rebuild(self):
+        self.stopped_at(-1)
+        for state, disk in (("held whole", "open"), ("lifted whole", "flushed")):
+            self.fenced(state, disk)
+            self.refused("--rebuild", "--position", f"{UUID}:7")
+        self.switch("galera", "--rebuild", "--bootstrap", code=2)
+        self.assertIn("will be lost", self.switch("galera", "--rebuild"))
+        self.assertNotEqual(self.position()[0], UUID)
+
+    def test_lifting_a_fence_keeps_the_log_and_the_memory_of_it(self):
+        self.fenced()
+        self.stopped_at(-1)
+        log = self.data / "lockstep-00000001.log"
+        log.touch()
+        self.switch("lockstep")
+        self.assertTrue(log.exists())
+        self.assertEqual(self.position(), (UUID, "-1"))
+        self.assertTrue((self.data / "lockstep-fence.dat").read_text().startswith(f"lifted whole 3,{UUID}:7,"))
+
+    def test_the_plugin_and_the_flush_follow_the_provider(self):
+        (self.dir / "lockstep_status.so").touch()
+        self.configure("galera", f"plugin_dir={self.dir}\ninnodb_flush_log_at_trx_commit = 0\n")
+        for _ in range(2):
+            self.switch("lockstep")
+            self.assertEqual(self.cnf.read_text().splitlines().count("plugin-load-add=lockstep_status"), 1)
+        self.switch("galera")
+        lines = self.cnf.read_text().splitlines()
+        self.assertNotIn("plugin-load-add=lockstep_status", lines)
+        self.assertEqual(lines[-1], "innodb_flush_log_at_trx_commit = 1")
+
+    def test_keeps_escaped_quotes(self):
+        self.configure("lockstep", 'wsrep_provider_options="log.sync=none;socket.ssl_cipher=a\\"b"\n')
+        self.switch("galera")
+        self.assertEqual(self.cnf.read_text().splitlines()[-1], 'wsrep_provider_options="socket.ssl_cipher=a\\"b"')
+
+    def test_keeps_an_acl(self):
+        # Linux's form of user::rw-, user:1:r--, group::---, mask::r--, other::---
+        entries = ((1, 6, -1), (2, 4, 1), (4, 0, -1), (16, 4, -1), (32, 0, -1))
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+        try:
+            os.setxattr(self.cnf, "system.posix_acl_access", acl)
+        except OSError as error:
+            self.skipTest(f"this file system has no ACLs: {error}")
+        self.switch("galera")
+        self.assertEqual(os.getxattr(self.cnf, "system.posix_acl_access"), acl)
 
     def test_refusals_change_nothing(self):
         (self.data / "lockstep-00000001.log").touch()

@@ -10,13 +10,37 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
+
+#define ATTRIBUTE_MAX 65536 /* Linux's limit */
+
+/* The new file may have inherited an attribute that the old one lacks. */
+static bool copy_attribute(int fd, const char *path, const char *name)
+{
+    char *value = malloc(ATTRIBUTE_MAX);
+    ssize_t size = value != NULL ? lgetxattr(path, name, value, ATTRIBUTE_MAX) : -1;
+    bool ok = size >= 0 ? fsetxattr(fd, name, value, (size_t)size, 0) == 0
+                        : errno == ENOTSUP ||
+                              (errno == ENODATA &&
+                               (fgetxattr(fd, name, NULL, 0) < 0 || fremovexattr(fd, name) == 0));
+    int error = errno;
+
+    free(value);
+    errno = error;
+    return ok;
+}
 
 static enum ls_rc fill(int fd, const char *path, const struct stat *like, const void *data,
                        size_t size, struct ls_error *err)
 {
     if (fchown(fd, like->st_uid, like->st_gid) != 0 || fchmod(fd, like->st_mode & 0777) != 0) {
         return ls_error_errno(err, errno, "cannot keep the owner and mode of %.300s", path);
+    }
+    if (!copy_attribute(fd, path, "system.posix_acl_access") ||
+        !copy_attribute(fd, path, "security.selinux")) {
+        return ls_error_errno(err, errno, "cannot keep the ACL or the SELinux label of %.300s",
+                              path);
     }
     enum ls_rc rc = ls_file_write_at(fd, data, size, 0, path, err);
     return rc == LS_OK ? ls_file_sync_data(fd, path, err) : rc;

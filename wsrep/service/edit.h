@@ -7,7 +7,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Replaces the content of a regular file atomically and durably, and keeps its owner and mode.
+/* Replaces the content of a regular file atomically and durably, and keeps its owner, mode, ACL
+ * and SELinux label.
  * follow: path may be a symbolic link; leave that off where a less privileged user can make one. */
 enum ls_rc ls_service_edit_file(const char *path, bool follow, const void *data, size_t size,
                                 struct ls_error *err);

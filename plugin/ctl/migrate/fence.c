@@ -2,14 +2,17 @@
  *
  * wsrep_reject_queries stops new statements of every account, which read_only would not. Then all
  * nodes are isolated at once. That ends what was still running, and since a non-primary view takes
- * no seqno, the nodes keep their position while they are stopped. Both end with a restart. */
+ * no seqno, the nodes keep their position while they are stopped. Both end with a restart, so a
+ * Lockstep node also stores the fence, and does not start while it holds (rule 38). */
 #include "plugin/ctl/migrate/fence.h"
 
+#include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/findings.h"
 #include "plugin/ctl/migrate/plan.h"
 #include "plugin/ctl/migrate/steps.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -145,6 +148,15 @@ static void set_isolate(struct ls_ctl_node *n, size_t index, void *ctx)
     change->failed[index] = !ls_ctl_set_provider_option(n, "gmcast.isolate", change->value);
 }
 
+static void drop_fence(struct ls_ctl_node *n, size_t index, void *ctx)
+{
+    struct change *change = ctx;
+    struct ls_fence fence;
+
+    change->failed[index] = ls_ctl_stored_fence(n, &fence) &&
+                            !ls_ctl_set_provider_option(n, LS_FENCE_OPTION, change->value);
+}
+
 /* Returns the number of nodes that failed, each of which gets a line. */
 static size_t change_all(struct ls_ctl_cluster *c, void (*fn)(struct ls_ctl_node *, size_t, void *),
                          const char *value)
@@ -165,7 +177,9 @@ static size_t change_all(struct ls_ctl_cluster *c, void (*fn)(struct ls_ctl_node
 
 static enum ls_ctl_exit reunite(struct ls_ctl_cluster *c)
 {
-    (void)change_all(c, set_isolate, "0"); /* the wait shows whether it mattered */
+    if (ls_migrate_can_isolate(c)) {
+        (void)change_all(c, set_isolate, "0"); /* the wait shows whether it mattered */
+    }
     return await(c, is_together, "form a primary component again");
 }
 
@@ -195,13 +209,48 @@ static enum ls_ctl_exit level_and_isolate(struct ls_ctl_cluster *c, bool *in_tur
     return code != LS_CTL_OK ? code : fail_wait(c, "stay at one position");
 }
 
+/* isolated: the nodes stay at the plan's position. One whose database is on disk up to there can
+ * then be switched after a crash too. */
+static void store_fence(struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan, bool isolated)
+{
+    struct ls_fence fence = {.nodes = (unsigned)c->count, .position = plan->position};
+    char *owner = ls_ctl_value(c->nodes[0], "SELECT USER()"), request[LS_FENCE_TEXT_SIZE];
+
+    ls_text_copy(fence.owner, sizeof(fence.owner), owner != NULL ? owner : "");
+    free(owner);
+    for (size_t i = 0; i < c->count && plan->target == LS_CTL_GALERA; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+
+        fence.flushed = isolated && ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") &&
+                        ls_ctl_exec(n, "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+        ls_fence_format_request(&fence, request);
+        if (!ls_ctl_set_provider_option(n, LS_FENCE_OPTION, request) && plan->position.seqno >= 0) {
+            ls_ctl_warn("%s cannot store the fence: its Lockstep is too old, or see its error log. "
+                        "If it crashes, do not start it: switch it with --rebuild",
+                        n->name);
+        }
+    }
+}
+
+static void note_stamps(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
+{
+    json_decref(plan->stamps);
+    plan->stamps = json_array();
+    for (size_t i = 0; i < c->count; i++) {
+        json_array_append_new(plan->stamps, json_integer(ls_migrate_stamp(c->nodes[i])));
+    }
+}
+
 static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
 {
-    bool in_turn = plan->members == 1 || ls_migrate_survives_isolation(c);
+    bool in_turn =
+        plan->members == 1 || ls_migrate_survives_isolation(c) || !ls_migrate_can_isolate(c);
 
+    plan->position.seqno = LS_SEQNO_UNDEFINED;
     if (!ls_migrate_plan_save(plan)) {
         return LS_CTL_FAILED;
     }
+    store_fence(c, plan, false);
     if (change_all(c, set_reject, "ALL") > 0) {
         return ls_ctl_fail(LS_CTL_FAILED, "Not all nodes are fenced. " WAY_OUT);
     }
@@ -210,6 +259,8 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
         return code;
     }
     plan->position = ls_migrate_position(c->nodes[0]);
+    store_fence(c, plan, !in_turn);
+    note_stamps(c, plan);
     if (!ls_migrate_plan_save(plan)) {
         return LS_CTL_FAILED;
     }
@@ -282,8 +333,7 @@ static bool is_fenced_by(const struct ls_ctl_node *n, const struct ls_migrate_pl
     struct ls_gtid at = ls_migrate_position(n);
 
     return n->mysql != NULL && n->provider != plan->target &&
-           ls_uuid_equal(&at.uuid, &plan->position.uuid) &&
-           strcmp(ls_ctl_variable(n, "wsrep_reject_queries"), "NONE") != 0;
+           ls_uuid_equal(&at.uuid, &plan->position.uuid) && ls_ctl_rejects_queries(n);
 }
 
 static enum ls_ctl_exit run_fence(const struct ls_ctl_list *arguments)
@@ -330,7 +380,7 @@ static enum ls_ctl_exit take_down(struct ls_ctl_cluster *c)
     if (code != LS_CTL_OK) {
         return code;
     }
-    if (change_all(c, set_reject, "NONE") > 0) {
+    if (change_all(c, drop_fence, LS_FENCE_OFF) > 0 || change_all(c, set_reject, "NONE") > 0) {
         return ls_ctl_fail(LS_CTL_FAILED, "Some nodes are still fenced. Repeat this command");
     }
     ls_migrate_plan_remove();
@@ -368,7 +418,8 @@ const struct ls_ctl_command ls_ctl_migrate_fence_command = {
         "and isolates them, so that they keep it while they are stopped. Then it prints "
         "what to run on which node. An open streaming transaction is rolled back by "
         "closing all client connections. The outage begins with this command.\n\n"
-        "It can be repeated after an interruption. The account needs `SUPER`, and "
+        "A fenced Lockstep node refuses to start until `migrate switch` has run on it.\n\n"
+        "It can be repeated after an interruption. The account needs `SUPER`, `RELOAD`, and "
         "`SELECT` on `mysql.wsrep_streaming_log`.",
     .options = fence_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

@@ -5,6 +5,7 @@
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/plan.h"
+#include "sst/state/fence.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -95,6 +96,20 @@ bool ls_migrate_survives_isolation(const struct ls_ctl_cluster *c)
     return survives;
 }
 
+/* MariaDB 11 sets options through one variable each, and Galera offers none for this one. */
+bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c)
+{
+    bool can = true;
+
+    for (size_t i = 0; i < c->count; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+
+        can = can && (ls_ctl_variable(n, "wsrep_provider_pc_weight")[0] == '\0' ||
+                      ls_ctl_variable(n, "wsrep_provider_gmcast_isolate")[0] != '\0');
+    }
+    return can;
+}
+
 int64_t ls_migrate_open_fragments(struct ls_ctl_node *n)
 {
     char *text = ls_ctl_value(n, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log");
@@ -153,7 +168,7 @@ static void check_options(struct report *r, enum ls_ctl_provider target)
         const struct ls_option_def *def = &ls_provider_option_defs[i];
         char *value = ls_ctl_provider_option(r->node, def->name);
 
-        if (value != NULL && value[0] != '\0' &&
+        if (value != NULL && value[0] != '\0' && strcmp(def->name, LS_FENCE_OPTION) != 0 &&
             (target == LS_CTL_GALERA ? ls_provider_option_is_own(def->name)
                                      : (def->flags & LS_OPT_UNUSED) != 0 && def->initial != NULL &&
                                            !is_derived(def->name) && !has_default(def, value))) {
@@ -264,7 +279,7 @@ static void check_to_galera(struct report *r)
     if (!is(n, "innodb_flush_log_at_trx_commit", "1")) {
         add(r, WARNING,
             "With innodb_flush_log_at_trx_commit=%s, Galera loses acknowledged commits "
-            "if all nodes go down. Set it to 1",
+            "if all nodes go down. `migrate switch` sets it to 1 in the option files",
             ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"));
     }
     if (option_has_text(n, "log.key_file")) {
@@ -341,6 +356,10 @@ static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,
             target == LS_CTL_GALERA ? ", and all but one receive an SST. To avoid that, reset "
                                       "those options with SET GLOBAL first"
                                     : "");
+    } else if (size > 1 && !ls_migrate_can_isolate(c)) {
+        add(r, NOTE,
+            "This server cannot isolate a node, so the nodes will be stopped one after the other. "
+            "That costs no SST");
     }
 }
 

@@ -12,6 +12,8 @@ void ls_migrate_print(const json_t *findings, bool with_notes);
 
 /* An isolated node of this cluster would stay primary, and take a seqno for its view. */
 bool ls_migrate_survives_isolation(const struct ls_ctl_cluster *c);
+/* gmcast.isolate can be set on all nodes. */
+bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c);
 /* Rows in mysql.wsrep_streaming_log; -1 if the query fails. */
 int64_t ls_migrate_open_fragments(struct ls_ctl_node *n);
 

@@ -12,12 +12,15 @@
 #include <strings.h>
 
 #define FILE_MAX (4 << 20)
+#define STATUS_PLUGIN "lockstep_status"
+#define DEFAULT_PLUGIN_DIR "/usr/lib/mysql/plugin"
 #define VARIABLE_PREFIX "wsrep-provider-"
 
 struct search {
     struct ls_migrate_edits *edits;
     enum ls_ctl_provider target;
     const char *library;
+    bool loads_plugin;
 };
 
 char *ls_migrate_strip_own_options(const char *options)
@@ -73,13 +76,30 @@ static void add_edit(struct ls_migrate_edits *edits, const struct ls_ctl_setting
         }
     }
     edits->items = ls_ctl_grow(edits->items, edits->count + 1, sizeof(*edits->items));
-    edits->items[edits->count++] = (struct ls_migrate_edit){ls_ctl_format("%s", s->path), s->line,
-                                                            ls_ctl_format("%s", s->name), value};
+    edits->items[edits->count++] = (struct ls_migrate_edit){
+        ls_ctl_format("%s", s->path), s->line, ls_ctl_format("%s", s->name), value, NULL};
+}
+
+static void check_plugin(struct search *search, const struct ls_ctl_setting *s)
+{
+    bool alone = strcmp(s->value, STATUS_PLUGIN) == 0 || strcmp(s->value, STATUS_PLUGIN ".so") == 0;
+
+    search->loads_plugin = search->loads_plugin || strstr(s->value, STATUS_PLUGIN) != NULL;
+    if (search->target == LS_CTL_GALERA && alone && strcmp(s->name, "plugin-load-add") == 0) {
+        add_edit(search->edits, s, NULL);
+    }
+}
+
+/* Galera has no log that makes these values safe. */
+static bool is_lazy_flush(const struct ls_ctl_setting *s)
+{
+    return strcmp(s->name, "innodb-flush-log-at-trx-commit") == 0 &&
+           (strcmp(s->value, "0") == 0 || strcmp(s->value, "2") == 0);
 }
 
 static void check_setting(const struct ls_ctl_setting *s, void *ctx)
 {
-    const struct search *search = ctx;
+    struct search *search = ctx;
 
     if (!ls_ctl_is_server_group(s->group)) {
         return;
@@ -88,6 +108,10 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
         add_edit(search->edits, s, NULL);
     } else if (s->value == NULL) {
         return;
+    } else if (strncmp(s->name, "plugin-load", strlen("plugin-load")) == 0) {
+        check_plugin(search, s);
+    } else if (search->target == LS_CTL_GALERA && is_lazy_flush(s)) {
+        add_edit(search->edits, s, ls_ctl_format("1"));
     } else if (strcmp(s->name, "wsrep-provider") == 0) {
         if (strcmp(s->value, search->library) != 0 && strcasecmp(s->value, "none") != 0) {
             add_edit(search->edits, s, ls_ctl_format("%s", search->library));
@@ -103,13 +127,29 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
+static bool is_plugin_installed(void)
+{
+    char *dir = ls_ctl_server_setting("plugin-dir");
+    char *path = ls_ctl_format("%s/" STATUS_PLUGIN ".so", dir != NULL ? dir : DEFAULT_PLUGIN_DIR);
+    bool installed = ls_file_exists(path);
+
+    free(path);
+    free(dir);
+    return installed;
+}
+
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
                            const char *library)
 {
-    struct search search = {edits, target, library};
+    struct search search = {edits, target, library, false};
 
     *edits = (struct ls_migrate_edits){0};
     (void)ls_ctl_option_files_read(check_setting, &search, NULL); /* main() has reported errors */
+    /* Towards Lockstep, every edit is of wsrep_provider, and the last one counts. */
+    if (target == LS_CTL_LOCKSTEP && edits->count > 0 && !search.loads_plugin &&
+        is_plugin_installed()) {
+        edits->items[edits->count - 1].added = "plugin-load-add=" STATUS_PLUGIN;
+    }
 }
 
 static void add_value(struct ls_ctl_buf *out, const char *value)
@@ -142,6 +182,9 @@ static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, 
         ls_ctl_buf_bytes(out, line, key + strspn(line + key, " \t"));
         add_value(out, edit->value);
         ls_ctl_buf_bytes(out, line + size, (size_t)ending);
+    }
+    if (edit->added != NULL) {
+        ls_ctl_buf_add(out, "%s%s%.*s", ending == 0 ? "\n" : "", edit->added, ending, line + size);
     }
 }
 

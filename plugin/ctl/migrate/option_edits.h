@@ -9,7 +9,8 @@ struct ls_migrate_edit {
     char *path;
     int line;
     char *name;
-    char *value; /* the new one; NULL: the line is only commented out */
+    char *value;       /* the new one; NULL: the line is only commented out */
+    const char *added; /* a further line behind it, or NULL */
 };
 
 struct ls_migrate_edits {

@@ -72,6 +72,7 @@ static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
         return false;
     }
     plan->addresses = json_incref(addresses);
+    plan->stamps = json_incref(json_object_get(j, "stamps"));
     return true;
 }
 
@@ -105,10 +106,11 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
 bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
 {
     json_t *j = json_pack(
-        "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O}", "to", ls_migrate_word(plan->target), "uuid",
-        LS_UUID_STR(&plan->position.uuid), "seqno", (json_int_t)plan->position.seqno, "fenced_ms",
-        (json_int_t)plan->fenced_ms, "pause_ms", (json_int_t)plan->pause_ms, "pause_is_bound",
-        plan->pause_is_bound, "members", (json_int_t)plan->members, "nodes", plan->addresses);
+        "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*}", "to", ls_migrate_word(plan->target),
+        "uuid", LS_UUID_STR(&plan->position.uuid), "seqno", (json_int_t)plan->position.seqno,
+        "fenced_ms", (json_int_t)plan->fenced_ms, "pause_ms", (json_int_t)plan->pause_ms,
+        "pause_is_bound", plan->pause_is_bound, "members", (json_int_t)plan->members, "nodes",
+        plan->addresses, "stamps", plan->stamps);
     char *text = json_dumps(j, JSON_INDENT(2));
     struct ls_error err = {.text = "out of memory"};
     bool saved = text != NULL && ls_file_replace(state_path(), text, strlen(text), &err) == LS_OK;
@@ -130,7 +132,8 @@ void ls_migrate_plan_remove(void)
 void ls_migrate_plan_free(struct ls_migrate_plan *plan)
 {
     json_decref(plan->addresses);
-    plan->addresses = NULL;
+    json_decref(plan->stamps);
+    plan->addresses = plan->stamps = NULL;
 }
 
 void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_cluster *c)
@@ -160,4 +163,16 @@ struct ls_gtid ls_migrate_position(const struct ls_ctl_node *n)
         at.uuid = ls_uuid_zero;
     }
     return at;
+}
+
+/* InnoDB reports the change time of the .frm file. The wsrep tables are altered at each start. */
+int64_t ls_migrate_stamp(struct ls_ctl_node *n)
+{
+    char *text =
+        ls_ctl_value(n, "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
+                        "WHERE table_schema = 'mysql' AND table_name = 'innodb_table_stats'");
+    int64_t stamp = text != NULL ? strtoll(text, NULL, 10) : 0;
+
+    free(text);
+    return stamp;
 }

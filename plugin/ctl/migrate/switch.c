@@ -8,6 +8,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/option_edits.h"
 #include "plugin/ctl/migrate/plan.h"
+#include "plugin/ctl/migrate/stopped.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -24,7 +25,7 @@
 #define GRASTATE_MAX 65536
 
 static const char *position_text, *library, *datadir;
-static bool bootstrap;
+static bool bootstrap, rebuild;
 
 static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Required.", .text = &ls_migrate_to},
@@ -36,6 +37,10 @@ static const struct ls_ctl_option options[] = {
      "This node will be bootstrapped. With `--position`, mark it as safe for that; "
      "without, check that it stopped last.",
      .flag = &bootstrap},
+    {"rebuild", NULL,
+     "Discard this node's position, so that it receives an SST from the switched cluster. Commits "
+     "that only this node has are lost.",
+     .flag = &rebuild},
     {"provider", "FILE",
      "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
      .text = &library},
@@ -51,6 +56,10 @@ struct job {
     struct ls_provider_settings settings;
     char *grastate_path;
     struct ls_grastate state;
+    char *state_dir; /* of grastate.dat and the fence */
+    struct ls_fence fence;
+    bool has_fence;
+    enum ls_migrate_fate fate;
     struct ls_migrate_edits edits;
     json_t *stale; /* paths to remove */
 };
@@ -144,6 +153,8 @@ static enum ls_ctl_exit read_state(struct job *job)
     char *text = NULL;
     size_t size;
 
+    job->state_dir = path_in(job, job->settings.base_dir, ".");
+    job->has_fence = ls_fence_read(job->state_dir, &job->fence, NULL) != LS_E_NOTFOUND;
     job->grastate_path = path_in(job, job->settings.base_dir, "grastate.dat");
     enum ls_rc rc = ls_file_read_small(job->grastate_path, GRASTATE_MAX, &text, &size, &err);
     if (rc == LS_OK) {
@@ -157,36 +168,27 @@ static enum ls_ctl_exit read_state(struct job *job)
                                      job->grastate_path, err.text);
 }
 
-static enum ls_ctl_exit check_position(const struct job *job, const struct ls_gtid *wanted)
+static enum ls_ctl_exit decide(struct job *job, const struct ls_gtid *wanted)
 {
-    const struct ls_gtid *at = &job->state.position;
+    struct ls_migrate_stopped node = {.target = job->target,
+                                      .configured = job->configured,
+                                      .bootstrap = bootstrap,
+                                      .rebuild = rebuild,
+                                      .wanted = wanted,
+                                      .state = job->state,
+                                      .fence = job->has_fence ? &job->fence : NULL};
+    enum ls_ctl_exit code = ls_migrate_decide(&node, &job->fate);
 
-    if (at->seqno < 0 || ls_uuid_is_zero(&at->uuid)) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "This node was not shut down cleanly: %s has no seqno. "
-                           "Its last commits may be only in the old provider's files or on other "
-                           "nodes. Start it as it is, let it join, and fence again. Nothing was "
-                           "changed",
-                           job->grastate_path);
+    if (job->fate == LS_MIGRATE_RESTORE) {
+        job->state.position = job->fence.position;
     }
-    if (wanted != NULL &&
-        (at->seqno != wanted->seqno || !ls_uuid_equal(&at->uuid, &wanted->uuid))) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "This node stopped at %s:%" PRId64 ", not at %s. Nothing "
-            "was changed. If it is ahead, bootstrap the node with the highest seqno. "
-            "If it is behind, switch it without --position and --bootstrap: it may "
-            "receive an SST",
-            LS_UUID_STR(&at->uuid), at->seqno, position_text);
-    }
-    if (wanted == NULL && bootstrap && !job->state.safe_to_bootstrap) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "This node did not stop last (safe_to_bootstrap is 0), "
-            "so other nodes may have newer data. Bootstrap the one that did, or give "
-            "the --position that `migrate fence` printed. Nothing was changed");
-    }
-    return LS_CTL_OK;
+    return code;
+}
+
+/* A node that stays with Lockstep remembers the fence: other nodes may have been switched at it. */
+static bool keeps_fence(const struct job *job)
+{
+    return job->has_fence && job->target == LS_CTL_LOCKSTEP && job->configured;
 }
 
 static void add_stale(struct job *job, const char *dir, const char *name)
@@ -254,18 +256,46 @@ static void find_stale(struct job *job)
     add_stale(job, job->settings.base_dir, "gvwstate.dat");
 }
 
+static void print_position(const struct job *job)
+{
+    const struct ls_gtid *at = &job->state.position;
+
+    if (job->fate == LS_MIGRATE_RESTORE) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This node crashed at the fence, with its data on disk up to %s:%" PRId64 ".",
+                   LS_UUID_STR(&at->uuid), at->seqno);
+    } else if (at->seqno >= 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "This node stopped cleanly at %s:%" PRId64 ".",
+                   LS_UUID_STR(&at->uuid), at->seqno);
+    }
+    if (job->fate == LS_MIGRATE_DISCARD) {
+        ls_ctl_warn("%sIt will receive an SST, and commits that only it has will be lost",
+                    rebuild || at->seqno < 0 ? "This node's position is discarded. "
+                                             : "This node went past the fence. ");
+    } else if (bootstrap && job->has_fence && job->fence.passed) {
+        ls_ctl_warn("An earlier fence covered more nodes. If one of them runs Galera, do not "
+                    "bootstrap this node: switch it without --bootstrap");
+    }
+    if (keeps_fence(job) && !job->fence.lifted) {
+        ls_ctl_warn("This lifts the fence on this node. If any node has been started with Galera, "
+                    "two clusters will take writes, and those of one will be lost");
+    }
+}
+
 static void print_plan(const struct job *job)
 {
     size_t stale = json_array_size(job->stale);
 
-    ls_ctl_say(LS_CTL_PLAIN, "This node stopped cleanly at %s:%" PRId64 ".",
-               LS_UUID_STR(&job->state.position.uuid), job->state.position.seqno);
+    print_position(job);
     for (size_t i = 0; i < job->edits.count; i++) {
         const struct ls_migrate_edit *e = &job->edits.items[i];
 
         ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
                    e->value != NULL ? "becomes " : "is commented out",
                    e->value != NULL ? e->value : "");
+        if (e->added != NULL) {
+            ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added);
+        }
     }
     if (stale > 0) {
         ls_ctl_say(LS_CTL_PLAIN, "Files of the providers to remove: %zu, such as %s", stale,
@@ -276,28 +306,56 @@ static void print_plan(const struct job *job)
     }
 }
 
-static enum ls_rc mark_safe(const struct job *job, struct ls_error *err)
+static enum ls_rc write_position(const struct job *job, struct ls_error *err)
 {
+    struct ls_gtid at = job->state.position;
+
+    if (job->fate == LS_MIGRATE_DISCARD) {
+        at = (struct ls_gtid){ls_uuid_zero, LS_SEQNO_UNDEFINED};
+    } else if (job->fate != LS_MIGRATE_RESTORE && (!bootstrap || job->state.safe_to_bootstrap)) {
+        return LS_OK;
+    }
     char *text = ls_ctl_format("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %" PRId64
-                               "\nsafe_to_bootstrap: 1\n",
-                               LS_UUID_STR(&job->state.position.uuid), job->state.position.seqno);
+                               "\nsafe_to_bootstrap: %d\n",
+                               LS_UUID_STR(&at.uuid), at.seqno, bootstrap);
     enum ls_rc rc = ls_service_edit_file(job->grastate_path, false, text, strlen(text), err);
 
     free(text);
     return rc;
 }
 
-/* The option files come last: once they name the target, its files count as in use. */
+static enum ls_rc end_fence(const struct job *job, struct ls_error *err)
+{
+    struct ls_fence lifted = job->fence;
+    char text[LS_FENCE_TEXT_SIZE];
+
+    if (!keeps_fence(job)) {
+        return job->has_fence ? ls_fence_remove(job->state_dir, err) : LS_OK;
+    }
+    lifted.lifted = true;
+    ls_fence_format(&lifted, text);
+    char *path = ls_ctl_format("%s/" LS_FENCE_FILE, job->state_dir);
+    enum ls_rc rc = ls_service_edit_file(path, false, text, strlen(text), err);
+
+    free(path);
+    return rc;
+}
+
+/* The option files follow the other changes: once they name the target, its files count as in use.
+ * The fence holds until then. */
 static enum ls_ctl_exit change(const struct job *job)
 {
     struct ls_error err = {0};
-    enum ls_rc rc = bootstrap && !job->state.safe_to_bootstrap ? mark_safe(job, &err) : LS_OK;
+    enum ls_rc rc = write_position(job, &err);
 
     for (size_t i = 0; i < json_array_size(job->stale) && rc == LS_OK; i++) {
         rc = ls_file_unlink(json_string_value(json_array_get(job->stale, i)), &err);
     }
     if (rc == LS_OK) {
         rc = ls_migrate_edits_apply(&job->edits, &err);
+    }
+    if (rc == LS_OK) {
+        rc = end_fence(job, &err);
     }
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED,
@@ -308,8 +366,9 @@ static enum ls_ctl_exit change(const struct job *job)
     ls_ctl_say(LS_CTL_GOOD, "This node is ready for %s. Start it with: %s",
                ls_migrate_name(job->target),
                bootstrap ? "galera_new_cluster" : "systemctl start mariadb");
-    ls_ctl_print_json(json_pack("{s:s, s:I, s:b}", "to", ls_migrate_word(job->target), "seqno",
-                                (json_int_t)job->state.position.seqno, "bootstrap", bootstrap));
+    ls_ctl_print_json(json_pack("{s:s, s:I, s:b, s:b}", "to", ls_migrate_word(job->target), "seqno",
+                                (json_int_t)job->state.position.seqno, "bootstrap", bootstrap,
+                                "needs_sst", job->fate == LS_MIGRATE_DISCARD));
     return LS_CTL_OK;
 }
 
@@ -326,7 +385,7 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
                                            : "Stop it first");
     }
     code = code != LS_CTL_OK ? code : read_state(job);
-    code = code != LS_CTL_OK ? code : check_position(job, wanted);
+    code = code != LS_CTL_OK ? code : decide(job, wanted);
     if (code != LS_CTL_OK) {
         return code;
     }
@@ -352,11 +411,15 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (datadir != NULL && datadir[0] != '/') {
         return ls_ctl_fail(LS_CTL_USAGE, "--datadir: '%s' is not an absolute path", datadir);
     }
+    if (rebuild && bootstrap) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--rebuild and --bootstrap exclude each other");
+    }
     job.stale = json_array();
     enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
     ls_migrate_edits_free(&job.edits);
     json_decref(job.stale);
     free(job.grastate_path);
+    free(job.state_dir);
     return code;
 }
 
@@ -366,9 +429,13 @@ const struct ls_ctl_command ls_ctl_migrate_switch_command = {
     .description =
         "Run it as root on each node, after a clean shutdown. It checks the position in "
         "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
-        "`wsrep_provider` in the option files. Towards Galera it also removes Lockstep's "
-        "own options from `wsrep_provider_options`. Old lines stay as comments.\n\n"
-        "It can be repeated, also towards the provider that the node came from.",
+        "`wsrep_provider` in the option files. Towards Lockstep it loads the status plugin. "
+        "Towards "
+        "Galera it removes that plugin and Lockstep's own options, and sets "
+        "`innodb_flush_log_at_trx_commit=1`. Old lines stay as comments.\n\n"
+        "A node that went past its fence loses its position, and receives an SST.\n\n"
+        "It can be repeated, also towards the provider that the node came from. That lifts the "
+        "fence on this node.",
     .options = options,
     .flags = LS_CTL_CHANGES,
     .run = run,

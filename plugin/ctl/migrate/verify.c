@@ -151,6 +151,33 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
     return code;
 }
 
+/* Says which nodes have received an SST, and returns their names. */
+static json_t *report_copies(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan)
+{
+    json_t *copied = json_array();
+    size_t kept = 0;
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+        int64_t before = json_integer_value(json_array_get(plan->stamps, i));
+        int64_t now = ls_migrate_stamp(n);
+
+        if (before == 0 || now == 0) {
+            ls_ctl_say(LS_CTL_PLAIN, "Whether %s has received an SST is unknown.", n->name);
+        } else if (before != now) {
+            ls_ctl_say(LS_CTL_WARN,
+                       "%s has received an SST: its files have changed since the fence.", n->name);
+            json_array_append_new(copied, ls_ctl_json_text(n->name));
+        } else {
+            kept++;
+        }
+    }
+    if (kept == c->count) {
+        ls_ctl_say(LS_CTL_PLAIN, "No node has received an SST.");
+    }
+    return copied;
+}
+
 static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan)
 {
     int64_t size = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0);
@@ -159,15 +186,20 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
                "%zu of %zu nodes run %s, continue from seqno %" PRId64 " and have "
                "applied a new commit.",
                c->count, c->count, ls_migrate_name(plan->target), plan->position.seqno);
+    json_t *copied = report_copies(c, plan);
+    ls_ctl_say(LS_CTL_PLAIN,
+               "This proves their positions, not that their rows are equal. To compare "
+               "the rows, run: lockstepctl verify");
     if (size < plan->members) {
         ls_ctl_warn("The cluster had %" PRId64 " members and has %" PRId64
                     ". Start %s's arbitrator",
                     plan->members, size, ls_migrate_name(plan->target));
     }
-    ls_ctl_print_json(json_pack("{s:s, s:I, s:I, s:f, s:b}", "to", ls_migrate_word(plan->target),
-                                "nodes", (json_int_t)c->count, "members", (json_int_t)size,
-                                "pause_seconds", (double)plan->pause_ms / 1000,
-                                "pause_is_upper_bound", plan->pause_is_bound));
+    ls_ctl_print_json(json_pack("{s:s, s:I, s:I, s:f, s:b, s:o, s:b}", "to",
+                                ls_migrate_word(plan->target), "nodes", (json_int_t)c->count,
+                                "members", (json_int_t)size, "pause_seconds",
+                                (double)plan->pause_ms / 1000, "pause_is_upper_bound",
+                                plan->pause_is_bound, "sst", copied, "rows_compared", false));
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -203,7 +235,8 @@ const struct ls_ctl_command ls_ctl_migrate_verify_command = {
     .description =
         "Waits until every fenced node runs the new provider, is `Synced`, continues the "
         "fenced position and has applied a new commit. That commit is a `DROP DATABASE IF "
-        "EXISTS` of a random name, so the account needs `DROP`.\n\n"
+        "EXISTS` of a random name, so the account needs `DROP`. It names the nodes that have "
+        "received an SST. It compares no rows: `lockstepctl verify` does.\n\n"
         "Start it right after `migrate fence`: it then measures the time from the fence to "
         "the first commit. Started later, it reports an upper bound. It can be repeated.",
     .options = options,

@@ -3,6 +3,7 @@
 #include "plugin/ctl/status/problems.h"
 
 #include "gcomm/options/cluster_url.h"
+#include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
 #include "wsrep/base/status_socket.h"
@@ -57,6 +58,32 @@ static bool is_starting(const struct ls_ctl_node *n)
     return n->without_sql && ls_ctl_status_is(n, LS_STATUS_STARTING, "ON");
 }
 
+/* Galera and older releases store no fence, and show only its effects. */
+static bool is_fenced(const struct ls_ctl_node *n)
+{
+    struct ls_fence fence;
+
+    return ls_ctl_stored_fence(n, &fence) ||
+           (ls_ctl_rejects_queries(n) && (n->provider == LS_CTL_GALERA || !ls_ctl_has_quorum(n)));
+}
+
+static void report_fence(struct findings *f, const struct ls_ctl_node *n)
+{
+    struct ls_fence fence;
+
+    if (ls_ctl_stored_fence(n, &fence)) {
+        add(f, ERROR, n->name,
+            "is fenced by %s for a migration to Galera. Go on with 'lockstepctl migrate switch', "
+            "or call it off with 'lockstepctl migrate unfence'",
+            fence.owner);
+    } else {
+        add(f, ERROR, n->name,
+            "is fenced (wsrep_reject_queries)%s. After 'lockstepctl migrate fence', go on with "
+            "'migrate switch', or call it off with 'migrate unfence'",
+            ls_ctl_has_quorum(n) ? "" : ", and has no quorum");
+    }
+}
+
 static void check_state(struct findings *f, const struct ls_ctl_node *n)
 {
     const char *state = ls_ctl_status(n, "wsrep_local_state_comment");
@@ -70,6 +97,8 @@ static void check_state(struct findings *f, const struct ls_ctl_node *n)
         add(f, ls_ctl_has_quorum(n) ? WARNING : ERROR, n->name, "%s", n->error);
     } else if (ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected")) {
         add(f, ERROR, n->name, "is disconnected from the cluster. See its error log");
+    } else if (is_fenced(n)) {
+        report_fence(f, n);
     } else if (!ls_ctl_has_quorum(n)) {
         add(f, ERROR, n->name, "has no quorum, and commits nothing%s%s",
             *waiting != '\0' ? ": " : "", waiting);
@@ -288,10 +317,12 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
         check_progress(&f, n, long_ddl);
         check_setup(&f, n);
     }
-    for (size_t i = 0; i < json_array_size(rows); i++) {
+    /* A fenced node is isolated on purpose. */
+    bool fenced = witness != NULL && is_fenced(witness) && !ls_ctl_has_quorum(witness);
+    for (size_t i = 0; i < json_array_size(rows) && !fenced; i++) {
         check_member(&f, rows, i);
     }
-    if (witness != NULL) {
+    if (witness != NULL && !fenced) {
         check_cluster(&f, witness, rows);
     }
     for (enum level level = WARNING; level < LEVELS; level++) {
