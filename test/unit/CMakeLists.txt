@@ -76,6 +76,7 @@ ls_test(test_stream_views SOURCES provider/test_stream_views.c LINK ls_provider 
 ls_test(test_states SOURCES provider/test_states.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_queue SOURCES provider/test_queue.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_blanks SOURCES provider/test_blanks.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_key_shape SOURCES provider/test_key_shape.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_lag SOURCES provider/test_lag.c LINK ls_provider PkgConfig::CMOCKA)

@@ -10,6 +10,7 @@
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
+#include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
@@ -85,6 +86,9 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     }
     size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
+    for (size_t i = 0; i < count && rc == LS_OK; i++) {
+        rc = ls_row_keys_add(ls_node_of(self), trx->builder, &keys[i], (enum ls_key_type)type);
+    }
     if (ls_ws_key_count(trx->builder) > position) {
         note_key(trx, position, keys, count);
     }

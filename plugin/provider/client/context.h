@@ -18,6 +18,7 @@ struct ls_client_context {
     struct ls_backoff backoff;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */
+    _Atomic int64_t unread_log_us;   /* and a table whose definition cannot be read */
 };
 
 struct ls_client_context *ls_client_context_create(void);

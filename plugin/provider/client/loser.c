@@ -35,14 +35,14 @@ static void copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
     out[len] = '\0';
 }
 
-static void set_row(struct ls_provider *p, struct ls_conflict *c, struct ls_piece row)
+static void set_row(struct ls_conflict *c, struct ls_piece row)
 {
     const uint8_t *bytes = row.data;
     const struct ls_index *index = NULL;
     char hex[LS_KEY_TEXT_SIZE];
     struct ls_frm frm;
 
-    bool known = ls_frm_read(p->server.data_dir, c->schema, c->table, bytes[0], &frm);
+    bool known = ls_frm_read(c->schema, c->table, bytes[0], &frm);
     if (!known || frm.has_unique || row.len != DIGEST_SIZE) {
         row = (struct ls_piece){bytes + 1, row.len - 1};
         if (known && frm.has_index) {
@@ -58,8 +58,7 @@ static void set_row(struct ls_provider *p, struct ls_conflict *c, struct ls_piec
 }
 
 /* Names the loser's key with this hash. */
-static void set_key(struct ls_provider *p, struct ls_conflict *c, const struct ls_trx *trx,
-                    const struct ls_hash128 *hash)
+static void set_key(struct ls_conflict *c, const struct ls_trx *trx, const struct ls_hash128 *hash)
 {
     struct ls_ws_key key;
     int64_t at = ls_ws_find_key(trx->builder, hash, &key);
@@ -71,7 +70,7 @@ static void set_key(struct ls_provider *p, struct ls_conflict *c, const struct l
     copy_name(c->schema, name.schema);
     copy_name(c->table, name.table);
     if (key.depth == DEPTH_ROW && name.row.len > 0) {
-        set_row(p, c, name.row);
+        set_row(c, name.row);
     }
 }
 
@@ -138,7 +137,7 @@ static void set_winner(struct ls_provider *p, struct ls_conflict *c, const struc
         return;
     }
     if (trx != NULL && find_shared_key(&winner->view, trx, &shared)) {
-        set_key(p, c, trx, &shared);
+        set_key(c, trx, &shared);
     } else {
         set_winners_table(c, &winner->view);
     }
@@ -193,7 +192,7 @@ static void record(struct ls_provider *p, const struct ls_trx *trx, struct ls_vi
 
     if (trx != NULL && trx->conflict_seqno > 0) {
         c.winner_seqno = trx->conflict_seqno;
-        set_key(p, &c, trx, &trx->conflict_key);
+        set_key(&c, trx, &trx->conflict_key);
     }
     if (c.winner_seqno > 0 && ls_ordered_open(p, c.winner_seqno, &winner)) {
         if (winner.is_writeset) {

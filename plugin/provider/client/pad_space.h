@@ -1,22 +1,13 @@
-/* Makes text keys conflict that are equal although their bytes are not.
+/* The further keys by which releases before cluster format 4 make 'a' and 'a ' conflict.
  *
- * In nearly all collations 'a' and 'a ' are one key (PAD SPACE). The server passes a text as its
- * sorting weights, and those of 'a ' end in one more space. Two such write-sets would both pass
- * certification, and appliers could apply them in either order.
- *
- * A key is the columns' bytes in a row, with no mark where a text ends. So a key with spaces is
- * added again without any, once for each way in which a character set encodes them. 'ab' and 'a b'
- * then conflict, as do a few numbers with a byte that looks like a space (ids 32 and 8192), but
- * only when written at the same time, which costs one retry. Other numbers are left alone. */
+ * They do not know where a key's texts are. So they add each key again without any bytes that look
+ * like a space, once for each way in which a character set encodes one. Nodes that may share a
+ * cluster with them must derive the same keys from a text (row_keys.h). */
 #ifndef LS_PROVIDER_CLIENT_PAD_SPACE_H
 #define LS_PROVIDER_CLIENT_PAD_SPACE_H
 
 #include <stddef.h>
 #include <stdint.h>
-
-/* The longest key of a row that the server makes (WSREP_MAX_SUPPORTED_KEY_LENGTH), and its first
- * byte. */
-#define LS_ROW_KEY_MAX 3501
 
 /* Of MariaDB 10.11's 693 padding collations all but cp1250_czech_cs and three of latin7 are one of
  * these. */

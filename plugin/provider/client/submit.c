@@ -3,7 +3,6 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
-#include "plugin/provider/client/pad_space.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -12,30 +11,6 @@
 #include <string.h>
 
 #define KEY_PARTS_MAX 16
-#define ROW_KEY_PARTS 3 /* database, table, row */
-
-/* The row's key without the spaces in it, see pad_space.h. */
-static enum ls_rc add_without_blanks(struct ls_ws_builder *b, struct ls_piece *parts,
-                                     enum ls_key_type type)
-{
-    struct ls_piece *row = &parts[ROW_KEY_PARTS - 1];
-    const struct ls_piece given = *row;
-    uint8_t shorter[LS_ROW_KEY_MAX];
-    enum ls_rc rc = LS_OK;
-
-    if (given.len > sizeof(shorter)) {
-        return LS_OK;
-    }
-    for (int kind = 0; kind < LS_PAD_SPACE_KINDS && rc == LS_OK; kind++) {
-        size_t len = ls_pad_space_drop((enum ls_pad_space)kind, given.data, given.len, shorter);
-        if (len < given.len) {
-            *row = (struct ls_piece){shorter, len};
-            rc = ls_ws_add_key(b, parts, ROW_KEY_PARTS, type);
-        }
-    }
-    *row = given;
-    return rc;
-}
 
 enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, size_t count,
                               enum ls_key_type type)
@@ -54,9 +29,6 @@ enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, 
             parts[k].len = keys[i].key_parts[k].len;
         }
         enum ls_rc rc = ls_ws_add_key(b, parts, keys[i].key_parts_num, type);
-        if (rc == LS_OK && keys[i].key_parts_num == ROW_KEY_PARTS) {
-            rc = add_without_blanks(b, parts, type);
-        }
         if (rc != LS_OK) {
             return rc;
         }

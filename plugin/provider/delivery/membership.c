@@ -19,6 +19,16 @@
 
 #include <stdlib.h>
 
+/* After the view with this seqno has set the configuration. */
+static void note_format(struct ls_provider *p, int64_t seqno)
+{
+    if (p->cluster.config.format < LS_FORMAT_EXACT_KEYS) {
+        atomic_store(&p->cluster.exact_keys_seqno, 0);
+    } else if (atomic_load(&p->cluster.exact_keys_seqno) == 0) {
+        atomic_store(&p->cluster.exact_keys_seqno, seqno);
+    }
+}
+
 static void take_config(struct ls_provider *p, const struct ls_config *c)
 {
     if (c->format > p->cluster.config.format) {
@@ -28,6 +38,7 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     }
     ls_mutex_lock(&p->lock);
     p->cluster.config = *c;
+    note_format(p, atomic_load(&p->delivered_seqno));
     p->cluster.group = c->group;
     ls_requests_forget(p, NULL);
     ls_requests_check_donor(p, false);
@@ -211,6 +222,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->config = *ev->config;
     ls_mutex_lock(&p->lock);
     p->cluster.config = *ev->config;
+    note_format(p, ev->joined.seqno);
     p->cluster.group = ev->config->group;
     p->cluster.joined_seqno = ev->joined.seqno;
     p->state.sync_asked = false;

@@ -25,6 +25,7 @@ static const struct guarantee {
      "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
     {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
     {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
+    {LS_FOR_KEYS, "keys", "concurrent writes to one table on different nodes always conflict"},
     {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
     {LS_FOR_RECOVERY, "recovery", "a crash costs an SST unless --wsrep_start_position is given"},
     {LS_FOR_LOCK_RETRY, "lock-retry", "an applier may wait for innodb_lock_wait_timeout"},

@@ -8,6 +8,7 @@
  *   columns  17 bytes each */
 #include "plugin/provider/mariadb/frm.h"
 
+#include "plugin/provider/mariadb/collation.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/cursor.h"
@@ -42,6 +43,25 @@ struct columns {
     size_t count;
     struct ls_reader plugin_types; /* for each such column its number, and its type's name */
 };
+
+bool ls_index_part_is_char(const struct ls_index_part *part)
+{
+    return part->type == LS_TYPE_CHAR || part->type == LS_TYPE_OLD_VARCHAR;
+}
+
+bool ls_index_part_is_text(const struct ls_index_part *part)
+{
+    return part->type == LS_TYPE_VARCHAR || ls_index_part_is_char(part) ||
+           (part->type >= LS_TYPE_TINY_BLOB && part->type <= LS_TYPE_BLOB);
+}
+
+bool ls_index_part_varies(const struct ls_index_part *part)
+{
+    if (ls_index_part_is_char(part)) {
+        return part->collation != LS_COLLATION_BINARY;
+    }
+    return ls_index_part_is_text(part) || part->type == LS_TYPE_GEOMETRY;
+}
 
 static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
 {
@@ -117,7 +137,10 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
     unsigned flags = column[8] | (unsigned)column[9] << 8;
     out->width = (uint16_t)(column[3] | column[4] << 8);
-    out->type = has_plugin_type(columns, number - 1) ? LS_TYPE_OF_PLUGIN : column[13];
+    out->type = column[13];
+    if (out->type == LS_TYPE_CHAR && has_plugin_type(columns, number - 1)) {
+        out->type = LS_TYPE_OF_PLUGIN;
+    }
     out->collation = (uint16_t)(column[14] | column[11] << 8);
     out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
     out->is_signed = (flags & COLUMN_SIGNED) != 0;
@@ -180,21 +203,23 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         count = high << 7 | (count - MANY_INDEXES);
     }
     (void)ls_get_u32(&r);
+    out->index_count = count;
     for (unsigned i = 0; ok && i < count; i++) {
         ok = read_index(&r, &columns, i == index_number, out);
     }
     return ok && !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
 }
 
-bool ls_frm_read(const char *data_dir, const char *schema, const char *table, unsigned index_number,
-                 struct ls_frm *out)
+bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
 {
+    const char *data_dir = ls_symbols.data_dir;
     char folder[512], file[512], path[PATH_MAX];
     struct ls_error err = {0};
     char *bytes;
     size_t size;
 
-    if (ls_symbols.file_name == NULL || ls_symbols.file_name(schema, folder, sizeof(folder)) == 0 ||
+    if (data_dir == NULL || ls_symbols.file_name == NULL ||
+        ls_symbols.file_name(schema, folder, sizeof(folder)) == 0 ||
         ls_symbols.file_name(table, file, sizeof(file)) == 0 ||
         snprintf(path, sizeof(path), "%s/%s/%s.frm", data_dir, folder, file) >= (int)sizeof(path) ||
         ls_file_read_small(path, FILE_MAX, &bytes, &size, &err) != LS_OK) {

@@ -9,10 +9,32 @@
 
 #define LS_IDENTIFIER_SIZE 193 /* 64 characters of three bytes, and a NUL */
 #define LS_INDEX_PARTS_MAX 32
-#define LS_TYPE_OF_PLUGIN 200 /* no number of the server's */
+
+/* The server's numbers. */
+enum ls_column_type {
+    LS_TYPE_TINY = 1,
+    LS_TYPE_SHORT = 2,
+    LS_TYPE_LONG = 3,
+    LS_TYPE_LONGLONG = 8,
+    LS_TYPE_INT24 = 9,
+    LS_TYPE_YEAR = 13,
+    LS_TYPE_DATE = 14,
+    LS_TYPE_VARCHAR = 15,
+    LS_TYPE_TIMESTAMP = 17,
+    LS_TYPE_DATETIME = 18,
+    LS_TYPE_OF_PLUGIN = 200, /* no number of the server's: UUID, INET4, INET6 */
+    LS_TYPE_DECIMAL = 246,
+    LS_TYPE_ENUM = 247,
+    LS_TYPE_SET = 248,
+    LS_TYPE_TINY_BLOB = 249,
+    LS_TYPE_BLOB = 252,
+    LS_TYPE_OLD_VARCHAR = 253, /* stored as a CHAR */
+    LS_TYPE_CHAR = 254,
+    LS_TYPE_GEOMETRY = 255,
+};
 
 struct ls_index_part {
-    uint8_t type; /* the server's number for it */
+    uint8_t type; /* enum ls_column_type */
     uint16_t collation;
     uint16_t bytes; /* in the index; the most, for a text */
     uint16_t width; /* of the column, as it is displayed */
@@ -30,13 +52,20 @@ struct ls_index {
 struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
+    unsigned index_count;
     struct ls_index index;
 };
+
+/* A string of characters or bytes. */
+bool ls_index_part_is_text(const struct ls_index_part *part);
+/* A string that is padded to the column's length. */
+bool ls_index_part_is_char(const struct ls_index_part *part);
+/* Whether its length differs from key to key. */
+bool ls_index_part_varies(const struct ls_index_part *part);
 
 /* False: these bytes are no table's definition. */
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out);
 /* The same for the table's file; false also if that cannot be read. */
-bool ls_frm_read(const char *data_dir, const char *schema, const char *table, unsigned index_number,
-                 struct ls_frm *out);
+bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out);
 
 #endif

@@ -1,6 +1,8 @@
 /* Splits a key into its columns, and decodes numbers, times and the texts of simple collations. */
 #include "plugin/provider/mariadb/key_text.h"
 
+#include "plugin/provider/mariadb/collation.h"
+
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
 
@@ -9,26 +11,6 @@
 #include <stdio.h>
 #include <string.h>
 
-enum type { /* the server's numbers */
-            TYPE_TINY = 1,
-            TYPE_SHORT = 2,
-            TYPE_LONG = 3,
-            TYPE_LONGLONG = 8,
-            TYPE_INT24 = 9,
-            TYPE_YEAR = 13,
-            TYPE_DATE = 14,
-            TYPE_VARCHAR = 15,
-            TYPE_TIMESTAMP = 17,
-            TYPE_DATETIME = 18,
-            TYPE_DECIMAL = 246,
-            TYPE_ENUM = 247,
-            TYPE_SET = 248,
-            TYPE_TINY_BLOB = 249,
-            TYPE_BLOB = 252,
-            TYPE_CHAR = 254,
-};
-
-#define COLLATION_BINARY 63
 #define COLLATION_NO_PAD 1024  /* added to the number of the collation that pads */
 #define DECIMAL_GROUP_DIGITS 9 /* in four bytes */
 #define DECIMAL_DIGITS_MAX 65
@@ -196,7 +178,7 @@ static size_t weight_size(unsigned collation)
     case 8:  /* latin1_swedish_ci */
     case 11: /* ascii_general_ci */
     case 47: /* latin1_bin */
-    case COLLATION_BINARY:
+    case LS_COLLATION_BINARY:
     case 65: /* ascii_bin */
         return 1;
     case 33: /* utf8mb3_general_ci */
@@ -235,7 +217,7 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
                      size_t len)
 {
     size_t size = weight_size(part->collation);
-    bool padded = part->type == TYPE_CHAR && part->collation != COLLATION_BINARY;
+    bool padded = part->type == LS_TYPE_CHAR && part->collation != LS_COLLATION_BINARY;
     bool ok = size > 0 && len % size == 0;
 
     while (ok && padded && len > 0 && big_endian(bytes + len - size, size) == ' ') {
@@ -252,43 +234,32 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
 
 /* ---- columns ---- */
 
-static bool is_text(const struct ls_index_part *part)
-{
-    return part->type == TYPE_VARCHAR || part->type == TYPE_CHAR ||
-           (part->type >= TYPE_TINY_BLOB && part->type <= TYPE_BLOB);
-}
-
-static bool varies(const struct ls_index_part *part)
-{
-    return is_text(part) && (part->type != TYPE_CHAR || part->collation != COLLATION_BINARY);
-}
-
 static bool put_decoded(struct line *l, const struct ls_index_part *part, const uint8_t *bytes,
                         size_t len)
 {
     switch (part->type) {
-    case TYPE_TINY:
-    case TYPE_SHORT:
-    case TYPE_INT24:
-    case TYPE_LONG:
-    case TYPE_LONGLONG:
+    case LS_TYPE_TINY:
+    case LS_TYPE_SHORT:
+    case LS_TYPE_INT24:
+    case LS_TYPE_LONG:
+    case LS_TYPE_LONGLONG:
         return put_integer(l, part->is_signed, bytes, len);
-    case TYPE_ENUM: /* their numbers, which SQL accepts too */
-    case TYPE_SET:
+    case LS_TYPE_ENUM: /* their numbers, which SQL accepts too */
+    case LS_TYPE_SET:
         return put_integer(l, false, bytes, len);
-    case TYPE_YEAR:
+    case LS_TYPE_YEAR:
         put(l, "%u", len == 1 && bytes[0] != 0 ? 1900U + bytes[0] : 0);
         return len == 1;
-    case TYPE_DECIMAL:
+    case LS_TYPE_DECIMAL:
         return put_decimal(l, part, bytes, len);
-    case TYPE_DATE:
+    case LS_TYPE_DATE:
         return put_date(l, bytes, len);
-    case TYPE_DATETIME:
+    case LS_TYPE_DATETIME:
         return put_datetime(l, bytes, len);
-    case TYPE_TIMESTAMP:
+    case LS_TYPE_TIMESTAMP:
         return put_timestamp(l, bytes, len);
     default:
-        return is_text(part) && put_text(l, part, bytes, len);
+        return ls_index_part_is_text(part) && put_text(l, part, bytes, len);
     }
 }
 
@@ -318,15 +289,15 @@ static bool put_columns(struct line *l, const struct ls_index *index, struct ls_
 
     for (size_t i = 0; i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
-        varying += varies(part);
-        fixed += (size_t)part->nullable + (varies(part) ? 0U : part->bytes);
+        varying += ls_index_part_varies(part);
+        fixed += (size_t)part->nullable + (ls_index_part_varies(part) ? 0U : part->bytes);
     }
     bool ok =
         !index->hashed && (varying == 0 ? key.len == fixed : varying == 1 && key.len >= fixed);
     for (size_t i = 0; ok && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
         put(l, "%s", i > 0 ? ", " : index->part_count > 1 ? "(" : "");
-        ok = put_column(l, part, &r, varies(part) ? key.len - fixed : part->bytes);
+        ok = put_column(l, part, &r, ls_index_part_varies(part) ? key.len - fixed : part->bytes);
     }
     put(l, "%s", index->part_count > 1 ? ")" : "");
     return ok;

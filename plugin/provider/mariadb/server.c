@@ -22,6 +22,11 @@
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
 #define MODE_SKIP_FK_CHECKS (1ULL << 7)
 
+bool ls_server_has_tables(void)
+{
+    return ls_symbols.version != NULL || ls_symbols.data_dir != NULL;
+}
+
 bool ls_server_gtid_mode(void)
 {
     return ls_symbols.gtid_mode != NULL && *ls_symbols.gtid_mode != 0;

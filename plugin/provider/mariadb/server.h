@@ -14,6 +14,8 @@ bool ls_server_restarts_replica(void);
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST: while wsrep_ready is off, appliers neither check
  * foreign keys nor cascade. */
 bool ls_server_skips_foreign_keys(void);
+/* False: this process is no database server, and its keys are opaque. */
+bool ls_server_has_tables(void);
 /* read_only is anything but OFF. */
 bool ls_server_is_read_only(void);
 /* wsrep_reject_queries is anything but NONE. */

@@ -23,6 +23,7 @@ enum ls_guarantee {
     LS_FOR_READ_ONLY = 1 << 10,
     LS_FOR_WAITS = 1 << 11,
     LS_FOR_BACKUP = 1 << 14,
+    LS_FOR_KEYS = 1 << 16,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
@@ -149,9 +150,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
-    /* the names of indexes in conflict reports */                                                 \
-    FN(0, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out,     \
-       size_t size)                                                                                \
+    /* the definitions of indexes */                                                               \
+    FN(LS_FOR_KEYS, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name,      \
+       char *out, size_t size)                                                                     \
+    VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
+    VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \

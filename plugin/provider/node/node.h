@@ -42,6 +42,7 @@
 
 #define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
 #define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
+#define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of client/pad_space.h */
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -110,6 +111,8 @@ struct ls_cluster {
     uint64_t known_upto;     /* [D] entries up to this index carry their certification result */
     struct ls_transfer transfers[LS_MAX_MEMBERS];
     size_t transfer_count;
+    /* A view since which the format is LS_FORMAT_EXACT_KEYS or above; 0: it is below. No lock. */
+    _Atomic int64_t exact_keys_seqno;
 };
 
 /* This node's state in the cluster. Written under `lock`, except the two flags at the end. */

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/lock_waits.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/shape_cache.h"
 
 #include "wsrep/os/clock.h"
 
@@ -72,6 +73,9 @@ static _Thread_local bool in_statement;
 
 void ls_running_set_statement(bool on)
 {
+    if (in_statement && !on) {
+        ls_shape_cache_forget();
+    }
     in_statement = on;
 }
 

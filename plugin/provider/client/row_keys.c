@@ -1,0 +1,95 @@
+/* Derives the further keys of a row from its index's shape. */
+#include "plugin/provider/client/row_keys.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/client/pad_space.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/shape_cache.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#define UNREAD_LOG_US 60000000
+
+enum { SCHEMA, TABLE, ROW, PARTS };
+
+static enum ls_rc add_shorter(struct ls_ws_builder *b, const struct ls_piece parts[PARTS],
+                              struct ls_piece row, enum ls_key_type type)
+{
+    const struct ls_piece shorter[PARTS] = {parts[SCHEMA], parts[TABLE], row};
+
+    return row.len < parts[ROW].len ? ls_ws_add_key(b, shorter, PARTS, type) : LS_OK;
+}
+
+/* The write-sets of older nodes all precede the view that raised the format. Once that view is
+ * applied here, this transaction has seen them, and is never compared with them. */
+static bool may_meet_older_nodes(struct ls_provider *p)
+{
+    int64_t raised = atomic_load_explicit(&p->cluster.exact_keys_seqno, memory_order_acquire);
+
+    return raised == 0 || ls_monitor_position(&p->apply_order) < raised;
+}
+
+static bool older_nodes_need(const struct ls_key_shape *shape, enum ls_pad_space kind)
+{
+    if (shape->trim == LS_TRIM_BYTES) {
+        return true;
+    }
+    if (ls_key_shape_has(shape, LS_SPACE_20)) {
+        return kind == LS_PAD_SPACE_BYTES;
+    }
+    return kind ==
+           (ls_key_shape_has(shape, LS_SPACE_000020) ? LS_PAD_SPACE_POINTS : LS_PAD_SPACE_WEIGHTS);
+}
+
+static void log_unread(struct ls_provider *p, const struct ls_piece parts[PARTS])
+{
+    int64_t now_us = ls_clock_us(), due_us = atomic_load(&p->client->unread_log_us);
+
+    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->unread_log_us, &due_us,
+                                                           now_us + UNREAD_LOG_US)) {
+        ls_warn("Cannot read the definition of table %.*s.%.*s. Writes to it on this node conflict "
+                "with all concurrent writes to it on other nodes (error 1213). Check its .frm "
+                "file, open_files_limit and lockstep_server_missing",
+                (int)parts[SCHEMA].len, (const char *)parts[SCHEMA].data, (int)parts[TABLE].len,
+                (const char *)parts[TABLE].data);
+    }
+}
+
+enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const wsrep_key_t *key,
+                           enum ls_key_type type)
+{
+    struct ls_piece parts[PARTS];
+    struct ls_key_shape shape;
+    uint8_t shorter[LS_ROW_KEY_MAX];
+
+    if (key->key_parts_num != PARTS || key->key_parts[ROW].len == 0 || !ls_server_has_tables()) {
+        return LS_OK;
+    }
+    for (size_t i = 0; i < PARTS; i++) {
+        parts[i] = (struct ls_piece){key->key_parts[i].ptr, key->key_parts[i].len};
+    }
+    const uint8_t *row = parts[ROW].data;
+    size_t len = parts[ROW].len;
+    bool known = ls_shape_cache_get(parts[SCHEMA], parts[TABLE], row[0], &shape);
+    if (!known) {
+        log_unread(p, parts);
+    }
+    if (!known || ls_key_shape_is_cut(&shape, len)) {
+        return ls_ws_add_key(b, parts, ROW, LS_KEY_EXCLUSIVE);
+    }
+    if (shape.trim == LS_TRIM_NOTHING) {
+        return LS_OK;
+    }
+    struct ls_piece trimmed = {shorter, ls_key_shape_trim(&shape, row, len, shorter)};
+    enum ls_rc rc = add_shorter(b, parts, trimmed, type);
+    int kinds = may_meet_older_nodes(p) ? LS_PAD_SPACE_KINDS : 0;
+    for (int kind = 0; kind < kinds && rc == LS_OK; kind++) {
+        if (older_nodes_need(&shape, (enum ls_pad_space)kind)) {
+            trimmed.len = ls_pad_space_drop((enum ls_pad_space)kind, row, len, shorter);
+            rc = add_shorter(b, parts, trimmed, type);
+        }
+    }
+    return rc;
+}

@@ -1,0 +1,18 @@
+/* Makes row keys conflict that the server considers equal although their bytes are not.
+ *
+ * Beside the server's key, a write-set gets the same key without trailing spaces
+ * (mariadb/key_shape.h). While nodes of older releases may write, it also gets the keys that those
+ * look for (pad_space.h). If the table's definition cannot be read, it claims the whole table. */
+#ifndef LS_PROVIDER_CLIENT_ROW_KEYS_H
+#define LS_PROVIDER_CLIENT_ROW_KEYS_H
+
+#include "wsrep/api/wsrep_api.h"
+#include "wsrep/writeset/writeset.h"
+
+struct ls_provider;
+
+/* Adds the further keys for one key of the server; none unless that is a row's. */
+enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const wsrep_key_t *key,
+                           enum ls_key_type type);
+
+#endif
