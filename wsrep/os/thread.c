@@ -29,6 +29,11 @@ void ls_mutex_lock(ls_mutex *m)
     LS_ASSERT(rc == 0);
 }
 
+bool ls_mutex_try_lock(ls_mutex *m)
+{
+    return pthread_mutex_trylock(m) == 0;
+}
+
 void ls_mutex_unlock(ls_mutex *m)
 {
     int rc = pthread_mutex_unlock(m);

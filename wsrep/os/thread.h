@@ -16,6 +16,7 @@ typedef pthread_t ls_thread;
 void ls_mutex_init(ls_mutex *m);
 void ls_mutex_destroy(ls_mutex *m);
 void ls_mutex_lock(ls_mutex *m);
+bool ls_mutex_try_lock(ls_mutex *m); /* false: another thread holds it */
 void ls_mutex_unlock(ls_mutex *m);
 
 void ls_cond_init(ls_cond *c);

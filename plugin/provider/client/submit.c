@@ -7,10 +7,15 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
+#include "plugin/provider/node/state.h"
+
+#include "certification/index/index.h"
+#include "wsrep/os/clock.h"
 
 #include <string.h>
 
 #define KEY_PARTS_MAX 16
+#define BEHIND_CHECK_US 50000
 
 enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, size_t count,
                               enum ls_key_type type)
@@ -174,9 +179,40 @@ static void sample_send_queue(struct ls_counters *c)
     atomic_fetch_add(&c->send_samples, 1);
 }
 
+/* Whether this node has applied so little that a write-set of it would fail certification without a
+ * conflict. Half of the window is left for what is ordered while it is in flight. */
+static bool is_behind_window(struct ls_provider *p)
+{
+    int64_t delivered = atomic_load(&p->delivered_seqno), cut = atomic_load(&p->counters.cert_cut);
+    int64_t applied = ls_monitor_position(&p->apply_order);
+
+    return delivered - applied > LS_CERT_LENGTH_MAX / 2 || (applied < cut && applied < delivered);
+}
+
+/* A node that has left flow control can fall behind without limit. Its write-sets wait here as they
+ * would for flow control, which costs no time: they commit after that backlog in any case. False:
+ * the transaction was cancelled meanwhile. */
+static bool await_window(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
+{
+    while (is_behind_window(p) && ls_state_accepts_writes(p)) {
+        if (!cancellable && ls_server_told_to_end()) { /* an applier may need its locks */
+            break;
+        }
+        if (cancellable ? cancelled(&trx->sub) : yields_its_locks(&trx->sub)) {
+            return false;
+        }
+        ls_mutex_lock(&trx->lock);
+        if (!trx->aborted || !cancellable) {
+            ls_cond_wait_until(&trx->cond, &trx->lock, ls_clock_us() + BEHIND_CHECK_US);
+        }
+        ls_mutex_unlock(&trx->lock);
+    }
+    return true;
+}
+
 static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
 {
-    if (!ls_streams_await_rollbacks(&p->streams, trx)) {
+    if (!ls_streams_await_rollbacks(&p->streams, trx) || !await_window(p, trx, cancellable)) {
         return LS_E_INTERRUPTED;
     }
     struct ls_engine *e = ls_node_use_engine(p);

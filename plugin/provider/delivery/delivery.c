@@ -104,6 +104,14 @@ static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
         return;
     }
     p->delivery->overtaken_log_us = now_us + OVERTAKEN_TELL_US;
+    int64_t unapplied = e->seqno - 1 - ls_monitor_position(&p->apply_order);
+    if (unapplied > (e->seqno - view->header.last_seen) / 2) {
+        ls_warn("Transaction rolled back with a deadlock error, without a row conflict: this node "
+                "has yet to apply %lld write-sets, so it is outside the certification window. See "
+                "lockstep_apply_wait for what holds it back, and write on another node meanwhile",
+                (long long)unapplied);
+        return;
+    }
     ls_warn("Transaction (%u KiB) rolled back with a deadlock error, without a row conflict: %lld "
             "write-sets were ordered during its replication, which exceeds the certification "
             "window. Split it, or retry under lower write load.",

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define NO_PAD 1024 /* added to the number of the collation that pads */
+#define NO_PAD 1024     /* added to the number of the collation that pads */
 #define MYSQL_FIRST 255 /* utf8mb4_0900_*, none of which pads */
 #define MYSQL_LAST 323
 /* The lowest bits of a uca1400 collation's number are its options. */
@@ -80,12 +80,11 @@ static const struct range {
 /* Users give their own collations the free numbers above NO_PAD. */
 static bool has_no_pad_twin(unsigned number)
 {
-    static const uint8_t twins[][2] = {{1, 1},   {3, 4},     {6, 13},    {16, 16},   {18, 19},
-                                       {22, 22}, {24, 26},   {28, 28},   {30, 30},   {32, 33},
-                                       {35, 41}, {43, 43},   {45, 47},   {50, 51},   {53, 62},
-                                       {64, 75}, {77, 93},   {95, 98},   {101, 101}, {123, 123},
-                                       {128, 128}, {150, 150}, {160, 160}, {182, 182}, {192, 192},
-                                       {214, 214}, {224, 224}, {246, 246}};
+    static const uint8_t twins[][2] = {
+        {1, 1},     {3, 4},     {6, 13},    {16, 16},   {18, 19},   {22, 22},   {24, 26},
+        {28, 28},   {30, 30},   {32, 33},   {35, 41},   {43, 43},   {45, 47},   {50, 51},
+        {53, 62},   {64, 75},   {77, 93},   {95, 98},   {101, 101}, {123, 123}, {128, 128},
+        {150, 150}, {160, 160}, {182, 182}, {192, 192}, {214, 214}, {224, 224}, {246, 246}};
 
     for (size_t i = 0; i < sizeof(twins) / sizeof(twins[0]); i++) {
         if (number >= twins[i][0] && number <= twins[i][1]) {

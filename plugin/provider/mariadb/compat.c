@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/logger.h"
@@ -57,6 +58,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
 {
     if (!ls_lock_waits_known()) {
         add(l, "layout of MDL_wait_for_graph_visitor", LS_FOR_DEADLOCK);
+    }
+    if (!ls_server_shows_replicas()) {
+        add(l, "layout of LOCK_active_mi", LS_FOR_EARLY_REFUSAL);
     }
     if (innodb->strict_mode == NULL) {
         add(l, "innodb_strict_mode", LS_FOR_REFUSED_DDL);

@@ -30,13 +30,22 @@ void ls_ready_give_back(struct ls_ready *r)
     ls_mutex_unlock(&r->lock);
 }
 
+/* The server makes no exception for a replica's threads: error 1047 stops them, and with
+ * wsrep_restart_slave they wait for a view that may never come. Appliers go on meanwhile, and must
+ * not take wsrep_ready=OFF for an IST. */
+static bool may_refuse(const struct ls_ready *r)
+{
+    if (ls_server_restarts_replica() || ls_server_skips_foreign_keys()) {
+        return false;
+    }
+    enum ls_replicas replicas = ls_server_replicas();
+    return replicas == LS_REPLICAS_UNKNOWN ? r->refusing : replicas == LS_REPLICAS_NONE;
+}
+
 void ls_ready_follow(struct ls_ready *r, bool minority)
 {
-    /* A replica's thread that is refused a statement waits for a view, and none may come.
-     * Appliers go on meanwhile, and must not take wsrep_ready=OFF for an IST. */
-    bool refuse = minority && !ls_server_restarts_replica() && !ls_server_skips_foreign_keys();
-
     ls_mutex_lock(&r->lock);
+    bool refuse = minority && r->ours && may_refuse(r);
     bool changed = r->ours && (refuse || r->refusing) && ls_server_set_ready(!refuse);
     r->refusing = refuse && (r->refusing || changed);
     ls_mutex_unlock(&r->lock);

@@ -4,6 +4,7 @@
  * That view is the interface's only way to refuse, and it ends all commits in flight with an
  * unknown outcome: too much for a network that is back in two seconds. So only wsrep_ready is
  * switched off. Commits in flight keep waiting, and new statements learn that nothing was done.
+ * A node that runs an asynchronous replica refuses nothing, because that would stop the replica.
  *
  * The server sets wsrep_ready too: on when synced, off with a non-primary view. It is ours only
  * between the two, so it is never switched on against the server. */

@@ -5,6 +5,7 @@
 
 #include "gcomm/engine/engine.h"
 #include "wsrep/os/process.h"
+#include "wsrep/os/thread.h"
 
 #include <stddef.h>
 #include <stdio.h>
@@ -54,6 +55,24 @@ bool ls_server_set_gtid_domain(uint32_t domain)
 bool ls_server_restarts_replica(void)
 {
     return ls_symbols.restart_slave != NULL && *ls_symbols.restart_slave != 0;
+}
+
+/* The server's mutex is a plain one, followed by a pointer for performance_schema. A debug build
+ * has a larger one. */
+bool ls_server_shows_replicas(void)
+{
+    return ls_symbols.running_replicas != NULL && ls_symbols.replicas_lock != NULL &&
+           ls_symbols.replicas_lock_size == sizeof(ls_mutex) + sizeof(void *);
+}
+
+enum ls_replicas ls_server_replicas(void)
+{
+    if (!ls_server_shows_replicas() || !ls_mutex_try_lock(ls_symbols.replicas_lock)) {
+        return LS_REPLICAS_UNKNOWN;
+    }
+    unsigned running = ls_symbols.running_replicas(true);
+    ls_mutex_unlock(ls_symbols.replicas_lock);
+    return running > 0 ? LS_REPLICAS_RUN : LS_REPLICAS_NONE;
 }
 
 bool ls_server_skips_foreign_keys(void)

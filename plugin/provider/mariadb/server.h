@@ -11,6 +11,11 @@
 bool ls_server_set_ready(bool ready);
 /* wsrep_restart_slave: an asynchronous replica that 1047 has stopped goes on with the next view. */
 bool ls_server_restarts_replica(void);
+/* Whether the SQL thread of an asynchronous replica runs. It never waits, so the answer can be
+ * unknown: for a moment, or for good unless ls_server_shows_replicas(). */
+enum ls_replicas { LS_REPLICAS_NONE, LS_REPLICAS_RUN, LS_REPLICAS_UNKNOWN };
+enum ls_replicas ls_server_replicas(void);
+bool ls_server_shows_replicas(void);
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST: while wsrep_ready is off, appliers neither check
  * foreign keys nor cascade. */
 bool ls_server_skips_foreign_keys(void);

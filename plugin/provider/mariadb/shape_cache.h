@@ -1,10 +1,10 @@
 /* The shapes of the indexes that this server writes to (key_shape.h), without a lock or a file read
  * for each row.
  *
- * The provider does not see all DDL: not that under wsrep_on=OFF or RSU. But the server cannot write
- * a row under a new definition before it has opened the new .frm file, and it counts the files that
- * it opens (Opened_files). An entry is valid only while that count stays the same. The statement's
- * metadata lock keeps the file from changing while it is read. */
+ * The provider does not see all DDL: not that under wsrep_on=OFF or RSU. But the server cannot
+ * write a row under a new definition before it has opened the new .frm file, and it counts the
+ * files that it opens (Opened_files). An entry is valid only while that count stays the same. The
+ * statement's metadata lock keeps the file from changing while it is read. */
 #ifndef LS_PROVIDER_MARIADB_SHAPE_CACHE_H
 #define LS_PROVIDER_MARIADB_SHAPE_CACHE_H
 

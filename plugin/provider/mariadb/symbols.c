@@ -29,8 +29,8 @@ static size_t size_of(const char *symbol)
     Dl_info info;
 
     if (address == NULL || dladdr1(address, &info, (void **)&found, RTLD_DL_SYMENT) == 0 ||
-        found == NULL || found->st_size == 0 || found->st_size > sizeof(long long)) {
-        return 1;
+        found == NULL) {
+        return 0;
     }
     return found->st_size;
 }
@@ -46,7 +46,9 @@ void ls_symbols_load(void)
             void *address = dlsym(RTLD_DEFAULT, entries[i].symbol);
             memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
         }
-        ls_symbols.read_only_size = size_of("read_only");
+        size_t size = size_of("read_only");
+        ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
+        ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");
         loaded = true;
     }
     ls_mutex_unlock(&lock);

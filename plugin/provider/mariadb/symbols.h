@@ -132,6 +132,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EARLY_REFUSAL, is_ready, "_Z15wsrep_ready_getv", bool, void)                         \
     FN(LS_FOR_EARLY_REFUSAL, set_ready, "_Z15wsrep_ready_setb", void, bool ready)                  \
     VAR(LS_FOR_EARLY_REFUSAL, restart_slave, "wsrep_restart_slave", const volatile char)           \
+    FN(LS_FOR_EARLY_REFUSAL, running_replicas, "_Z21any_slave_sql_runningb", unsigned,             \
+       bool locked)                                                                                \
+    VAR(LS_FOR_EARLY_REFUSAL, replicas_lock, "LOCK_active_mi", void)                               \
     VAR(LS_FOR_EARLY_REFUSAL, mode, "wsrep_mode", const volatile unsigned long long)               \
     /* settings that the provider follows */                                                       \
     VAR(LS_FOR_GTID, gtid_domain, "wsrep_gtid_domain_id", volatile unsigned)                       \
@@ -170,6 +173,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
+    size_t replicas_lock_size;
 };
 
 /* Constant after ls_symbols_load(). */

@@ -72,6 +72,46 @@ static void set_ready(bool now)
     ready = now;
 }
 
+static ls_mutex replicas_lock = LS_MUTEX_STATIC;
+static unsigned replicas;
+
+static unsigned running_replicas(bool locked)
+{
+    assert_true(locked);
+    return replicas;
+}
+
+static void show_replicas(void)
+{
+    ls_symbols.running_replicas = running_replicas;
+    ls_symbols.replicas_lock = &replicas_lock;
+    ls_symbols.replicas_lock_size = sizeof(replicas_lock) + sizeof(void *);
+}
+
+static void test_ready_stays_on_while_a_replica_may_run(void **state)
+{
+    struct ls_ready r;
+
+    (void)state;
+    ls_symbols.is_ready = is_ready;
+    ls_symbols.set_ready = set_ready;
+    ls_symbols.mode = NULL;
+    show_replicas();
+    ls_ready_init(&r);
+    ls_ready_take(&r);
+    ls_mutex_lock(&replicas_lock);
+    ls_ready_follow(&r, true);
+    assert_true(ready);
+    ls_mutex_unlock(&replicas_lock);
+    ls_ready_follow(&r, true);
+    assert_false(ready);
+    replicas = 1;
+    ls_ready_follow(&r, true);
+    assert_true(ready);
+    replicas = 0;
+    ls_ready_destroy(&r);
+}
+
 static void test_ready_stays_on_while_it_would_skip_foreign_keys(void **state)
 {
     static unsigned long long mode = 0x7f; /* all flags of 10.11 */
@@ -81,6 +121,7 @@ static void test_ready_stays_on_while_it_would_skip_foreign_keys(void **state)
     ls_symbols.is_ready = is_ready;
     ls_symbols.set_ready = set_ready;
     ls_symbols.mode = &mode;
+    show_replicas();
     ls_ready_init(&r);
     ls_ready_take(&r);
     ls_ready_follow(&r, true);
@@ -150,6 +191,7 @@ int main(void)
         cmocka_unit_test(test_read_only_as_an_enum),
         cmocka_unit_test(test_silent_without_a_server),
         cmocka_unit_test(test_series),
+        cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),
         cmocka_unit_test(test_ready_stays_on_while_it_would_skip_foreign_keys),
         cmocka_unit_test(test_only_background_connections_are_revived),
     };
