@@ -46,6 +46,7 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
     json_t *rows = ls_ctl_rows(
         n,
         "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLUMN_TYPE, IS_GENERATED, "
+        "DATA_TYPE = 'char' AND COLLATION_NAME REGEXP '_nopad_|_0900_' AS by_bytes, "
         "EXTRA LIKE 'VIRTUAL%%' OR GENERATION_EXPRESSION IN ('ROW START', 'ROW END') AS unstored "
         "FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' "
         "ORDER BY ORDINAL_POSITION",
@@ -64,6 +65,7 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
         c->charset = copy_of(row, "CHARACTER_SET_NAME");
         c->generated = field_is(row, "IS_GENERATED", "ALWAYS");
         c->stored = !field_is(row, "unstored", "1");
+        c->by_bytes = field_is(row, "by_bytes", "1");
         if (type_is(c, " enum ")) {
             c->enum_values = 1;
             for (const char *at = ls_ctl_json_get(row, "COLUMN_TYPE"); *at != '\0'; at++) {
@@ -103,6 +105,10 @@ static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from
             return;
         }
     }
+    if (!field_is(first, "Sub_part", "")) {
+        return;
+    }
+    t->fine_count = 0;
     for (size_t i = from; i < to; i++) {
         const json_t *part = json_array_get(parts, i);
         size_t column = find_column(t, ls_ctl_json_get(part, "Column_name"));
@@ -110,12 +116,16 @@ static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from
             !field_is(part, "Collation", ls_ctl_json_get(first, "Collation"))) {
             break;
         }
-        t->key[t->key_count++] = column;
+        if (t->key_count == t->fine_count && !t->columns[column].by_bytes) {
+            t->key_count++;
+        }
+        t->key[t->fine_count++] = column;
     }
     if (t->key_count > 0) {
         t->index = copy_of(first, "Key_name");
-        t->key_unique = t->key_count == to - from;
     }
+    t->key_unique = t->key_count == to - from;
+    t->fine_unique = t->fine_count == to - from;
 }
 
 bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
@@ -156,7 +166,26 @@ void ls_ctl_layout_free(struct ls_ctl_layout *t)
     *t = (struct ls_ctl_layout){0};
 }
 
+struct ls_ctl_layout ls_ctl_layout_fine(const struct ls_ctl_layout *t)
+{
+    struct ls_ctl_layout fine = *t;
+
+    fine.key_count = t->fine_count;
+    fine.key_unique = t->fine_unique;
+    return fine;
+}
+
 /* ---- bounds ---- */
+
+/* Adds a key column as bounds compare and sort it. */
+static void add_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
+{
+    if (c->by_bytes) {
+        ls_ctl_buf_sql(sql, "CAST(`%s` AS BINARY)", c->name);
+    } else {
+        ls_ctl_buf_sql(sql, "`%s`", c->name);
+    }
+}
 
 /* Selects a key column twice: as an exact SQL literal, and for people. */
 static void select_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
@@ -178,6 +207,9 @@ static void select_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column
     } else if (type_is(c, SPELT)) {
         ls_ctl_buf_sql(sql, "QUOTE(CAST(`%s` AS CHAR)), QUOTE(CAST(`%s` AS CHAR))", c->name,
                        c->name);
+    } else if (c->by_bytes) {
+        ls_ctl_buf_sql(sql, "CONCAT('X', QUOTE(HEX(`%s`))), QUOTE(CONVERT(`%s` USING utf8mb4))",
+                       c->name, c->name);
     } else if (c->charset[0] != '\0') {
         ls_ctl_buf_sql(sql,
                        "CONCAT('_', '%s', ' X', QUOTE(HEX(`%s`))), "
@@ -225,7 +257,8 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     ls_ctl_buf_add(&sql, " WHERE ");
     ls_ctl_chunk_where(&sql, t, after, through);
     for (size_t i = 0; i < t->key_count; i++) {
-        ls_ctl_buf_sql(&sql, "%s`%s`", i == 0 ? " ORDER BY " : ", ", t->columns[t->key[i]].name);
+        ls_ctl_buf_add(&sql, "%s", i == 0 ? " ORDER BY " : ", ");
+        add_key_column(&sql, &t->columns[t->key[i]]);
     }
     MYSQL_RES *result =
         ls_ctl_query(n, "%s LIMIT %lld, 1", sql.text, (long long)(rows > 0 ? rows - 1 : 0));
@@ -291,7 +324,8 @@ static void add_comparison(struct ls_ctl_buf *sql, const struct ls_ctl_column *c
                            const char *literal)
 {
     if (c->enum_values == 0 || c->enum_values > ENUM_LIST_MAX) {
-        ls_ctl_buf_sql(sql, "`%s` %s %s", c->name, op, literal);
+        add_key_column(sql, c);
+        ls_ctl_buf_sql(sql, " %s %s", op, literal);
         return;
     }
     size_t value = strtoul(literal, NULL, 10);
@@ -312,7 +346,8 @@ static void add_bound(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     for (size_t last = 0; last < b->count; last++) {
         ls_ctl_buf_add(sql, "%s", last > 0 ? " OR " : "");
         for (size_t i = 0; i < last; i++) {
-            ls_ctl_buf_sql(sql, "`%s` = %s AND ", t->columns[t->key[i]].name, b->literals[i]);
+            add_key_column(sql, &t->columns[t->key[i]]);
+            ls_ctl_buf_sql(sql, " = %s AND ", b->literals[i]);
         }
         add_comparison(sql, &t->columns[t->key[last]], last + 1 == b->count ? last_op : op,
                        b->literals[last]);

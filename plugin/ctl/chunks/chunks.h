@@ -12,7 +12,11 @@ struct ls_ctl_column {
     char *type;    /* DATA_TYPE of information_schema: "int", "varchar" */
     char *charset; /* "" unless the column holds text */
     bool generated;
-    bool stored;        /* false for a VIRTUAL column, and for ROW START and ROW END */
+    bool stored; /* false for a VIRTUAL column, and for ROW START and ROW END */
+    /* A CHAR with a NO PAD collation. Its index compares values with their padding and a condition
+     * without, so a range of the index can lose rows. Bounds compare its bytes, without an index.
+     */
+    bool by_bytes;
     size_t enum_values; /* of an ENUM: no fewer than it has */
 };
 
@@ -22,12 +26,15 @@ struct ls_ctl_layout {
     size_t column_count;
 
     /* The primary key, or else a unique index on NOT NULL columns. Only its leading columns count:
-     * up to the first that is indexed by a prefix or in another direction, since no index order
-     * serves a walk beyond that. key_count 0: the table is one chunk. */
+     * up to the first that is indexed by a prefix or in another direction, or is `by_bytes`, since
+     * no index order serves a walk beyond that. key_count 0: the table is one chunk. */
     char *index;
     size_t *key; /* places in columns */
     size_t key_count;
     bool key_unique; /* no column was left out, so a bound names one row */
+    /* The same two if `by_bytes` columns count too. See ls_ctl_layout_fine(). */
+    size_t fine_count;
+    bool fine_unique;
 };
 
 /* A value of the key. {0} is no bound: the start or the end of the table. */
@@ -44,6 +51,9 @@ bool ls_ctl_chunks_session(struct ls_ctl_node *n);
 bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
                         struct ls_ctl_layout *t);
 void ls_ctl_layout_free(struct ls_ctl_layout *t);
+/* A view of the layout whose bounds can split a chunk further, at the cost of a scan of the chunk
+ * for each query. Bounds of both can be mixed. It is valid as long as `t`, and is not freed. */
+struct ls_ctl_layout ls_ctl_layout_fine(const struct ls_ctl_layout *t);
 
 /* Finds the key of the row number `rows` (from 1) of the range (after, through]. If the range has
  * fewer rows, *end is no bound. The chunks (none, a], (a, b], ..., (z, none) cover every key. */

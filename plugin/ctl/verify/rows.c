@@ -300,11 +300,29 @@ static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
         struct ls_ctl_sum *sums = copy_sums(v);
         report(w, r, sums, NULL, NULL);
         free(sums);
-    } else if (!sums_agree(v) && !narrow(w, r, INT64_MAX)) {
-        return false;
+    } else if (!sums_agree(v)) {
+        struct ls_ctl_layout fine = ls_ctl_layout_fine(r->layout);
+        if (!narrow(w, &(struct range){&fine, r->after, r->through}, INT64_MAX)) {
+            return false;
+        }
     }
     v->rows += rows;
     return true;
+}
+
+/* The server fills in who made a grant, and when, on each node for itself. */
+static void leave_out_local_columns(struct ls_ctl_layout *t)
+{
+    size_t len = strlen(t->name);
+    bool has_grants = strcmp(t->db, "mysql") == 0 && len > strlen("_priv") &&
+                      strcmp(t->name + len - strlen("_priv"), "_priv") == 0;
+
+    for (size_t i = 0; has_grants && i < t->column_count; i++) {
+        struct ls_ctl_column *c = &t->columns[i];
+        if (strcmp(c->name, "Grantor") == 0 || strcmp(c->name, "Timestamp") == 0) {
+            c->stored = false;
+        }
+    }
 }
 
 static bool same_key(const struct ls_ctl_layout *a, const struct ls_ctl_layout *b)
@@ -333,6 +351,7 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
         ls_ctl_bound_free(after);
     }
     ls_ctl_layout_free(&before);
+    leave_out_local_columns(&w->layout);
     while (ok && ls_verify_goes_on(v)) {
         struct ls_ctl_bound end = {0};
         struct range r = {&w->layout, after, NULL};

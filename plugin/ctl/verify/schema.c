@@ -14,22 +14,29 @@
 #define TRIES 5
 
 /* Objects that information_schema describes in one row. What a node sets for itself is left out:
- * times of creation, and an event's status and originator. */
+ * times of creation, and an event's status and originator. Its texts are utf8mb3, with a '?' for
+ * every character beyond that, so the original is read too. */
 static const struct program_kind {
     const char *kind, *privilege, *table, *db_column, *name_column, *columns;
+    const char *show; /* the statement that has the original, unless `columns` has it */
+    unsigned show_column;
     bool global; /* the privilege is needed on *.* */
 } program_kinds[] = {
     {"trigger", "TRIGGER", "TRIGGERS", "TRIGGER_SCHEMA", "TRIGGER_NAME",
      "DEFINER, ACTION_TIMING, EVENT_MANIPULATION, EVENT_OBJECT_TABLE, ACTION_ORDER, SQL_MODE, "
      "ACTION_STATEMENT",
-     false},
+     "SHOW CREATE TRIGGER", 2, false},
     {"routine", "SELECT", "ROUTINES", "ROUTINE_SCHEMA", "ROUTINE_NAME",
      "ROUTINE_TYPE, DEFINER, SECURITY_TYPE, IS_DETERMINISTIC, SQL_MODE, DTD_IDENTIFIER, "
-     "(SELECT CONVERT(param_list USING utf8mb4) FROM mysql.proc WHERE db = ROUTINE_SCHEMA AND "
-     "name = ROUTINE_NAME AND type = ROUTINE_TYPE), ROUTINE_DEFINITION",
-     true},
+     "SQL_DATA_ACCESS, ROUTINE_COMMENT, ROUTINE_DEFINITION, "
+     "(SELECT CONCAT_WS(CHAR(10 USING utf8mb4), CONVERT(param_list USING utf8mb4), "
+     "CONVERT(body USING utf8mb4), CONCAT('MD5 ', MD5(CONCAT(param_list, body)))) FROM mysql.proc "
+     "WHERE db = ROUTINE_SCHEMA AND name = ROUTINE_NAME AND type = ROUTINE_TYPE)",
+     NULL, 0, true},
     {"event", "EVENT", "EVENTS", "EVENT_SCHEMA", "EVENT_NAME",
-     "DEFINER, EVENT_TYPE, INTERVAL_VALUE, INTERVAL_FIELD, SQL_MODE, EVENT_DEFINITION", false},
+     "DEFINER, EVENT_TYPE, INTERVAL_VALUE, INTERVAL_FIELD, SQL_MODE, ON_COMPLETION, "
+     "EVENT_COMMENT, EVENT_DEFINITION",
+     "SHOW CREATE EVENT", 3, false},
 };
 #define PROGRAM_KINDS (sizeof(program_kinds) / sizeof(program_kinds[0]))
 
@@ -68,6 +75,55 @@ static void remove_counter(char *definition)
     }
 }
 
+/* Adds a line with the characters of four bytes in a program's original text, if it has any. The
+ * rest of that text need not be equal: appliers get a statement that the server has rewritten. */
+static bool add_wide_characters(struct ls_ctl_node *n, const struct program_kind *k,
+                                const struct ls_verify_object *o, struct ls_ctl_buf *text)
+{
+    const size_t wide = 4;
+    MYSQL_RES *result = ls_ctl_query(n, "%s `%s`.`%s`", k->show, o->db, o->name);
+
+    if (result == NULL) { /* it was dropped meanwhile, which a second reading settles */
+        return n->error_number == ER_TRG_DOES_NOT_EXIST ||
+               n->error_number == ER_EVENT_DOES_NOT_EXIST;
+    }
+    MYSQL_ROW row = mysql_num_fields(result) > k->show_column ? mysql_fetch_row(result) : NULL;
+    const char *original = row != NULL ? row[k->show_column] : NULL;
+    size_t len = original != NULL ? mysql_fetch_lengths(result)[k->show_column] : 0;
+    const char *label = "\ncharacters beyond utf8mb3: ";
+    for (size_t i = 0; i + wide <= len; i++) {
+        if ((unsigned char)original[i] >= 0xf0) {
+            ls_ctl_buf_add(text, "%s%.4s", label, original + i);
+            label = "";
+        }
+    }
+    mysql_free_result(result);
+    return true;
+}
+
+/* The table of a sequence has its limits in its row, beside the values that each node takes. */
+static bool add_sequence(struct ls_ctl_node *n, const struct ls_verify_object *o,
+                         struct ls_ctl_buf *text)
+{
+    if (strstr(text->text, " SEQUENCE=1") == NULL) {
+        return true;
+    }
+    MYSQL_RES *result = ls_ctl_query(n, "SHOW CREATE SEQUENCE `%s`.`%s`", o->db, o->name);
+    if (result == NULL) { /* those words were in a comment */
+        return n->error_number == ER_NOT_SEQUENCE;
+    }
+    MYSQL_ROW row = mysql_fetch_row(result);
+    ls_ctl_buf_add(text, "\n%s", row != NULL && row[1] != NULL ? row[1] : "");
+    mysql_free_result(result);
+    return true;
+}
+
+static json_t *missing_or_failed(const struct ls_ctl_node *n)
+{
+    return n->error_number == ER_NO_SUCH_TABLE || n->error_number == ER_BAD_DB_ERROR ? json_null()
+                                                                                     : NULL;
+}
+
 /* JSON null if the object is missing; NULL after an error. */
 static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
 {
@@ -92,17 +148,19 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
         result = ls_ctl_query(n, "SHOW CREATE TABLE `%s`.`%s`", o->db, o->name);
     }
     if (result == NULL) {
-        bool missing = n->error_number == ER_NO_SUCH_TABLE || n->error_number == ER_BAD_DB_ERROR;
-        return missing ? json_null() : NULL;
+        return missing_or_failed(n);
     }
     while ((row = mysql_fetch_row(result)) != NULL) {
         ls_ctl_buf_add(&text, "%s%s", text.size > 0 ? "\n" : "", row[1] != NULL ? row[1] : "");
     }
     mysql_free_result(result);
+    bool read =
+        text.text == NULL || (k == NULL ? add_sequence(n, o, &text)
+                                        : k->show == NULL || add_wide_characters(n, k, o, &text));
     if (text.text != NULL && k == NULL) {
         remove_counter(text.text);
     }
-    json_t *definition = ls_ctl_json_text(text.text);
+    json_t *definition = read ? ls_ctl_json_text(text.text) : missing_or_failed(n);
     ls_ctl_buf_free(&text);
     return definition;
 }
@@ -297,7 +355,17 @@ static bool wants_database(const struct scope *s, const char *db)
     return s->count == 0 && strcmp(db, "mysql") != 0 && strcmp(db, "sys") != 0;
 }
 
-/* Tables of the database mysql that each node writes for itself. */
+/* The empty table on which `alter` tries a change: _lockstep_NAME_HASH_tryN. */
+static bool is_trial_of_alter(const char *table)
+{
+    const char *last = strrchr(table, '_');
+
+    return strncmp(table, "_lockstep_", strlen("_lockstep_")) == 0 &&
+           strncmp(last, "_try", strlen("_try")) == 0 &&
+           last[strlen("_try") + strspn(last + strlen("_try"), "0123456789")] == '\0';
+}
+
+/* Tables that each node writes for itself. */
 static bool is_local(const char *db, const char *table)
 {
     static const char *const parts[] = {"wsrep_", "_stats", "_log", "gtid_slave_pos",
@@ -308,7 +376,8 @@ static bool is_local(const char *db, const char *table)
             return true;
         }
     }
-    return strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 || strcmp(table, "proc") == 0);
+    return is_trial_of_alter(table) || (strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 ||
+                                                                     strcmp(table, "proc") == 0));
 }
 
 static void compare_tables(struct ls_verify *v, const struct scope *s, const char *db, bool whole,
