@@ -11,6 +11,7 @@
 #include "gcomm/core/leader.h"
 
 #define LINEAGE_VERSION 3 /* of the wire and of the cluster format */
+#define VIEW_LEAP_MAX (INT64_C(1) << 32)
 
 static uint32_t member_tag(const struct ls_uuid *id)
 {
@@ -41,6 +42,21 @@ static struct ls_view_link link_to(const struct ls_lineage *l)
 bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *config)
 {
     return c->stores_views && config->format >= LINEAGE_VERSION;
+}
+
+/* A history can fork wherever it goes on from disks alone, which may be copies, or without a
+ * quorum. Both sides may then have the same members at the same seqnos, and the view's number is
+ * the only other thing that the server stores. So it leaps by a random amount there. A cluster's
+ * first view needs none: its member id is new. */
+int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next)
+{
+    bool may_fork = next->view > 0 && (next->is_bootstrap || c->want_join);
+
+    if (!may_fork || !core_lineage_is_recorded(c, next) ||
+        next->view > LS_COUNT_MAX - 2 * VIEW_LEAP_MAX) {
+        return next->view + 1;
+    }
+    return next->view + 2 + (int64_t)(ls_prng_next(&c->prng) % VIEW_LEAP_MAX);
 }
 
 void core_lineage_link(const struct ls_core *c, struct ls_config *next)

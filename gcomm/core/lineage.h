@@ -6,6 +6,8 @@
 
 /* Whether a view of this configuration carries its seqno and a link to the view before. */
 bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *config);
+/* The number of the view that follows `next`, whose is_bootstrap is set. */
+int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next);
 /* Makes the next view point to the one in force. Call it before `next` is adopted. */
 void core_lineage_link(const struct ls_core *c, struct ls_config *next);
 /* The same for the first view of a log that starts at this node's database. */

@@ -40,8 +40,8 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     LS_ASSERT(is_bootstrap ? is_view : c->pending_index == 0);
     next->is_view = is_view;
     next->is_bootstrap = is_bootstrap;
-    next->view += is_view;
     if (is_view) {
+        next->view = core_lineage_next_view(c, next);
         next->view_seqno = core_lineage_is_recorded(c, next) ? c->last.seqno + 1 : 0;
     }
     ok = ls_config_encode(next, &w);

@@ -7,6 +7,7 @@
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/read_index.h"
 #include "gcomm/engine/recovery.h"
@@ -359,7 +360,7 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
     uint64_t acquired = 0;
     enum ls_rc rc;
 
-    if (!engine_actions_flush_log(e)) {
+    if (!engine_actions_flush_log(e) || !engine_joining_may_send(e, to, msg)) {
         return;
     }
     if (msg->type == LS_MSG_APPEND || msg->type == LS_MSG_ENTRIES) {
@@ -422,6 +423,7 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
         ev.base_cut = ls_core_context_cut(context, size);
     }
     e->welcomed = true;
+    engine_joining_welcomed(e, ev.joined.index);
     e->bootstrap.announce = false;
     e->config_dirty = true;
     engine_stream_put(e, &ev, a->u.welcome.config);

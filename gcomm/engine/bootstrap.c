@@ -32,7 +32,7 @@ static void bootstrap(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
-    if (e->fresh) {
+    if (e->plan.fresh) {
         ls_info("No cluster of this name was found: bootstrapping a new one");
     }
     /* Who is not there yet comes by itself, with a list of its own. */
@@ -49,7 +49,7 @@ void engine_bootstrap_start(struct ls_engine *e)
 {
     e->bootstrap.probe_until_us = e->now_us + ASK_US;
     e->bootstrap.probe_quiet_us = e->now_us;
-    if (!e->fresh) {
+    if (!e->plan.fresh) {
         ls_info("Before bootstrapping, checking whether the other nodes have formed a primary "
                 "component");
         return;
@@ -125,7 +125,8 @@ static bool has_more(struct ls_engine *e, const struct ls_log_pos *theirs)
 {
     struct ls_log_pos mine = ls_log_last(e->log);
 
-    return !e->log_usable ? theirs->seqno > e->position.seqno : ls_log_pos_is_higher(theirs, &mine);
+    return !e->plan.log_usable ? theirs->seqno > e->position.seqno
+                               : ls_log_pos_is_higher(theirs, &mine);
 }
 
 /* A node with a state, of the answers of those that wait. */
@@ -149,30 +150,31 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
     const struct engine_peer *p = engine_peers_find(e, peer);
     char text[300];
 
-    if (e->bootstrap.probe_until_us != 0 && !e->left && !e->fresh && !e->bootstrap.bare) {
+    if (e->bootstrap.probe_until_us != 0 && !e->left && !e->plan.fresh && !e->bootstrap.bare) {
         compare(e, peer, msg);
     }
     /* For an empty node whoever has a history counts, also outside of a primary component: after an
      * outage its members wait for each other. */
     if (e->bootstrap.probe_until_us == 0 || e->left || msg->type != LS_MSG_EPOCH ||
-        (!e->fresh &&
+        (!e->plan.fresh &&
          (!msg->u.epoch.primary || !ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)))) {
         return;
     }
     e->bootstrap.probe_until_us = 0;
     snprintf(
         text, sizeof(text),
-        !e->fresh ? "%.26s at %.40s is in a primary component of this cluster: start without "
-                    "--wsrep-new-cluster to join it. If you stop it and bootstrap here, its newer "
-                    "transactions will be lost"
+        !e->plan.fresh
+            ? "%.26s at %.40s is in a primary component of this cluster: start without "
+              "--wsrep-new-cluster to join it. If you stop it and bootstrap here, its newer "
+              "transactions will be lost"
         : msg->u.epoch.primary
             ? "%.26s at %.40s runs this cluster: to join, list it in wsrep_cluster_address and "
               "start without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')"
             : "%.26s at %.40s has data of this cluster: list it in wsrep_cluster_address and start "
               "without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')",
         p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
-    ls_error_log(e->fresh ? "Not bootstrapping from this empty node: %s"
-                          : "Not bootstrapping the cluster: %s",
+    ls_error_log(e->plan.fresh ? "Not bootstrapping from this empty node: %s"
+                               : "Not bootstrapping the cluster: %s",
                  text);
     engine_finish(e, text);
 }

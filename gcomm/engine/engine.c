@@ -17,6 +17,7 @@
 #include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/joining.h"
 #include "gcomm/engine/minority.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/peers.h"
@@ -134,7 +135,7 @@ void engine_config_changed(struct ls_engine *e)
     if (c == NULL || c->count == 0) {
         return;
     }
-    ls_net_set_members(e->net, c);
+    engine_joining_set_members(e, c);
     engine_reports_changed(e);
     uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
     bool lowered = raised_to < e->identity.raised_to;
@@ -339,6 +340,7 @@ static void tick(void *ctx)
     engine_step(e, &ev);
     e->turn_dirty = true;
     engine_bootstrap_tick(e);
+    engine_joining_tick(e);
     if (!e->left && e->leave_due_us != 0 && e->now_us >= e->leave_due_us) {
         engine_finish(e, "left without confirmation from the cluster");
     }
@@ -382,9 +384,10 @@ static void woken(void *ctx)
 void engine_join(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_JOIN};
+    bool in_ddl = e->evidence.data.interrupted_ddl;
 
-    ev.u.join.half = e->half && e->log_usable;
-    ev.u.join.need_state = e->need_state || e->half || (!e->log_usable && !e->opt.no_data);
+    ev.u.join.half = in_ddl && e->plan.log_usable;
+    ev.u.join.need_state = e->need_state || in_ddl || (!e->plan.log_usable && !e->opt.no_data);
     engine_step(e, &ev);
 }
 
@@ -583,6 +586,7 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     for (size_t i = 0; i < count; i++) {
         ls_net_know(e->net, peers[i]);
     }
+    engine_joining_start(e);
     engine_config_changed(e); /* the members that the log knows are dialled, too */
     if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
         !ls_thread_start(&e->thread, "ls-engine", loop_thread, e)) {

@@ -10,6 +10,7 @@
 #define LS_ENGINE_ENGINE_H
 
 #include "gcomm/core/core.h"
+#include "gcomm/core/start.h"
 #include "gcomm/log/log.h"
 #include "gcomm/net/sst.h"
 #include "gcomm/wire/report.h"
@@ -57,6 +58,7 @@ struct ls_engine_options {
     uint32_t recv_queue_limit;  /* gcs.fc_limit in delivered but not applied write-sets */
     double fc_factor;           /* gcs.fc_factor */
     int64_t time_wait_us;       /* peers: reconnect and handshake limits */
+    int64_t idle_port_us; /* an empty node that finds no cluster closes its port then; 0: never */
     /* Asked before a connection is accepted or used, and before a newcomer is let in; address
      * without port. Off the loop's thread. */
     bool (*allow)(void *ctx, const char *address);
@@ -89,35 +91,18 @@ struct ls_engine_options {
     struct ls_net_sst sst; /* its callbacks run on the loop's thread */
 };
 
-/* The commits in a write-set log that the database may lack. */
-struct ls_log_tail {
-    struct ls_uuid group;    /* the log's cluster state UUID */
-    struct ls_uuid epoch_id; /* zero: unknown */
-    int64_t base;            /* the log starts after this seqno */
-    int64_t last;            /* seqno of the newest; undefined: there are none */
-    /* Only with LS_E_EXISTS: */
-    int64_t voted; /* seqno at the newest inconsistency vote; undefined: there was none */
-    bool left;     /* the cluster went on without this node */
-};
-
-/* What happens to a log with such commits that cannot be used as it is. */
-enum ls_log_guard {
-    LS_GUARD_NONE = 0,  /* it is discarded */
-    LS_GUARD_JOIN,      /* it is set aside, see ls_engine_has_aside() */
-    LS_GUARD_BOOTSTRAP, /* it is kept if it continues the database; else LS_E_EXISTS, unchanged */
-};
-
-/* What the saved state of the server's side allows (sst/state decides). */
+/* The caller's part of the evidence for the start's decision (gcomm/core/start.h). */
 struct ls_engine_state {
-    bool discard;            /* no grastate.dat: forget log and identity */
-    bool fresh;              /* nor anything else of the server's that could tell of a cluster */
     struct ls_gtid position; /* of the database; zero uuid: none */
-    struct ls_uuid keep;     /* the database's history, also without a position; zero: none */
-    bool half;               /* it died in the middle of a statement in total order after that */
-    bool clean;              /* it was shut down cleanly */
-    bool empty;              /* a log that is there was left by a first start that failed */
-    enum ls_log_guard guard;
-    struct ls_log_tail *tail; /* with a guard: receives what the log held, also on LS_E_EXISTS */
+    struct ls_start_data data;
+    bool bootstrap;
+    struct ls_gtid permit;       /* log.discard */
+    const char *cluster_address; /* may be NULL */
+    /* Gathers what LS_START_ASK_POSITION or LS_START_ASK_VIEW asks for, during ls_engine_create().
+     * NULL: there is no database whose commits need protection. */
+    enum ls_rc (*ask)(void *ctx, enum ls_start_action what, struct ls_start_data *data,
+                      struct ls_error *err);
+    void *ask_ctx;
 };
 
 enum ls_stream_type {
@@ -301,12 +286,12 @@ void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *para
  * it was no member: the epoch that its database belongs to. Zero: it was not, or that is not known.
  */
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e);
-/* Between creation and connecting. The database has a position that the log does not continue, so
- * only its lineage can spare it an SST (rule 31). */
-bool ls_engine_wants_lineage(const struct ls_engine *e);
-void ls_engine_set_lineage(struct ls_engine *e, const struct ls_lineage *lineage);
-/* This node is empty: it has never been in a cluster. */
-bool ls_engine_is_fresh(const struct ls_engine *e);
+/* What was decided when the engine was created, and from what. */
+const struct ls_start_plan *ls_engine_plan(const struct ls_engine *e);
+const struct ls_start_evidence *ls_engine_evidence(const struct ls_engine *e);
+/* Records that the database is held still at this seqno, as for a snapshot; 0: it goes on. Syncs a
+ * file. */
+void ls_engine_mark_paused(struct ls_engine *e, int64_t seqno);
 /* The former log and identity were set aside. They come back when the engine is destroyed, or at
  * the next start, unless they are deleted with ls_engine_drop_aside(). */
 bool ls_engine_has_aside(const struct ls_engine *e);

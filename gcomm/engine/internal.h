@@ -127,6 +127,11 @@ struct engine_peer {
     bool bulk_huge;      /* and one that is larger than all of them may be */
     enum ls_flow pause;  /* it asks for a pause, and why */
     int64_t pause_us;    /* said so last */
+    /* joining.c */
+    bool listed; /* it was found at an address in wsrep_cluster_address */
+    bool foreign_told;
+    struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
+    int64_t announced_us;
     /* peer_applied.c */
     bool wants_applied;       /* it is to be told */
     int64_t applied_told;     /* what it was told last */
@@ -186,6 +191,21 @@ struct bootstrap {
     bool bare;              /* of a new cluster without data: no node discards its data for that */
     int64_t probe_until_us; /* 0: not probing */
     int64_t probe_quiet_us; /* when a peer was last being dialled or waited for */
+};
+
+/* joining.c; loop thread */
+struct joining {
+    /* The members in a log that may be a copy, until the configuration has led to them. */
+    struct {
+        struct ls_uuid id;
+        uint64_t incarnation;
+    } inherited[LS_MAX_MEMBERS];
+    uint32_t inherited_count;
+    bool inherits; /* there were such members at the start */
+    bool settled;  /* the identity file names this place as its home */
+    bool port_closed;
+    uint64_t joined_index;
+    int64_t started_us;
 };
 
 /* disk_full.c; loop thread */
@@ -297,13 +317,11 @@ struct ls_engine {
     struct ls_identity identity;
     struct ls_log *log;
     struct ls_gtid position; /* of the database */
-    struct ls_uuid keep;     /* its history, see ls_engine_state */
-    bool aside;              /* the former log is set aside (gcomm/log/aside.h) */
-    struct ls_lineage lineage;
-    bool log_usable; /* it belongs to the position */
-    bool half;       /* see struct ls_engine_state */
-    bool fresh;      /* there was no state of any kind */
-    bool empty;      /* nor data, for all that is known */
+    struct ls_start_evidence evidence;
+    struct ls_start_plan plan;
+    bool guarded; /* there is a database whose commits need protection */
+    bool aside;   /* the former log is set aside (gcomm/log/aside.h) */
+    struct joining joining;
 
     /* loop thread */
     struct ls_core *core;
@@ -325,7 +343,6 @@ struct ls_engine {
     bool left;
     bool damage_told;
     bool state_open; /* identity and log are, as they are to be kept */
-    bool rebooted;   /* the machine, since the last process */
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;

@@ -6,6 +6,7 @@
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/reports.h"
@@ -117,7 +118,8 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
     struct ls_engine *e = ctx;
     struct ls_event ev = {.type = LS_EV_MESSAGE};
 
-    if ((msg->type == LS_MSG_JOIN && !may_ask_in(e, peer)) ||
+    if (!engine_joining_may_receive(e, peer, msg) ||
+        (msg->type == LS_MSG_JOIN && !may_ask_in(e, peer)) ||
         (msg->type == LS_MSG_APPEND && !engine_disk_full_entries_fit(e, msg))) {
         return;
     }
@@ -265,7 +267,7 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
                 "permanently down, run SET GLOBAL wsrep_provider_options='pc.bootstrap=yes' on one "
                 "remaining node; transactions that only the missing nodes have will be lost");
         }
-    } else if (!e->log_usable && !e->opt.no_data) {
+    } else if (!e->plan.log_usable && !e->opt.no_data) {
         ls_info("This node cannot be the recovery source: the position of its database is unknown "
                 "or does not fit its write-set log. If all nodes report this, restart them with "
                 "systemd or mariadbd-safe, which recover the position. If they still do, bootstrap "

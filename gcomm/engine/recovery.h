@@ -9,6 +9,8 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
 void engine_recovery_close(struct ls_engine *e, bool clean);
 void engine_recovery_prepare_bootstrap(struct ls_engine *e);
 enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err);
+/* Writes its reason to the error log, if it has one. */
+void engine_recovery_log_plan(const struct ls_start_plan *plan);
 bool engine_recovery_write_identity(struct ls_engine *e);
 
 #endif

@@ -17,8 +17,12 @@
  *    120     40   boot id, zero-padded
  *    160      8   durable index
  *    168      8   seqno of a database that a power cut left ahead of the log
- *    176     24   home: name, address, file. Older releases ignore it and write zeros
- *    200          zeros
+ *    176     32   home: name, address, file, cluster address
+ *    208      8   seqno at which the provider is paused
+ *    216      8   seqno of a commit that a cluster lacked
+ *    224          zeros
+ *
+ * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on.
  *
  * Formats 1 to 3 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
@@ -91,6 +95,9 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     ls_put_u64(&w, id->home.name);
     ls_put_u64(&w, id->home.address);
     ls_put_u64(&w, id->home.file);
+    ls_put_u64(&w, id->home.peers);
+    ls_put_i64(&w, id->paused_seqno);
+    ls_put_i64(&w, id->refused_seqno);
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -126,6 +133,9 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     out->id.home.name = ls_get_u64(&r);
     out->id.home.address = ls_get_u64(&r);
     out->id.home.file = ls_get_u64(&r);
+    out->id.home.peers = ls_get_u64(&r);
+    out->id.paused_seqno = ls_get_i64(&r);
+    out->id.refused_seqno = ls_get_i64(&r);
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||

@@ -5,18 +5,12 @@
 #ifndef LS_LOG_IDENTITY_H
 #define LS_LOG_IDENTITY_H
 
+#include "gcomm/core/start.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
 #include <stdint.h>
-
-/* Where the identity was last used, as hashes; 0: unknown. It tells a copy from the original. */
-struct ls_identity_home {
-    uint64_t name;    /* of the node */
-    uint64_t address; /* of the node */
-    uint64_t file;    /* ls_identity_file_id() */
-};
 
 struct ls_identity {
     struct ls_uuid id;    /* member uuid, the voter id */
@@ -26,11 +20,13 @@ struct ls_identity {
     struct ls_uuid group; /* uuid of the history; zero: none yet */
     uint64_t epoch;       /* highest seen */
     struct ls_uuid epoch_id;
-    char boot_id[40];       /* of the machine, at the last start */
-    uint64_t durable_index; /* log.sync=majority: durable up to here */
-    int64_t ahead_seqno;    /* the same: a power cut left the database here, ahead of the log */
-    uint16_t raised_to;     /* the cluster format if that is 3 or more; else 0 */
-    struct ls_identity_home home;
+    char boot_id[40];          /* of the machine, at the last start */
+    uint64_t durable_index;    /* log.sync=majority: durable up to here */
+    int64_t ahead_seqno;       /* the same: a power cut left the database here, ahead of the log */
+    uint16_t raised_to;        /* the cluster format if that is 3 or more; else 0 */
+    struct ls_start_home home; /* where it was last admitted: tells a copy from the original */
+    int64_t paused_seqno;      /* the provider is paused there, as for a snapshot; else 0 */
+    int64_t refused_seqno;     /* a cluster was not joined because it lacks this commit; else 0 */
 };
 
 struct ls_identity_file;

@@ -549,6 +549,16 @@ bool ls_net_has_tried(struct ls_net *net)
     return true;
 }
 
+bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer)
+{
+    for (const struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
+        if ((sources_of(e) & SOURCE_USER) != 0 && e->has_peer && ls_uuid_equal(&e->peer, peer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 size_t ls_net_strangers(const struct ls_net *net, char *out, size_t size, bool *galera)
 {
     size_t count = 0;
@@ -637,7 +647,7 @@ void ls_dial_tick(struct ls_net *net, int64_t now_us)
 {
     size_t under_way = dials_under_way(net);
 
-    if (net->isolated || net->listener == NULL) {
+    if (net->isolated || net->port == 0) {
         return;
     }
     sweep_endpoints(net, now_us);

@@ -46,12 +46,6 @@ static void add_gossip(struct ls_hello *h, const char *addr)
     snprintf(h->peers[h->peer_count++], LS_ADDR_SIZE, "%s", addr);
 }
 
-/* A node that lacks the cluster's format must not connect (rule 27). */
-static unsigned lowest_version(const struct ls_net *net)
-{
-    return net->format > LS_WIRE_VERSION_MIN ? net->format : LS_WIRE_VERSION_MIN;
-}
-
 /* A node that is told its own address would dial itself. */
 static bool leads_to(const struct conn *c, const char *addr)
 {
@@ -63,7 +57,7 @@ static void send_hello(struct conn *c)
 {
     struct ls_net *net = c->net;
     uint8_t frame[LS_FRAME_HEADER_SIZE + LS_FRAME_HELLO_MAX];
-    struct ls_hello h = {.version_min = lowest_version(net),
+    struct ls_hello h = {.version_min = LS_WIRE_VERSION_MIN,
                          .version_max = LS_WIRE_VERSION_MAX,
                          .id = net->id,
                          .incarnation = net->incarnation,
@@ -454,17 +448,19 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
 
 /* ---- HELLO in ---- */
 
-/* What must hold between us and any peer. False: refused and closed. */
+/* What must hold between us and any peer. False: refused and closed. A node that lacks the
+ * cluster's format may connect: it has to hear the epoch, or it would form a primary component with
+ * other old nodes. The leader refuses to admit it (rule 27). */
 static bool greet(struct conn *c, const struct ls_hello *h)
 {
     struct ls_net *net = c->net;
     char text[LS_REFUSED_TEXT_SIZE];
 
-    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < lowest_version(net)) {
+    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < LS_WIRE_VERSION_MIN) {
         snprintf(text, sizeof(text),
                  "no common protocol version: one node supports %u to %u, the other %u to %u. "
                  "Upgrade the older node",
-                 (unsigned)h->version_min, (unsigned)h->version_max, lowest_version(net),
+                 (unsigned)h->version_min, (unsigned)h->version_max, LS_WIRE_VERSION_MIN,
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
         /* Whoever knows ours is let in where there are no certificates: a stranger is not told. */

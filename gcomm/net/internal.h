@@ -196,7 +196,6 @@ struct warn_slot {
 };
 
 struct ls_net {
-    uint16_t format; /* of the last configuration; 0: none yet */
     struct ls_loop *loop;
     struct ls_net_callbacks cb;
     struct ls_net_sst sst;
@@ -225,6 +224,7 @@ struct ls_net {
     struct ls_timer *tick;
     struct ls_tcp_listener *listener;
     struct ls_tcp_listener *listener_ipv6; /* beside one at 0.0.0.0, see ipv6.c */
+    char ipv6_host[LS_HOST_SIZE];          /* why that is needed; empty: it is not */
     struct ls_dns_query *own_query;        /* of advertise_host */
     int64_t own_lookup_us;                 /* when that is due */
     uint16_t port;

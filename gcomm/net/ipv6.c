@@ -8,6 +8,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define LOOKUP_AGAIN_US 3000000 /* a container's name may appear only after its start */
@@ -32,6 +33,9 @@ void ls_ipv6_needed(struct ls_net *net, const char *host)
 {
     struct ls_error err = {0};
 
+    if (net->ipv6_host[0] == '\0') {
+        (void)snprintf(net->ipv6_host, sizeof(net->ipv6_host), "%s", host);
+    }
     if (!net->listen_default || !listens_on_ipv4_only(net)) {
         return;
     }

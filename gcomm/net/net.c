@@ -301,8 +301,8 @@ enum ls_rc ls_net_listen(struct ls_net *net, uint16_t *port, struct ls_error *er
     enum ls_rc rc;
 
     LS_ASSERT(net->listener == NULL);
-    rc = ls_tcp_listen(net->loop, net->listen.host, net->listen.port, ls_handshake_accepted, net,
-                       &net->listener, err);
+    rc = ls_tcp_listen(net->loop, net->listen.host, net->port != 0 ? net->port : net->listen.port,
+                       ls_handshake_accepted, net, &net->listener, err);
     if (rc != LS_OK) {
         return rc;
     }
@@ -312,8 +312,18 @@ enum ls_rc ls_net_listen(struct ls_net *net, uint16_t *port, struct ls_error *er
     }
     ls_info("(%s, '%s') listening at %s, port %u", net->short_id, net->listen_text,
             net->listen_text, (unsigned)net->port);
+    if (net->ipv6_host[0] != '\0') {
+        ls_ipv6_needed(net, net->ipv6_host);
+    }
     ls_timer_start(net->tick, 0, TICK_US);
     return LS_OK;
+}
+
+void ls_net_close_port(struct ls_net *net)
+{
+    ls_tcp_listener_close(net->listener_ipv6);
+    ls_tcp_listener_close(net->listener);
+    net->listener = net->listener_ipv6 = NULL;
 }
 
 uint16_t ls_net_port(const struct ls_net *net)
@@ -326,7 +336,7 @@ uint16_t ls_net_port(const struct ls_net *net)
 void ls_net_know(struct ls_net *net, const char *addr)
 {
     ls_dial_add(net, addr, SOURCE_USER, NULL);
-    if (net->listener != NULL) {
+    if (net->port != 0) {
         ls_timer_start(net->tick, 0, TICK_US); /* try it now */
     }
 }
@@ -365,7 +375,6 @@ static void set_member(struct ls_net *net, const struct ls_member *m)
 
 void ls_net_set_members(struct ls_net *net, const struct ls_config *config)
 {
-    net->format = config->format;
     for (struct peer *p = net->peers; p != NULL; p = p->next) {
         p->member = false;
     }

@@ -98,11 +98,15 @@ enum ls_rc ls_net_create(struct ls_loop *loop, const struct ls_net_options *opt,
 void ls_net_destroy(struct ls_net *net);
 /* Binds and listens: LS_E_* with a text that names the address and what to do. */
 enum ls_rc ls_net_listen(struct ls_net *net, uint16_t *port, struct ls_error *err);
+/* Stops listening until ls_net_listen() is called again. Connections and dialling go on. */
+void ls_net_close_port(struct ls_net *net);
 
 /* An address from the user's list or the log's configuration; "host:port" or "host" (port 4567).
  * Tried until ls_net_forget_all(); what cannot be an address is logged and left out. */
 void ls_net_know(struct ls_net *net, const char *addr);
 void ls_net_forget_all(struct ls_net *net);
+/* Whether the peer is the node that was last found at one of these addresses. */
+bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer);
 /* Each of them, and of the members, has been reached or was tried in vain, and nobody is in the
  * middle of a handshake. */
 bool ls_net_has_tried(struct ls_net *net);

@@ -165,7 +165,9 @@ static enum ls_rc join_cluster(struct arbitrator *a, struct ls_error *err)
 {
     struct ls_engine_options o;
     struct ls_engine_state state = {.position = {.seqno = LS_SEQNO_UNDEFINED},
-                                    .discard = a->command.sst != NULL};
+                                    .data.saved =
+                                        a->command.sst != NULL ? LS_SAVED_MISSING : LS_SAVED_OURS,
+                                    .cluster_address = a->command.address};
     const char *peers[LS_URL_MAX_PEERS];
     enum ls_rc rc;
 

@@ -39,35 +39,6 @@
 #define START_POLL_US 500000
 #define ABORT_WAIT_US 60000000
 
-/* A cluster bootstrapped from an interrupted SST would copy that over the other nodes' data, so
- * safe_to_bootstrap does not count against the scripts' mark. */
-static enum ls_rc check_bootstrap(struct ls_provider *p, struct ls_error *err)
-{
-    bool known = ls_monitor_position(&p->apply_order) >= 0;
-    struct ls_grastate s;
-    const char *why;
-
-    ls_saved_state_get(p->data.saved, &s);
-    if (!known && ls_grastate_sst_interrupted(p->server.data_dir)) {
-        why = "an SST into its data directory was interrupted, so its data may be incomplete. "
-              "Bootstrap a node that has a position, and start this one normally. If you know "
-              "that its data is complete, remove the file sst_in_progress first";
-    } else if (s.safe_to_bootstrap || p->data.saved_missing) {
-        return LS_OK;
-    } else if (known || !ls_uuid_is_zero(&s.position.uuid)) {
-        why = "it was not the last one to leave, so other nodes may have newer data. Start all "
-              "nodes normally. If too many are lost for good, run 'lockstepctl recover', which "
-              "compares the survivors and sets safe_to_bootstrap in grastate.dat";
-    } else {
-        why = "grastate.dat has no position (an SST or DDL was interrupted, or the node was "
-              "inconsistent), so its data may be incomplete. Bootstrap a node that has one, and "
-              "start this one normally. If there is none, run 'lockstepctl recover --force', "
-              "which sets safe_to_bootstrap";
-    }
-    return ls_error_set(err, LS_E_INVAL,
-                        "It may not be safe to bootstrap the cluster from this node: %s", why);
-}
-
 static bool receives_sst(const struct ls_provider *p)
 {
     return atomic_load(&p->state.phase) == LS_PHASE_JOINER;
@@ -129,24 +100,22 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->sst = ls_transport_configure(p, s);
 }
 
-static struct ls_engine_state engine_state(struct ls_provider *p, bool bootstrap)
+static struct ls_engine_state engine_state(struct ls_provider *p,
+                                           const struct ls_provider_settings *s,
+                                           const char *address, bool bootstrap)
 {
     int64_t position = ls_monitor_position(&p->apply_order);
     struct ls_grastate saved;
 
     ls_saved_state_get(p->data.saved, &saved);
-    p->data.unapplied.last = LS_SEQNO_UNDEFINED;
     return (struct ls_engine_state){
-        /* Without a position a bootstrap makes a new cluster state UUID, with a new log. */
-        .discard = position < 0 && (p->data.saved_missing || bootstrap),
-        .fresh = position < 0 && p->data.saved_missing,
         .position = {position >= 0 ? saved.position.uuid : ls_uuid_zero, position},
-        .keep = p->data.history,
-        .half = atomic_load(&p->data.ddl_interrupted),
-        .clean = p->data.ended_clean,
-        .empty = p->data.saved_missing && p->data.saved_never,
-        .guard = bootstrap ? LS_GUARD_BOOTSTRAP : LS_GUARD_JOIN,
-        .tail = &p->data.unapplied,
+        .data = ls_start_position_evidence(p),
+        .bootstrap = bootstrap,
+        .permit = s->log_discard,
+        .cluster_address = address,
+        .ask = ls_start_position_ask,
+        .ask_ctx = p,
     };
 }
 
@@ -163,73 +132,57 @@ static void resume_at(struct ls_provider *p, const struct ls_gtid *position)
     ls_mutex_unlock(&p->lock);
 }
 
-static enum ls_rc open_engine(struct ls_provider *p, const struct ls_provider_settings *s,
-                              const struct ls_engine_options *o, bool bootstrap,
-                              struct ls_engine **e, struct ls_error *err)
+/* The provider's part of the plan. */
+static void follow_plan(struct ls_provider *p, struct ls_engine *e)
 {
-    struct ls_engine_state state = engine_state(p, bootstrap);
-    enum ls_rc rc = ls_engine_create(o, &state, e, err);
-    struct ls_gtid resume;
+    const struct ls_start_plan *plan = ls_engine_plan(e);
+    const struct ls_start_evidence *ev = ls_engine_evidence(e);
+    int64_t position = ls_monitor_position(&p->apply_order);
 
-    if (rc != LS_E_EXISTS || !bootstrap || p->data.unapplied.last < 0) {
-        return rc;
+    if (plan->position.seqno >= 0 && plan->position.seqno != position) {
+        resume_at(p, &plan->position);
+    } else if (plan->position.seqno < 0 && position >= 0) {
+        (void)ls_joiner_give_up_data(p);
     }
-    rc = ls_unapplied_check_bootstrap(p, s, o->data_dir, &resume, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
-    if (resume.seqno >= 0) {
-        resume_at(p, &resume);
-    }
-    state = engine_state(p, bootstrap);
-    state.guard = resume.seqno >= 0 ? LS_GUARD_BOOTSTRAP : LS_GUARD_NONE;
-    return ls_engine_create(o, &state, e, err);
+    p->data.unapplied = (struct ls_gtid){
+        ev->files.group, ls_start_has_unapplied(ev) ? ev->files.last_commit : LS_SEQNO_UNDEFINED};
+    p->data.unapplied_base = ev->files.base_seqno;
 }
 
-/* Rule 31. Without a log, grastate.dat may have been written by hand, so the storage engine is
- * asked too. The log was checked against the file's seqno: if that is wrong, the check is repeated.
- */
-static enum ls_rc offer_lineage(struct ls_provider *p, const struct ls_provider_settings *s,
-                                const struct ls_engine_options *o, bool bootstrap,
-                                struct ls_engine **e, struct ls_error *err)
+/* An unsafe bootstrap is refused first, because that needs nothing of the storage engine. */
+static enum ls_rc check_recovery(struct ls_provider *p, const struct ls_engine_state *state,
+                                 struct ls_error *err)
 {
-    struct ls_lineage lineage;
-    enum ls_rc rc = ls_start_position_lineage(p, &lineage, err);
+    const struct ls_start_evidence ev = {
+        .bootstrap = state->bootstrap, .position = state->position, .data = state->data};
+    struct ls_start_plan plan;
 
-    if (rc != LS_OK) {
-        ls_engine_destroy(*e);
-        return rc;
+    if (p->data.recovery_rc == LS_OK) {
+        return LS_OK;
     }
-    if (lineage.position.seqno != ls_monitor_position(&p->apply_order)) {
-        ls_engine_destroy(*e);
-        resume_at(p, &lineage.position);
-        rc = open_engine(p, s, o, bootstrap, e, err);
-    }
-    /* A node that knows the epoch of its discarded log can do without the view. */
-    if (rc == LS_OK && ls_engine_wants_lineage(*e)) {
-        struct ls_uuid epoch = ls_engine_lost_epoch(*e);
-        if (lineage.count > 0 || ls_uuid_is_zero(&epoch)) {
-            ls_engine_set_lineage(*e, &lineage);
-        }
-    }
-    return rc;
+    ls_start_decide(&ev, &plan);
+    return ls_error_set(err, p->data.recovery_rc, "%s",
+                        plan.action == LS_START_REFUSE ? plan.text : p->data.recovery_error.text);
 }
 
 static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_settings *s,
-                                const char *cluster_name, bool bootstrap, struct ls_error *err)
+                                const char *cluster_name, const struct ls_engine_state *state,
+                                struct ls_error *err)
 {
     struct ls_engine_options o;
     struct ls_engine *e;
     struct ls_engine_stats stats;
+    enum ls_rc rc = check_recovery(p, state, err);
 
-    fill_engine_options(p, s, cluster_name, &o);
-    enum ls_rc rc = open_engine(p, s, &o, bootstrap, &e, err);
-    if (rc == LS_OK && ls_engine_wants_lineage(e)) {
-        rc = offer_lineage(p, s, &o, bootstrap, &e, err);
-    }
     if (rc != LS_OK) {
         return rc;
     }
+    fill_engine_options(p, s, cluster_name, &o);
+    rc = ls_engine_create(&o, state, &e, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    follow_plan(p, e);
     ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
     p->cluster.self = stats.id;
@@ -242,8 +195,11 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     ls_clearance_start(p, ls_log_last(ls_engine_log(e)).index);
     atomic_store(&p->link.engine, e);
     ls_services_set_engine(e);
-    p->data.saved_never = ls_engine_is_fresh(e);
-    return p->data.saved_never ? ls_saved_state_mark_never(p->data.saved, err) : LS_OK;
+    if (!ls_engine_plan(e)->fresh) {
+        return LS_OK;
+    }
+    p->data.saved_kind = LS_SAVED_NEVER;
+    return ls_saved_state_mark_never(p->data.saved, err);
 }
 
 /* What nobody took any more goes back to the log. */
@@ -367,8 +323,8 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
     if (rc != LS_OK || !aside) {
         return rc;
     }
-    rc = ls_unapplied_check_join(p, s, err);
-    p->data.unapplied.last = LS_SEQNO_UNDEFINED; /* it has been reported */
+    rc = ls_unapplied_check_join(p, e, err);
+    p->data.unapplied.seqno = LS_SEQNO_UNDEFINED; /* it has been reported */
     return rc == LS_OK ? ls_engine_drop_aside(e, err) : rc;
 }
 
@@ -384,17 +340,12 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         ls_provider_options_get(p->options, &s);
         rc = ls_fence_check_connect(s.base_dir, err);
     }
-    if (rc == LS_OK && (bootstrap || url->count == 0)) {
-        bootstrap = true;
-        rc = check_bootstrap(p, err);
-    }
-    if (rc == LS_OK && p->data.recovery_rc != LS_OK) {
-        rc = ls_error_set(err, p->data.recovery_rc, "%s", p->data.recovery_error.text);
-    }
     if (rc == LS_OK) {
+        bootstrap = bootstrap || url->count == 0;
         ls_set_option_take_settings(p);
         ls_provider_options_get(p->options, &s);
-        rc = create_engine(p, &s, cluster_name, bootstrap, err);
+        const struct ls_engine_state state = engine_state(p, &s, address, bootstrap);
+        rc = create_engine(p, &s, cluster_name, &state, err);
     }
     if (rc == LS_OK) {
         rc = start_stream(p, url, bootstrap, err);
@@ -426,7 +377,7 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
     ls_mutex_lock(&p->lock);
     p->link.connected = true;
     ls_mutex_unlock(&p->lock);
-    p->data.saved_missing = false; /* from here on there is a history to keep */
+    p->data.saved_kind = LS_SAVED_OURS; /* from here on there is a history to keep */
     return WSREP_OK;
 }
 

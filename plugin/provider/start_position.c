@@ -65,8 +65,8 @@ static enum ls_rc ask_storage(struct ls_provider *p, struct ls_error *err)
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
-enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
-                                    struct ls_error *err)
+/* Where the database is, even if grastate.dat does not vouch for it. */
+static enum ls_rc find_stored(struct ls_provider *p, struct ls_gtid *out, struct ls_error *err)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
     struct ls_grastate saved;
@@ -83,8 +83,8 @@ enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
     return rc;
 }
 
-enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *out,
-                                     struct ls_error *err)
+/* The storage engine's position, else the file's, and the stored view if that can be read. */
+static enum ls_rc find_view(struct ls_provider *p, struct ls_lineage *out, struct ls_error *err)
 {
     const struct ls_gtid *stored = &p->server.start_position;
     struct ls_grastate saved;
@@ -114,6 +114,34 @@ enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *o
     }
     ls_stored_view_read(out);
     return LS_OK;
+}
+
+enum ls_rc ls_start_position_ask(void *ctx, enum ls_start_action what, struct ls_start_data *data,
+                                 struct ls_error *err)
+{
+    if (what == LS_START_ASK_VIEW) {
+        data->view_asked = true;
+        return find_view(ctx, &data->view, err);
+    }
+    data->stored_asked = true;
+    return find_stored(ctx, &data->stored, err);
+}
+
+struct ls_start_data ls_start_position_evidence(struct ls_provider *p)
+{
+    struct ls_grastate saved;
+
+    ls_saved_state_get(p->data.saved, &saved);
+    return (struct ls_start_data){
+        .saved = p->data.saved_kind,
+        .history = p->data.history,
+        .named = !ls_uuid_is_zero(&saved.position.uuid),
+        .unsafe = !saved.safe_to_bootstrap,
+        .clean = p->data.ended_clean,
+        .interrupted_ddl = atomic_load(&p->data.ddl_interrupted),
+        .interrupted_sst = ls_grastate_sst_interrupted(p->server.data_dir),
+        .stored = {.seqno = LS_SEQNO_UNDEFINED},
+    };
 }
 
 /* A script may pass on the position that a cluster manager was given, which is the log's. */
@@ -151,8 +179,8 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     if (half) {
         found.state.unnamed = false; /* the storage engine's word is for half of the data then */
     }
-    p->data.saved_missing = p->data.provisioned = found.missing;
-    p->data.saved_never = found.never;
+    p->data.saved_kind = ls_grastate_evidence(&found).saved;
+    p->data.provisioned = found.missing;
     p->data.ended_clean = found.state.position.seqno >= 0;
     if (found.state.position.seqno < 0 && !half &&
         (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||

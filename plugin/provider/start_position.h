@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_START_POSITION_H
 #define LS_PROVIDER_START_POSITION_H
 
+#include "gcomm/core/start.h"
 #include "gcomm/options/provider_options.h"
 #include "wsrep/base/uuid.h"
 
@@ -11,15 +12,11 @@ struct ls_provider;
  * *position has an undefined seqno if the node needs an SST. */
 enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provider_settings *s,
                                   struct ls_gtid *position, struct ls_error *err);
-/* Where the database is, even if grastate.dat does not vouch for it; may run position recovery.
- * The seqno is undefined if that is unknown. Fails if the server cannot start as configured. */
-enum ls_rc ls_start_position_stored(struct ls_provider *p, struct ls_gtid *out,
-                                    struct ls_error *err);
-/* For a database that no log continues (rule 31): the storage engine's position, else the file's,
- * and the last view that it has stored, if that can be read. Fails if the server cannot start as it
- * is configured. */
-struct ls_lineage;
-enum ls_rc ls_start_position_lineage(struct ls_provider *p, struct ls_lineage *out,
-                                     struct ls_error *err);
+/* What is known of the database without asking the storage engine. */
+struct ls_start_data ls_start_position_evidence(struct ls_provider *p);
+/* Asks it, as struct ls_engine_state describes; ctx is the provider. May run the server's program.
+ * Fails if the server cannot start as it is configured. */
+enum ls_rc ls_start_position_ask(void *ctx, enum ls_start_action what, struct ls_start_data *data,
+                                 struct ls_error *err);
 
 #endif

@@ -283,6 +283,7 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
         len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl:     %s:%lld\n",
                         LS_UUID_STR(&g->ddl.uuid), (long long)g->ddl.seqno);
     }
+    len += snprintf(text + len, sizeof(text) - (size_t)len, LS_GRASTATE_SIGNATURE);
     struct ls_error own;
     enum ls_rc rc;
 
@@ -381,6 +382,7 @@ static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *fo
         return ls_error_wrap(err, rc, "cannot read this node's position");
     }
     rc = interpret(s, found, err);
+    found->ours = strstr(s->found_text, LS_GRASTATE_SIGNATURE) != NULL;
     s->written = s->found = found->state;
     if (ls_recovery_mark_is_set(s->dir, LS_MARK_REPORTED)) {
         found->state.position.seqno = LS_SEQNO_UNDEFINED; /* only the storage engine knows it */
@@ -547,6 +549,20 @@ void ls_saved_state_mark_replaced(struct ls_saved_state *s)
     ls_mutex_lock(&s->lock);
     s->corrupt = false;
     ls_mutex_unlock(&s->lock);
+}
+
+struct ls_start_data ls_grastate_evidence(const struct ls_saved_state_found *found)
+{
+    const struct ls_grastate *g = &found->state;
+
+    return (struct ls_start_data){
+        .saved = found->missing ? (found->never ? LS_SAVED_NEVER : LS_SAVED_MISSING)
+                                : (found->ours ? LS_SAVED_OURS : LS_SAVED_OTHER),
+        .named = !ls_uuid_is_zero(&g->position.uuid),
+        .unsafe = !g->safe_to_bootstrap,
+        .clean = g->position.seqno >= 0,
+        .stored = no_position,
+    };
 }
 
 bool ls_grastate_sst_interrupted(const char *data_dir)

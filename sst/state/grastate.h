@@ -16,11 +16,16 @@
 #ifndef LS_STATE_GRASTATE_H
 #define LS_STATE_GRASTATE_H
 
+#include "gcomm/core/start.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
 #include <stddef.h>
+
+/* The last line. Another provider rewrites the file without it, which shows that the database may
+ * have gone on without the write-set log. */
+#define LS_GRASTATE_SIGNATURE "# written by Lockstep\n"
 
 struct ls_grastate {
     struct ls_gtid position;
@@ -42,6 +47,7 @@ struct ls_saved_state_found {
     struct ls_grastate state; /* what stood there */
     bool missing;             /* there was no file: a node without history, safe to bootstrap */
     bool never;               /* nor has there ever been one: ls_saved_state_mark_never() */
+    bool ours;                /* it has LS_GRASTATE_SIGNATURE */
     bool damaged;             /* it is empty or not text, as after a crash: no position */
 };
 
@@ -100,6 +106,9 @@ struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct
 /* The process died in the middle of a statement in total order: the database stands at `given`, and
  * that does not tell whether the statement ran (rule 22). */
 bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given);
+
+/* The file's part of the evidence for the start's decision (gcomm/core/start.h). */
+struct ls_start_data ls_grastate_evidence(const struct ls_saved_state_found *found);
 
 /* Whether the data directory has the file sst_in_progress, which the SST scripts remove when the
  * copy is complete. */

@@ -22,7 +22,7 @@ void ls_backups_store_view(struct ls_node *n, uint64_t index)
     for (uint32_t i = c.count; i-- > 0;) {
         ls_lineage_add_member(view, &c.members[i].id);
     }
-    if (backup->db.valid && c.view == backup->db.view.view + 1) {
+    if (backup->db.valid && c.previous.view == backup->db.view.view) {
         backup->next_view_seqno = d->e.seqno;
     }
 }

@@ -172,7 +172,8 @@ void ls_oracle_view(struct ls_oracle *o, int slot, const struct ls_entry *e,
     }
     o->view_index = e->index;
     if (c->is_view) {
-        if (o->view != 0 && c->view != o->view + 1) {
+        bool may_leap = c->view_seqno != 0 && c->view > o->view; /* rule 31 */
+        if (o->view != 0 && c->view != o->view + 1 && !may_leap) {
             ls_oracle_fail(o, "order: node %d sees view %" PRId64 " after view %" PRId64, slot,
                            c->view, o->view);
         }

@@ -1,10 +1,12 @@
 /* Reads grastate.dat, the identity file and the write-set log, and works out which position a
- * bootstrap would continue from. The checks follow the provider's at its start. InnoDB is not
+ * bootstrap would continue from. The verdicts are those of the provider's start
+ * (gcomm/core/start.h). InnoDB is not
  * asked: that takes a crash recovery, which changes files. */
 #include "plugin/ctl/recover/files.h"
 
 #include "gcomm/core/core.h"
 #include "gcomm/log/aside.h"
+#include "gcomm/log/evidence.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log.h"
 #include "plugin/ctl/frame/option_file.h"
@@ -22,8 +24,8 @@
 struct files {
     struct ls_saved_state_found saved;
     struct ls_identity identity;
-    bool has_identity, has_log, damaged, may_be_short, set_aside, running, sst;
-    struct ls_log_pos base, last;
+    struct ls_start_evidence ev;
+    bool has_log, set_aside, running;
     struct ls_config config; /* the last in the log */
     char name[LS_NAME_SIZE]; /* of this node, in the last configuration that has it */
     json_t *problems, *notes;
@@ -100,20 +102,17 @@ char *ls_ctl_log_dir(const char *datadir)
     return dir;
 }
 
-static void note_config(struct files *f, const struct ls_config *config)
+static void note_name(struct files *f, const struct ls_config *config)
 {
     const struct ls_member *me = ls_config_find(config, &f->identity.id);
 
-    if (ls_uuid_is_zero(&f->config.group)) {
-        f->config = *config;
-    }
     if (me != NULL) {
         memcpy(f->name, me->name, sizeof(f->name));
     }
 }
 
 /* From the newest on: a node that has left is not in its last configuration. */
-static void find_configs(struct files *f, struct ls_log *log)
+static void find_name(struct files *f, struct ls_log *log)
 {
     struct ls_config *config = ls_ctl_alloc(sizeof(*config));
     struct ls_entry entry;
@@ -122,21 +121,21 @@ static void find_configs(struct files *f, struct ls_log *log)
     size_t size;
 
     ls_log_newest_context(log, &base, &size);
-    for (uint64_t i = f->last.index; i > base && f->name[0] == '\0'; i--) {
+    for (uint64_t i = ls_log_last(log).index; i > base && f->name[0] == '\0'; i--) {
         if (ls_log_get(log, i, &entry, NULL) && entry.type == LS_ENTRY_CONFIG &&
             ls_config_decode(entry.payload, entry.size, config, NULL) == LS_OK) {
-            note_config(f, config);
+            note_name(f, config);
         }
     }
     context = ls_log_newest_context(log, &base, &size);
     if (f->name[0] == '\0' && ls_core_context_config(context, size, config)) {
-        note_config(f, config);
+        note_name(f, config);
     }
     free(config);
 }
 
 static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir,
-                           struct ls_error *err)
+                           enum ls_rc identity_state, struct ls_error *err)
 {
     char boot_id[LS_BOOT_ID_SIZE] = "";
     char *key_file = path_or(ls_ctl_provider_setting("log.key_file"), datadir, "");
@@ -147,26 +146,29 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
                                      .position = f->saved.state.position.seqno,
                                      .durable = f->identity.durable_index,
                                      .key_file = key_file};
+    struct ls_evidence_source source = {.identity = &f->identity,
+                                        .identity_state = identity_state,
+                                        .beside_database = ls_file_is_same(dir, datadir)};
     struct ls_log *log;
     enum ls_rc rc;
 
     (void)ls_file_read_boot_id(boot_id, NULL);
-    options.rebooted = strcmp(boot_id, f->identity.boot_id) != 0;
-    rc = ls_log_open(&options, &log, &f->damaged, err);
+    source.rebooted = options.rebooted = strcmp(boot_id, f->identity.boot_id) != 0;
+    rc = ls_log_open(&options, &log, &source.damaged, err);
     free(key_file);
     if (rc == LS_E_CORRUPT) {
         json_array_append_new(f->notes, ls_ctl_json_text(err->text));
     }
-    if (rc != LS_OK) {
-        return rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc;
+    if (rc != LS_OK && rc != LS_E_NOTFOUND && rc != LS_E_CORRUPT) {
+        return rc;
     }
-    f->base = ls_log_base(log);
-    f->last = ls_log_last(log);
-    find_configs(f, log);
-    ls_log_close(log);
-    f->has_log = f->last.index > 0 && !ls_uuid_is_zero(&f->config.group);
-    f->may_be_short = f->last.index < f->identity.durable_index ||
-                      (options.rebooted && f->identity.durable_index == 0);
+    source.log = rc == LS_OK ? log : NULL;
+    ls_evidence_gather(&source, &f->ev.files, &f->config);
+    if (rc == LS_OK) {
+        find_name(f, log);
+        ls_log_close(log);
+    }
+    f->has_log = f->ev.files.last.index > 0 && !ls_uuid_is_zero(&f->config.group);
     return LS_OK;
 }
 
@@ -182,10 +184,12 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
     ls_saved_state_close(saved);
     rc = rc != LS_OK ? rc : ls_identity_peek(dir, &f->identity, &identity, &f->running, err);
     if (rc == LS_OK) {
-        f->has_identity = identity == LS_OK;
-        f->sst = ls_grastate_sst_interrupted(datadir);
+        f->ev.position = f->saved.state.position;
+        f->ev.data = ls_grastate_evidence(&f->saved);
+        f->ev.data.interrupted_sst = ls_grastate_sst_interrupted(datadir);
+        f->ev.data.stored_asked = f->ev.data.view_asked = true; /* and not answered */
         f->set_aside = ls_aside_exists(dir);
-        rc = read_log(f, dir, datadir, err);
+        rc = read_log(f, dir, datadir, identity, err);
     }
     free(dir);
     free(state);
@@ -207,12 +211,36 @@ static struct ls_uuid saved_cluster(const struct files *f)
                                           : g->position.uuid;
 }
 
+static struct ls_start_plan plan_of(const struct files *f, bool bootstrap)
+{
+    struct ls_start_evidence ev = f->ev;
+    struct ls_start_plan plan;
+
+    ev.bootstrap = bootstrap;
+    ls_start_decide(&ev, &plan);
+    return plan;
+}
+
+static bool is_damaged(const struct files *f)
+{
+    return f->ev.files.log == LS_FOUND_DAMAGED;
+}
+
+/* Whatever else is wrong with the files. */
+static bool may_be_short(const struct files *f)
+{
+    struct ls_start_files files = f->ev.files;
+
+    files.identity = files.log = LS_FOUND_WHOLE;
+    return ls_start_judge_files(&files, NULL, 0) == LS_WHY_LOG_SHORT;
+}
+
 /* Problems forbid a bootstrap from this node; notes do not. */
 static void judge(struct files *f)
 {
     struct ls_uuid cluster = saved_cluster(f);
 
-    if (f->sst && f->saved.state.position.seqno < 0) {
+    if (plan_of(f, true).reason == LS_WHY_INTERRUPTED_SST) {
         add_line(f->problems, "an SST into it has not finished, so its data is incomplete");
     } else if (f->saved.missing || f->saved.damaged) {
         add_line(f->problems,
@@ -235,9 +263,9 @@ static void judge(struct files *f)
         add_line(f->notes, "its former log is set aside (*.held), and may have more. A start and a "
                            "clean stop of the server put it back");
     }
-    if (f->has_log && f->damaged) {
+    if (f->has_log && is_damaged(f)) {
         add_line(f->notes, "the write-set log is corrupt, and counts only up to the damage");
-    } else if (f->has_log && f->may_be_short) {
+    } else if (f->has_log && may_be_short(f)) {
         add_line(f->notes, "the end of the write-set log may have been lost, so the database may "
                            "have more");
     }
@@ -267,10 +295,11 @@ static json_t *log_json(const struct files *f)
         return json_null();
     }
     return json_pack("{s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b}", "uuid",
-                     uuid_json(&f->config.group), "base_seqno", (json_int_t)f->base.seqno, "seqno",
-                     (json_int_t)f->last.seqno, "epoch", (json_int_t)f->config.epoch, "term",
-                     (json_int_t)f->last.term, "index", (json_int_t)f->last.index, "damaged",
-                     f->damaged, "may_be_short", f->may_be_short);
+                     uuid_json(&f->config.group), "base_seqno", (json_int_t)f->ev.files.base_seqno,
+                     "seqno", (json_int_t)f->ev.files.last.seqno, "epoch",
+                     (json_int_t)f->config.epoch, "term", (json_int_t)f->ev.files.last.term,
+                     "index", (json_int_t)f->ev.files.last.index, "damaged", is_damaged(f),
+                     "may_be_short", may_be_short(f));
 }
 
 static json_t *members_json(const struct ls_config *config)
@@ -298,7 +327,8 @@ static json_t *position_json(const struct files *f, const char *datadir)
     struct ls_uuid saved = saved_cluster(f);
     struct ls_uuid cluster = ls_uuid_is_zero(&saved) ? f->config.group : saved;
     int64_t seqno = f->saved.state.position.seqno;
-    bool by_log = f->has_log && ls_uuid_equal(&cluster, &f->config.group) && f->last.seqno >= seqno;
+    bool by_log =
+        f->has_log && ls_uuid_equal(&cluster, &f->config.group) && f->ev.files.last.seqno >= seqno;
     bool usable = json_array_size(f->problems) == 0;
     char *configured = is_configured(datadir) ? ls_ctl_server_setting("wsrep-node-name") : NULL;
     const char *name = f->name[0] != '\0' ? f->name : configured != NULL ? configured : datadir;
@@ -306,10 +336,9 @@ static json_t *position_json(const struct files *f, const char *datadir)
         "{s:o, s:o, s:o, s:b, s:o, s:I, s:b, s:b, s:b, s:O, s:O, s:b, s:o, s:o, s:o}", "node",
         ls_ctl_json_text(name), "member", uuid_json(&f->identity.id), "datadir",
         ls_ctl_json_text(datadir), "running", f->running, "cluster_uuid", uuid_json(&cluster),
-        "seqno", (json_int_t)(by_log ? f->last.seqno : seqno), "by_log", by_log, "usable", usable,
-        "can_vote",
-        by_log && f->has_identity && !f->saved.missing && !f->damaged && !f->may_be_short,
-        "problems", f->problems, "notes", f->notes, "sst_in_progress", f->sst, "grastate",
+        "seqno", (json_int_t)(by_log ? f->ev.files.last.seqno : seqno), "by_log", by_log, "usable",
+        usable, "can_vote", by_log && plan_of(f, false).action != LS_START_NEW_LOG, "problems",
+        f->problems, "notes", f->notes, "sst_in_progress", f->ev.data.interrupted_sst, "grastate",
         grastate_json(&f->saved), "log", log_json(f), "members", members_json(&f->config));
 
     free(configured);

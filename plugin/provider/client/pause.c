@@ -43,6 +43,17 @@ static bool is_drained(struct ls_provider *p)
     return drained;
 }
 
+/* Lets a start recognise a snapshot that was taken during the pause. */
+static void mark_paused(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        ls_engine_mark_paused(e, seqno > 0 ? seqno : 0);
+        ls_node_drop_engine(p);
+    }
+}
+
 wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -61,6 +72,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
         ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this node can pause");
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
+    mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
     /* The server takes exactly -1 for a failure: a node without position has nothing to hold. */
     return seqno < 0 ? 0 : seqno;
@@ -70,6 +82,7 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
+    mark_paused(p, 0);
     ls_mutex_lock(&p->lock);
     bool was = p->gate.pause != LS_PAUSE_OFF;
     p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_RESUME);

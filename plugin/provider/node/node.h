@@ -132,14 +132,14 @@ struct ls_state {
  * it, and other threads only the atomics. */
 struct ls_data {
     struct ls_saved_state *saved;
-    bool saved_missing;        /* no grastate.dat at start: a node without history */
-    bool saved_never;          /* nor at any earlier start */
+    uint8_t saved_kind;        /* enum ls_start_saved; LS_SAVED_OURS once the node has connected */
     bool ended_clean;          /* the file had a seqno at start: no statement was interrupted */
     int64_t given_upto;        /* what the last process may have applied; INT64_MAX: not known */
     struct ls_uuid lost_epoch; /* of the data, if their log was discarded; else zero */
     struct ls_uuid history;    /* cluster state UUID of the data at start; zero: none or unknown */
-    struct ls_log_tail unapplied; /* the commits that only the log had at the last connect */
-    bool storage_asked;           /* position recovery has run */
+    struct ls_gtid unapplied;  /* the last commit that only the log had at the last connect, */
+    int64_t unapplied_base;    /* and the seqno before that log */
+    bool storage_asked;        /* position recovery has run */
     /* A failed position recovery fails connect, after the refusal of an unsafe bootstrap. */
     enum ls_rc recovery_rc;
     struct ls_error recovery_error;

@@ -332,17 +332,18 @@ static void begin_wait(struct ls_provider *p)
  * database can have are worth a warning. */
 static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
 {
-    const struct ls_log_tail *tail = &p->data.unapplied;
+    const struct ls_gtid *tail = &p->data.unapplied;
     int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate own;
 
     ls_saved_state_get(p->data.saved, &own);
-    if (ls_uuid_is_zero(&own.position.uuid) && tail->last >= 0 && !ls_uuid_is_zero(&tail->group) &&
-        !ls_uuid_equal(&tail->group, group)) {
+    if (ls_uuid_is_zero(&own.position.uuid) && tail->seqno >= 0 && !ls_uuid_is_zero(&tail->uuid) &&
+        !ls_uuid_equal(&tail->uuid, group)) {
         ls_warn("This node's write-set log had the commits of seqnos %lld to %lld of cluster %s, "
                 "and grastate.dat has no position. They are lost on this node: it joins a cluster "
                 "with another state UUID",
-                (long long)tail->base + 1, (long long)tail->last, LS_UUID_STR(&tail->group));
+                (long long)p->data.unapplied_base + 1, (long long)tail->seqno,
+                LS_UUID_STR(&tail->uuid));
     }
     if (ls_uuid_is_zero(&own.position.uuid) || ls_uuid_equal(&own.position.uuid, group)) {
         return;
@@ -350,11 +351,11 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
     ls_info("This node's data belongs to another cluster (%s:%lld). It will be lost: an SST "
             "replaces it with this cluster's",
             LS_UUID_STR(&own.position.uuid), (long long)have);
-    if (have >= 0 && tail->last > have && ls_uuid_equal(&tail->group, &own.position.uuid)) {
+    if (have >= 0 && tail->seqno > have && ls_uuid_equal(&tail->uuid, &own.position.uuid)) {
         ls_warn("The commits of seqnos %lld to %lld of cluster %s, which were only in this node's "
                 "write-set log, are lost on this node: it joins a cluster that was bootstrapped "
                 "with another state UUID",
-                (long long)have + 1, (long long)tail->last, LS_UUID_STR(&tail->group));
+                (long long)have + 1, (long long)tail->seqno, LS_UUID_STR(&tail->uuid));
     }
 }
 

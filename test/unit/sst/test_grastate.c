@@ -65,7 +65,7 @@ static void assert_position(const char *uuid, const char *seqno, int safe)
     char expected[256];
     snprintf(expected, sizeof(expected),
              "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %s\nsafe_to_bootstrap: "
-             "%d\n",
+             "%d\n" LS_GRASTATE_SIGNATURE,
              uuid, seqno, safe);
     assert_file("grastate.dat", expected);
 }
@@ -397,11 +397,13 @@ static void test_start_position(void **state)
 static void test_statement(void **state)
 {
     const char *head = "# GALERA saved state\nversion: 2.1\nuuid:    " ZERO
-                       "\nseqno:   -1\nsafe_to_bootstrap: 0\n";
-    const char *named = "# GALERA saved state\nversion: 2.1\nuuid:    " ZERO
-                        "\nseqno:   -1\nsafe_to_bootstrap: 0\nddl:     " UUID ":17\n";
-    const char *next = "# GALERA saved state\nversion: 2.1\nuuid:    " ZERO
-                       "\nseqno:   -1\nsafe_to_bootstrap: 0\nddl:     " UUID ":18\n";
+                       "\nseqno:   -1\nsafe_to_bootstrap: 0\n" LS_GRASTATE_SIGNATURE;
+    const char *named =
+        "# GALERA saved state\nversion: 2.1\nuuid:    " ZERO
+        "\nseqno:   -1\nsafe_to_bootstrap: 0\nddl:     " UUID ":17\n" LS_GRASTATE_SIGNATURE;
+    const char *next =
+        "# GALERA saved state\nversion: 2.1\nuuid:    " ZERO
+        "\nseqno:   -1\nsafe_to_bootstrap: 0\nddl:     " UUID ":18\n" LS_GRASTATE_SIGNATURE;
     struct ls_grastate running = {.position.seqno = -1};
     struct ls_gtid ddl = {.seqno = 17}, later = {.seqno = 18}, given = {.seqno = 16};
     struct ls_saved_state_found found;

@@ -1,0 +1,172 @@
+/* The decision at a start: which cluster, which member, whose data (rules 16, 34 and 35).
+ *
+ * Pure functions from evidence to a plan with a reason. The replication engine, the provider,
+ * lockstepctl and the simulator gather the evidence and carry out the plan; none of them decides.
+ * Evidence that is expensive is gathered on demand: the plan then names it, and the caller decides
+ * again. Files that cannot be read never get here, because gathering them fails. */
+#ifndef LS_CORE_START_H
+#define LS_CORE_START_H
+
+#include "gcomm/core/message.h"
+
+/* Where a member runs, as hashes; 0: unknown. */
+struct ls_start_home {
+    uint64_t name;
+    uint64_t address;
+    uint64_t file;  /* of the identity file; a copy that was made file by file has another */
+    uint64_t peers; /* wsrep_cluster_address */
+};
+
+enum ls_start_saved {
+    LS_SAVED_OURS = 0, /* grastate.dat is as this provider wrote it */
+    LS_SAVED_OTHER,    /* another provider, an older release or an operator wrote it */
+    LS_SAVED_MISSING,
+    LS_SAVED_NEVER, /* missing, and no start has got far enough to write it */
+};
+
+/* What grastate.dat and the storage engine say of the database. */
+struct ls_start_data {
+    uint8_t saved;          /* enum ls_start_saved */
+    struct ls_uuid history; /* its cluster state UUID, also without a position; zero: none */
+    bool named;             /* grastate.dat has a cluster state UUID */
+    bool unsafe;            /* safe_to_bootstrap: 0 */
+    bool clean;             /* the server was shut down cleanly */
+    bool interrupted_ddl;   /* rule 22 */
+    bool interrupted_sst;
+    bool stored_asked;
+    struct ls_gtid stored; /* the storage engine's position; seqno undefined: it has none */
+    bool view_asked;
+    struct ls_lineage view; /* the view that the database has stored, and its position */
+};
+
+enum ls_start_file {
+    LS_FOUND_UNREAD = 0,
+    LS_FOUND_WHOLE,
+    LS_FOUND_MISSING, /* the identity file only: a missing log is an empty one */
+    LS_FOUND_DAMAGED, /* a log is then valid up to the damage */
+    LS_FOUND_RUINED,  /* no part of the log can be opened */
+};
+
+/* What the identity file and the write-set log say. */
+struct ls_start_files {
+    uint8_t identity, log;                     /* enum ls_start_file */
+    bool rebooted;                             /* the machine, since the identity was written */
+    bool beside_database;                      /* the two are in the data directory */
+    struct ls_uuid member_group, member_epoch; /* in the identity file */
+    uint64_t durable_index;
+    int64_t ahead_seqno, paused_seqno, refused_seqno; /* see struct ls_identity */
+    struct ls_start_home home;
+    struct ls_uuid group; /* the log's cluster state UUID; zero: unknown */
+    int64_t base_seqno;
+    struct ls_log_pos last;
+    int64_t last_commit;   /* newest write-set that has not failed certification; or undefined */
+    int64_t paused_commit; /* the same up to paused_seqno */
+    int64_t voted;         /* seqno at the newest inconsistency vote; or undefined */
+    bool listed;           /* this member is in the last configuration, */
+    bool alone;            /* and is a quorum of it by itself */
+    bool left;             /* it was in an earlier one, and is not in the last */
+    bool foreign_view;     /* the view that the database has stored is none of this log's */
+};
+
+struct ls_start_evidence {
+    bool bootstrap;
+    bool arbitrator;
+    bool sync_majority;
+    struct ls_gtid permit; /* log.discard */
+    struct ls_start_home home;
+    struct ls_gtid position; /* of the database, if grastate.dat vouches for it; else undefined */
+    struct ls_start_data data;
+    struct ls_start_files files;
+};
+
+enum ls_start_action {
+    LS_START_READ_FILES = 1, /* read them, for a database at the plan's position */
+    LS_START_ASK_POSITION,   /* fill in data.stored */
+    LS_START_ASK_VIEW,       /* fill in data.view and files.foreign_view */
+    LS_START_CONTINUE,       /* as the same member, from the log */
+    LS_START_NEW_MEMBER,     /* from the log, under a new member id */
+    LS_START_SST,     /* as the same member with its vote; the log does not continue the database */
+    LS_START_NEW_LOG, /* as a new member without the log; the data count if rule 31 proves them */
+    LS_START_REFUSE,
+};
+
+enum ls_start_reason {
+    LS_WHY_NOTHING = 0,
+    LS_WHY_UNSAFE,
+    LS_WHY_NO_POSITION,
+    LS_WHY_INTERRUPTED_SST,
+    LS_WHY_NO_SAVED_STATE,
+    LS_WHY_IDENTITY_LOST,
+    LS_WHY_LOG_CORRUPT,
+    LS_WHY_LOG_SHORT, /* it may lack entries that this member has acknowledged */
+    LS_WHY_LOG_MISSING,
+    LS_WHY_OTHER_CLUSTER,
+    LS_WHY_DATA_BEHIND,
+    LS_WHY_DATA_AHEAD,
+    LS_WHY_OTHER_PROVIDER,
+    LS_WHY_COPY,
+    LS_WHY_SNAPSHOT,
+    LS_WHY_LOSES_COMMITS,
+    LS_WHY_PERMITTED,
+};
+
+#define LS_START_TEXT_SIZE 720
+
+struct ls_start_plan {
+    uint8_t action;          /* enum ls_start_action */
+    uint8_t reason;          /* enum ls_start_reason */
+    struct ls_gtid position; /* where the database is taken to be; seqno undefined: nowhere */
+    bool log_usable;         /* the log continues the database */
+    bool set_aside;          /* NEW_LOG: keep the old one until ls_start_admitted() has answered */
+    bool offers_view;        /* only its stored view can spare the database an SST (rule 31) */
+    bool empty;              /* no file shows that this node was ever in a cluster, */
+    bool fresh;              /* and it has no grastate.dat */
+    bool remembers;          /* the members and addresses in the log count (rule 34) */
+    uint8_t level;           /* enum ls_logger_level, of: */
+    char text[LS_START_TEXT_SIZE]; /* the reason, for the error log; may be empty */
+};
+
+void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *plan);
+
+/* Why the log may lack what this member has acknowledged; LS_WHY_NOTHING: it is fit to vote with.
+ * why may be NULL. */
+enum ls_start_reason ls_start_judge_files(const struct ls_start_files *f, char *why, size_t size);
+
+/* Whether the database's stored view can be that of this configuration, or stand in for it. */
+bool ls_start_view_fits(const struct ls_lineage *stored, const struct ls_config *config,
+                        bool beyond_log);
+
+/* ---- what the cluster answers (start_answer.c) ---- */
+
+/* A peer, or this node itself, as far as it has announced its cluster. */
+struct ls_start_peer {
+    bool vouches; /* it is at an address in wsrep_cluster_address, or is a member that counts */
+    struct ls_uuid group, epoch_id; /* zero: not announced */
+};
+
+/* Rule 34: whether this node may join the cluster of `peer`. `known` includes this node. */
+bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_peer *known,
+                       size_t count);
+
+struct ls_start_answer {
+    struct ls_gtid joined; /* the view that admits this node */
+    struct ls_uuid epoch_id;
+    bool parted;     /* the cluster lacks entries that this node's log has as committed */
+    uint8_t lineage; /* enum ls_lineage_result; 0: the leader has not compared views */
+};
+
+/* Rule 35, before an admission replaces the log: LS_START_CONTINUE or LS_START_REFUSE. The plan's
+ * position is then the commit to name. committed: the newest write-set that the log has as
+ * committed. by_view: the database has no log that continues it. */
+void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                       int64_t committed, bool by_view, struct ls_start_plan *plan);
+
+/* After the admission of a node that has set its log aside. LS_START_CONTINUE: delete that log.
+ * Otherwise LS_START_ASK_POSITION or LS_START_REFUSE. */
+void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                       struct ls_start_plan *plan);
+
+/* Whether the log has commits that the database lacks at its position. */
+bool ls_start_has_unapplied(const struct ls_start_evidence *ev);
+
+#endif

@@ -1,0 +1,91 @@
+/* The part of the start's decision that needs the other nodes' answers; see start.h. */
+#include "gcomm/core/start.h"
+
+#include "gcomm/core/start_loss.h"
+
+#include <stdio.h>
+
+/* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
+ * keeps. An epoch's id is random. */
+bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_peer *known,
+                       size_t count)
+{
+    bool leads = peer->vouches;
+
+    for (size_t i = 0; i < count && !ls_uuid_is_zero(&peer->epoch_id); i++) {
+        leads = leads || (known[i].vouches && ls_uuid_equal(&known[i].group, &peer->group) &&
+                          ls_uuid_equal(&known[i].epoch_id, &peer->epoch_id));
+    }
+    return leads;
+}
+
+/* The cluster's seqno rises with every refused attempt, so a refusal is remembered. */
+void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                       int64_t committed, bool by_view, struct ls_start_plan *plan)
+{
+    struct ls_gtid last = {answer->joined.uuid, by_view ? ev->position.seqno : committed};
+    bool ahead = last.seqno >= answer->joined.seqno ||
+                 (last.seqno > 0 && last.seqno == ev->files.refused_seqno);
+    bool diverged = answer->lineage == LS_LINEAGE_AHEAD || answer->lineage == LS_LINEAGE_DIVERGED;
+    char what[160];
+    char loss[160];
+
+    *plan = (struct ls_start_plan){.action = LS_START_CONTINUE, .position = last};
+    if (by_view ? !ls_uuid_equal(&ev->position.uuid, &last.uuid) ||
+                      answer->lineage == LS_LINEAGE_PROVEN || !(ahead || diverged)
+                : !answer->parted || !ahead) {
+        return;
+    }
+    (void)snprintf(
+        loss, sizeof(loss), "this node has commits up to seqno %lld, and %s", (long long)last.seqno,
+        last.seqno >= answer->joined.seqno ? "is ahead of the cluster"
+                                           : "it has diverged: the cluster lacks the last of them");
+    if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
+        start_loss_permit(plan, LS_START_CONTINUE, loss);
+        return;
+    }
+    (void)snprintf(what, sizeof(what), "Not joining the cluster, which is at %s:%lld",
+                   LS_UUID_STR(&last.uuid), (long long)answer->joined.seqno);
+    start_loss_refuse(plan, what, loss, "stop that cluster and bootstrap this node", &last);
+}
+
+void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                       struct ls_start_plan *plan)
+{
+    const struct ls_start_files *f = &ev->files;
+    const struct ls_gtid last = {f->group, f->last_commit};
+    const struct start_loss l = start_loss_measure(ev);
+    bool same_cluster = ls_uuid_equal(&answer->joined.uuid, &f->group);
+    bool passed = answer->joined.seqno > f->last_commit;
+    char what[160];
+
+    *plan = (struct ls_start_plan){.action = LS_START_CONTINUE, .position = ev->position};
+    if (same_cluster && ls_uuid_equal(&f->member_group, &f->group) &&
+        ls_uuid_equal(&answer->epoch_id, &f->member_epoch)) {
+        return; /* within an epoch the cluster has everything that was committed */
+    }
+    if (!ev->data.stored_asked) {
+        plan->action = LS_START_ASK_POSITION;
+    } else if (l.nothing) {
+        return;
+    } else if (same_cluster && (passed || !start_is_saved_missing(ev))) {
+        /* An operator or a cluster manager has chosen the node that this cluster continues from,
+         * and the end of a log need not have been committed. */
+        start_plan_set(plan, LS_START_CONTINUE, LS_WHY_LOSES_COMMITS,
+                       l.same || !passed ? LS_LOGGER_WARN : LS_LOGGER_INFO,
+                       "The cluster was bootstrapped without this node, where %s. Those that the "
+                       "bootstrap node did not have are lost",
+                       l.text);
+    } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
+        start_loss_permit(plan, LS_START_CONTINUE, l.text);
+    } else if (ev->data.stored.seqno >= 0 && !l.same) {
+        start_plan_set(plan, LS_START_CONTINUE, LS_WHY_OTHER_CLUSTER, LS_LOGGER_WARN,
+                       "Discarding the log of another database: %s. They are lost unless a node "
+                       "of that cluster has them",
+                       l.text);
+    } else {
+        (void)snprintf(what, sizeof(what), "Not joining the cluster, which is at %s:%lld",
+                       LS_UUID_STR(&answer->joined.uuid), (long long)answer->joined.seqno);
+        start_loss_refuse(plan, what, l.text, "stop that cluster and bootstrap this node", &last);
+    }
+}

@@ -1,0 +1,70 @@
+/* Measures and words a loss of commits. InnoDB flushes about once a second, so after a crash the
+ * last acknowledged commits are only in the logs. */
+#include "gcomm/core/start_loss.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+void start_plan_set(struct ls_start_plan *plan, enum ls_start_action action,
+                    enum ls_start_reason reason, enum ls_logger_level level, const char *fmt, ...)
+{
+    va_list ap;
+
+    plan->action = (uint8_t)action;
+    plan->reason = (uint8_t)reason;
+    plan->level = (uint8_t)level;
+    va_start(ap, fmt);
+    (void)vsnprintf(plan->text, sizeof(plan->text), fmt, ap);
+    va_end(ap);
+}
+
+bool ls_start_has_unapplied(const struct ls_start_evidence *ev)
+{
+    bool same = ls_uuid_equal(&ev->files.group, &ev->position.uuid);
+
+    return ev->files.last_commit > (same ? ev->position.seqno : LS_SEQNO_UNDEFINED);
+}
+
+struct start_loss start_loss_measure(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_files *f = &ev->files;
+    const struct ls_gtid *stored = &ev->data.stored;
+    char database[LS_GTID_STR_SIZE + 40] = "the database's position is unknown";
+    struct start_loss l = {.same = stored->seqno >= 0 && ls_uuid_equal(&stored->uuid, &f->group)};
+    int64_t has = l.same && stored->seqno > f->base_seqno ? stored->seqno : f->base_seqno;
+
+    l.nothing = l.same && stored->seqno >= f->last_commit;
+    if (stored->seqno >= 0) {
+        (void)snprintf(database, sizeof(database), "the database is at %s:%lld",
+                       LS_UUID_STR(&stored->uuid), (long long)stored->seqno);
+    }
+    (void)snprintf(l.text, sizeof(l.text),
+                   "the write-set log has the commits of seqnos %lld to %lld of cluster %s, and %s",
+                   (long long)has + 1, (long long)f->last_commit, LS_UUID_STR(&f->group), database);
+    return l;
+}
+
+bool start_loss_is_permitted(const struct ls_start_evidence *ev, const struct ls_uuid *group,
+                             int64_t seqno)
+{
+    return !ls_uuid_is_zero(group) && ls_uuid_equal(&ev->permit.uuid, group) &&
+           ev->permit.seqno == seqno;
+}
+
+void start_loss_permit(struct ls_start_plan *plan, enum ls_start_action action, const char *loss)
+{
+    start_plan_set(plan, action, LS_WHY_PERMITTED, LS_LOGGER_WARN,
+                   "Discarding commits, as log.discard permits: %s. They are lost on this node. "
+                   "Remove log.discard from the configuration",
+                   loss);
+}
+
+void start_loss_refuse(struct ls_start_plan *plan, const char *what, const char *loss,
+                       const char *to_keep, const struct ls_gtid *last)
+{
+    start_plan_set(plan, LS_START_REFUSE, LS_WHY_LOSES_COMMITS, LS_LOGGER_ERROR,
+                   "%s: %s. These commits would be lost. To keep them, %s. To discard them, add "
+                   "log.discard=%s:%lld to wsrep_provider_options",
+                   what, loss, to_keep, LS_UUID_STR(&last->uuid), (long long)last->seqno);
+    plan->position = *last;
+}

@@ -1,0 +1,19 @@
+/* Which cluster this node may join, and at what cost (rules 34 and 35). Loop thread. */
+#ifndef LS_ENGINE_JOINING_H
+#define LS_ENGINE_JOINING_H
+
+#include "gcomm/engine/internal.h"
+
+/* Before the first ls_net_set_members(). */
+void engine_joining_start(struct ls_engine *e);
+/* Tells the network the members, without the addresses that a copy must not dial. */
+void engine_joining_set_members(struct ls_engine *e, const struct ls_config *config);
+/* False: the message must not be sent, or must not reach the core. */
+bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
+                             const struct ls_msg *msg);
+bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
+                                const struct ls_msg *msg);
+void engine_joining_welcomed(struct ls_engine *e, uint64_t joined_index);
+void engine_joining_tick(struct ls_engine *e);
+
+#endif

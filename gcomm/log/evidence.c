@@ -1,0 +1,127 @@
+/* See evidence.h. Only the recent segments are read. */
+#include "gcomm/log/evidence.h"
+
+#include "gcomm/core/core.h"
+
+struct scan {
+    const struct ls_evidence_source *from;
+    struct ls_start_files *out;
+    bool was_listed;
+    bool view_fits;
+};
+
+static void note_config(struct scan *s, const struct ls_config *config)
+{
+    const struct ls_member *me = ls_config_find(config, &s->from->identity->id);
+    const struct ls_lineage *view = s->from->view;
+    struct ls_start_files *f = s->out;
+
+    f->group = config->group;
+    f->listed = me != NULL;
+    f->alone =
+        me != NULL && 2 * ls_member_votes(me, ls_config_weight(config)) > ls_config_votes(config);
+    s->was_listed = s->was_listed || f->listed;
+    f->left = s->was_listed && !f->listed;
+    s->view_fits =
+        s->view_fits ||
+        (view != NULL && ls_start_view_fits(view, config, view->view_seqno > f->last.seqno));
+}
+
+static bool is_inconsistency_vote(const struct ls_entry *entry)
+{
+    const uint8_t *bytes = entry->payload;
+
+    return entry->type == LS_ENTRY_VOTE && (entry->size == 0 || bytes[0] != LS_CLEARANCE_VERSION);
+}
+
+/* A write-set without a certification result counts: a power cut loses that annotation. */
+static void note_writeset(struct ls_start_files *f, const struct ls_entry *entry)
+{
+    if (entry->verdict != LS_VERDICT_FAIL) {
+        f->last_commit = entry->seqno;
+        f->paused_commit = entry->seqno <= f->paused_seqno ? entry->seqno : f->paused_commit;
+    }
+}
+
+static void scan_log(struct scan *s, struct ls_config *last)
+{
+    struct ls_log *log = s->from->log;
+    const struct ls_lineage *view = s->from->view;
+    const struct ls_log_pos recent = ls_log_recent_base(log);
+    struct ls_start_files *f = s->out;
+    struct ls_config config;
+    struct ls_entry entry;
+    size_t size;
+    const void *context = ls_log_context(log, &size);
+
+    f->base_seqno = ls_log_base(log).seqno;
+    f->last = ls_log_last(log);
+    if (ls_core_context_config(context, size, &config)) {
+        *last = config;
+        note_config(s, last);
+    }
+    for (uint64_t i = recent.index + 1; ls_log_peek(log, i, &entry); i++) {
+        if (entry.type == LS_ENTRY_WRITESET) {
+            note_writeset(f, &entry);
+        } else if (is_inconsistency_vote(&entry)) {
+            f->voted = entry.seqno;
+        } else if (entry.type == LS_ENTRY_CONFIG &&
+                   ls_config_decode(entry.payload, entry.size, &config, NULL) == LS_OK) {
+            *last = config;
+            note_config(s, last);
+        }
+    }
+    /* After an SST the log's first configuration is later than the view of an earlier seqno. */
+    f->foreign_view =
+        view != NULL && view->count > 0 && view->view_seqno > f->base_seqno && !s->view_fits;
+}
+
+void ls_evidence_gather(const struct ls_evidence_source *from, struct ls_start_files *out,
+                        struct ls_config *config)
+{
+    const struct ls_identity *id = from->identity;
+    struct scan s = {.from = from, .out = out};
+    struct ls_config last = {0};
+
+    *out = (struct ls_start_files){
+        .identity = from->identity_state == LS_OK           ? LS_FOUND_WHOLE
+                    : from->identity_state == LS_E_NOTFOUND ? LS_FOUND_MISSING
+                                                            : LS_FOUND_DAMAGED,
+        .log = from->log == NULL ? LS_FOUND_RUINED
+               : from->damaged   ? LS_FOUND_DAMAGED
+                                 : LS_FOUND_WHOLE,
+        .rebooted = from->rebooted,
+        .beside_database = from->beside_database,
+        .member_group = id->group,
+        .member_epoch = id->epoch_id,
+        .durable_index = id->durable_index,
+        .ahead_seqno = id->ahead_seqno,
+        .paused_seqno = id->paused_seqno,
+        .refused_seqno = id->refused_seqno,
+        .home = id->home,
+        .last_commit = LS_SEQNO_UNDEFINED,
+        .paused_commit = LS_SEQNO_UNDEFINED,
+        .voted = LS_SEQNO_UNDEFINED,
+    };
+    if (from->log != NULL) {
+        scan_log(&s, &last);
+    }
+    if (config != NULL) {
+        *config = last;
+    }
+}
+
+int64_t ls_evidence_committed(struct ls_log *log, int64_t position)
+{
+    uint64_t base = ls_log_recent_base(log).index;
+    struct ls_entry entry;
+
+    for (uint64_t i = ls_log_last(log).index; i > base; i--) {
+        if (ls_log_peek(log, i, &entry) && entry.type == LS_ENTRY_WRITESET &&
+            (entry.verdict == LS_VERDICT_UNKNOWN ? entry.seqno <= position
+                                                 : entry.verdict != LS_VERDICT_FAIL)) {
+            return entry.seqno;
+        }
+    }
+    return LS_SEQNO_UNDEFINED;
+}
