@@ -326,7 +326,7 @@ static enum ls_rc decide(struct ls_engine *e, struct opening *o, struct ls_error
         }
         if (e->plan.action >= LS_START_CONTINUE) {
             e->position = e->plan.position;
-            if (e->position.seqno >= 0) {
+            if (e->guarded && e->position.seqno >= 0) {
                 e->evidence.data.history = e->position.uuid;
             }
             return carry_out(e, err);

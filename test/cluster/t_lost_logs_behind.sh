@@ -1,6 +1,6 @@
 # All servers were killed, the first one a moment before the others, and the logs of those are spoiled. A person has the cluster
 # go on from the first one, which is behind them. They come back when it has written as much as they have: the numbers fit, the
-# rows do not, and they take a copy.
+# rows do not, and they take a copy once their commits are named.
 . "$(dirname "$0")/lib.sh"
 test_begin
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
@@ -27,7 +27,12 @@ for i in 2 3; do
     log_forget "$i"
     node_launch "$i"
 done
-for i in 2 3; do must node_wait "$i" 60; done
+for i in 2 3; do
+    expect "node$i keeps what only it has" ends_within 60 "$i"
+    discard=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log "$i")" | tail -n 1)
+    must sed -i "s#gcache.size=#$discard;&#" "$(node_dir "$i")/my.cnf"
+    must node_start "$i"
+done
 expect "all are together" cluster_wait_size 3 1 2 3
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 expect "they say why they took a copy" log_says 2 "bootstrapped since this node was in it"

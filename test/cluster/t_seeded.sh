@@ -73,8 +73,12 @@ must sql 4 "INSERT INTO t.k VALUES ('diverged')"
 must node_stop 4
 must rm "$(data_of 4)"/lockstep-*.sst
 log_mark 4
+node_launch 4
+expect "a diverged backup keeps its commits" ends_within 60 4
+discard=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log 4)" | tail -n 1)
+must sed -i "s#gcache.size=#$discard;&#" "$(node_dir 4)/my.cnf"
 must node_start 4
-expect "a diverged backup says why it needs an SST" log_adds 4 "IST is not possible from this node's position.*it has diverged"
+expect "once they are named, it says why it needs an SST" log_adds 4 "IST is not possible from this node's position.*it has diverged"
 expect "and receives one" log_adds 4 "SST received"
 expect "the same rows at last" tables_equal "1 2 3 4" t.k t.later
 for name in a b; do expect "nothing of load $name is lost" nothing_lost "$name" 3 t.k; done

@@ -79,6 +79,6 @@ must node_start 3
 expect "it has left them whole" came_back_by_ist 3
 must node_wipe 3
 node_launch 3 "$old"
-expect "an empty node of the old release is refused" wait_until 30 log_says 3 "no common protocol version"
+expect "an empty node of the old release is refused" wait_until 30 log_says 3 "the cluster format is newer than this node supports"
 node_kill 3
 expect "the same rows everywhere" tables_equal "1 2" t.k t.s
