@@ -422,8 +422,8 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
         ev.base = ls_log_recent_base(e->log);
         ev.base_cut = ls_core_context_cut(context, size);
     }
+    engine_joining_welcomed(e, a->u.welcome.config, ev.joined.index);
     e->welcomed = true;
-    engine_joining_welcomed(e, ev.joined.index);
     e->bootstrap.announce = false;
     e->config_dirty = true;
     engine_stream_put(e, &ev, a->u.welcome.config);

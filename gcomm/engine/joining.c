@@ -21,19 +21,24 @@ static const struct ls_config *current_config(const struct ls_engine *e)
     return st.config;
 }
 
-void engine_joining_start(struct ls_engine *e)
+static void inherit(struct ls_engine *e, const struct ls_config *config)
 {
     struct joining *j = &e->joining;
-    const struct ls_config *config = current_config(e);
 
-    j->started_us = ls_clock_us();
+    j->inherited_count = 0;
     for (uint32_t i = 0; i < config->count && !e->plan.remembers; i++) {
         if (!ls_uuid_equal(&config->members[i].id, &e->identity.id)) {
             j->inherited[j->inherited_count].id = config->members[i].id;
             j->inherited[j->inherited_count++].incarnation = config->members[i].incarnation;
         }
     }
-    j->inherits = j->inherited_count > 0;
+}
+
+void engine_joining_start(struct ls_engine *e)
+{
+    e->joining.started_us = ls_clock_us();
+    inherit(e, current_config(e));
+    e->joining.inherits = e->joining.inherited_count > 0;
 }
 
 static bool is_inherited(const struct joining *j, const struct ls_member *m)
@@ -179,9 +184,15 @@ bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
 
 /* ---- settling ---- */
 
-void engine_joining_welcomed(struct ls_engine *e, uint64_t joined_index)
+/* A cluster that has resumed from cloned disks has members of the original for some seconds. The
+ * members that run are found by gossip. */
+void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config,
+                             uint64_t joined_index)
 {
-    e->joining.joined_index = joined_index;
+    if (!e->welcomed) {
+        e->joining.joined_index = joined_index;
+        inherit(e, config);
+    }
 }
 
 static void confirm_inherited(struct ls_engine *e)

@@ -13,7 +13,9 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
                              const struct ls_msg *msg);
 bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
                                 const struct ls_msg *msg);
-void engine_joining_welcomed(struct ls_engine *e, uint64_t joined_index);
+/* Before `welcomed` is set. */
+void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config,
+                             uint64_t joined_index);
 void engine_joining_tick(struct ls_engine *e);
 
 #endif

@@ -11,7 +11,7 @@ must keys_table 1 t.k
 must node_stop 1
 must clone_volume 1 2
 # This file keeps its inode, and gets its bytes back.
-identity=$(ls "$(data_of 2)"/lockstep-identity*)
+identity=$(find "$(data_of 2)" -name "lockstep-identity.*" | sort | tail -n 1)
 must cp "$identity" "$LS_WORK/identity"
 
 must node_start 1

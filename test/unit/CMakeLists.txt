@@ -47,6 +47,7 @@ ls_test(test_session SOURCES sst/test_session.c LINK ls_transport PkgConfig::CMO
 ls_test(test_script SOURCES sst/test_script.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_file SOURCES os/test_file.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_lineage SOURCES core/test_lineage.c LINK ls_simkit ls_provider PkgConfig::CMOCKA)
+ls_test(test_start SOURCES core/test_start.c LINK ls_core PkgConfig::CMOCKA)
 ls_test(test_wire SOURCES wire/test_wire.c wire/samples.c LINK ls_wire PkgConfig::CMOCKA)
 ls_test(test_outq SOURCES net/test_outq.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_net SOURCES net/test_net.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)

@@ -28,9 +28,9 @@ static bool is_member(const struct ls_ctl_cluster *c, size_t index)
                   ls_ctl_status_is(n, "wsrep_cluster_state_uuid", state);
 
     for (size_t i = 0; member && i < index; i++) { /* two addresses may lead to one node */
-        member = c->nodes[i]->mysql == NULL ||
-                 !ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid",
-                                   ls_ctl_status(n, "wsrep_gcomm_uuid"));
+        member =
+            c->nodes[i]->mysql == NULL || !ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid",
+                                                            ls_ctl_status(n, "wsrep_gcomm_uuid"));
     }
     return member;
 }
@@ -45,7 +45,7 @@ bool ls_alter_nodes_refresh(struct ls_alter_run *r)
         ls_ctl_disconnect(r->node); /* a new session lacks the run's settings */
         return ls_alter_stop(r, LS_ALTER_CUT_OFF, "lost the connection to %s", r->node->name);
     }
-return true;
+    return true;
 }
 
 bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t *view)
@@ -55,8 +55,8 @@ bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t
     size_t reached = 0;
 
     if (!ls_alter_nodes_refresh(r)) {
- return false;
-}
+        return false;
+    }
     *view = ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1);
     for (size_t i = 0; i < c->count; i++) {
         reached += is_member(c, i);

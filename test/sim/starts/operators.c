@@ -1,0 +1,283 @@
+/* What operators do to the two sites. They stay within the manual's limits: a member's log is never
+ * put back beside the logs of later times, and a site that is cloned as a whole gets no address of
+ * its original's until one of them was bootstrapped. */
+#include "test/sim/starts/sites.h"
+
+#define ROUNDS 30
+#define SECOND_US 1000000
+
+/* The volumes of one site at one moment. */
+struct snapshot {
+    struct volume volumes[MACHINES];
+    uint64_t names[MACHINES];
+    int count;
+};
+
+static uint64_t draw(struct sites *w, uint64_t bound)
+{
+    return ls_prng_below(&w->rng, bound);
+}
+
+static void copy_volume(struct volume *to, const struct volume *from)
+{
+    ls_disk_free(&to->disk);
+    *to = *from;
+    ls_disk_copy(&to->disk, &from->disk);
+}
+
+static void wipe(struct machine *m)
+{
+    process_kill(m);
+    ls_disk_free(&m->v.disk);
+    m->v = (struct volume){.saved = LS_SAVED_MISSING, .inode = ls_prng_next(&m->world->rng)};
+    ls_disk_init(&m->v.disk, UINT32_MAX);
+    m->name = ls_prng_next(&m->world->rng);
+    m->twin = false;
+}
+
+static void each_of_site(struct sites *w, int site, void (*act)(struct machine *m))
+{
+    for (int i = 0; i < MACHINES; i++) {
+        if (w->machines[i].site == site) {
+            act(&w->machines[i]);
+        }
+    }
+}
+
+/* Now and then an operator names the commits that a refusal has printed. */
+static void start(struct machine *m)
+{
+    if (draw(m->world, 2) == 0) {
+        m->permit = m->refused;
+    }
+    machine_start(m, false);
+}
+
+static void work(struct sites *w, int ticks)
+{
+    for (int i = 0; i < ticks; i++) {
+        process_write(&w->machines[draw(w, MACHINES)]);
+        sites_run(w, SECOND_US / 4);
+    }
+}
+
+static struct machine *across(struct machine *m)
+{
+    struct machine *other;
+
+    do {
+        other = &m->world->machines[draw(m->world, MACHINES)];
+    } while (other->site == m->site);
+    return other;
+}
+
+static void take_snapshot(struct sites *w, int site, struct snapshot *s)
+{
+    s->count = 0;
+    for (int i = 0; i < MACHINES; i++) {
+        if (w->machines[i].site == site) {
+            s->names[s->count] = w->machines[i].name;
+            copy_volume(&s->volumes[s->count++], &w->machines[i].v);
+        }
+    }
+}
+
+/* A rollback in the site where it was taken, a clone in the other. */
+static void restore_snapshot(struct sites *w, int site, const struct snapshot *s)
+{
+    int next = 0;
+
+    each_of_site(w, site, wipe);
+    for (int i = 0; i < MACHINES && next < s->count; i++) {
+        if (w->machines[i].site == site) {
+            w->machines[i].name = s->names[next];
+            copy_volume(&w->machines[i].v, &s->volumes[next++]);
+        }
+    }
+}
+
+/* From any node: it need not be the most advanced. */
+static void bootstrap(struct machine *m)
+{
+    each_of_site(m->world, m->site, process_kill);
+    m->permit = m->refused;
+    if (m->v.disk.db.valid || ls_disk_last(&m->v.disk).index == 0) {
+        machine_start(m, true);
+    }
+}
+
+/* The database alone, with a grastate.dat written by hand. */
+static void seed(struct machine *m, const struct volume *backup)
+{
+    const struct ls_database db = backup->disk.db;
+    const struct ls_uuid group = backup->group;
+    const int64_t written = backup->written;
+
+    if (db.valid) {
+        wipe(m);
+        m->v.disk.db = db;
+        m->v.group = group;
+        m->v.written = written;
+        m->v.saved = LS_SAVED_OTHER;
+    }
+}
+
+/* Into the other site, whose nodes are empty, under a new name. */
+static void copy_across(struct machine *m)
+{
+    struct machine *to = across(m);
+
+    if (draw(m->world, 2) == 0) {
+        process_stop(m);
+    }
+    each_of_site(m->world, to->site, wipe);
+    copy_volume(&to->v, &m->v);
+    to->v.inode += draw(m->world, 2);
+    to->twin = to->v.home.name != 0;
+    start(to);
+    work(m->world, 12);
+    to->twin = false;
+    bootstrap(to);
+}
+
+/* The oracle "snapshot": the new cluster has the rows that the lock saw, and a UUID of its own. */
+static void snapshot_across(struct machine *m)
+{
+    struct machine *to = across(m);
+
+    if (m->core == NULL || !m->reported || !m->has_data) {
+        return;
+    }
+    each_of_site(m->world, to->site, wipe);
+    m->paused = true;
+    m->v.paused_seqno = m->v.disk.db.seqno;
+    work(m->world, 4);
+    copy_volume(&to->v, &m->v);
+    m->paused = false;
+    m->v.paused_seqno = 0;
+    const struct volume locked = {.disk.db = to->v.disk.db, .group = to->v.group};
+    bool settled = to->v.home.name == m->name && locked.disk.db.valid;
+    to->v.saved = LS_SAVED_MISSING;
+    machine_start(to, true);
+    sites_run(m->world, SECOND_US / 4);
+    if (settled && (!to->open || to->v.disk.db.hash != locked.disk.db.hash ||
+                    ls_uuid_equal(&to->v.group, &locked.group))) {
+        sites_fail(m->world, "snapshot: machine %d is no new cluster of the locked rows",
+                   to->address);
+    }
+}
+
+static bool shares_epoch(const struct sites *w)
+{
+    bool shares = false;
+
+    for (int i = 0; i < MACHINES * MACHINES; i++) {
+        const struct machine *a = &w->machines[i / MACHINES];
+        const struct machine *b = &w->machines[i % MACHINES];
+        shares = shares || (a->site != b->site && !ls_uuid_is_zero(&a->v.member_epoch) &&
+                            ls_uuid_equal(&a->v.member_epoch, &b->v.member_epoch));
+    }
+    return shares;
+}
+
+/* A node dies, and an empty node of the other site gets its address. Each site keeps a machine. */
+static void reuse_address(struct machine *m)
+{
+    if (m->address >= 2 && !shares_epoch(m->world)) {
+        wipe(m);
+        m->site = 1 - m->site;
+    }
+}
+
+/* After a crash that took the database's last commits, Galera is bootstrapped there. */
+static void run_other_provider(struct machine *m)
+{
+    struct ls_database *db = &m->v.disk.db;
+    const struct ls_uuid member = ls_uuid_generate(&m->world->rng);
+
+    if (m->core == NULL || !m->reported || !m->has_data) {
+        return;
+    }
+    m->paused = true;
+    work(m->world, 4);
+    process_kill(m);
+    db->view = (struct ls_lineage){.view = 1, .view_seqno = ++db->seqno};
+    (void)ls_lineage_add_member(&db->view, &member);
+    if (draw(m->world, 2) == 0) {
+        db->hash++;
+        m->v.written = ++db->seqno;
+    }
+    m->v.saved = LS_SAVED_OTHER;
+}
+
+/* Leaves a cluster of one. */
+static void stop_site(struct machine *m)
+{
+    each_of_site(m->world, m->site, process_stop);
+}
+
+static void act(struct machine *m, struct snapshot *s)
+{
+    static const struct {
+        const char *text;
+        void (*act)(struct machine *m);
+    } simple[] = {
+        {"crashes", process_kill},
+        {"stops", process_stop},
+        {"stops with its site", stop_site},
+        {"is to be bootstrapped", bootstrap},
+        {"is copied to the other site", copy_across},
+        {"is locked for a snapshot", snapshot_across},
+        {"gives its address away", reuse_address},
+        {"runs under another provider", run_other_provider},
+    };
+    const uint64_t count = sizeof(simple) / sizeof(simple[0]);
+    struct sites *w = m->world;
+    uint64_t choice = draw(w, count + 6);
+
+    if (choice < count) {
+        sites_trace(m, "--- %s", simple[choice].text);
+        int site = m->site;
+        simple[choice].act(m);
+        s->count = site == m->site ? s->count : 0; /* it has the address as its site's */
+    } else if (choice == count || s->count == 0) {
+        sites_trace(m, "--- its site's disks are captured");
+        take_snapshot(w, m->site, s);
+    } else if (choice == count + 1) {
+        sites_trace(m, "--- its site crashes");
+        each_of_site(w, m->site, process_kill);
+    } else if (choice == count + 2) {
+        sites_trace(m, "--- its site gets the captured disks");
+        restore_snapshot(w, m->site, s);
+    } else {
+        sites_trace(m, "--- is seeded");
+        seed(m, choice == count + 3 ? &s->volumes[0] : &across(m)->v);
+    }
+}
+
+void operators_play(struct sites *w)
+{
+    static struct snapshot snapshot;
+
+    for (int i = 0; i < MACHINES; i++) {
+        w->machines[i] = (struct machine){.world = w, .address = i, .site = i % 2};
+        wipe(&w->machines[i]);
+    }
+    bootstrap(&w->machines[0]);
+    bootstrap(&w->machines[1]);
+    for (int round = 0; round < ROUNDS && w->finding[0] == '\0'; round++) {
+        each_of_site(w, 0, start);
+        each_of_site(w, 1, start);
+        work(w, 8 + (int)draw(w, 24));
+        act(&w->machines[draw(w, MACHINES)], &snapshot);
+    }
+    for (int i = 0; i < MACHINES; i++) {
+        process_kill(&w->machines[i]);
+    }
+    sites_run(w, 0);
+    for (int i = 0; i < MACHINES; i++) {
+        ls_disk_free(&w->machines[i].v.disk);
+        ls_disk_free(&snapshot.volumes[i].disk);
+    }
+    snapshot.count = 0;
+}

@@ -1,0 +1,102 @@
+/* Two sites, each with a cluster of the same name, and operators who carry disks between them.
+ *
+ * The machines run gcomm/core and decide with gcomm/core/start.h. Their network is perfect and
+ * their logs are always on disk: ls-sim has those faults. A machine's address is its number, and
+ * its wsrep_cluster_address leads to the machines that are in its site at the time. */
+#ifndef LS_SIM_STARTS_SITES_H
+#define LS_SIM_STARTS_SITES_H
+
+#include "gcomm/core/start.h"
+#include "test/sim/disk.h"
+
+#define MACHINES 6
+#define TRUTHS 65536
+
+/* Each is a mistake of the host: it withholds evidence or ignores a decision. */
+enum plant {
+    PLANT_NONE,
+    PLANT_JOIN_ANYONE,
+    PLANT_KEEP_ADDRESSES,
+    PLANT_FORGET_HOME,
+    PLANT_TRUST_SEQNO,
+    PLANT_SKIP_VIEW,
+    PLANT_NEVER_REFUSE,
+    PLANT_COUNT,
+};
+
+/* All that a snapshot holds. */
+struct volume {
+    struct ls_disk disk; /* log, member id, vote, and the database */
+    struct ls_uuid member_group, member_epoch;
+    struct ls_start_home home;
+    int64_t paused_seqno, refused_seqno;
+    uint64_t inode;
+    struct ls_uuid group; /* of the database */
+    uint8_t saved;        /* enum ls_start_saved */
+    bool clean;
+    int64_t written; /* the database's last write-set; for the oracles only */
+};
+
+struct peer {
+    bool up;
+    struct ls_uuid group, epoch_id;
+};
+
+struct machine {
+    struct sites *world;
+    int address, site;
+    uint64_t name;
+    struct volume v;
+    struct ls_gtid permit, refused; /* log.discard, and what the last refusal has named */
+    bool twin;                      /* a renamed clone, which must not resume by itself */
+    /* the process */
+    struct ls_core *core; /* NULL: there is none */
+    struct ls_start_evidence ev;
+    struct ls_start_plan plan;
+    struct ls_config inherited;
+    struct peer peers[MACHINES];
+    bool welcomed, open, reported, paused, ends, has_data;
+    struct ls_log_pos joined;
+    uint64_t delivered, commit;
+};
+
+struct message;
+
+struct sites {
+    struct ls_prng rng;
+    int64_t now_us;
+    enum plant plant;
+    bool verbose;
+    struct machine machines[MACHINES];
+    struct message *queue, **queue_end;
+    struct {
+        uint64_t entry, data;
+    } truths[TRUTHS];
+    char finding[240]; /* the first; it begins with its oracle's name */
+    unsigned plans[LS_START_REFUSE + 1], proven, applied;
+};
+
+/* main.c */
+void sites_fail(struct sites *w, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void sites_trace(const struct machine *m, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* machine.c: the start, as gcomm/engine/recovery.c and joining.c make it */
+void machine_start(struct machine *m, bool bootstrap);
+bool machine_dials(struct machine *m, const struct machine *to);
+bool machine_leads_to(struct machine *m, const struct machine *to);
+bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg);
+void machine_settle(struct machine *m);
+
+/* process.c: the core's host, the network and the database */
+void process_step(struct machine *m, struct ls_event ev);
+void process_kill(struct machine *m);
+void process_stop(struct machine *m);
+void process_write(struct machine *m);
+const struct ls_config *process_config(const struct machine *m);
+void sites_run(struct sites *w, int64_t duration_us);
+
+/* operators.c */
+void operators_play(struct sites *w);
+
+#endif
