@@ -40,7 +40,10 @@ static const char *check_configs(const struct ls_core *c)
     REQUIRE(c->pending_index == config);
     REQUIRE(c->pending_index != 0 || c->old.count == c->latest.count);
     REQUIRE(c->old.epoch == c->latest.epoch);
-    REQUIRE(c->old.view <= c->latest.view && c->latest.view <= c->old.view + 1);
+    REQUIRE(c->old.view <= c->latest.view);
+    /* a number may leap, and the link then shows that it is the next view (rule 31) */
+    REQUIRE(c->latest.view <= c->old.view + 1 || c->latest.previous.count == 0 ||
+            c->latest.previous.view == c->old.view);
     REQUIRE(c->old.format <= c->latest.format);
     return NULL;
 }
