@@ -177,6 +177,7 @@ void ls_oracle_view(struct ls_oracle *o, int slot, const struct ls_entry *e,
             ls_oracle_fail(o, "order: node %d sees view %" PRId64 " after view %" PRId64, slot,
                            c->view, o->view);
         }
+        o->view_before += may_leap ? c->view - o->view - 1 : 0; /* a leap is one view */
         o->view = c->view;
         look_for_ghosts(o, e, c);
     }
