@@ -4,7 +4,7 @@
 #include "test/sim/starts/sites.h"
 
 #define ROUNDS 30
-#define SECOND_US 1000000
+#define SECOND_US INT64_C(1000000)
 
 /* The volumes of one site at one moment. */
 struct snapshot {
@@ -210,6 +210,22 @@ static void run_other_provider(struct machine *m)
     m->v.saved = LS_SAVED_OTHER;
 }
 
+/* Both sites resume from the same disks, so that their views have the same members and seqnos. They
+ * take different writes, and a database goes from one to the other. */
+static void fork_and_seed(struct machine *m, struct snapshot *s)
+{
+    struct sites *w = m->world;
+
+    take_snapshot(w, m->site, s);
+    for (int site = 0; site < 2; site++) {
+        restore_snapshot(w, site, s);
+        each_of_site(w, site, start);
+    }
+    sites_run(w, 8 * SECOND_US);
+    work(w, 12);
+    seed(m, &across(m)->v);
+}
+
 /* Leaves a cluster of one. */
 static void stop_site(struct machine *m)
 {
@@ -233,7 +249,7 @@ static void act(struct machine *m, struct snapshot *s)
     };
     const uint64_t count = sizeof(simple) / sizeof(simple[0]);
     struct sites *w = m->world;
-    uint64_t choice = draw(w, count + 6);
+    uint64_t choice = draw(w, count + 7);
 
     if (choice < count) {
         sites_trace(m, "--- %s", simple[choice].text);
@@ -249,6 +265,9 @@ static void act(struct machine *m, struct snapshot *s)
     } else if (choice == count + 2) {
         sites_trace(m, "--- its site gets the captured disks");
         restore_snapshot(w, m->site, s);
+    } else if (choice == count + 6) {
+        sites_trace(m, "--- its site forks, and it is seeded from the other side");
+        fork_and_seed(m, s);
     } else {
         sites_trace(m, "--- is seeded");
         seed(m, choice == count + 3 ? &s->volumes[0] : &across(m)->v);

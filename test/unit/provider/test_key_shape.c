@@ -144,7 +144,8 @@ static void test_collations_of_users_lose_any_usual_space(void **state)
     static const uint16_t free_numbers[] = {400, 1029, 2000};
 
     for (size_t i = 0; i < sizeof(free_numbers) / sizeof(free_numbers[0]); i++) {
-        assert_true(same(trimmed_text(free_numbers[i], KEY("\0\x0e\x33\x02\x09")), KEY("\0\x0e\x33")));
+        assert_true(
+            same(trimmed_text(free_numbers[i], KEY("\0\x0e\x33\x02\x09")), KEY("\0\x0e\x33")));
         assert_true(same(trimmed_text(free_numbers[i], KEY("\0A ")), KEY("\0A")));
     }
 }
