@@ -54,7 +54,11 @@ must sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir 1)/data/
 must node_start 1 --wsrep-new-cluster
 must sql 1 "INSERT INTO t.k VALUES ('under the same seqno')"
 log_mark 2 3
+node_launch 2
+expect "the node that is ahead keeps its commit" ends_within 60 2
+discard=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log 2)" | tail -n 1)
+must sed -i "s#gcache.size=#$discard;&#" "$(node_dir 2)/my.cnf"
 for i in 2 3; do must node_start "$i"; done
-expect "the node that is ahead says why it needs an SST" log_adds 2 "IST is not possible.*it has diverged"
+expect "once that is named, it says why it needs an SST" log_adds 2 "IST is not possible.*it has diverged"
 expect "so does the one that is behind" log_adds 3 "IST is not possible.*the bootstrap node had write-sets that this node lacks"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
