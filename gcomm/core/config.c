@@ -14,6 +14,7 @@
 #define HAS_LINK 0x80 /* since format 3: view_seqno and previous follow the members */
 #define MEMBER_READER 4
 #define FORMAT_MEMBER_FLAGS 3 /* the first with the last two */
+#define MEMBER_EARLY_VOTE 8
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -24,6 +25,9 @@ struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
     if (format < FORMAT_MEMBER_FLAGS) {
         known.stateless = 0;
         known.reader = 0;
+    }
+    if (format < LS_FORMAT_EARLY_VOTE) {
+        known.early_vote = 0;
     }
     return known;
 }
@@ -38,7 +42,7 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w, m->segment);
     ls_put_u8(w,
               (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0) |
-                        (m->reader ? MEMBER_READER : 0)));
+                        (m->reader ? MEMBER_READER : 0) | (m->early_vote ? MEMBER_EARLY_VOTE : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
@@ -62,13 +66,14 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     out->no_data = (flags & MEMBER_NO_DATA) != 0;
     out->stateless = (flags & MEMBER_STATELESS) != 0;
     out->reader = (flags & MEMBER_READER) != 0;
+    out->early_vote = (flags & MEMBER_EARLY_VOTE) != 0;
     out->proto_app = ls_get_u8(r);
     out->joined_index = ls_get_u64(r);
     ls_get_str(r, out->name, sizeof(out->name));
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
-        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER)) != 0 ||
+        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER | MEMBER_EARLY_VOTE)) != 0 ||
         ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }

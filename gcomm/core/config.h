@@ -16,6 +16,7 @@
  * docs/internals/formats.md before you add one. */
 #define LS_RECORD_FORMAT 4
 #define LS_RECORD_FORMAT_LOWEST 2
+#define LS_FORMAT_EARLY_VOTE 4 /* the first with ls_member.early_vote */
 
 #define LS_MAX_MEMBERS 32
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
@@ -61,12 +62,20 @@ struct ls_member {
     uint8_t no_data;       /* 1: an arbitrator */
     uint8_t stateless;     /* 1: never a donor, gcs.stateless */
     uint8_t reader;        /* 1: may hold a read lease, read.mode=lease */
+    uint8_t early_vote;    /* 1: a voter that is still receiving its SST (rule 36) */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
     char incoming[LS_INCOMING_SIZE];
     char addr[LS_ADDR_SIZE];
 };
+
+/* It votes, and has a database unless its process has lost it since. */
+static inline bool ls_member_votes_with_data(const struct ls_member *m)
+{
+    return m->role == LS_MEMBER_VOTER && !m->no_data &&
+           (!m->early_vote || ls_node_is_full(m->state));
+}
 
 /* Identifies a view, so that it can be compared with the one that a database has stored (rule 31).
  */

@@ -2,8 +2,10 @@
 #include "gcomm/core/core.h"
 
 #include "gcomm/core/actions.h"
+#include "gcomm/core/arbitrator.h"
 #include "gcomm/core/bulk.h"
 #include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/early_vote.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
@@ -282,6 +284,7 @@ static void on_tick(struct ls_core *c)
         if (c->role == LS_ROLE_FOLLOWER) {
             core_submit_resend(c);
         }
+        core_arbitrator_tick(c);
     }
 }
 
@@ -306,6 +309,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_JOIN:
         core_members_start_join(c, event->u.join.need_state != 0);
         core_ddl_recovery_start(c, event->u.join.half != 0);
+        if (!ls_uuid_is_zero(&event->u.join.fetch_from)) {
+            core_arbitrator_start_fetch(c, &event->u.join.fetch_from);
+        }
         break;
     case LS_EV_LEAVE:
         core_members_start_leave(c);
@@ -326,6 +332,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         core_placement_resent(c, &event->u.id);
         break;
     case LS_EV_SUBMIT:
+        core_early_vote_on_submit(c, event);
         core_submit_on_event(c, event);
         break;
     case LS_EV_GIVE_UP:

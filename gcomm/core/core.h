@@ -162,6 +162,9 @@ struct ls_event {
         struct {
             uint8_t need_state; /* ask for a snapshot whatever the log says */
             uint8_t half;       /* but when nobody else can, be the origin: ddl_recovery.c */
+            /* Not zero: this arbitrator has newer commits than a node that was to bootstrap. The
+             * node forces a primary component with them, or leaves (rule 36). */
+            struct ls_uuid fetch_from;
         } join;
         struct {
             struct ls_uuid from;

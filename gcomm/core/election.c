@@ -104,11 +104,11 @@ void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
 }
 
 /* An arbitrator votes and hands over what it holds, but never leads (rule 15); the same goes for
- * one that lost its database but not its log. Nobody leads an epoch that another has ended (rule
- * 17). */
+ * one that lost its database but not its log, or receives an SST. Nobody leads an epoch that
+ * another has ended (rule 17). */
 bool core_election_may_campaign(const struct ls_core *c)
 {
-    if (c->me.no_data || c->need_state || core_epoch_outlived(c)) {
+    if (c->me.no_data || c->need_state || c->awaits_data || core_epoch_outlived(c)) {
         return false;
     }
     return core_quorum_votes(c, &c->me.id);
@@ -565,6 +565,7 @@ void core_election_win(struct ls_core *c)
         p->progress.near_us = 0;
         p->progress.applied = -1;
         p->progress.nonprimary = false;
+        p->progress.in_sst = false;
         p->progress.sent_us = 0;
         p->progress.probed_us = 0;
         p->join.wanted = false; /* another leader may have served these; else they are repeated */

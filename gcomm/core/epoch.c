@@ -13,6 +13,7 @@
 #include "gcomm/core/epoch.h"
 
 #include "gcomm/core/actions.h"
+#include "gcomm/core/arbitrator.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/follower.h"
 #include "gcomm/core/format.h"
@@ -319,13 +320,17 @@ bool core_epoch_may_ignore_quorum(struct ls_core *c)
            (c->params.ignore_sb != 0 && is_half_seen(c, &c->latest));
 }
 
-/* A learner whose data are complete will do: it may be the only one left. */
+/* A learner whose data are complete will do: it may be the only one left. So may a node that was
+ * removed (rule 36). */
 bool core_epoch_may_reform(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
-    if (c->me.no_data || c->need_state || later_is_known(c) || me == NULL) {
+    if (c->me.no_data || c->need_state || c->awaits_data || later_is_known(c)) {
         return false;
+    }
+    if (me == NULL) {
+        return !c->primary && core_arbitrator_is_all_that_is_left(c);
     }
     return me->role == LS_MEMBER_VOTER || ls_node_is_full(me->state);
 }
@@ -353,7 +358,7 @@ static bool may_reform(struct ls_core *c, const char **why)
     } else if (is_formed(c)) {
         *why = "a reachable node is in one already. Fix the connections between this node and the "
                "other nodes; it then rejoins automatically";
-    } else if (ls_config_find(&c->latest, &c->me.id) == NULL) {
+    } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_reform(c)) {
         *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
                "such node has data, stop this server and run 'lockstepctl recover'";
     } else if (!core_epoch_may_reform(c)) {
@@ -374,12 +379,21 @@ static void forget_the_gone(struct ls_core *c)
     }
 }
 
+/* A long log takes its time. Silence ends that by the election's own time-out. */
+static bool is_adopting(const struct ls_core *c)
+{
+    return c->epoch.reforming && c->role == LS_ROLE_CATCHUP;
+}
+
 void core_epoch_reform(struct ls_core *c)
 {
     struct epoch highest = c->epoch.highest;
     uint64_t given_up = c->epoch.overridden;
     const char *why;
 
+    if (is_adopting(c)) {
+        return;
+    }
     forget_the_gone(c);
     if (!may_reform(c, &why)) {
         c->epoch.highest = highest;
@@ -399,7 +413,7 @@ void core_epoch_reform(struct ls_core *c)
 /* An attempt may end by a higher term somewhere: again, while it is still wanted. */
 void core_epoch_reform_tick(struct ls_core *c)
 {
-    if (c->epoch.reform_until_us == 0) {
+    if (c->epoch.reform_until_us == 0 || is_adopting(c)) {
         return;
     }
     if (c->now_us >= c->epoch.reform_until_us || core_epoch_outlived(c)) {
@@ -445,12 +459,13 @@ bool core_epoch_reform_concerns(struct ls_core *c, const struct peer *p)
     struct epoch mine = epoch_of(&c->latest);
 
     return core_quorum_is_voter(&c->latest, &p->id) ||
+           ls_uuid_equal(&p->id, &c->epoch.fetch_from) ||
            (p->epoch_told && same_epoch(&p->epoch, &mine));
 }
 
 bool core_epoch_reform_is_due(struct ls_core *c)
 {
-    bool due = true;
+    bool due = !core_arbitrator_is_awaited(c);
 
     for (uint32_t i = 0; i < c->peer_count && c->now_us < c->epoch.reform_due_us; i++) {
         const struct peer *p = &c->peers[i];
@@ -463,13 +478,12 @@ bool core_epoch_reform_is_due(struct ls_core *c)
     return due;
 }
 
-/* It has complete data, for all that is known: it has not said otherwise since it was let in. */
-static bool may_be_whole(const struct ls_core *c, const struct peer *p)
+bool core_epoch_may_be_whole(const struct ls_core *c, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->latest, &p->id);
 
     return m == NULL ? !p->join.heard_need_state
-                     : !m->no_data && (m->role == LS_MEMBER_VOTER || ls_node_is_full(m->state)) &&
+                     : !m->no_data && (ls_member_votes_with_data(m) || ls_node_is_full(m->state)) &&
                            (!p->join.heard_need_state || p->incarnation == m->incarnation);
 }
 
@@ -489,19 +503,30 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
         if (core_epoch_reform_concerns(c, p) && p->vote.answered && !p->vote.granted &&
-            may_be_whole(c, p) && !core_epoch_is_past(c, p) &&
-            core_reconfigure_is_seen(c, &p->id) && ls_log_pos_is_higher(&p->vote.pos, &best)) {
+            (core_epoch_may_be_whole(c, p) || core_arbitrator_is(c, &p->id)) &&
+            !core_epoch_is_past(c, p) && core_reconfigure_is_seen(c, &p->id) &&
+            ls_log_pos_is_higher(&p->vote.pos, &best)) {
             better = p;
         }
     }
     if (better == NULL) {
         return false;
     }
-    core_log(c, LS_LOGGER_WARN,
-             "Not forming a primary component: node %s has newer data (its log ends at seqno %lld, "
-             "this component's at %lld). Set pc.bootstrap on that node. If you stop it and retry "
-             "here, the transactions that only it has will be lost",
-             LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno, (long long)best.seqno);
+    if (core_arbitrator_is(c, &better->id)) {
+        core_log(c, LS_LOGGER_WARN,
+                 "Not forming a primary component: the arbitrator %s has commits up to seqno %lld, "
+                 "this component up to %lld. It still follows a leader, or its log no longer "
+                 "reaches back (gcache.size). If you stop it and retry here, they will be lost",
+                 LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno,
+                 (long long)best.seqno);
+    } else {
+        core_log(
+            c, LS_LOGGER_WARN,
+            "Not forming a primary component: node %s has newer data (its log ends at seqno %lld, "
+            "this component's at %lld). Set pc.bootstrap on that node. If you stop it and retry "
+            "here, the transactions that only it has will be lost",
+            LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno, (long long)best.seqno);
+    }
     c->epoch.reform_until_us = 0;
     c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
     if (c->primary) {
@@ -538,6 +563,7 @@ static void readmit(struct ls_core *c, struct ls_member *m)
         *m = c->me; /* restarted: name and addresses may be new */
     }
     m->role = LS_MEMBER_VOTER;
+    m->early_vote = m->early_vote && !me;
     if (me ? c->need_view || c->want_join : p == NULL || !p->primary) {
         m->joined_index = c->last.index + 1;
         m->state = LS_NODE_JOINER;
@@ -558,6 +584,12 @@ void core_epoch_reform_lead(struct ls_core *c)
             ls_config_remove(&next, &id);
         } else {
             readmit(c, m);
+        }
+    }
+    if (ls_config_find(&next, &c->me.id) == NULL) { /* it was removed */
+        c->want_join = true;
+        if (ls_config_add(&next, &c->me)) {
+            readmit(c, &next.members[ls_config_index_of(&next, &c->me.id)]);
         }
     }
     next.epoch = (next.epoch > c->epoch.overridden ? next.epoch : c->epoch.overridden) + 1;

@@ -34,6 +34,8 @@ bool core_epoch_is_elsewhere(const struct ls_core *c, const struct peer *p);
 bool core_epoch_outlived(const struct ls_core *c);
 /* A new one was begun here and came to nothing, while the one before it lives on elsewhere. */
 bool core_epoch_has_failed(struct ls_core *c);
+/* It has complete data, for all that is known: it has not said otherwise since it was let in. */
+bool core_epoch_may_be_whole(const struct ls_core *c, const struct peer *p);
 bool core_epoch_reform_concerns(struct ls_core *c, const struct peer *p);
 /* A component formed now would give up what a member has that is there. Told; the wish is over. */
 bool core_epoch_reform_would_lose(struct ls_core *c);

@@ -3,6 +3,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/early_vote.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
@@ -401,7 +402,8 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
     m->flags =
         (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
                   (c->params.unwilling || core_placement_is_spared(c) ? LS_ACK_UNWILLING : 0) |
-                  (c->params.short_of_room ? LS_ACK_SHORT : 0));
+                  (c->params.short_of_room ? LS_ACK_SHORT : 0) |
+                  (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0));
     m->u.ack.pos = *pos;
     m->u.ack.applied = c->applied;
     m->u.ack.commit = c->commit;

@@ -46,6 +46,7 @@ struct peer_progress {
     bool nonprimary; /* its server was shown a non-primary view */
     bool unwilling;  /* it would not lead */
     bool short_of_room;
+    bool in_sst; /* LS_ACK_IN_SST */
 };
 
 /* Leader only: the peer's request to join. `heard*`: on every node, what its last JOIN said
@@ -352,10 +353,11 @@ struct reach_state {
 struct epoch_state {
     struct epoch announced; /* what our peers were told */
     bool announced_primary;
-    struct ls_uuid reformer; /* who may form an epoch by our vote in this term; zero: nobody */
-    uint64_t overridden;     /* number of the latest that a person has gone on without */
-    struct epoch highest;    /* of any peer, while we had no component; group zero: none */
-    bool reforming;          /* standing for a new epoch */
+    struct ls_uuid reformer;   /* who may form an epoch by our vote in this term; zero: nobody */
+    uint64_t overridden;       /* number of the latest that a person has gone on without */
+    struct epoch highest;      /* of any peer, while we had no component; group zero: none */
+    bool reforming;            /* standing for a new epoch */
+    struct ls_uuid fetch_from; /* and not without this arbitrator's log; zero: none */
     int64_t reform_due_us;
     int64_t reform_until_us; /* while it is wanted; 0: it is not */
     int64_t reform_hold_us;  /* nobody asks for one by himself before: another one stands */
@@ -463,6 +465,8 @@ struct ls_core {
     bool need_view; /* our server was shown a non-primary view: only a new view brings it back */
     bool want_join; /* ask to be let in */
     bool need_state;
+    bool awaits_data;         /* admitted with a new log, and it has not reported JOINED yet */
+    bool requested_sst;       /* this process has */
     uint64_t first_term;      /* see ls_core_start */
     struct ls_uuid keep;      /* history of the data here, zero: none */
     struct ls_uuid kept_from; /* the one that was last told not to get them */

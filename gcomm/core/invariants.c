@@ -58,7 +58,7 @@ static const char *check_role(const struct ls_core *c)
     REQUIRE(!campaigns || ls_uuid_is_zero(&c->leader_id));
     REQUIRE(!(leads || campaigns) || pre_vote || ls_uuid_equal(&c->vote, &c->me.id));
     REQUIRE(!(leads || campaigns) || !c->me.no_data);
-    REQUIRE(!leads || !c->need_state);
+    REQUIRE(!leads || (!c->need_state && !c->awaits_data));
     REQUIRE(!leads || (c->term_first != 0 && c->leader.led_term == c->term));
     REQUIRE(!leads || core_quorum_votes(c, &c->me.id));
     return NULL;

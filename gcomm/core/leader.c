@@ -315,6 +315,7 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
         p->progress.delivered = m->u.ack.delivered;
         p->progress.unwilling = (m->flags & LS_ACK_UNWILLING) != 0;
         p->progress.short_of_room = (m->flags & LS_ACK_SHORT) != 0;
+        p->progress.in_sst = (m->flags & LS_ACK_IN_SST) != 0;
         p->progress.nonprimary = (m->flags & LS_ACK_NONPRIMARY) && knows_its_view(c, p, m);
         if (p->acked >= m->u.ack.pos.index) {
             note_progress(c, p, m->u.ack.pos.index);

@@ -210,6 +210,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     p->join.wanted = false;
     p->join.welcomed_us = c->now_us;
     p->progress.match = 0;
+    p->progress.in_sst = false;
     p->ack = (struct ls_log_pos){0};
     p->acked = 0;
 }
@@ -255,7 +256,7 @@ void core_members_transfer_to_best(struct ls_core *c)
         const struct ls_member *m = ls_config_find(&c->committed, &p->id);
         if (p->up && m != NULL) {
             core_leader_heartbeat(c, p); /* the commit of our leave */
-            if (m->role == LS_MEMBER_VOTER && !m->no_data &&
+            if (ls_member_votes_with_data(m) &&
                 (best == NULL || p->progress.match > best->progress.match)) {
                 best = p;
             }
@@ -536,6 +537,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         }
     } else {
         c->fate = core_lineage_on_welcome(c, m);
+        c->awaits_data = !c->me.no_data;
         c->verdicts_upto = m->u.welcome.joined_index;
         c->joined_term = m->u.welcome.joined_pos.term; /* kept with the log that begins */
         core_store_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,

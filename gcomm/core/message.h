@@ -197,6 +197,7 @@ enum ls_ack_flag {
     LS_ACK_NEED_PAYLOAD = 2, /* NACK: the big entry after pos needs its payload from you */
     LS_ACK_UNWILLING = 4,    /* the sender would not lead, see ls_core_params */
     LS_ACK_SHORT = 8,        /* the disk of the sender's log is short of room */
+    LS_ACK_IN_SST = 16, /* the sender has requested an SST, and could vote meanwhile (rule 36) */
 };
 
 #endif

@@ -94,8 +94,8 @@ static bool is_source(const struct ls_core *c, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->old, &p->id);
 
-    return p->up && p->reach.log.offered && m != NULL && m->role == LS_MEMBER_VOTER &&
-           !m->no_data && m->weight > 0;
+    return p->up && p->reach.log.offered && m != NULL && ls_member_votes_with_data(m) &&
+           m->weight > 0;
 }
 
 uint32_t ls_core_ist_window_s(const struct ls_core *core)

@@ -4,6 +4,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
+#include "gcomm/core/early_vote.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
@@ -257,6 +258,9 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
     m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
                  : LS_MEMBER_LEARNER;
+    /* A new process that can continue its log has its data. */
+    m.early_vote =
+        m.role == LS_MEMBER_VOTER && old->early_vote && old->incarnation == m.incarnation;
     m.state = LS_NODE_JOINER;
     m.joined_index = c->last.index + 1;
     ls_config_remove(next, &p->id);
@@ -396,10 +400,12 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
         struct peer *p = core_peers_find(c, &m->id);
-        if (m->role == LS_MEMBER_LEARNER && ls_node_is_full(m->state) && p != NULL && p->up &&
-            p->progress.match > 0) {
+        bool full = ls_node_is_full(m->state);
+        if (m->role == LS_MEMBER_LEARNER && p != NULL && p->up && p->progress.match > 0 &&
+            (full || core_early_vote_is_wanted(next, m, p))) {
             m->role = LS_MEMBER_VOTER;
             if (holds_enough(c, p, next)) {
+                m->early_vote = !full;
                 return true; /* one by one: each is sure to leave the quorum alive */
             }
             m->role = LS_MEMBER_LEARNER;
@@ -411,7 +417,7 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
 static bool can_lead_itself(const struct ls_config *config)
 {
     for (uint32_t i = 0; i < config->count; i++) {
-        if (config->members[i].role == LS_MEMBER_VOTER && !config->members[i].no_data) {
+        if (ls_member_votes_with_data(&config->members[i])) {
             return true;
         }
     }
@@ -469,6 +475,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
+    changed |= core_early_vote_review(c, &next);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }

@@ -96,18 +96,21 @@ static bool is_arbitrator(struct ls_engine *e, const struct ls_uuid *peer)
     return m != NULL && m->no_data;
 }
 
-static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer)
+static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool same_epoch)
 {
     const struct engine_peer *p = engine_peers_find(e, peer);
     char text[300];
 
     e->bootstrap.probe_until_us = 0;
     if (is_arbitrator(e, peer)) {
-        ls_info("Not bootstrapping: %s has newer write-sets of this cluster. This node joins as "
-                "usual and receives them",
-                p != NULL ? p->name : "the arbitrator");
+        bool fetch = same_epoch && e->plan.log_usable && !e->evidence.data.interrupted_ddl;
+        ls_info("%s has newer write-sets of this cluster. %s",
+                p != NULL ? p->name : "The arbitrator",
+                fetch ? "This node fetches them, and then forms the primary component"
+                      : "Not bootstrapping: this node joins as usual, and waits for a quorum. If "
+                        "you stop the arbitrator and bootstrap again, they will be lost");
         e->bootstrap.announce = false;
-        engine_join(e);
+        engine_join(e, fetch ? peer : &ls_uuid_zero);
         return;
     }
     snprintf(text, sizeof(text),
@@ -135,12 +138,12 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
     if (msg->type == LS_MSG_EPOCH && !msg->u.epoch.primary &&
         ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)) {
         if (e->identity.epoch != 0 && msg->u.epoch.epoch > e->identity.epoch) {
-            refuse_behind(e, peer);
+            refuse_behind(e, peer, false);
         } else if (msg->u.epoch.epoch >= e->identity.epoch) {
             ask_position(e, peer);
         }
     } else if (msg->type == LS_MSG_VOTE_RESP && has_more(e, &msg->u.vote.pos)) {
-        refuse_behind(e, peer);
+        refuse_behind(e, peer, true);
     }
 }
 

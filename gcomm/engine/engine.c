@@ -381,13 +381,14 @@ static void woken(void *ctx)
 {
 }
 
-void engine_join(struct ls_engine *e)
+void engine_join(struct ls_engine *e, const struct ls_uuid *fetch_from)
 {
     struct ls_event ev = {.type = LS_EV_JOIN};
     bool in_ddl = e->evidence.data.interrupted_ddl;
 
     ev.u.join.half = in_ddl && e->plan.log_usable;
     ev.u.join.need_state = e->need_state || in_ddl || (!e->plan.log_usable && !e->opt.no_data);
+    ev.u.join.fetch_from = ev.u.join.need_state ? ls_uuid_zero : *fetch_from;
     engine_step(e, &ev);
 }
 
@@ -401,7 +402,7 @@ static void *loop_thread(void *arg)
     if (e->bootstrap.requested) {
         engine_bootstrap_start(e);
     } else {
-        engine_join(e);
+        engine_join(e, &ls_uuid_zero);
     }
     engine_retention_tick(e); /* before a write-set arrives: it may begin an encrypted segment */
     ls_timer_start(e->timer, TICK_US, TICK_US);

@@ -22,6 +22,7 @@ void engine_finish(struct ls_engine *e, const char *text);
 void engine_fail(struct ls_engine *e, const char *what, const struct ls_error *err);
 void engine_config_changed(struct ls_engine *e);
 /* Starts to look for the primary component (LS_EV_JOIN). */
-void engine_join(struct ls_engine *e);
+/* fetch_from: see struct ls_event. */
+void engine_join(struct ls_engine *e, const struct ls_uuid *fetch_from);
 
 #endif

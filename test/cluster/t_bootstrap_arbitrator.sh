@@ -16,7 +16,7 @@ node_kill 1 & node_kill 2 & wait $!
 must wait_until 30 log_adds 3 "primary = no"
 must sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir 1)/data/grastate.dat"
 must node_start 1 --wsrep-new-cluster
-expect "it says where it gets the rest" log_says 1 "arbitrator3 has newer write-sets of this cluster. This node joins as usual"
+expect "it says where it gets the rest" log_says 1 "arbitrator3 has newer write-sets of this cluster. This node fetches them"
 expect_same "and has it" acknowledged "$(sql 1 "SELECT k FROM t.k")"
 must node_start 2
 expect "with the other one it is two again" tables_equal "1 2" t.k

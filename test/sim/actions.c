@@ -367,7 +367,7 @@ static void strike_from_spite(struct ls_node *n, const struct ls_action *a)
     struct ls_world *w = n->world;
 
     if (w->faults_on && w->profile.spite > 0 && n->crash_after < 0 && is_rare(a) &&
-        !ls_fault_disk_is_lost(w) && ls_world_chance(w, w->profile.spite)) {
+        !ls_fault_disk_is_lost(w) && !w->donor_lost && ls_world_chance(w, w->profile.spite)) {
         n->crash_after = ls_world_between(w, 0, 6);
         n->crash_power = n->disk.marked && ls_world_chance(w, 0.5);
         n->crash_soon_back = true;

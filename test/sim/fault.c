@@ -1,6 +1,7 @@
 #include "test/sim/fault.h"
 
 #include "test/sim/backups.h"
+#include "test/sim/donors.h"
 #include "test/sim/hands.h"
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
@@ -22,7 +23,7 @@ bool ls_fault_undo_room(const struct ls_world *w, uint32_t n)
     return w->undo_count + n <= sizeof(w->undo) / sizeof(w->undo[0]);
 }
 
-static void lose_disk(struct ls_node *n)
+void ls_fault_lose_disk(struct ls_node *n)
 {
     uint64_t incarnation = n->disk.incarnation;
 
@@ -41,7 +42,7 @@ static void restart_in(struct ls_node *n, int64_t lo, int64_t hi)
 static void end_life(struct ls_node *n)
 {
     if (n->loses_disk) {
-        lose_disk(n);
+        ls_fault_lose_disk(n);
     } else {
         ls_host_crash(n, false);
     }
@@ -79,6 +80,9 @@ static void undo(struct ls_world *w, const struct ls_undo *u)
         break;
     case LS_UNDO_EVICTION:
         ls_hands_let_in(w, n);
+        break;
+    case LS_UNDO_LOST_DONOR:
+        ls_donors_check(w, n);
         break;
     case LS_UNDO_FULL_DISK:
         n->disk.full = false;
@@ -273,7 +277,7 @@ static void wipe(struct ls_world *w)
         return;
     }
     struct ls_uuid id = n->disk.id;
-    lose_disk(n);
+    ls_fault_lose_disk(n);
     if (w->plant == LS_PLANT_AMNESIA) {
         n->disk.id = id;
     }
@@ -358,7 +362,7 @@ static void lose_last_copy(struct ls_world *w, struct ls_node *n)
         }
     }
     if (spared) {
-        lose_disk(n);
+        ls_fault_lose_disk(n);
         restart_in(n, 1000000, 8000000);
     }
 }
@@ -470,6 +474,7 @@ static const struct kind {
     {RATE(raises), ls_releases_raise, true},
     {RATE(upgrades), ls_releases_restart, false},
     {RATE(backups), ls_backups_take, true},
+    {RATE(lost_donors), ls_donors_lose, false},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 
@@ -500,7 +505,7 @@ static void strike(struct ls_world *w)
     if (w->help_at != LS_SIM_NEVER) {
         return; /* worse must not happen until somebody has helped */
     }
-    if (!kinds[kind].harmless && ls_fault_disk_is_lost(w)) {
+    if (!kinds[kind].harmless && (ls_fault_disk_is_lost(w) || w->donor_lost)) {
         return; /* the group gets to replace it first */
     }
     kinds[kind].strike(w);

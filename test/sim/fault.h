@@ -26,5 +26,6 @@ void ls_fault_slow_link(struct ls_world *w);
 
 /* A voter lost its disk and is not replaced yet: more must not go wrong than the promises allow. */
 bool ls_fault_disk_is_lost(const struct ls_world *w);
+void ls_fault_lose_disk(struct ls_node *n);
 
 #endif

@@ -441,6 +441,9 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
             m->u.ack.pos = ls_entry_pos(&mine->e);
         }
     }
+    if (m->type == LS_MSG_ACK && n->world->plant == LS_PLANT_MUTE_JOINER) {
+        m->flags &= (uint8_t)~LS_ACK_IN_SST;
+    }
     if (m->type == LS_MSG_APPEND && n->world->plant == LS_PLANT_PASS_LEASE) {
         m->flags &= (uint8_t)~LS_APPEND_LEASED;
     }

@@ -21,6 +21,7 @@ struct ls_profile {
     double outages;     /* all crash, one a moment after the other, and one disk is gone */
     double last_copies; /* a server crashes, and before it is back the other one's disk is gone */
     double power_cuts, power_all, slow_disks, disk_errors, full_disks;
+    double lost_donors; /* a donor fails during its SST, and stays down (donors.h) */
     /* people (hands.c) */
     double evictions, reweighs, lost_databases, lost_majorities;
     double backups;          /* wiped nodes are seeded from the last one (backups.h) */

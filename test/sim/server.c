@@ -324,6 +324,7 @@ static void choose_donor(struct ls_node *n)
             d->srv.state >= LS_NODE_DONOR) {
             n->srv.sst_donor = d->slot;
             n->srv.sst_donor_run = d->run;
+            n->srv.sst_from = w->now;
             n->srv.sst_at = w->now + ls_world_between(w, 200000, 3000000);
             return;
         }

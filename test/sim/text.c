@@ -90,7 +90,9 @@ static void put_entry(struct out *o, const struct ls_entry *e)
         put(o, " [%s %" PRId64 ":", c.is_view ? "view" : "within view", c.view);
         for (uint32_t i = 0; i < c.count; i++) {
             put(o, " %s%s", id_name(o, &c.members[i].id),
-                c.members[i].role == LS_MEMBER_VOTER ? "" : "(learner)");
+                c.members[i].early_vote                ? "(early)"
+                : c.members[i].role == LS_MEMBER_VOTER ? ""
+                                                       : "(learner)");
         }
         put(o, "]");
     }

@@ -108,6 +108,7 @@ struct ls_server {
     int64_t sst_seqno; /* in force at the request: the donor must have applied it */
     int sst_donor;     /* -1: none */
     uint64_t sst_donor_run;
+    int64_t sst_from;     /* when that donor was chosen */
     int64_t sst_at;       /* when it ends */
     int64_t desync_until; /* by the user's wish; 0: not */
     struct ls_sim_client clients[LS_SIM_CLIENTS];
@@ -196,7 +197,8 @@ enum ls_undo_kind {
     LS_UNDO_FULL_DISK,
     LS_UNDO_LIFE,
     LS_UNDO_LAST_COPY,
-    LS_UNDO_EVICTION
+    LS_UNDO_EVICTION,
+    LS_UNDO_LOST_DONOR
 };
 
 struct ls_undo {
@@ -240,6 +242,7 @@ struct ls_world {
     uint64_t led_last;       /* highest term that anybody has led */
     int64_t transfer_at;     /* when a leader last asked another one to lead */
     int64_t help_at;         /* a majority was lost: somebody comes (hands.c) */
+    bool donor_lost;         /* and nothing else fails until that is checked (donors.c) */
     struct ls_config config; /* last one delivered anywhere */
     uint64_t config_index;
     struct ls_backup backup;

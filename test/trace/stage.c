@@ -337,6 +337,7 @@ void stage_start(struct stage *s, int i, bool fresh)
                                       .incarnation = d->incarnation,
                                       .weight = 1,
                                       .state = LS_NODE_JOINER,
+                                      .no_data = n->arbitrator,
                                       .proto_app = 4},
                                .position = -1,
                                .keep = n->keep,

@@ -33,10 +33,11 @@ struct node {
     struct ls_core *core;
     struct ls_uuid keep; /* history of its database */
     bool up[NODES];
-    bool cut[NODES];  /* what it says to this one is lost, over a connection that stays */
-    bool paused;      /* stands still; what comes in waits */
-    bool old;         /* tells its peers that it supports only the oldest format */
-    bool slow[NODES]; /* big payloads to this one stay under way, */
+    bool cut[NODES]; /* what it says to this one is lost, over a connection that stays */
+    bool paused;     /* stands still; what comes in waits */
+    bool arbitrator;
+    bool old;                    /* tells its peers that it supports only the oldest format */
+    bool slow[NODES];            /* big payloads to this one stay under way, */
     struct message *late[NODES]; /* the first of them */
     struct own own[64];
     uint32_t own_count;

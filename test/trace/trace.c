@@ -216,6 +216,14 @@ static bool command(struct stage *s, const char *line)
     sscanf(line, "%31s", word);
     if (sscanf(line, "node n%d", &a) == 1) {
         stage_start(s, a, true);
+    } else if (sscanf(line, "arbitrator n%d", &a) == 1) {
+        s->nodes[a].arbitrator = true;
+        stage_start(s, a, true);
+    } else if (sscanf(line, "fetch n%d n%d", &a, &b) == 2) {
+        struct ls_event ev = {.type = LS_EV_JOIN, .u.join.fetch_from = stage_id_of(b)};
+        stage_turn(s, a, &ev);
+    } else if (sscanf(line, "request-sst n%d", &a) == 1) {
+        submit(s, a, LS_ENTRY_SST_REQUEST, zeros, 10);
     } else if (sscanf(line, "restart n%d %63s", &a, rest) >= 1) {
         stage_start(s, a, false);
         struct ls_event ev = {.type = LS_EV_JOIN};

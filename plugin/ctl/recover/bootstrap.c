@@ -16,27 +16,29 @@
 
 #define POLL_US 200000
 #define FORCE_US 30000000
+#define FORCE_AGAIN_US 6000000
 #define SILENCE_US 120000000 /* a server recovers InnoDB before it opens its status socket */
 
 enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n)
 {
-    int64_t deadline = ls_clock_us() + FORCE_US;
+    int64_t deadline = ls_clock_us() + FORCE_US, again = 0;
     bool set = false;
 
     /* For some seconds after the loss a node is still Primary, and Galera ignores the option then.
-     */
+     * So may a node that it reaches be, which makes Lockstep refuse. */
     while (ls_ctl_refresh(n) && !ls_ctl_has_quorum(n)) {
-        if (!set && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary")) {
+        if (ls_clock_us() >= again && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary")) {
             if (!ls_ctl_set_provider_option(n, "pc.bootstrap", "1")) {
                 break;
             }
+            deadline = set ? deadline : ls_clock_us() + FORCE_US;
+            again = ls_clock_us() + FORCE_AGAIN_US;
             set = true;
-            deadline = ls_clock_us() + FORCE_US;
         }
         if (ls_clock_us() > deadline) {
             return ls_ctl_fail(LS_CTL_PROBLEM,
-                               "%s has not formed a primary component. Its error log says why: it "
-                               "refuses if it reaches one, or a node with newer data",
+                               "%s has not formed a primary component. Its error log says why, "
+                               "after 'cannot form', 'Not forming' or 'Failed to force'",
                                n->name);
         }
         if (!ls_ctl_sleep(POLL_US)) {

@@ -264,6 +264,13 @@ static void print_losses(const struct recovery *r)
                    ls_ctl_json_number(item, "first_seqno", 0),
                    ls_ctl_json_number(item, "last_seqno", 0), ls_ctl_json_get(item, "node"));
     }
+    json_array_foreach(json_object_get(r->plan, "arbitrators"), i, item)
+    {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "If the arbitrator %s is running, its later commits are fetched first. If not, "
+                   "start it now, or they would be lost.",
+                   json_string_value(item));
+    }
     if (json_array_size(missing) == 0) {
         return;
     }
@@ -404,10 +411,12 @@ const struct ls_ctl_command ls_ctl_recover_command = {
         "data, "
         "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
         "starts "
-        "the server. It refuses if a primary component exists, if another survivor has newer data, "
+        "the server. Either way the node first fetches the commits that only a running arbitrator "
+        "has. It refuses if a primary component exists, if another survivor has newer data, "
         "if "
         "this node's data may be incomplete, or if the survivors have a quorum.\n\n"
-        "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `quorum`, `done` and, if "
+        "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "
+        "`done` and, if "
         "another node should be the source, `better`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

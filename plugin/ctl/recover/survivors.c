@@ -90,11 +90,18 @@ static json_t *loss_of(const json_t *s, const json_t *source)
                      "first_seqno", (json_int_t)own + 1, "last_seqno", (json_int_t)other);
 }
 
+static json_t *name_of(const json_t *member)
+{
+    const char *name = ls_ctl_json_get(member, "name");
+
+    return ls_ctl_json_text(name[0] != '\0' ? name : ls_ctl_json_get(member, "address"));
+}
+
 /* As in gcomm/core/config.c: if all weights are zero, each voter counts as one. */
 static void add_membership(json_t *o, const json_t *survivors, const json_t *members)
 {
     int64_t weight[2] = {0}, voters[2] = {0}; /* of the absent and of the present */
-    json_t *missing = json_array();
+    json_t *missing = json_array(), *arbitrators = json_array();
     const json_t *m;
     size_t i;
 
@@ -103,11 +110,12 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         const json_t *s = find_member(survivors, ls_ctl_json_get(m, "uuid"));
         bool present = ls_ctl_member_is(s, "can_vote");
 
-        if (s == NULL && !ls_ctl_member_is(m, "reachable") && !ls_ctl_member_is(m, "self")) {
-            const char *name = ls_ctl_json_get(m, "name");
-
-            json_array_append_new(
-                missing, ls_ctl_json_text(name[0] != '\0' ? name : ls_ctl_json_get(m, "address")));
+        /* Only a running node knows whether it reaches an arbitrator. */
+        if (ls_ctl_member_is_arbitrator(m) && !json_is_false(json_object_get(m, "reachable")) &&
+            json_object_get(m, "uuid") != NULL) {
+            json_array_append_new(arbitrators, name_of(m));
+        } else if (s == NULL && !ls_ctl_member_is(m, "reachable") && !ls_ctl_member_is(m, "self")) {
+            json_array_append_new(missing, name_of(m));
         }
         if (strcmp(ls_ctl_json_get(m, "role"), "learner") != 0) {
             weight[present] += ls_ctl_json_number(m, "weight", 1) & 0xff;
@@ -115,6 +123,7 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         }
     }
     json_object_set_new(o, "missing", missing);
+    json_object_set_new(o, "arbitrators", arbitrators);
     json_object_set_new(
         o, "quorum",
         json_boolean(weight[0] + weight[1] > 0 ? weight[1] > weight[0] : voters[1] > voters[0]));

@@ -63,7 +63,7 @@ void ls_ballot_add(struct ls_ballot *b, const struct ls_uuid *voter, uint64_t va
 /* After an outage of all nobody has said yet that its data are complete: then voters are asked. */
 static bool is_asked(const struct ls_member *m)
 {
-    return !m->no_data && (ls_node_is_full(m->state) || m->role == LS_MEMBER_VOTER);
+    return !m->no_data && (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
 }
 
 static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c, uint64_t value)
