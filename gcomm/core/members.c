@@ -532,8 +532,8 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     c->parted = (c->parted || (m->flags & LS_WELCOME_PARTED) != 0) &&
                 ls_uuid_equal(&config->group, &c->latest.group);
     if (m->u.welcome.from_log) {
-        if (m->u.welcome.joined_index > c->config_index) {
-            core_store_catch_up_config(c, config, m->u.welcome.joined_index);
+        if (m->u.welcome.joined_pos.index > c->config_index) {
+            core_store_catch_up_config(c, config, &m->u.welcome.joined_pos);
         }
     } else {
         c->fate = core_lineage_on_welcome(c, m);

@@ -332,12 +332,17 @@ void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, 
     set_committed(c, config, index, c->control_count);
 }
 
-void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
+void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config,
+                                const struct ls_log_pos *at)
 {
+    struct ls_log_pos mine;
     size_t passed = 0;
 
-    while (passed < c->control_count && c->controls[passed].index <= index) {
+    while (passed < c->control_count && c->controls[passed].index <= at->index) {
         passed++;
+    }
+    if (core_store_pos_at(c, at->index, &mine) && !ls_hash128_equal(mine.chain, at->chain)) {
+        passed = c->control_count; /* this tail can never commit, and is about to be truncated */
     }
     /* An epoch that came to nothing may have begun behind that: its leader is none any more. */
     for (size_t i = passed; i < c->control_count; i++) {
@@ -346,7 +351,7 @@ void core_store_catch_up_config(struct ls_core *c, const struct ls_config *confi
             passed = c->control_count;
         }
     }
-    set_committed(c, config, index, passed);
+    set_committed(c, config, at->index, passed);
 }
 
 /* The host purges its log without a word. */

@@ -15,7 +15,8 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
 /* What is committed from now on: nothing that our log holds counts beside it. */
 void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
 /* What is committed up to this place of our log, which may hold more behind it already. */
-void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
+void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config,
+                                const struct ls_log_pos *at);
 enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                            struct ls_error *err);
 uint64_t core_store_self_held(const struct ls_core *c);
