@@ -414,10 +414,23 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
     return false;
 }
 
-static bool can_lead_itself(const struct ls_config *config)
+/* The configuration does not show that yet: a leader that is leaving admits no node. */
+static bool may_have_lost_data(const struct ls_core *c, const struct ls_member *m)
+{
+    const struct peer *p = core_peers_find(c, &m->id);
+
+    if (p == NULL) {
+        return false;
+    }
+    return p->incarnation != m->incarnation ? !p->join.heard || p->join.heard_need_state
+                                            : p->join.wanted && p->join.need_state;
+}
+
+static bool can_lead_itself(const struct ls_core *c, const struct ls_config *config)
 {
     for (uint32_t i = 0; i < config->count; i++) {
-        if (ls_member_votes_with_data(&config->members[i])) {
+        const struct ls_member *m = &config->members[i];
+        if (ls_member_votes_with_data(m) && !may_have_lost_data(c, m)) {
             return true;
         }
     }
@@ -467,7 +480,7 @@ void core_reconfigure_propose(struct ls_core *c)
         is_view |= change_joiners(c, &next);
         is_view |= change_nonprimary(c, &next);
     }
-    if (!can_lead_itself(&next)) {
+    if (!can_lead_itself(c, &next)) {
         /* Nobody could ever lead the rest: whom it can, the leaver makes a voter before it goes. If
          * it can make none, it goes without an answer, and the group waits for its return. */
         next = c->latest;
