@@ -40,7 +40,7 @@ for n in 1 2; do
     server_owns "$(logs $n)"
     NODE_OPTIONS="$quick;gcache.size=16M;gcache.dir=$(logs $n)" must node_prepare $n
 done
-NODE_OPTIONS=$quick must node_prepare 3
+NODE_OPTIONS="$quick;pc.weight=0" must node_prepare 3 # or its vote would keep the majority
 must node_start 1 --wsrep-new-cluster
 must node_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, n INT, b LONGBLOB) ENGINE=InnoDB;

@@ -10,7 +10,7 @@ must sql 2 "SET GLOBAL wsrep_desync=ON"
 must wait_until 30 leads 1
 must sql 1 "SET GLOBAL wsrep_desync=ON" # no donor for now
 NODES=3
-must node_prepare 3
+NODE_OPTIONS="$NODE_OPTIONS;pc.weight=0" must node_prepare 3 # or its vote could keep the majority
 must node_launch 3 --wsrep-sst-donor=node1,
 expect "it waits for a donor" wait_until 30 log_says 3 "Waiting for a donor"
 # The follower stands still, so that nothing is ordered any more; the next request is what waits. The
