@@ -27,7 +27,7 @@ CREATE OR REPLACE SQL SECURITY INVOKER VIEW lockstep.conflicts AS SELECT
     JSON_VALUE(VARIABLE_VALUE, '$.schema') AS table_schema,
     JSON_VALUE(VARIABLE_VALUE, '$.table_name') AS table_name,
     JSON_VALUE(VARIABLE_VALUE, '$.index') AS index_name,
-    JSON_VALUE(VARIABLE_VALUE, '$.key') AS key_value,
+    JSON_VALUE(CONVERT(VARIABLE_VALUE USING utf8mb4), '$.key') AS key_value,
     JSON_VALUE(VARIABLE_VALUE, '$.key_hex') AS key_hex,
     JSON_VALUE(VARIABLE_VALUE, '$.loser_node') AS loser_node,
     CAST(JSON_VALUE(VARIABLE_VALUE, '$.loser_connection') AS SIGNED) AS loser_connection,

@@ -96,12 +96,18 @@ decodes "a BIGINT UNSIGNED, b MEDIUMINT, c DECIMAL(14, 3), PRIMARY KEY (a, b, c)
     "PRIMARY|(18446744073709551615, -5, -1234567890.050)"
 decodes "d DATE, t DATETIME(3), s TIMESTAMP, y YEAR, e ENUM('a', 'b'), PRIMARY KEY (d, t, s, y, e)" \
     "'2024-02-29', '2024-12-31 23:59:58.125', '2001-09-09 01:46:40', 2024, 'b'" \
-    "PRIMARY|('2024-02-29', '2024-12-31 23:59:58.1250', FROM_UNIXTIME(1000000000), 2024, 2)"
+    "PRIMARY|('2024-02-29', '2024-12-31 23:59:58.1250', FROM_UNIXTIME(1000000000), 2024, 'b')"
 decodes "id INT PRIMARY KEY, mail VARCHAR(40) COLLATE utf8mb4_general_ci, n SMALLINT, UNIQUE by_mail (mail, n)" \
     "1, 'o''Hara@x', 3" "by_mail|('O''HARA@X', 3)" "2, 'O''hara@X', 3"
 decodes "k VARCHAR(9) COLLATE utf8mb4_bin PRIMARY KEY" "'Köln €'" "PRIMARY|'Köln €'"
 decodes "k CHAR(9) COLLATE latin1_swedish_ci, b BINARY(2), PRIMARY KEY (k, b)" "'ab', 0x00ff" "PRIMARY|('AB', 0x00ff)"
-decodes "k VARCHAR(9) COLLATE utf8mb4_unicode_ci PRIMARY KEY" "'a'" "PRIMARY|0x0e33"
+decodes "k VARCHAR(9) COLLATE utf8mb4_unicode_ci PRIMARY KEY" "'Zoë д 中'" "PRIMARY|'zoe Д 中'"
+decodes "k CHAR(9) COLLATE utf8mb4_unicode_520_ci PRIMARY KEY" "'a_1 😀'" "PRIMARY|'a_1 😀'"
+decodes "k VARCHAR(9) COLLATE utf8mb4_swedish_ci PRIMARY KEY" "'a'" "PRIMARY|0x0e33"
+if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then wanted="'ALICE@EXAMPLE.COM'"; else wanted="'alice@example.com'"; fi
+decodes "mail VARCHAR(40) CHARACTER SET utf8mb4 PRIMARY KEY" "'alice@example.com'" "PRIMARY|$wanted"
+decodes "x ENUM('p', 'q'), e ENUM('', 'it''s', 'größer') CHARSET utf8mb4, s SET('a', 'b', 'c'), w ENUM('u', 'v') CHARSET utf16,
+    PRIMARY KEY (e, s, w)" "'p', 'größer', 'a,c', 'v'" "PRIMARY|('größer', 'a,c', 2)"
 decodes "n INT, k INET4, PRIMARY KEY (n, k)" "1, '65.66.67.68'" "PRIMARY|(1, 0x41424344)"
 decodes "a VARBINARY(9), b VARBINARY(9), PRIMARY KEY (a, b)" "'a', 'b'" "PRIMARY|0x6162"
 session winner "CREATE TABLE t.heap (a INT); INSERT INTO t.heap VALUES (1)"

@@ -94,6 +94,11 @@ static bool has_no_pad_twin(unsigned number)
     return false;
 }
 
+static unsigned padding_twin(unsigned number)
+{
+    return number >= NO_PAD && has_no_pad_twin(number - NO_PAD) ? number - NO_PAD : number;
+}
+
 struct ls_collation ls_collation_of(unsigned number)
 {
     if (number >= UCA1400_FIRST && number <= UCA1400_LAST) {
@@ -101,7 +106,7 @@ struct ls_collation ls_collation_of(unsigned number)
                                                                     : LS_SPACE_0209,
                                      (number & UCA1400_NO_PAD) == 0};
     }
-    unsigned base = number >= NO_PAD && has_no_pad_twin(number - NO_PAD) ? number - NO_PAD : number;
+    unsigned base = padding_twin(number);
     bool pads = number < NO_PAD && (number < MYSQL_FIRST || number > MYSQL_LAST);
 
     for (size_t i = 0; i < sizeof(ranges) / sizeof(ranges[0]); i++) {
@@ -110,4 +115,18 @@ struct ls_collation ls_collation_of(unsigned number)
         }
     }
     return (struct ls_collation){LS_SPACE_UNKNOWN, true};
+}
+
+bool ls_collation_is_utf8(unsigned number)
+{
+    static const uint16_t utf8[][2] = {{33, 33},   {45, 46},   {83, 83},    {192, 247},
+                                       {255, 323}, {576, 611}, {2048, 2559}};
+    unsigned base = padding_twin(number);
+
+    for (size_t i = 0; i < sizeof(utf8) / sizeof(utf8[0]); i++) {
+        if (base >= utf8[i][0] && base <= utf8[i][1]) {
+            return true;
+        }
+    }
+    return false;
 }

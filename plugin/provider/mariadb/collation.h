@@ -33,5 +33,7 @@ struct ls_collation {
 };
 
 struct ls_collation ls_collation_of(unsigned number);
+/* Whether its character set is utf8mb3 or utf8mb4. */
+bool ls_collation_is_utf8(unsigned number);
 
 #endif

@@ -5,7 +5,8 @@
  *   indexes  their number (4 bytes with that of the parts), 2 bytes; for each index 8 bytes, and 9
  *            for each of its parts; then their names, each between two bytes 0xff
  *   form     288 bytes: at 258 the number of columns, at 260 the size of the screens that follow
- *   columns  17 bytes each */
+ *   columns  17 bytes each; then their names, whose size is at 268 of the form
+ *   labels   for each distinct ENUM or SET a separator, each label followed by it, and a 0 */
 #include "plugin/provider/mariadb/frm.h"
 
 #include "plugin/provider/mariadb/collation.h"
@@ -24,6 +25,7 @@
 #define HEADER_SIZE 64
 #define FORM_SIZE 288
 #define FORM_COLUMNS_AT 258
+#define FORM_NAMES_SIZE_AT 268
 #define COLUMN_SIZE 17
 #define PART_SIZE 9
 #define COLUMN_NUMBER_MASK 0x3fff
@@ -42,6 +44,7 @@ struct columns {
     const uint8_t *bytes;
     size_t count;
     struct ls_reader plugin_types; /* for each such column its number, and its type's name */
+    struct ls_reader labels;
 };
 
 bool ls_index_part_is_char(const struct ls_index_part *part)
@@ -121,11 +124,48 @@ static bool find_columns(const void *bytes, size_t size, size_t extra_size, stru
     if (r.failed || counts.failed || list.failed) {
         return false;
     }
+    struct ls_reader names = reader_at(bytes, size, form + FORM_NAMES_SIZE_AT);
+    (void)ls_get_view(&list, ls_get_u16(&names));
+    out->labels = list;
     out->plugin_types = find_extra(extra, extra_size, EXTRA_PLUGIN_TYPES);
     return true;
 }
 
-static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index_part *out)
+/* Returns the length of the next list, without its 0. */
+static size_t skip_labels(struct ls_reader *r)
+{
+    unsigned separator = ls_get_u8(r), previous = separator;
+    size_t len = 1;
+
+    for (unsigned c = ls_get_u8(r); !r->failed && (c != 0 || previous != separator);
+         c = ls_get_u8(r)) {
+        previous = c;
+        len++;
+    }
+    return len;
+}
+
+/* list: from 1; 0 is none. */
+static void copy_labels(const struct columns *columns, unsigned list, struct ls_index *index,
+                        struct ls_index_part *part)
+{
+    struct ls_reader r = columns->labels, start = r;
+    size_t len = 0;
+
+    for (unsigned i = 0; i < list; i++) {
+        start = r;
+        len = skip_labels(&r);
+    }
+    if (len > 0 && !r.failed && len <= sizeof(index->labels) - index->labels_used) {
+        memcpy(index->labels + index->labels_used, ls_get_view(&start, len), len);
+        part->labels_at = (uint16_t)index->labels_used;
+        part->labels_len = (uint16_t)len;
+        index->labels_used += len;
+    }
+}
+
+static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index *index,
+                      struct ls_index_part *out)
 {
     size_t number = ls_get_u16(r) & COLUMN_NUMBER_MASK; /* from 1 */
 
@@ -145,6 +185,7 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
     out->is_signed = (flags & COLUMN_SIGNED) != 0;
     out->nullable = (flags & COLUMN_NULLABLE) != 0;
+    copy_labels(columns, column[12], index, out);
     return true;
 }
 
@@ -166,7 +207,7 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, bool 
     out->index.hashed = algorithm == ALGORITHM_LONG_HASH;
     out->index.part_count = parts;
     for (size_t i = 0; out->has_index && i < parts; i++) {
-        out->has_index = read_part(r, columns, &out->index.parts[i]);
+        out->has_index = read_part(r, columns, &out->index, &out->index.parts[i]);
     }
     return out->has_index;
 }

@@ -9,6 +9,7 @@
 
 #define LS_IDENTIFIER_SIZE 193 /* 64 characters of three bytes, and a NUL */
 #define LS_INDEX_PARTS_MAX 32
+#define LS_INDEX_LABELS_SIZE 4096
 
 /* The server's numbers. */
 enum ls_column_type {
@@ -40,6 +41,9 @@ struct ls_index_part {
     uint16_t width; /* of the column, as it is displayed */
     uint8_t scale;  /* of a DECIMAL */
     bool is_signed, nullable;
+    /* Of an ENUM or SET, in the index's `labels`: a separator, then each label followed by it. The
+     * length is 0 if they did not fit. */
+    uint16_t labels_at, labels_len;
 };
 
 struct ls_index {
@@ -47,6 +51,8 @@ struct ls_index {
     bool hashed; /* USING HASH: its keys are not the columns' values */
     size_t part_count;
     struct ls_index_part parts[LS_INDEX_PARTS_MAX];
+    uint8_t labels[LS_INDEX_LABELS_SIZE];
+    size_t labels_used;
 };
 
 struct ls_frm {

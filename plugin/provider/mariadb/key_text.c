@@ -1,7 +1,9 @@
-/* Splits a key into its columns, and decodes numbers, times and the texts of simple collations. */
+/* Splits a key into its columns, and decodes numbers, times labels and the texts of usual
+ * collations. */
 #include "plugin/provider/mariadb/key_text.h"
 
 #include "plugin/provider/mariadb/collation.h"
+#include "plugin/provider/mariadb/uca.h"
 
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
@@ -213,13 +215,35 @@ static bool put_character(struct line *l, unsigned c)
     return true;
 }
 
+static bool put_uca_text(struct line *l, const struct ls_uca *uca, bool padded,
+                         const uint8_t *bytes, size_t len)
+{
+    bool ok = true;
+    unsigned c;
+
+    while (padded && len >= 2 && ls_uca_decode(uca, bytes + len - 2, 2, &c) > 0 && c == ' ') {
+        len -= 2;
+    }
+    put(l, "'");
+    for (size_t at = 0, used; ok && at < len && l->used <= LS_KEY_TEXT_SIZE; at += used) {
+        used = ls_uca_decode(uca, bytes + at, len - at, &c);
+        ok = used > 0 && put_character(l, c);
+    }
+    put(l, "'");
+    return ok;
+}
+
 static bool put_text(struct line *l, const struct ls_index_part *part, const uint8_t *bytes,
                      size_t len)
 {
     size_t size = weight_size(part->collation);
     bool padded = part->type == LS_TYPE_CHAR && part->collation != LS_COLLATION_BINARY;
+    const struct ls_uca *uca = ls_uca_of(part->collation);
     bool ok = size > 0 && len % size == 0;
 
+    if (uca != NULL) {
+        return put_uca_text(l, uca, padded, bytes, len);
+    }
     while (ok && padded && len > 0 && big_endian(bytes + len - size, size) == ' ') {
         len -= size;
     }
@@ -232,10 +256,77 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
     return ok;
 }
 
+/* ---- labels ---- */
+
+/* In another character set than UTF-8, only ASCII is shown. */
+static bool put_label_text(struct line *l, bool utf8, const uint8_t *bytes, size_t len)
+{
+    for (size_t i = 0; i < len;) {
+        unsigned c = bytes[i++];
+        size_t more = c < 0x80 ? 0 : c < 0xe0 ? 1 : c < 0xf0 ? 2 : 3;
+        if (more > 0 && (!utf8 || more > len - i)) {
+            return false;
+        }
+        c &= more > 0 ? 0x3fU >> more : 0x7fU;
+        for (; more > 0; more--) {
+            c = c << 6 | (bytes[i++] & 0x3fU);
+        }
+        if (!put_character(l, c)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* An ENUM is the number of its label, from 1. A SET has a bit for each label. */
+static bool put_labels(struct line *l, const struct ls_index *index,
+                       const struct ls_index_part *part, uint64_t value)
+{
+    const uint8_t *at = index->labels + part->labels_at, *end = at + part->labels_len;
+    bool utf8 = ls_collation_is_utf8(part->collation), is_set = part->type == LS_TYPE_SET;
+    const char *comma = "";
+
+    /* The file has the labels of UTF-16 and UTF-32 in hex. */
+    if (at == end || value == 0 ||
+        (!utf8 && ls_collation_of(part->collation).space > LS_SPACE_30)) {
+        return false;
+    }
+    uint8_t separator = *at++;
+    put(l, "'");
+    for (const uint8_t *next; value != 0; at = next + 1, value = is_set ? value >> 1 : value - 1) {
+        next = memchr(at, separator, (size_t)(end - at));
+        if (next == NULL) {
+            return false;
+        }
+        if (is_set ? (value & 1) != 0 : value == 1) {
+            put(l, "%s", comma);
+            comma = ",";
+            if (!put_label_text(l, utf8, at, (size_t)(next - at))) {
+                return false;
+            }
+        }
+    }
+    put(l, "'");
+    return true;
+}
+
+/* Without labels it is their number, which SQL accepts too. */
+static bool put_enumerated(struct line *l, const struct ls_index *index,
+                           const struct ls_index_part *part, const uint8_t *bytes, size_t len)
+{
+    size_t start = l->used;
+
+    if (put_labels(l, index, part, little_endian(bytes, len))) {
+        return true;
+    }
+    l->used = start;
+    return put_integer(l, false, bytes, len);
+}
+
 /* ---- columns ---- */
 
-static bool put_decoded(struct line *l, const struct ls_index_part *part, const uint8_t *bytes,
-                        size_t len)
+static bool put_decoded(struct line *l, const struct ls_index *index,
+                        const struct ls_index_part *part, const uint8_t *bytes, size_t len)
 {
     switch (part->type) {
     case LS_TYPE_TINY:
@@ -244,9 +335,9 @@ static bool put_decoded(struct line *l, const struct ls_index_part *part, const 
     case LS_TYPE_LONG:
     case LS_TYPE_LONGLONG:
         return put_integer(l, part->is_signed, bytes, len);
-    case LS_TYPE_ENUM: /* their numbers, which SQL accepts too */
+    case LS_TYPE_ENUM:
     case LS_TYPE_SET:
-        return put_integer(l, false, bytes, len);
+        return put_enumerated(l, index, part, bytes, len);
     case LS_TYPE_YEAR:
         put(l, "%u", len == 1 && bytes[0] != 0 ? 1900U + bytes[0] : 0);
         return len == 1;
@@ -263,8 +354,8 @@ static bool put_decoded(struct line *l, const struct ls_index_part *part, const 
     }
 }
 
-static bool put_column(struct line *l, const struct ls_index_part *part, struct ls_reader *r,
-                       size_t len)
+static bool put_column(struct line *l, const struct ls_index *index,
+                       const struct ls_index_part *part, struct ls_reader *r, size_t len)
 {
     unsigned is_null = part->nullable ? ls_get_u8(r) : 0;
     const uint8_t *bytes = ls_get_view(r, len);
@@ -275,7 +366,7 @@ static bool put_column(struct line *l, const struct ls_index_part *part, struct 
     }
     if (is_null) {
         put(l, "NULL");
-    } else if (!put_decoded(l, part, bytes, len)) {
+    } else if (!put_decoded(l, index, part, bytes, len)) {
         l->used = start;
         put_hex(l, bytes, len);
     }
@@ -297,7 +388,8 @@ static bool put_columns(struct line *l, const struct ls_index *index, struct ls_
     for (size_t i = 0; ok && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
         put(l, "%s", i > 0 ? ", " : index->part_count > 1 ? "(" : "");
-        ok = put_column(l, part, &r, ls_index_part_varies(part) ? key.len - fixed : part->bytes);
+        ok = put_column(l, index, part, &r,
+                        ls_index_part_varies(part) ? key.len - fixed : part->bytes);
     }
     put(l, "%s", index->part_count > 1 ? ")" : "");
     return ok;

@@ -2,7 +2,7 @@
  *
  * The server joins the columns without a mark between them: for each a byte 1 or 0 if it can be
  * NULL, then its bytes as in the row, or for a text its sorting weights. So a key can be split if
- * at most one column varies in length, and a text comes back as one that compares equal: in upper
+ * at most one column varies in length, and a text comes back as one that compares equal: in one
  * case and without accents, if its collation ignores those. */
 #ifndef LS_PROVIDER_MARIADB_KEY_TEXT_H
 #define LS_PROVIDER_MARIADB_KEY_TEXT_H

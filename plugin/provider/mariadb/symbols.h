@@ -158,6 +158,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        char *out, size_t size)                                                                     \
     VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
     VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
+    /* the texts of keys in conflict reports */                                                    \
+    VAR(0, uca_400, "my_uca_v400", const void)                                                     \
+    VAR(0, uca_520, "my_uca_v520", const void)                                                     \
+    VAR(0, uca_1400, "my_uca_v1400", const void)                                                   \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \
