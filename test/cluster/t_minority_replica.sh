@@ -13,7 +13,8 @@ answers() { sql 4 "DO 0" 2>/dev/null; }
 must wait_until 60 answers
 must sql 4 "SET sql_log_bin=0; CREATE USER replica; GRANT REPLICATION SLAVE ON *.* TO replica"
 must keys_table 4 t.k
-must sql 3 "CHANGE MASTER TO MASTER_HOST='$(node_host 4)', MASTER_PORT=$(node_port 4), MASTER_USER='replica'; START SLAVE"
+must sql 3 "CHANGE MASTER TO MASTER_HOST='$(node_host 4)', MASTER_PORT=$(node_port 4), MASTER_USER='replica',
+    MASTER_SSL=0, MASTER_SSL_VERIFY_SERVER_CERT=0; START SLAVE"
 has_rows() { [ "$(sql "$1" "SELECT COUNT(*) FROM t.k" 2>/dev/null)" = "$2" ]; }
 must wait_until 60 has_rows 1 0
 has_lost_quorum() { [ "$(status 3 lockstep_majority_heard)" = OFF ]; }
