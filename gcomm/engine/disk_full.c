@@ -3,11 +3,13 @@
  * without this one. Once there is space it rejoins with its data, normally by IST.
  *
  * A full log disk always disconnects the node. A full database disk does so only if the other
- * nodes have quorum without it, and one node at a time, because they may share the disk. */
+ * nodes have quorum without it, and one node at a time, because they may share the disk. In
+ * both cases the log first shrinks as far as it can. */
 #include "gcomm/engine/disk_full.h"
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/peers.h"
+#include "gcomm/engine/purge.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -99,13 +101,26 @@ static void disconnect(struct ls_engine *e, const char *whose, uint64_t free_byt
             (unsigned long long)(BACK_BYTES / MEBIBYTE));
 }
 
+/* Removes old segments, which serve only IST, until a write-set of this size fits. */
+static bool archive_makes_space(struct ls_engine *e, uint64_t bytes)
+{
+    bool more = true;
+
+    ls_log_set_limits(e->log, &(struct ls_log_limits){.tight = true}); /* until the next tick */
+    e->retention.limits_us = 0;
+    while (more && !engine_disk_full_log_fits(e, bytes)) {
+        more = ls_log_purge_archive(e->log, ls_core_needed_index(e->core, 0));
+    }
+    return engine_disk_full_log_fits(e, bytes);
+}
+
 bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *append)
 {
     uint64_t free_bytes = 0;
 
     for (uint32_t i = 0; i < append->u.append.count; i++) {
         uint64_t size = append->u.append.entries[i].size;
-        if (engine_disk_full_log_fits(e, size)) {
+        if (engine_disk_full_log_fits(e, size) || archive_makes_space(e, size)) {
             continue;
         }
         if (e->disk.full == NULL) {
@@ -144,10 +159,23 @@ void engine_disk_full_check_log(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
 
-    if (e->open && e->disk.full == NULL && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC) {
+    if (e->open && e->disk.full == NULL && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC &&
+        !engine_purge_all(e) && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC) {
         (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
         disconnect(e, "write-set log", free_bytes);
     }
+}
+
+/* The log gives up all that it can first. What it must keep for some more seconds counts too while
+ * this node pauses the cluster for it, unless the disk goes on filling. */
+static bool log_makes_space(struct ls_engine *e, uint64_t *free_bytes)
+{
+    if (engine_purge_all(e) || has_room(e->opt.database_dir, LEAST_BYTES, free_bytes)) {
+        return true;
+    }
+    return atomic_load(&e->purge.log_full) && atomic_load(&e->flow.requested) &&
+           *free_bytes >= LEAST_BYTES / 2 &&
+           *free_bytes + engine_purge_excess_bytes(e) >= LEAST_BYTES;
 }
 
 void engine_disk_full_tick(struct ls_engine *e)
@@ -160,7 +188,7 @@ void engine_disk_full_tick(struct ls_engine *e)
         return;
     } else if (has_room(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
         e->disk.low_since_us = 0;
-    } else if (its_turn(e)) {
+    } else if (its_turn(e) && !log_makes_space(e, &free_bytes)) {
         disconnect(e, "database", free_bytes);
     }
 }

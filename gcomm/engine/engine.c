@@ -71,7 +71,7 @@ void engine_finish(struct ls_engine *e, const char *text)
     }
     struct ls_stream_event ev = {.type = LS_STREAM_LEFT, .failed = e->failed};
     if (engine_corruption_found(e)) {
-        ev.failed = true;
+        ev.failed = e->failed || !e->log_shortened;
         text = LOG_DAMAGED;
     }
     e->left = true;

@@ -251,6 +251,7 @@ struct purge {
 struct retention {
     struct ls_retention wanted;       /* under mutex */
     uint64_t limit_bytes;             /* of the log, now */
+    bool tight_told;                  /* that the disk is too small for gcache.size */
     int64_t limits_us, report_us;     /* when those are due */
     bool more;                        /* the archive is being purged */
     char keys[LS_LOG_KEYS_TEXT_SIZE]; /* as last logged */
@@ -342,7 +343,10 @@ struct ls_engine {
     bool message_verdicts; /* the APPEND being stepped carries verdicts */
     bool left;
     bool damage_told;
-    bool state_open; /* identity and log are, as they are to be kept */
+    bool log_shortened;     /* by another program, so the disk is not at fault */
+    bool files_told;        /* that they cannot be restored */
+    int64_t files_watch_us; /* when the files are checked next */
+    bool state_open;        /* identity and log are, as they are to be kept */
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;

@@ -13,6 +13,7 @@
 #include "gcomm/engine/actions.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/retention.h"
 #include "gcomm/engine/stream.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -30,7 +31,7 @@ static uint64_t mebibytes(uint64_t bytes)
 
 /* What a purge would free if nobody needed it: the spare stays, and so does the segment that is
  * written to. */
-static uint64_t bytes_above_floor(const struct ls_engine *e)
+uint64_t engine_purge_excess_bytes(const struct ls_engine *e)
 {
     struct ls_log_stats stats;
     uint64_t held;
@@ -63,7 +64,7 @@ static size_t seconds_to_keep(const struct ls_engine *e, bool is_short)
  */
 static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
 {
-    uint64_t extra = bytes_above_floor(e);
+    uint64_t extra = engine_purge_excess_bytes(e);
 
     if (extra <= free_bytes && !atomic_load(&e->purge.log_full)) {
         return false;
@@ -190,6 +191,15 @@ static void purge_most(struct ls_engine *e)
     }
 }
 
+bool engine_purge_all(struct ls_engine *e)
+{
+    e->retention.limits_us = 0;
+    engine_retention_tick(e);
+    e->purge.more = false;
+    purge_most(e);
+    return e->purge.more || e->retention.more;
+}
+
 /* Room for what is under way here and at others, who hear of it later; as long as waiting can make
  * some. */
 void engine_purge_check_space(struct ls_engine *e)
@@ -202,10 +212,10 @@ void engine_purge_check_space(struct ls_engine *e)
     if (!free_space(e, &free_bytes)) {
         return;
     }
-    wait = free_bytes < room && bytes_above_floor(e) > 0;
+    wait = free_bytes < room && engine_purge_excess_bytes(e) > 0;
     if (wait) {
         purge_most(e);
-        wait = bytes_above_floor(e) > 0;
+        wait = engine_purge_excess_bytes(e) > 0;
     }
     if (full == wait) {
         return;

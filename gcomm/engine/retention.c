@@ -3,7 +3,8 @@
  *
  * Without gcache.size the limit is a share of the space that the log could have: what is free and
  * what it has already. It therefore shrinks as other files grow. A reserve stays free in any case,
- * so that the long log is never the reason for a full disk. */
+ * so that the long log is never the reason for a full disk. With gcache.size the reserve is
+ * smaller, but that size too gives way to it. */
 #include "gcomm/engine/retention.h"
 
 #include "gcomm/engine/actions.h"
@@ -14,9 +15,12 @@
 #include <string.h>
 
 #define MEBIBYTE (UINT64_C(1) << 20)
-#define RECENT_BYTES (128 * MEBIBYTE)   /* stay open although they are not needed */
-#define RESERVE_PERCENT 10              /* of the file system, */
-#define RESERVE_BYTES (1024 * MEBIBYTE) /* and at least this */
+#define RECENT_BYTES (128 * MEBIBYTE)      /* stay open although they are not needed */
+#define RESERVE_PERCENT 10                 /* of the file system, */
+#define RESERVE_BYTES (1024 * MEBIBYTE)    /* and at least this */
+#define RECENT_LEAST_BYTES (32 * MEBIBYTE) /* on a small disk, */
+#define RECENT_PART 16                     /* where they take this part of it */
+#define HEADROOM_BYTES (192 * MEBIBYTE)    /* above what makes writes wait, see purge.c */
 #define LIMITS_US 100000
 #define REPORT_US 1000000
 #define ROLLS 8 /* in one log.retention, where that is a strict limit */
@@ -34,14 +38,31 @@ static enum ls_rc check_key_file(const struct ls_engine *e, const char *path, st
     return LS_OK;
 }
 
+/* The size of the recent segments, which also sets the size of each. total_bytes: of the disk. */
+static uint64_t recent_bytes(const struct ls_engine *e, uint64_t total_bytes)
+{
+    uint64_t most = total_bytes / RECENT_PART;
+
+    if (e->opt.no_data) {
+        return e->opt.log_bytes;
+    }
+    most = most < RECENT_LEAST_BYTES ? RECENT_LEAST_BYTES : most;
+    most = most > RECENT_BYTES ? RECENT_BYTES : most;
+    return e->opt.log_bytes < most ? e->opt.log_bytes : most;
+}
+
 enum ls_rc engine_retention_options(const struct ls_engine *e, struct ls_log_options *opt,
                                     struct ls_error *err)
 {
+    uint64_t free_bytes, total_bytes;
+
+    if (ls_file_space(e->opt.data_dir, &free_bytes, &total_bytes, NULL) != LS_OK) {
+        total_bytes = UINT64_MAX;
+    }
     /* An arbitrator never leads, so it has no use for an archive. */
     opt->recent_only =
         !e->opt.no_data && (e->opt.retention.by_disk || e->opt.log_bytes > RECENT_BYTES);
-    opt->max_bytes =
-        opt->recent_only && e->opt.log_bytes > RECENT_BYTES ? RECENT_BYTES : e->opt.log_bytes;
+    opt->max_bytes = recent_bytes(e, total_bytes);
     opt->position = ls_uuid_is_zero(&e->position.uuid) ? LS_SEQNO_UNDEFINED : e->position.seqno;
     opt->old_names = true; /* until engine_retention_link_names() */
     opt->key_file = e->opt.key_file;
@@ -95,28 +116,69 @@ uint64_t engine_retention_share(uint64_t log_bytes, uint64_t free_bytes, uint64_
     return share < space - reserve ? share : space - reserve;
 }
 
+/* What stays free on the log's disk. Beside the database that is more, since a node disconnects
+ * while the database still has some space. Equal sizes are taken for one disk, which also covers
+ * subvolumes; a mistake only shortens the log sooner. */
+static uint64_t headroom_bytes(const struct ls_engine *e, uint64_t total_bytes)
+{
+    uint64_t free_bytes, database_bytes;
+    bool shared = e->opt.database_dir != NULL &&
+                  ls_file_space(e->opt.database_dir, &free_bytes, &database_bytes, NULL) == LS_OK &&
+                  database_bytes == total_bytes;
+
+    return shared || total_bytes / 2 > HEADROOM_BYTES ? HEADROOM_BYTES : total_bytes / 2;
+}
+
+/* Lowers the limit to what the disk allows, but not below two segments: the commit cut may lie in
+ * the one before the active one. Returns whether the disk is so full that even an IST in progress
+ * must not hold the archive. */
+static bool fit_to_disk(struct ls_engine *e, const struct ls_log_stats *log, unsigned percent,
+                        struct ls_log_limits *limits)
+{
+    uint64_t free_bytes, total_bytes;
+
+    if (ls_file_space(e->opt.data_dir, &free_bytes, &total_bytes, NULL) != LS_OK) {
+        return false;
+    }
+    bool by_disk = e->opt.retention.by_disk && !e->opt.no_data;
+    uint64_t recent = recent_bytes(e, total_bytes);
+    uint64_t headroom = headroom_bytes(e, total_bytes);
+    uint64_t space = log->bytes - log->spare_bytes + free_bytes;
+    uint64_t least = 2 * log->segment_bytes;
+    uint64_t fits = space > headroom + least ? space - headroom : least;
+
+    if (by_disk) {
+        uint64_t share = engine_retention_share(log->bytes, free_bytes, total_bytes, percent);
+
+        limits->bytes = share > recent ? share : recent;
+    }
+    limits->tight = fits < limits->bytes;
+    limits->bytes = limits->tight ? fits : limits->bytes;
+    if (limits->tight && !by_disk && !e->retention.tight_told) {
+        e->retention.tight_told = true;
+        ls_warn(
+            "The disk of the write-set log has no space for gcache.size (%llu MiB). The log "
+            "keeps what fits, at present %llu MiB, so a node that was away needs an SST sooner. "
+            "Free disk space, or lower gcache.size",
+            (unsigned long long)(e->opt.log_bytes >> 20), (unsigned long long)(fits >> 20));
+    }
+    return free_bytes < (by_disk ? RESERVE_BYTES : headroom / 2);
+}
+
 static uint32_t seconds_before(uint32_t now_s, uint32_t seconds)
 {
     return now_s > seconds ? now_s - seconds : 0;
 }
 
-/* Returns whether the disk is so full that even an IST in progress must not hold the archive. */
+/* Returns what fit_to_disk() does. */
 static bool set_limits(struct ls_engine *e, const struct ls_log_stats *log, uint32_t now_s)
 {
     struct ls_log_limits limits = {.bytes = e->opt.log_bytes};
-    uint64_t free_bytes, total_bytes;
-    bool urgent = false;
 
     ls_mutex_lock(&e->mutex);
     struct ls_retention r = e->retention.wanted;
     ls_mutex_unlock(&e->mutex);
-    if (e->opt.retention.by_disk && !e->opt.no_data &&
-        ls_file_space(e->opt.data_dir, &free_bytes, &total_bytes, NULL) == LS_OK) {
-        uint64_t share = engine_retention_share(log->bytes, free_bytes, total_bytes, r.percent);
-
-        limits.bytes = share > limits.bytes ? share : limits.bytes;
-        urgent = free_bytes < RESERVE_BYTES;
-    }
+    bool urgent = fit_to_disk(e, log, r.percent, &limits);
     if (r.strict || e->opt.retention.by_disk) {
         limits.expired_s = seconds_before(now_s, r.seconds);
     }

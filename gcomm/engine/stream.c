@@ -185,6 +185,10 @@ static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *ou
         return LS_E_CORRUPT;
     }
     out->pin = held->pin;
+    bool small = out->entry.size <= LS_LOG_COPY_BYTES;
+    if (small && !ls_log_secure(e->log, &out->pin, &out->entry)) {
+        return LS_E_CORRUPT;
+    }
     if (out->entry.type == LS_ENTRY_CUT) {
         note_cut(&e->stream, &out->entry);
     }
@@ -192,7 +196,7 @@ static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *ou
         ls_uuid_equal(&sub->origin, &e->identity.id)) {
         out->own = engine_submit_take_own(e, sub->id);
     }
-    if (out->own == NULL && !ls_log_payload_is_whole(e->log, &out->entry)) {
+    if (!small && out->own == NULL && !ls_log_secure(e->log, &out->pin, &out->entry)) {
         return LS_E_CORRUPT;
     }
     return out->entry.type == LS_ENTRY_CONFIG ? decode_config(out) : LS_OK;

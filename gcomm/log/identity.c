@@ -366,6 +366,39 @@ uint64_t ls_identity_file_id(const struct ls_identity_file *file)
     return ls_file_fingerprint(file->fd);
 }
 
+bool ls_identity_is_disturbed(const struct ls_identity_file *file)
+{
+    uint64_t size;
+
+    return ls_file_size(file->fd, &size, file->path, NULL) == LS_OK &&
+           (size < FILE_BYTES || ls_file_has_lost_name(file->fd, file->path) ||
+            (ls_file_is_at(file->fd, file->path) && !ls_names_is_linked(file->path)));
+}
+
+enum ls_rc ls_identity_restore(struct ls_identity_file *file, struct ls_identity *id,
+                               struct ls_error *err)
+{
+    if (!ls_file_is_at(file->fd, file->path)) {
+        int fd;
+        enum ls_rc rc = open_locked(file->path, LS_FILE_WRITE | LS_FILE_CREATE, &fd, err);
+
+        if (rc != LS_OK) {
+            return rc;
+        }
+        bool original = id->home.file == ls_identity_file_id(file); /* a copy stays one */
+
+        ls_file_close(file->fd);
+        file->fd = fd;
+        id->home.file = original ? ls_identity_file_id(file) : id->home.file;
+    }
+    enum ls_rc rc = ls_names_link(file->path, err);
+    file->dir_synced = false;
+    for (int slot = 0; slot < 2 && rc == LS_OK; slot++) {
+        rc = ls_identity_write(file, id, err);
+    }
+    return rc == LS_OK ? ls_file_set_size(file->fd, FILE_BYTES, file->path, err) : rc;
+}
+
 void ls_identity_close(struct ls_identity_file *file)
 {
     if (file == NULL) {

@@ -44,6 +44,11 @@ enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_iden
                              struct ls_error *err);
 /* Differs between the file and a copy that was made file by file; 0: unknown. */
 uint64_t ls_identity_file_id(const struct ls_identity_file *file);
+/* Another program has removed, replaced or shortened the open file, or its link. */
+bool ls_identity_is_disturbed(const struct ls_identity_file *file);
+/* Writes it anew. id->home.file follows. */
+enum ls_rc ls_identity_restore(struct ls_identity_file *file, struct ls_identity *id,
+                               struct ls_error *err);
 void ls_identity_close(struct ls_identity_file *file);
 /* There is such a file, whatever it holds. */
 bool ls_identity_is_in(const char *dir);

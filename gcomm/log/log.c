@@ -143,6 +143,19 @@ void *ls_log_ask_context(struct ls_log *log, size_t *size)
     return context;
 }
 
+static const char *advice_for(enum ls_rc rc)
+{
+    switch (rc) {
+    case LS_E_NOSPC:
+        return "This node disconnects if the next segment cannot be allocated. Free disk space";
+    case LS_E_NOFILES:
+        return "The present segment grows until a file can be opened. Raise open_files_limit, or "
+               "LimitNOFILE under systemd";
+    default:
+        return "This node tries again. Check the directory and the machine's memory";
+    }
+}
+
 enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, struct ls_error *err)
 {
     struct ls_segment_header h = {.number = ls_log_active(log)->number + 1,
@@ -166,9 +179,8 @@ enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, str
     }
     /* As long as purge yields no spare one, reserve it here: a full disk shows a segment early. */
     if (ls_log_table_bytes(log) < log->max_bytes && ls_log_spare_prepare(log, &why) != LS_OK) {
-        ls_warn("write-set log: no disk space for a spare segment: %s. This node disconnects if "
-                "the next segment cannot be allocated. Free disk space, or lower gcache.size",
-                why.text);
+        ls_warn("write-set log: cannot reserve a spare segment: %s. %s", why.text,
+                advice_for(why.code));
     }
     return LS_OK;
 }

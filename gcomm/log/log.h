@@ -25,6 +25,8 @@
 
 /* A lent payload above this size is written by a thread of the log. */
 #define LS_LOG_LARGE_BYTES ((uint32_t)1 << 20)
+/* ls_log_secure() copies a payload up to this size. */
+#define LS_LOG_COPY_BYTES ((uint32_t)64 << 10)
 
 struct ls_log;
 struct ls_log_pin;
@@ -58,7 +60,8 @@ struct ls_log_options {
 
 /* What the log keeps of what is not needed. All zero: max_bytes. Times are Unix times. */
 struct ls_log_limits {
-    uint64_t bytes;     /* of the whole log; less than max_bytes counts as that */
+    uint64_t bytes;     /* of the whole log; less than max_bytes counts as that, */
+    bool tight;         /* unless the disk has no space for more */
     uint32_t expired_s; /* segments that had ended by then go, down to max_bytes, */
     bool strict;        /* or even below it */
     uint32_t end_s;     /* the active segment ends if it had begun by then, so that it can expire */
@@ -137,6 +140,10 @@ void ls_log_set_limits(struct ls_log *log, const struct ls_log_limits *limits); 
  * active segment if its time or its key is outdated, and advances a rotation. Fails as a flush. */
 enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err);
 
+/* [W] About once a second, after a flush: checks that the files are still there and whole, and
+ * restores what it can (watch.c). LS_E_BUSY: call again soon. LS_E_CORRUPT: entries are lost. */
+enum ls_rc ls_log_watch(struct ls_log *log, struct ls_error *err);
+
 /* [W] Some segment of a write burst is still in the page cache (cache.c). */
 bool ls_log_has_burst(struct ls_log *log);
 /* [W] Pins the oldest of them, unless it has a pin or an entry >= keep_from: then NULL. */
@@ -170,11 +177,17 @@ void ls_log_unpin(struct ls_log_pin *pin);
 /* [W] ls_log_get() without a pin, for a caller that needs no write-set's payload: it may be NULL.
  */
 bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out);
-/* For a pin that waits in a queue: a decrypted payload takes memory, unlike a mapped one. After
- * shed() the payload is invalid until regain() returns its address. NULL: it is corrupt by now, or
- * there is no memory for it. */
+/* [R] Checks the payload of a pinned entry, and guards it against later changes of the file, which
+ * a mapping would show: a small one is copied, and ls_log_regain() checks a large one again.
+ * Replaces *pin and e->payload. False, and logged, if it is corrupt. */
+bool ls_log_secure(struct ls_log *log, struct ls_log_pin **pin, struct ls_entry *e);
+/* For a pin that waits in a queue: a decrypted or copied payload takes memory, unlike a mapped one.
+ * After shed() the payload is invalid until regain() returns its address. NULL: it is corrupt by
+ * now, or there is no memory for it. */
 void ls_log_shed(struct ls_log_pin *pin);
 const void *ls_log_regain(struct ls_log_pin *pin, const void *payload);
+/* The payload that regain() gave is still what was written. */
+bool ls_log_is_intact(const struct ls_log_pin *pin);
 /* [R] ls_log_get() in two steps, for who holds a lock that nobody may have while he waits for the
  * disk: hold() finds the entry and reads nothing of it, load() reads. After a load() that failed
  * there is no pin to give back. */
@@ -209,8 +222,9 @@ int64_t ls_log_first_seqno(struct ls_log *log);
 void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verdict);
 
 struct ls_log_stats {
-    uint64_t bytes;       /* on disk, with the spare */
-    uint64_t spare_bytes; /* reserved for the next segment, whatever max_bytes says; 0: none */
+    uint64_t bytes;         /* on disk, with the spare */
+    uint64_t spare_bytes;   /* reserved for the next segment, whatever max_bytes says; 0: none */
+    uint64_t segment_bytes; /* of the next one */
     uint64_t segments;
     uint64_t recent_segments;
     uint32_t begun_s; /* Unix time at the log's base */

@@ -313,16 +313,22 @@ enum ls_rc ls_names_migrate(const char *dir, struct ls_error *err)
 
 /* ---- links ---- */
 
-enum ls_rc ls_names_link(const char *path, struct ls_error *err)
+bool ls_names_is_linked(const char *path)
 {
     char link[PATH_MAX], target[NAME_SIZE];
-    const char *name = strrchr(path, '/') + 1;
 
-    if (read_link(with_suffix(path, LS_LOG_OLD_SUFFIX, link), target) &&
-        strcmp(target, name) == 0) {
+    return read_link(with_suffix(path, LS_LOG_OLD_SUFFIX, link), target) &&
+           strcmp(target, strrchr(path, '/') + 1) == 0;
+}
+
+enum ls_rc ls_names_link(const char *path, struct ls_error *err)
+{
+    char link[PATH_MAX];
+
+    if (ls_names_is_linked(path)) {
         return LS_OK;
     }
-    return ls_link_set(link, name, err);
+    return ls_link_set(with_suffix(path, LS_LOG_OLD_SUFFIX, link), strrchr(path, '/') + 1, err);
 }
 
 void ls_names_unlink(const char *path)

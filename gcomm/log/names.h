@@ -40,7 +40,9 @@ enum ls_rc ls_names_find_identity(const char *dir, const char **name, struct ls_
  * After a crash at any point, both releases find the whole log. */
 enum ls_rc ls_names_migrate(const char *dir, struct ls_error *err);
 
-/* Creates the old name of the file at path, unless it has it. */
+/* The file at path has its old name. */
+bool ls_names_is_linked(const char *path);
+/* Creates that name, unless it exists. */
 enum ls_rc ls_names_link(const char *path, struct ls_error *err);
 /* Removes that name. */
 void ls_names_unlink(const char *path);

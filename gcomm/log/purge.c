@@ -15,6 +15,13 @@ void ls_log_set_limits(struct ls_log *log, const struct ls_log_limits *limits)
     log->limits = *limits;
 }
 
+/* What the log keeps although it is not needed. */
+static uint64_t floor_bytes(const struct ls_log *log)
+{
+    return log->limits.tight && log->limits.bytes < log->max_bytes ? log->limits.bytes
+                                                                   : log->max_bytes;
+}
+
 /* A segment ended when the next one was begun. */
 static bool is_expired(const struct ls_log *log, uint32_t next_begun_s)
 {
@@ -31,9 +38,9 @@ static bool should_remove(const struct ls_log *log, uint64_t keep_from)
     }
     uint64_t held = ls_log_table_bytes(log) + log->archive.bytes;
     if (is_expired(log, ls_archive_begun(log, 1))) {
-        return log->limits.strict || held > log->max_bytes;
+        return log->limits.strict || held > floor_bytes(log);
     }
-    return held > log->max_bytes && held > log->limits.bytes;
+    return held > floor_bytes(log) && held > log->limits.bytes;
 }
 
 /* The spare keeps its old content until that is overwritten. It must not be from a bad place of the
@@ -73,7 +80,7 @@ static bool should_archive(const struct ls_log *log, uint64_t keep_from)
 {
     return log->segment_count > 1 && log->segments[1]->base.index < keep_from &&
            ls_segment_pins(log->segments[0]) == 0 &&
-           (ls_log_table_bytes(log) > log->max_bytes ||
+           (ls_log_table_bytes(log) > floor_bytes(log) ||
             (log->limits.strict && is_expired(log, log->segments[1]->begun_s)));
 }
 

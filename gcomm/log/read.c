@@ -11,16 +11,21 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define COPIED_MOST ((uint64_t)16 << 20) /* beyond this, copies are shed */
 #define TELL_US 5000000
 #define AHEAD_BYTES ((size_t)8 << 20)
 
-/* The pin of an encrypted entry. It holds one reference to the segment. */
+/* The pin of an encrypted or a secured entry. It holds one reference to the segment. */
 struct entry_pin {
     struct ls_log_pin pin;
     struct ls_segment *segment;
     const uint8_t *bytes; /* as stored */
-    uint8_t *payload;     /* decrypted; NULL: shed */
+    uint8_t *payload;     /* decrypted or copied; NULL: shed, or only mapped */
+    uint32_t size;        /* of a payload in clear, */
+    uint64_t hash;        /* and its checksum */
 };
+
+static _Atomic uint64_t copied_bytes; /* in all pins, which may outlive their log */
 
 struct ls_log_plain {
     struct ls_log_plain *next;
@@ -263,6 +268,48 @@ void ls_log_read_ahead(struct ls_log *log, uint64_t index)
     }
 }
 
+static void drop_payload(struct entry_pin *p)
+{
+    if (p->payload != NULL && p->segment->cipher == NULL) {
+        atomic_fetch_sub_explicit(&copied_bytes, p->size, memory_order_relaxed);
+    }
+    free(p->payload);
+    p->payload = NULL;
+}
+
+/* The checked payload of an entry in clear; NULL if it is corrupt. */
+static const void *check_clear(struct entry_pin *p)
+{
+    const uint8_t *payload = p->bytes + LS_ENTRY_HEADER_BYTES;
+
+    if (p->size <= LS_LOG_COPY_BYTES && (p->payload = malloc((size_t)p->size + 1)) != NULL) {
+        atomic_fetch_add_explicit(&copied_bytes, p->size, memory_order_relaxed);
+        payload = memcpy(p->payload, payload, p->size);
+    }
+    if (ls_hash64(payload, p->size) != p->hash) {
+        drop_payload(p);
+        return NULL;
+    }
+    return payload;
+}
+
+bool ls_log_secure(struct ls_log *log, struct ls_log_pin **pin, struct ls_entry *e)
+{
+    struct entry_pin *p = (*pin)->of_entry ? NULL : calloc(1, sizeof(*p));
+
+    if (p == NULL) {
+        return ls_log_payload_is_whole(log, e);
+    }
+    p->pin.of_entry = true;
+    p->segment = (struct ls_segment *)*pin;
+    p->bytes = (const uint8_t *)e->payload - LS_ENTRY_HEADER_BYTES;
+    p->size = e->size;
+    p->hash = e->payload_hash;
+    *pin = &p->pin;
+    e->payload = check_clear(p);
+    return e->payload != NULL || tell_corrupt(log, e->index, "");
+}
+
 void ls_log_unpin(struct ls_log_pin *pin)
 {
     if (!pin->of_entry) {
@@ -270,8 +317,8 @@ void ls_log_unpin(struct ls_log_pin *pin)
         return;
     }
     struct entry_pin *p = (struct entry_pin *)pin;
+    drop_payload(p);
     ls_segment_unref(p->segment);
-    free(p->payload);
     free(p);
 }
 
@@ -279,8 +326,11 @@ void ls_log_shed(struct ls_log_pin *pin)
 {
     if (pin->of_entry) {
         struct entry_pin *p = (struct entry_pin *)pin;
-        free(p->payload);
-        p->payload = NULL;
+
+        if (p->segment->cipher != NULL ||
+            atomic_load_explicit(&copied_bytes, memory_order_relaxed) > COPIED_MOST) {
+            drop_payload(p);
+        }
     }
 }
 
@@ -290,10 +340,21 @@ const void *ls_log_regain(struct ls_log_pin *pin, const void *payload)
         return payload;
     }
     struct entry_pin *p = (struct entry_pin *)pin;
+    if (p->payload == NULL && p->segment->cipher == NULL) {
+        return check_clear(p);
+    }
     if (p->payload == NULL) {
         p->payload = decrypt(p->segment, p->bytes);
     }
     return p->payload;
+}
+
+bool ls_log_is_intact(const struct ls_log_pin *pin)
+{
+    const struct entry_pin *p = (const struct entry_pin *)pin;
+
+    return !pin->of_entry || p->payload != NULL ||
+           ls_hash64(p->bytes + LS_ENTRY_HEADER_BYTES, p->size) == p->hash;
 }
 
 struct ls_log_pos ls_log_base(struct ls_log *log)
@@ -462,6 +523,7 @@ void ls_log_get_stats(struct ls_log *log, struct ls_log_stats *out)
     ls_mutex_lock(&log->lock);
     out->spare_bytes = log->spare_bytes;
     out->bytes = ls_log_table_bytes(log) + log->archive.bytes + out->spare_bytes;
+    out->segment_bytes = log->segment_bytes;
     out->segments = log->segment_count + log->archive.count;
     out->recent_segments = log->segment_count;
     out->begun_s = ls_archive_begun(log, log->archive.lost);

@@ -165,6 +165,22 @@ static enum ls_rc make_temp(struct ls_log *log, const char *path, uint64_t bytes
     return rc;
 }
 
+/* Gives a spare that another program has shortened its size again. A failure closes it. */
+static enum ls_rc refill(int *fd, uint64_t bytes, const char *path, struct ls_error *err)
+{
+    uint64_t size = 0;
+    enum ls_rc rc = ls_file_size(*fd, &size, path, err);
+
+    if (rc == LS_OK && size < bytes) {
+        rc = ls_file_allocate(*fd, size, bytes, path, err);
+    }
+    if (rc != LS_OK) {
+        ls_file_close(*fd);
+        *fd = -1;
+    }
+    return rc;
+}
+
 /* Opens the spare, or makes a file; *from is on the heap. */
 static enum ls_rc obtain_file(struct ls_log *log, uint64_t bytes, char **from, int *fd,
                               struct ls_error *err)
@@ -186,6 +202,7 @@ static enum ls_rc obtain_file(struct ls_log *log, uint64_t bytes, char **from, i
             log->have_spare = false;
             log->spare_bytes = 0;
         }
+        rc = rc == LS_OK ? refill(fd, bytes, *from, err) : rc;
     } else {
         rc = make_temp(log, *from, bytes, fd, err);
     }
@@ -245,13 +262,15 @@ static void choose_segment_bytes(struct ls_log *log)
     if (log->segment_bytes_given) {
         return;
     }
-    log->segment_bytes = ls_log_default_segment_bytes(log->max_bytes);
-    if (log->archive.count >= ARCHIVED_MANY) {
-        log->segment_bytes = SEGMENT_MAX_BYTES;
+    uint64_t bytes = log->archive.count >= ARCHIVED_MANY
+                         ? SEGMENT_MAX_BYTES
+                         : ls_log_default_segment_bytes(log->max_bytes);
+    while (held / bytes >= SEGMENTS_MANY) {
+        bytes *= 2;
     }
-    while (held / log->segment_bytes >= SEGMENTS_MANY) {
-        log->segment_bytes *= 2;
-    }
+    ls_mutex_lock(&log->lock); /* the statistics show it */
+    log->segment_bytes = bytes;
+    ls_mutex_unlock(&log->lock);
 }
 
 enum ls_rc ls_log_segment_create(struct ls_log *log, struct ls_segment_header *h,

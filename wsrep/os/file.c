@@ -1,6 +1,7 @@
 #include "wsrep/os/file.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/os/mapping.h"
 #include "wsrep/os/thread.h"
 
 #include <dirent.h>
@@ -283,12 +284,18 @@ enum ls_rc ls_file_map(int fd, size_t size, const uint8_t **out, const char *wha
         *out = NULL;
         return ls_error_errno(err, errno, "cannot map %zu bytes of %s", size, what);
     }
+    if (!ls_mapping_guard(p, size)) {
+        munmap(p, size);
+        *out = NULL;
+        return ls_error_set(err, LS_E_NOMEM, "no memory to map %s", what);
+    }
     *out = p;
     return LS_OK;
 }
 
 void ls_file_unmap(const uint8_t *map, size_t size)
 {
+    ls_mapping_release(map);
     int rc = munmap((void *)(uintptr_t)map, size);
     LS_ASSERT(rc == 0);
 }
@@ -362,6 +369,17 @@ bool ls_file_is_at(int fd, const char *path)
 
     return fstat(fd, &a) == 0 && stat(path, &b) == 0 && a.st_dev == b.st_dev &&
            a.st_ino == b.st_ino;
+}
+
+bool ls_file_has_lost_name(int fd, const char *path)
+{
+    struct stat named, opened;
+
+    if (stat(path, &named) != 0) {
+        return errno == ENOENT;
+    }
+    return fstat(fd, &opened) == 0 &&
+           (named.st_dev != opened.st_dev || named.st_ino != opened.st_ino);
 }
 
 uint64_t ls_file_fingerprint(int fd)

@@ -63,8 +63,8 @@ enum ls_rc ls_file_sync_dir(const char *dir, struct ls_error *err);
 enum ls_rc ls_file_open_dir(const char *dir, int *fd, struct ls_error *err);
 enum ls_rc ls_file_sync_open_dir(int fd, const char *dir, struct ls_error *err);
 
-/* Shared read-only mapping from the start of the file. size may pass its end; only bytes below the
- * end may be touched. */
+/* Shared read-only mapping from the start of the file. size may pass its end. A page that is
+ * touched beyond the end, or cannot be read, holds zeros for good (mapping.h). */
 enum ls_rc ls_file_map(int fd, size_t size, const uint8_t **out, const char *what,
                        struct ls_error *err);
 void ls_file_unmap(const uint8_t *map, size_t size);
@@ -86,6 +86,8 @@ void ls_file_evict(const char *path);
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err);
 /* False when the name was unlinked or replaced since fd was opened. */
 bool ls_file_is_at(int fd, const char *path);
+/* The opposite, but true only where that is known, and not after an error of the disk. */
+bool ls_file_has_lost_name(int fd, const char *path);
 /* A hash of inode number and time of creation, which a rename keeps and a copy does not; 0:
  * unknown. */
 uint64_t ls_file_fingerprint(int fd);

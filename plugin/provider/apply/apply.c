@@ -220,10 +220,9 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
     item->payload = ls_log_regain(item->pin, item->payload);
     if (item->payload == NULL) {
-        ls_fatal_abort(p,
-                       "A write-set cannot be decrypted from the write-set log: it is corrupt, or "
-                       "there is no memory for it. Check the disk and restart the server");
+        ls_fatal_unreadable(p, item->seqno);
     }
+    r.pin = item->pin;
     count_start(p, item, waited);
     item->pass = item->pass && !ls_votes_skip(p, item->seqno);
     if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&

@@ -16,6 +16,7 @@ struct ls_provider;
 struct ls_remote {
     enum ls_handle_kind kind;
     int64_t seqno;
+    struct ls_log_pin *pin; /* of its payload, or NULL */
     struct ls_uuid writer;
     uint64_t incarnation; /* of its process */
     bool statement;       /* in total order, not rows */

@@ -359,6 +359,10 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
     ls_running_fragment(false);
+    /* The server has read a large payload from the file, which may have changed meanwhile. */
+    if (r->pin != NULL && !ls_log_is_intact(r->pin)) {
+        ls_fatal_unreadable(p, r->seqno);
+    }
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
     return WSREP_OK;
 }

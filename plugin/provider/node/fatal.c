@@ -150,3 +150,13 @@ void ls_fatal_end_failed(struct ls_provider *p, const char *why)
         why);
     ls_process_abort();
 }
+
+void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno)
+{
+    ls_error_log("The write-set of seqno %lld cannot be read from the write-set log: its file is "
+                 "corrupt or was shortened, or there is no memory to decrypt it. This node leaves "
+                 "the cluster before it commits that. Check the disk",
+                 (long long)seqno);
+    leave(p);
+    ls_fatal_end_failed(p, "a write-set cannot be read");
+}

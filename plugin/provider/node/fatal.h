@@ -18,5 +18,8 @@ _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
 _Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
+/* An applier has lost its payload. Leaves, lets the storage engine flush, and aborts; the database
+ * keeps its position. */
+_Noreturn void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
 
 #endif

@@ -84,12 +84,14 @@ class Frame(unittest.TestCase):
         included.write_text("no_group=1\n")
         groups = ["mariadb-10.5", "mysqld-5.7", "mysqld_2", "mariadb-10.11", "mariadb-11.8", "galera-10.11", "server_b"]
         for group, suffix in [(group, []) for group in groups] + [("server_b", ["--defaults-group-suffix=_b"])]:
-            path.write_text(f'!include {included}\n[client]\nport=\n[client-server]\nsocket={self.folder}/sock\n[mysqld]\n'
+            path.write_text(f'!include {included}\n[client]\nport=\n'
+                            f'[client-server]\nsocket={self.folder}/sock\n[mysqld]\n'
                             f'wsrep_provider_options="writer.disabled_file={self.folder}/a\\"b"\n'
                             f"[{group}]\nwsrep_provider_options=writer.disabled_file={self.folder}/other\n")
             path.chmod(0o600)
             choice = [f"--defaults-file={path}", *suffix]
-            printed = subprocess.run(["my_print_defaults", *choice, "--mysqld"], capture_output=True, text=True, check=True)
+            printed = subprocess.run(["my_print_defaults", *choice, "--mysqld"], capture_output=True, text=True,
+                                     check=True)
             wanted = self.folder / printed.stdout.strip().rpartition("/")[2]
             self.assertEqual(ctl(*choice, "drain").returncode, 0, group)
             self.assertTrue(wanted.exists(), group)
