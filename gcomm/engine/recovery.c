@@ -297,6 +297,9 @@ static enum ls_rc gather(struct ls_engine *e, struct opening *o, struct ls_error
 {
     struct ls_start_evidence *ev = &e->evidence;
     enum ls_start_action what = (enum ls_start_action)e->plan.action;
+
+    /* Without the callback, its questions count as answered. */
+    LS_ASSERT(what == LS_START_READ_FILES || o->state->ask != NULL);
     enum ls_rc rc = what == LS_START_READ_FILES
                         ? read_files(e, o, err)
                         : o->state->ask(o->state->ask_ctx, what, &ev->data, err);

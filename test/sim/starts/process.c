@@ -257,6 +257,7 @@ void process_step(struct machine *m, struct ls_event ev)
 {
     size_t count;
 
+    LS_ASSERT(m->world != NULL);
     ev.now_us = m->world->now_us;
     ls_core_step(m->core, &ev);
     const struct ls_action *actions = ls_core_actions(m->core, &count);
