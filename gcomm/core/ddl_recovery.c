@@ -2,7 +2,7 @@
  *
  * DDL is not rolled back with a transaction, and the storage engine's position does not show
  * whether it ran. A node that crashed during DDL therefore receives an SST from a member that
- * did not. If there is none, the connected node with the lowest id executes the statement again
+ * did not. If there is none, the connected node with the lowest id continues from its data
  * and is the donor for the rest. It waits for all members, or for a quorum once the wait has
  * timed out. The wait for a clean node, or one with a lower id, times out too: that node's log
  * may have lost the entry that made it a voter, and then it never campaigns. */
@@ -97,8 +97,8 @@ void core_ddl_recovery_tick(struct ls_core *c)
     }
     core_log(c, LS_LOGGER_WARN,
              "All nodes crashed during a DDL statement, and none is known to have completed it. "
-             "This node is the recovery source: it executes the statement again, and the other "
-             "nodes receive an SST from it");
+             "This node is the recovery source: it completes the statement where that is safe, and "
+             "the other nodes receive an SST from it");
     c->need_state = false;
     c->ddl.chosen = true;
     core_election_reset(c);

@@ -22,7 +22,8 @@ enum ls_entry_type {
     LS_ENTRY_VOTE = 7,        /* what came of a write-set somewhere; payload: opaque to the core */
 };
 
-/* The first payload byte of an LS_ENTRY_VOTE that is a clearance (rule 29), not a vote. */
+/* The first payload byte of an LS_ENTRY_VOTE that is a clearance (rule 29). Votes have a lower one,
+ * and outcomes (rule 33) a higher one. */
 #define LS_CLEARANCE_VERSION 2
 
 enum ls_entry_flag {

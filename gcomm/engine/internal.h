@@ -350,10 +350,11 @@ struct ls_engine {
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
-    bool minority;      /* minority.c */
-    bool want_applied;  /* applied_option or watch_applied, as the peers know it */
-    bool watch_applied; /* the provider compares itself with the others */
-    int64_t cut_us;     /* isolated: when the connections are cut */
+    bool minority;        /* minority.c */
+    bool want_applied;    /* applied_option or watch_applied, as the peers know it */
+    bool applied_counted; /* applied_by_all is kept current */
+    bool watch_applied;   /* the provider compares itself with the others */
+    int64_t cut_us;       /* isolated: when the connections are cut */
     int64_t now_us;
     int64_t left_us;
     int64_t leave_due_us; /* 0: not leaving */
@@ -415,6 +416,7 @@ struct ls_engine {
     _Atomic int64_t applied;
     _Atomic uint64_t delivered;
     atomic_bool applied_option;       /* ack.level=applied */
+    _Atomic int applied_waiters;      /* in ls_engine_await_applied_once() */
     atomic_bool applied_wanted_there; /* some peer wants to be told */
     _Atomic int64_t applied_here;
 

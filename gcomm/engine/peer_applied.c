@@ -12,6 +12,12 @@
 #define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
 #define LOOK_AGAIN_US 50000 /* a waiter looks whether the component is still there */
 
+static bool is_awaited(const struct ls_engine *e)
+{
+    return atomic_load_explicit(&e->applied_option, memory_order_relaxed) ||
+           atomic_load_explicit(&e->applied_waiters, memory_order_relaxed) > 0;
+}
+
 static void ask_peer(struct ls_engine *e, const struct engine_peer *p)
 {
     (void)ls_net_send_signal(e->net, &p->id, LS_SIGNAL_WANT_APPLIED, e->want_applied);
@@ -87,15 +93,17 @@ static bool counts(struct ls_engine *e, const struct ls_member *m, struct engine
     }
     if (p->applied >= wanted) {
         p->applied_moved_us = e->now_us;
-        if (p->applied_lost) {
+        if (p->applied_lost && atomic_load(&e->applied_option)) {
             ls_info("%s has caught up: commits wait for it again (ack.level=applied)", m->name);
         }
         p->applied_lost = false;
     } else if (!p->applied_lost && e->now_us - p->applied_moved_us > PATIENCE_US) {
         p->applied_lost = true;
-        ls_info("%s has applied nothing for %.1f s: commits do not wait for it (ack.level=applied) "
-                "until it has caught up",
-                m->name, PATIENCE_US / 1e6);
+        if (atomic_load(&e->applied_option)) {
+            ls_info("%s has applied nothing for %.1f s: commits do not wait for it "
+                    "(ack.level=applied) until it has caught up",
+                    m->name, PATIENCE_US / 1e6);
+        }
     }
     return !p->applied_lost;
 }
@@ -106,7 +114,7 @@ void engine_peer_applied_update(struct ls_engine *e)
     struct ls_core_status st;
     int64_t all = INT64_MAX;
 
-    if (!atomic_load(&e->applied_option)) {
+    if (!e->applied_counted) {
         return;
     }
     ls_core_get_status(e->core, &st);
@@ -132,8 +140,16 @@ void engine_peer_applied_update(struct ls_engine *e)
 /* Each turn of the loop: the option may have changed, and others want to be told. */
 void engine_peer_applied_turn(struct ls_engine *e)
 {
-    bool want = atomic_load_explicit(&e->applied_option, memory_order_relaxed) || e->watch_applied;
+    bool awaited = is_awaited(e), begins = awaited && !e->applied_counted;
+    bool want = awaited || e->watch_applied;
 
+    e->applied_counted = awaited;
+    for (size_t i = 0; begins && i < e->peer_count; i++) {
+        e->peers[i].applied_moved_us = e->now_us; /* it had no reason to report */
+    }
+    if (begins) {
+        engine_peer_applied_update(e);
+    }
     if (want != e->want_applied) {
         e->want_applied = want;
         for (size_t i = 0; i < e->peer_count; i++) {
@@ -172,9 +188,23 @@ void ls_engine_await_applied(struct ls_engine *e, int64_t seqno)
     if (seqno > e->applied_awaited) {
         e->applied_awaited = seqno;
     }
-    while (e->open && e->applied_by_all < seqno && atomic_load(&e->applied_option) &&
-           !atomic_load(&e->stop)) {
+    while (e->open && e->applied_by_all < seqno && is_awaited(e) && !atomic_load(&e->stop)) {
         ls_cond_wait_until(&e->applied_moved, &e->mutex, ls_clock_us() + LOOK_AGAIN_US);
     }
     ls_mutex_unlock(&e->mutex);
+}
+
+void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno)
+{
+    ls_mutex_lock(&e->mutex);
+    if (!atomic_load(&e->applied_option)) { /* what is left of the last wait */
+        e->applied_by_all = LS_SEQNO_UNDEFINED;
+    }
+    e->applied_awaited = seqno > e->applied_awaited ? seqno : e->applied_awaited;
+    ls_mutex_unlock(&e->mutex);
+    atomic_fetch_add(&e->applied_waiters, 1);
+    engine_wake_loop(e);
+    ls_engine_await_applied(e, seqno);
+    atomic_fetch_sub(&e->applied_waiters, 1);
+    engine_wake_loop(e);
 }

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/clearance.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
@@ -192,7 +193,8 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     p->data.given_upto = ls_engine_given_upto(e);
     p->data.lost_epoch = ls_engine_lost_epoch(e);
     ls_votes_start(p, ls_engine_known_index(e));
-    ls_clearance_start(p, ls_log_last(ls_engine_log(e)).index);
+    ls_clearance_start(p);
+    ls_outcome_start(p);
     atomic_store(&p->link.engine, e);
     ls_services_set_engine(e);
     if (!ls_engine_plan(e)->fresh) {

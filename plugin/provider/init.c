@@ -7,10 +7,12 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/context.h"
+#include "plugin/provider/recv/views.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
@@ -59,6 +61,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_node_init(p, position);
     p->apply = ls_apply_context_create();
+    p->apply->show_cut_off = ls_views_cut_off;
     p->transfer = ls_transfer_context_create();
     p->recv = ls_recv_context_create(position);
     p->delivery = ls_delivery_context_create();
@@ -105,6 +108,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     copy_server(&p->server, args);
     ls_symbols_load();
     ls_innodb_find(&p->innodb);
+    ls_session_find();
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);

@@ -1,6 +1,7 @@
 /* Passes changed options to the replication engine, and runs those that are admin requests. */
 #include "plugin/provider/set_option.h"
 
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
@@ -110,6 +111,9 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     }
     if (strcmp(name, "cluster.raise_format") == 0) {
         return ls_raise_format(p, e, value, err);
+    }
+    if (strcmp(name, "ddl.dismiss") == 0) {
+        return ls_outcome_dismiss(p, value, err);
     }
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return change_peer(e, value, err);

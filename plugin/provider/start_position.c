@@ -46,7 +46,7 @@ static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
 
     ls_warn("This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
             "an SST from a node that completed the statement. If all nodes crashed in it, one "
-            "runs it again and becomes the donor",
+            "becomes the recovery source and the donor",
             (long long)ddl->seqno, (long long)at->seqno);
     p->data.ddl_seqno = ddl->seqno;
     atomic_store(&p->data.ddl_interrupted, true);

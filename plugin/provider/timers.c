@@ -2,6 +2,7 @@
 #include "plugin/provider/timers.h"
 
 #include "plugin/provider/apply/clearance.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/mariadb/ready.h"
@@ -140,6 +141,7 @@ void ls_timers_often(void *ctx)
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
     ls_clearance_send_due(ctx);
+    ls_outcome_send_due(ctx);
 }
 
 void ls_timers_report(void *ctx, struct ls_report *out)

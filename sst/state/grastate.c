@@ -22,7 +22,7 @@ static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
 /* ---- reading ---- */
 
-enum key { KEY_UUID, KEY_SEQNO, KEY_SAFE, KEY_DDL, KEY_COUNT };
+enum key { KEY_UUID, KEY_SEQNO, KEY_SAFE, KEY_DDL, KEY_DDL_FILES, KEY_COUNT };
 
 static const struct {
     const char *name;
@@ -32,6 +32,7 @@ static const struct {
     [KEY_SEQNO] = {"seqno", "a seqno, or -1"},
     [KEY_SAFE] = {"safe_to_bootstrap", "0 or 1"},
     [KEY_DDL] = {"ddl", "uuid:seqno"},
+    [KEY_DDL_FILES] = {"ddl_files", "16 hexadecimal digits"},
 };
 
 struct reader {
@@ -73,6 +74,9 @@ static bool parse_value(enum key key, const char *value, struct ls_grastate *out
         return parse_seqno(value, &out->position.seqno);
     case KEY_SAFE:
         return parse_flag(value, &out->safe_to_bootstrap);
+    case KEY_DDL_FILES:
+        out->ddl_files = strtoull(value, NULL, 16);
+        return strlen(value) == 16 && strspn(value, "0123456789abcdefABCDEF") == 16;
     default:
         return ls_gtid_parse(value, &out->ddl);
     }
@@ -110,7 +114,7 @@ static enum ls_rc parse_line(struct reader *r, char *line, struct ls_error *err)
             return take_value(r, k, ls_text_trim(separator + 1), err);
         }
     }
-    for (enum key k = 0; k < KEY_DDL; k++) { /* that one is not written by hand */
+    for (enum key k = 0; k < KEY_DDL; k++) { /* the rest is not written by hand */
         if (ls_text_nearer(name, NULL, keys[k].name) != NULL) {
             ls_error_set(&r->misspelt[k], LS_E_CORRUPT,
                          "line %u: there is no key '%.60s', did you mean '%s'?", r->line, name,
@@ -194,7 +198,7 @@ static bool is_of_ddl(const struct ls_grastate *saved, const struct ls_gtid *giv
 
 bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given)
 {
-    return is_of_ddl(saved, given) && given->seqno < saved->ddl.seqno;
+    return is_of_ddl(saved, given);
 }
 
 struct ls_gtid ls_grastate_start_position(const struct ls_grastate *saved,
@@ -206,7 +210,7 @@ struct ls_gtid ls_grastate_start_position(const struct ls_grastate *saved,
         return *given;
     }
     if (ls_uuid_is_zero(&file->uuid)) {
-        return is_of_ddl(saved, given) && given->seqno >= saved->ddl.seqno ? *given : no_position;
+        return no_position;
     }
     if (given != NULL && given->seqno >= 0 && !ls_uuid_is_zero(&given->uuid)) {
         return ls_uuid_equal(&file->uuid, &given->uuid) ? *given : no_position;
@@ -239,6 +243,7 @@ struct ls_saved_state {
     struct ls_grastate written; /* what the file shows */
     unsigned unsafe;            /* nested marks */
     struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
+    uint64_t ddl_files;
     bool corrupt;
     char never_path[PATH_MAX + sizeof(NEVER_NAME)];
     bool never;       /* that file exists */
@@ -273,7 +278,7 @@ static enum ls_rc overwrite(const char *path, const char *text, size_t len)
 static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate *g,
                              struct ls_error *err)
 {
-    char text[256];
+    char text[384];
     int len = snprintf(text, sizeof(text),
                        "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %lld\n"
                        "safe_to_bootstrap: %d\n",
@@ -282,6 +287,10 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
     if (!ls_uuid_is_zero(&g->ddl.uuid)) {
         len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl:     %s:%lld\n",
                         LS_UUID_STR(&g->ddl.uuid), (long long)g->ddl.seqno);
+    }
+    if (!ls_uuid_is_zero(&g->ddl.uuid) && g->ddl_files != 0) {
+        len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl_files: %016llx\n",
+                        (unsigned long long)g->ddl_files);
     }
     len += snprintf(text + len, sizeof(text) - (size_t)len, LS_GRASTATE_SIGNATURE);
     struct ls_error own;
@@ -326,6 +335,7 @@ static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
     if (s->unsafe > 0 || s->corrupt) {
         g.position = no_position;
         g.ddl = s->corrupt ? no_position : s->ddl;
+        g.ddl_files = s->ddl_files;
         g.safe_to_bootstrap = g.safe_to_bootstrap && !ls_uuid_is_zero(&g.ddl.uuid);
     }
     return same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
@@ -500,6 +510,17 @@ enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error 
 enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
                                    struct ls_error *err)
 {
+    return ls_saved_state_mark_ddl_files(s, ddl, ls_saved_state_ddl_files(s, ddl->seqno), err);
+}
+
+uint64_t ls_saved_state_ddl_files(const struct ls_saved_state *s, int64_t seqno)
+{
+    return seqno == s->found.ddl.seqno ? s->found.ddl_files : 0;
+}
+
+enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
+                                         uint64_t files, struct ls_error *err)
+{
     enum ls_rc rc;
 
     ls_mutex_lock(&s->lock);
@@ -509,6 +530,7 @@ enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gti
     if (s->unsafe == 1 || ls_uuid_is_zero(&ddl->uuid) ||
         (!ls_uuid_is_zero(&s->ddl.uuid) && ddl->seqno > s->ddl.seqno)) {
         s->ddl = *ddl;
+        s->ddl_files = files;
     }
     s->state.safe_to_bootstrap = s->state.safe_to_bootstrap && !ls_uuid_is_zero(&s->ddl.uuid);
     rc = write_current(s, err);

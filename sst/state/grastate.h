@@ -9,7 +9,9 @@
  *     uuid:    <uuid of the history, zero when the position is not to be trusted>
  *     seqno:   <last applied write-set after a clean stop, else -1>
  *     safe_to_bootstrap: <1 when this node was the last of the cluster and has its data, else 0>
- *     ddl:     <uuid:seqno of a statement in total order, only while it runs; a key of our own>
+ *     ddl:     <uuid:seqno of a statement in total order, until its outcome is certain; a key of
+ * our own> ddl_files: <a hash of the definition files that it names, from before it began;
+ * likewise>
  *
  * The file is replaced as a whole and durably; a reader or a crash sees the old or the new one.
  * Where the disk has no room for that, what shows no position is written in place. */
@@ -22,6 +24,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /* The last line. Another provider rewrites the file without it, which shows that the database may
  * have gone on without the write-set log. */
@@ -33,6 +36,7 @@ struct ls_grastate {
                      engine says where it stands */
     bool safe_to_bootstrap;
     struct ls_gtid ddl; /* zero uuid: none */
+    uint64_t ddl_files; /* 0: not known */
 };
 
 /* LS_E_CORRUPT with a text that names the line when the bytes are no such file. Without a
@@ -81,10 +85,14 @@ void ls_saved_state_restore(struct ls_saved_state *s);
  * bootstrap: a state transfer is under way, and a crash in it leaves a database that must not be
  * started from. Whether it is safe is forgotten, too: who has the new data sets it. */
 enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error *err);
-/* For a statement in total order, which is named: the next start can tell whether it is through,
- * and what is said of the bootstrap stays. */
+/* For a statement in total order, which is named. What is said of the bootstrap stays. */
 enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
                                    struct ls_error *err);
+/* The same with ddl_files. A statement that the file named at start keeps what it had there. */
+enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
+                                         uint64_t files, struct ls_error *err);
+/* Those that the file had at start for this statement; 0: none. */
+uint64_t ls_saved_state_ddl_files(const struct ls_saved_state *s, int64_t seqno);
 enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *err);
 
 /* This node has diverged: no position, and not safe to bootstrap, until its data are replaced. */
@@ -104,7 +112,7 @@ struct ls_gtid ls_grastate_start_position(const struct ls_grastate *saved,
 struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct ls_gtid *given);
 
 /* The process died in the middle of a statement in total order: the database stands at `given`, and
- * that does not tell whether the statement ran (rule 22). */
+ * that tells neither whether the statement ran, nor how it ended (rule 22). */
 bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given);
 
 /* The file's part of the evidence for the start's decision (gcomm/core/start.h). */

@@ -107,7 +107,7 @@ dies() {
         for i in $stopped; do expect "$what: node$i copies the data of who was not" log_says $i "SST received"; done
         expect "$what: who copies nothing" eval "! log_says $outside 'SST received'"
     else
-        expect "$what: somebody says that he runs it again" any_log_says "recovery source: it executes the statement again"
+        expect "$what: somebody says that he runs it again" any_log_says "recovery source: it completes the statement"
     fi
 }
 

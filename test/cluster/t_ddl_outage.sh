@@ -45,7 +45,7 @@ wait $ddl
 for i in 2 3 1; do node_launch $i; done
 for i in 1 2 3; do must node_wait $i 90; done
 expect "what happened is told" any_log_says "crashed during DDL"
-expect "and who runs it again" any_log_says "recovery source: it executes the statement again"
+expect "and who runs it again" any_log_says "recovery source: it completes the statement"
 expect_same "the table is whole" 60000 "$(sql 3 'SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM d.big')"
 expect_same "nothing is lost" before "$(sql 1 "SELECT k FROM t.k WHERE k='before'")"
 expect "the cluster takes writes" sql 2 "INSERT INTO t.k VALUES ('after')"

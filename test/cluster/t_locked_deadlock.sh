@@ -73,7 +73,7 @@ ordered_first() {
     seqno=$(status $((3 - $1)) wsrep_last_committed)
     must wait_until 20 blocked "$1"
     proceed
-    must wait_until 20 is_past "$1" "$seqno"
+    [ -n "${HELD:-}" ] || must wait_until 20 is_past "$1" "$seqno" # held DDL waits before it is ordered
     must session third "UNLOCK TABLES"
     session_close third
     must wait_until 20 ended $holder
@@ -90,7 +90,7 @@ ordered_first 1 "CALL d.p()"
 BEFORE="SET autocommit = 0" ordered_first 1 "INSERT INTO d.t (n) VALUES (4)" # UNLOCK TABLES commits
 BEFORE="SET autocommit = 0" ordered_first 2 "INSERT INTO d.t (n) VALUES (4); ALTER TABLE d.t ENABLE KEYS"
 expect_same "each of them is committed, once" "7 7" "$(rows 1 4) $(rows 2 4)"
-ordered_first 1 "ALTER TABLE d.t ADD COLUMN c INT"
+HELD=yes ordered_first 1 "ALTER TABLE d.t ADD COLUMN c INT"
 for node in 1 2; do
     expect "the DDL is withdrawn on node$node" refused 1054 $node "SET wsrep_sync_wait = 15; SELECT c FROM d.t LIMIT 0"
 done

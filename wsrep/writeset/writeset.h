@@ -45,7 +45,9 @@ enum ls_ws_flag {
     LS_WS_HELD = 0x10000,       /* a TOI statement that waits for its clearance (rule 29) */
     LS_WS_STRICT_ON = 0x20000,  /* innodb_strict_mode of the origin's session */
     LS_WS_STRICT_OFF = 0x40000, /* neither: the applier's own counts */
-    LS_WS_FLAGS_ALL = LS_WS_SERVER_FLAGS | LS_WS_HELD | LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
+    LS_WS_CLAIMS = 0x800000,    /* cluster format 4, with HELD: its origin claims it first */
+    LS_WS_FLAGS_ALL =
+        LS_WS_SERVER_FLAGS | LS_WS_CLAIMS | LS_WS_HELD | LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
 };
 
 /* Whether a write-set with these flags is only a part of its transaction. */

@@ -2,14 +2,13 @@
  * both monitors whatever the outcome. */
 #include "plugin/provider/apply/apply.h"
 
-#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/ctas.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/noop.h"
 #include "plugin/provider/node/backup_hold.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -87,21 +86,14 @@ static void count_start(struct ls_provider *p, const struct ls_item *item, bool 
     }
 }
 
-/* The data to apply in place of the write-set's own, for free(); NULL: none. A refused statement
- * has taken a GTID on its origin, and takes one here by being applied as one that does nothing. */
-static void *rewrite(struct ls_provider *p, const struct ls_item *item, uint32_t flags,
-                     wsrep_buf_t *data)
+/* The data to apply in place of the write-set's own, for free(); NULL: none. */
+static void *rewrite_ctas(struct ls_provider *p, const struct ls_item *item, wsrep_buf_t *data)
 {
-    void *copy = NULL;
     size_t size = 0;
+    void *copy = item->seqno <= p->apply->reapply_upto
+                     ? ls_ctas_replacing(data->ptr, data->len, &size)
+                     : NULL;
 
-    if ((flags & LS_WS_ISOLATION) == 0) {
-        if (item->seqno <= p->apply->reapply_upto) {
-            copy = ls_ctas_replacing(data->ptr, data->len, &size);
-        }
-    } else if ((flags & LS_WS_HELD) != 0 && ls_clearance_is_refused(p, item->seqno)) {
-        copy = ls_noop_events(data->ptr, data->len, &size);
-    }
     if (copy != NULL) {
         *data = (wsrep_buf_t){copy, size};
     }
@@ -128,7 +120,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->writer = item->origin;
     r->incarnation = item->incarnation;
     r->statement = isolated;
-    r->again = isolated && item->seqno <= p->apply->reapply_upto;
+    r->toi.seqno = item->seqno;
     ls_mutex_lock(&p->lock);
     meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);
@@ -137,14 +129,15 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.stid.trx = view.header.trx_id;
     meta.stid.conn = view.header.conn_id;
     meta.depends_on = item->depends_on;
-    void *rewritten = rewrite(p, item, flags, &data);
+    if (isolated && !ls_remote_toi_decide(p, recv_ctx, &view, &r->toi, &data)) {
+        return false;
+    }
+    void *rewritten = isolated ? NULL : rewrite_ctas(p, item, &data);
     if (isolated || (ls_backup_hold_applies(p) && ls_ctas_is_in(data.ptr, data.len))) {
         ls_backup_hold_ordered(p, item->seqno);
     }
     if (isolated) {
-        struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta.gtid.uuid), item->seqno};
-        ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
-        r->marked = true;
+        ls_remote_toi_begin(p, &view, &r->toi);
     }
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
@@ -153,6 +146,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     bool adopted = adopt_strict_mode(p, flags);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
+    if (isolated) {
+        ls_remote_toi_end(p, &r->toi, r->voted);
+    }
     ls_backup_hold_end();
     ls_running_fragment(false);
     ls_running_set_statement(false);
@@ -160,9 +156,6 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
     }
     free(rewritten);
-    if (atomic_load(&p->data.ddl_interrupted) && item->seqno >= p->data.ddl_seqno) {
-        ls_node_settle_ddl(p);
-    }
     return ok;
 }
 
@@ -207,6 +200,21 @@ static bool is_superseded(struct ls_provider *p, const struct ls_item *item)
     return !item->pass && !item->stream && atomic_load(&p->delivered_writeset) > item->seqno;
 }
 
+/* Rows that failed by consensus were rolled back everywhere. A statement may have changed something
+ * before it failed, so it is executed all the same, and has to fail alike. */
+static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
+{
+    struct ls_ws_view view;
+
+    if (!ls_votes_failed(p, item->seqno) ||
+        (ls_ws_view_init(&view, item->payload, item->size, NULL) == LS_OK &&
+         (view.header.flags & LS_WS_ISOLATION) != 0)) {
+        return false;
+    }
+    ls_votes_skip(p, item->seqno);
+    return true;
+}
+
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop)
 {
@@ -224,15 +232,15 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
     r.pin = item->pin;
     count_start(p, item, waited);
-    item->pass = item->pass && !ls_votes_skip(p, item->seqno);
+    item->pass = item->pass && !is_voted_down(p, item);
     if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->state.inconsistent)) { /* else a vote was lost, which has been told */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }
     finish(p, &r);
-    if (r.marked) { /* a sync that nobody has to wait for */
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+    if (r.toi.marked) { /* syncs that no other commit has to wait for */
+        ls_ddl_mark_end(p);
     }
 }
 

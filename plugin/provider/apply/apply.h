@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_APPLY_APPLY_H
 #define LS_PROVIDER_APPLY_APPLY_H
 
+#include "plugin/provider/apply/toi.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/trx.h"
@@ -20,9 +21,9 @@ struct ls_remote {
     struct ls_uuid writer;
     uint64_t incarnation; /* of its process */
     bool statement;       /* in total order, not rows */
-    bool again;           /* it may have run here before, and fail for that alone */
-    bool marked;          /* grastate.dat has it as a statement that runs */
-    bool left;            /* commit order was left */
+    struct ls_remote_toi toi;
+    bool voted; /* the server has passed an error */
+    bool left;  /* commit order was left */
 };
 
 /* Releases what the item holds, also of the log. */

@@ -3,6 +3,8 @@
 
 #include "wsrep/base/hash.h"
 
+#include <stdio.h>
+
 #define VERSION 1
 
 bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
@@ -39,6 +41,25 @@ uint64_t ls_vote_of_error(const void *text, size_t size)
     return hash != LS_VOTE_SUCCESS ? hash : 1;
 }
 
+/* The words are those that earlier releases vote with. */
+size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE])
+{
+    return (size_t)snprintf(out, LS_VOTE_HIDDEN_SIZE, "Killed, Error_code: %u;", error);
+}
+
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    uint64_t value = ls_vote_of_error(text, ls_vote_hidden_text(error, text));
+
+    for (uint32_t i = 0; error != 0 && i < b->count; i++) {
+        if (b->votes[i].value == value) {
+            return value;
+        }
+    }
+    return LS_VOTE_SUCCESS;
+}
+
 bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value)
 {
     for (uint32_t i = 0; i < b->count; i++) {
@@ -57,6 +78,15 @@ void ls_ballot_add(struct ls_ballot *b, const struct ls_uuid *voter, uint64_t va
     if (b->count < LS_MAX_MEMBERS && !ls_ballot_get(b, voter, NULL)) {
         b->votes[b->count].voter = *voter;
         b->votes[b->count++].value = value;
+    }
+}
+
+void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (ls_uuid_equal(&b->votes[i].voter, voter)) {
+            b->votes[i] = b->votes[--b->count];
+        }
     }
 }
 

@@ -10,7 +10,7 @@
 
 #define LS_VOTE_SUCCESS 0 /* else the hash of an error */
 
-/* Payload of LS_ENTRY_VOTE, unless that is a clearance (order/clearances.h). */
+/* Payload of LS_ENTRY_VOTE, unless that is a clearance or an outcome (order/). */
 struct ls_vote {
     bool is_result;
     int64_t seqno;
@@ -24,6 +24,11 @@ enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, st
 /* What an error is called in a vote: never LS_VOTE_SUCCESS. */
 uint64_t ls_vote_of_error(const void *text, size_t size);
 
+#define LS_VOTE_HIDDEN_SIZE 40
+/* The text of a statement's error that the server has not passed to the provider. Returns its
+ * length. */
+size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
+
 /* Votes on one write-set. All zero: none yet. */
 struct ls_ballot {
     int64_t seqno;
@@ -36,8 +41,13 @@ struct ls_ballot {
 
 /* The first vote of a member counts. */
 void ls_ballot_add(struct ls_ballot *b, const struct ls_uuid *voter, uint64_t value);
+/* The voter discards the database that it has voted for. */
+void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter);
 /* Whether it has voted, and how (value may be NULL). */
 bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value);
+/* What a node answers whose own statement failed with a hidden error: that, if another node has put
+ * it to the vote, and else success. error 0: it has succeeded. */
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
 
 /* Members with complete data are asked; who has voted and left counts as well. The value with most
  * votes wins, success when it has as many as any error, and with `enough` (gcs.vote_policy, 0: off)

@@ -2,79 +2,90 @@
 #include "plugin/provider/apply/clearance.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#define RUNNING_US 1000000 /* a statement that runs so long has passed the server's checks */
-#define PATIENCE_US                                                                                \
-    5000000             /* with an origin that lags or is paused: all commits wait meanwhile       \
-                         */
-#define LOST_US 1000000 /* entries may still be delivered after the component was lost */
-#define PARKED_US (3 * (int64_t)PATIENCE_US) /* a parked node does not learn of that loss */
+#include <stdio.h>
+
 #define LOOK_US 20000
 
-void ls_clearance_start(struct ls_provider *p, uint64_t log_end)
+void ls_clearance_start(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     ls_clearances_clear(&p->apply->clearances);
-    p->apply->inherited_log_end = log_end;
     ls_mutex_unlock(&p->lock);
 }
 
-/* `lock` is held. */
-static void plan_execute(struct ls_provider *p, int64_t seqno, int64_t in_us)
+void ls_clearance_open(struct ls_provider *p, const struct ls_entry *e, uint32_t flags)
 {
-    ls_clearances_plan(&p->apply->clearances, &(struct ls_clearance){.seqno = seqno},
-                       ls_clock_us() + in_us);
-}
-
-void ls_clearance_open(struct ls_provider *p, const struct ls_entry *e)
-{
-    int64_t applied = ls_monitor_position(&p->apply_order);
-
     ls_mutex_lock(&p->lock);
-    ls_clearances_open(&p->apply->clearances, e, applied);
-    if (e->seqno <= applied) { /* no applier comes to it */
-        plan_execute(p, e->seqno, PATIENCE_US);
-    }
+    ls_clearances_open(&p->apply->clearances, e, (flags & LS_WS_CLAIMS) != 0, ls_clock_us());
     ls_mutex_unlock(&p->lock);
 }
 
-/* Whether an earlier process finished the statement without having seen its clearance e. After a
- * power cut the log may just have lost its end. `lock` is held. */
-static bool was_executed_before(const struct ls_provider *p, const struct ls_held *h,
-                                const struct ls_entry *e, int64_t inherited_upto)
+static void leave_contradicted(struct ls_provider *p, int64_t seqno)
 {
-    uint64_t end = p->apply->inherited_log_end;
-    bool log_is_whole = p->data.ended_clean || p->data.given_upto != INT64_MAX;
+    char why[160];
 
-    return h->seqno <= inherited_upto && h->index <= end && log_is_whole &&
-           (e->index > end || e->verdict == LS_VERDICT_UNKNOWN) &&
-           !atomic_load(&p->data.ddl_interrupted);
+    snprintf(why, sizeof(why),
+             "the DDL statement with seqno %lld has ended otherwise on this node than the cluster "
+             "has decided",
+             (long long)seqno);
+    ls_fatal_diverge(p, why);
 }
 
-bool ls_clearance_deliver(struct ls_provider *p, const struct ls_entry *e, int64_t inherited_upto)
+static void take(struct ls_provider *p, const struct ls_clearance *c)
 {
-    struct ls_clearance c;
-
-    if (!ls_clearance_decode(e->payload, e->size, &c)) {
-        return false;
-    }
     ls_mutex_lock(&p->lock);
-    const struct ls_held *h = ls_clearances_take(&p->apply->clearances, &c);
-    bool diverged = h != NULL && (h->executed || was_executed_before(p, h, e, inherited_upto));
+    enum ls_clearance_effect effect = ls_clearances_take(&p->apply->clearances, c, ls_clock_us());
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
-    if (diverged) {
-        ls_warn("This node executed the DDL statement with seqno %lld while it was disconnected, "
-                "but the statement's origin had refused it. This node needs an SST",
-                (long long)c.seqno);
-        ls_fatal_outvoted(p, c.seqno, LS_VOTE_SUCCESS);
+    if (effect == LS_EFFECT_CONTRADICTS) {
+        leave_contradicted(p, c->seqno);
     }
-    return true;
+    if (effect != LS_EFFECT_NONE) {
+        ls_ddl_mark_release(p);
+    }
+}
+
+bool ls_clearance_deliver(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_clearance c;
+    bool is = ls_clearance_decode(e->payload, e->size, &c);
+
+    if (is) {
+        take(p, &c);
+    }
+    return is;
+}
+
+void ls_clearance_gap(struct ls_provider *p)
+{
+    const struct ls_clearances *all = &p->apply->clearances;
+    int64_t applied = ls_monitor_position(&p->apply_order);
+    bool needed = false;
+
+    ls_mutex_lock(&p->lock);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_held *h = &all->held[i];
+        needed = needed || (!ls_clearance_is_final(h->state) &&
+                            (h->left_open || (applied >= 0 && h->seqno > applied)));
+    }
+    ls_mutex_unlock(&p->lock);
+    if (needed) {
+        ls_fatal_diverge(p, "the cluster's log no longer tells this node whether a DDL statement "
+                            "was executed");
+    }
+}
+
+static bool is_primary(const struct ls_provider *p)
+{
+    return atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY;
 }
 
 void ls_clearance_send_due(struct ls_provider *p)
@@ -88,7 +99,8 @@ void ls_clearance_send_due(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
-    while (ls_clearances_next_due(&p->apply->clearances, &p->cluster.config, now_us, &c)) {
+    while (ls_clearances_next_due(&p->apply->clearances, is_primary(p) ? &p->cluster.config : NULL,
+                                  now_us, &c)) {
         ls_mutex_unlock(&p->lock);
         ls_clearance_encode(&c, bytes);
         ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
@@ -98,111 +110,141 @@ void ls_clearance_send_due(struct ls_provider *p)
     ls_node_drop_engine(p);
 }
 
-void ls_clearance_running(struct ls_provider *p, int64_t seqno)
+void ls_clearance_say(struct ls_provider *p, int64_t seqno, enum ls_clearance_word word,
+                      int64_t in_us)
 {
     ls_mutex_lock(&p->lock);
-    plan_execute(p, seqno, RUNNING_US);
-    ls_mutex_unlock(&p->lock);
-}
-
-void ls_clearance_send(struct ls_provider *p, int64_t seqno, bool refused)
-{
-    ls_mutex_lock(&p->lock);
-    ls_clearances_plan(&p->apply->clearances, &(struct ls_clearance){seqno, refused}, 0);
+    ls_clearances_say(&p->apply->clearances, &(struct ls_clearance){seqno, word},
+                      in_us > 0 ? ls_clock_us() + in_us : 0);
     ls_mutex_unlock(&p->lock);
     ls_clearance_send_due(p);
 }
 
-/* Searches the committed log behind *index for the statement's clearance. A pause or a dump parks
+/* Takes the statement's clearances from the committed log behind *index. A pause or a dump parks
  * the delivery thread and then waits for the appliers. If delivery continued instead, as it does
  * for a vote, clients that keep sending DDL could put the pause off for ever. */
-static bool read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index,
-                       struct ls_clearance *out)
+static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
 {
     struct ls_engine *e = ls_node_use_engine(p);
     struct ls_engine_stats stats;
     struct ls_entry entry;
     struct ls_log_pin *pin;
-    bool found = false;
-
-    if (e == NULL) {
-        return false;
-    }
-    ls_engine_get_stats(e, &stats);
-    while (!found && *index < stats.commit_index &&
-           ls_log_get(ls_engine_log(e), *index + 1, &entry, &pin)) {
-        found = entry.type == LS_ENTRY_VOTE &&
-                ls_clearance_decode(entry.payload, entry.size, out) && out->seqno == seqno;
-        ls_log_unpin(pin);
-        ++*index;
-    }
-    ls_node_drop_engine(p);
-    return found;
-}
-
-/* Whether no clearance is to be expected. *heard_us: when one last was. `lock` is held. */
-static bool is_cut_off(const struct ls_provider *p, int64_t *heard_us)
-{
-    int phase = atomic_load(&p->state.phase);
-    int64_t now_us = ls_clock_us();
-
-    if (phase >= LS_PHASE_PRIMARY && !p->gate.parked) {
-        *heard_us = now_us;
-    }
-    return phase == LS_PHASE_CLOSED || atomic_load(&p->state.inconsistent) ||
-           now_us - *heard_us > (phase < LS_PHASE_PRIMARY ? LOST_US : PARKED_US);
-}
-
-/* `lock` is held, and released meanwhile. */
-static enum ls_clearance_state await(struct ls_provider *p, int64_t seqno)
-{
-    struct ls_clearances *all = &p->apply->clearances;
-    const struct ls_held *h = ls_clearances_find(all, seqno);
-    uint64_t index = h != NULL ? h->index : 0;
-    int64_t heard_us = ls_clock_us();
     struct ls_clearance c;
 
-    while (ls_clearances_state(all, seqno) == LS_CLEARANCE_OPEN && !is_cut_off(p, &heard_us)) {
-        ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LOOK_US);
-        if (p->gate.parked) {
-            ls_mutex_unlock(&p->lock);
-            bool found = read_ahead(p, seqno, &index, &c);
-            ls_mutex_lock(&p->lock);
-            h = ls_clearances_find(all, seqno);
-            if (found && h != NULL && !h->executed) { /* else it is for delivery to act on */
-                ls_clearances_take(all, &c);
-            } else if (found) {
-                break;
-            }
+    if (e == NULL) {
+        return;
+    }
+    ls_engine_get_stats(e, &stats);
+    while (*index < stats.commit_index && ls_log_get(ls_engine_log(e), *index + 1, &entry, &pin)) {
+        bool found = entry.type == LS_ENTRY_VOTE &&
+                     ls_clearance_decode(entry.payload, entry.size, &c) && c.seqno == seqno;
+        ls_log_unpin(pin);
+        ++*index;
+        if (found) {
+            take(p, &c);
         }
     }
-    return ls_clearances_state(all, seqno);
+    ls_node_drop_engine(p);
 }
 
-enum ls_clearance_state ls_clearance_await(struct ls_provider *p, int64_t seqno)
+/* Waits a moment for news. *index: 0 at first. `lock` is held, and released meanwhile. */
+static void look(struct ls_provider *p, int64_t seqno, uint64_t *index)
 {
+    ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LOOK_US);
+    const struct ls_held *h = ls_clearances_find(&p->apply->clearances, seqno);
+    if (p->gate.parked && h != NULL) {
+        *index = *index > h->index ? *index : h->index;
+        ls_mutex_unlock(&p->lock);
+        read_ahead(p, seqno, index);
+        ls_mutex_lock(&p->lock);
+    }
+}
+
+/* `lock` is held. */
+static enum ls_clearance_state await(struct ls_provider *p, int64_t seqno,
+                                     enum ls_clearance_state least)
+{
+    uint64_t index = 0;
+
+    while (ls_clearances_state(&p->apply->clearances, seqno) < least && is_primary(p) &&
+           !atomic_load(&p->state.inconsistent)) {
+        look(p, seqno, &index);
+    }
+    return ls_clearances_state(&p->apply->clearances, seqno);
+}
+
+enum ls_clearance_state ls_clearance_await(struct ls_provider *p, int64_t seqno,
+                                           enum ls_clearance_state least)
+{
+    ls_server_wait_begin();
     ls_mutex_lock(&p->lock);
-    enum ls_clearance_state state = await(p, seqno);
+    enum ls_clearance_state state = await(p, seqno, least);
     ls_mutex_unlock(&p->lock);
+    ls_server_wait_end();
     return state;
 }
 
-bool ls_clearance_is_refused(struct ls_provider *p, int64_t seqno)
+enum ls_clearance_state ls_clearance_report(struct ls_provider *p, int64_t seqno,
+                                            struct ls_ddl_report *report)
 {
+    struct ls_clearances *all = &p->apply->clearances;
+
+    ls_ddl_mark_hold(p, seqno);
     ls_mutex_lock(&p->lock);
-    plan_execute(p, seqno, PATIENCE_US);
-    enum ls_clearance_state state = await(p, seqno);
-    if (state == LS_CLEARANCE_OPEN) {
-        ls_clearances_find(&p->apply->clearances, seqno)->executed = true;
+    ls_ddl_report(all, seqno, report);
+    ls_mutex_unlock(&p->lock);
+    ls_clearance_send_due(p);
+    ls_server_wait_begin();
+    ls_mutex_lock(&p->lock);
+    enum ls_clearance_state state = await(p, seqno, LS_CLEARANCE_EXECUTE);
+    if (!ls_clearance_is_final(state)) {
+        ls_clearances_leave_open(all, seqno, report->matches);
     }
     ls_mutex_unlock(&p->lock);
-    if (state == LS_CLEARANCE_REFUSED) {
-        ls_info("Skipping the DDL statement with seqno %lld: its origin has refused it",
-                (long long)seqno);
-    } else if (state == LS_CLEARANCE_OPEN) {
-        ls_info("Executing the DDL statement with seqno %lld without its origin's clearance, "
-                "because this node is disconnected",
-                (long long)seqno);
+    ls_server_wait_end();
+    if (ls_clearance_is_final(state)) {
+        if (state != report->matches) {
+            leave_contradicted(p, seqno);
+        }
+        ls_ddl_mark_release(p);
     }
-    return state == LS_CLEARANCE_REFUSED;
+    return state;
+}
+
+/* The server's shutdown waits for its clients' commits before it disconnects. */
+static bool is_ending(struct ls_provider *p, int64_t seqno)
+{
+    return atomic_load(&p->state.phase) == LS_PHASE_CLOSED ||
+           (!is_primary(p) && atomic_load(&p->delivered_own) > seqno && ls_server_told_to_end());
+}
+
+enum ls_clearance_state ls_clearance_await_final(struct ls_provider *p, void *recv_ctx,
+                                                 int64_t seqno)
+{
+    struct ls_clearances *all = &p->apply->clearances;
+    uint64_t index = 0;
+    bool shown = false;
+
+    ls_mutex_lock(&p->lock);
+    ls_clearances_await(all, seqno, ls_clock_us());
+    while (!ls_clearance_is_final(ls_clearances_state(all, seqno)) && !is_ending(p, seqno) &&
+           !atomic_load(&p->state.inconsistent)) {
+        if (!is_primary(p) && !shown) {
+            shown = true;
+            ls_mutex_unlock(&p->lock);
+            ls_info("The DDL statement with seqno %lld waits for the cluster's decision, and with "
+                    "it all later commits. It goes on when this node has quorum again",
+                    (long long)seqno);
+            p->apply->show_cut_off(p, recv_ctx);
+            ls_mutex_lock(&p->lock);
+        } else {
+            look(p, seqno, &index);
+        }
+    }
+    enum ls_clearance_state state = ls_clearances_state(all, seqno);
+    ls_mutex_unlock(&p->lock);
+    if (!ls_clearance_is_final(state)) {
+        ls_fatal_halt(p, seqno);
+    }
+    return state;
 }

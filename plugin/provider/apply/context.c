@@ -19,5 +19,6 @@ void ls_apply_context_destroy(struct ls_apply_context *c)
 {
     free(c->votes.held);
     ls_clearances_clear(&c->clearances);
+    ls_outcomes_clear(&c->outcomes);
     free(c);
 }

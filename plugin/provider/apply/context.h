@@ -4,11 +4,14 @@
 
 #include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/order/clearances.h"
+#include "plugin/provider/order/outcomes.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+struct ls_provider;
 
 struct ls_voting {
     struct ls_ballot ballot;
@@ -23,6 +26,7 @@ struct ls_voting {
     bool decided;
     uint64_t result;
     uint64_t result_index; /* where the log has it */
+    bool marks;            /* it holds the mark in grastate.dat until it is judged */
     bool judged;           /* what came of it here was compared with the result */
 };
 
@@ -35,6 +39,7 @@ struct ls_votes {
     int64_t before;
     struct ls_uuid by;
     uint64_t known_upto;
+    int64_t excused_upto;   /* no result up to it counts against the recovery source */
     int64_t forgotten_upto; /* what came of some of them here is not known any more */
     struct ls_voting *held; /* in no order */
     size_t count, room;
@@ -43,7 +48,9 @@ struct ls_votes {
 struct ls_apply_context {
     struct ls_votes votes;
     struct ls_clearances clearances; /* guarded by the provider's `lock`, like the next */
-    uint64_t inherited_log_end;      /* the last index of the log before this connection */
+    struct ls_outcomes outcomes;
+    /* Shows the server a non-primary view ahead of its place in the queue (clearance.h). */
+    void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);
     /* Write-sets up to it may have been partly applied before a crash (ctas.h). Written by the
      * applier that holds the barrier item. */
     int64_t reapply_upto;

@@ -5,10 +5,12 @@
 
 #include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 
+#include "sst/donor/request.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -31,6 +33,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
     p->apply->votes.by = p->cluster.self;
     p->apply->votes.known_upto = known_upto;
     p->apply->votes.forgotten_upto = 0;
+    p->apply->votes.excused_upto = atomic_load(&p->data.ddl_interrupted) ? p->data.ddl_seqno : 0;
     p->apply->votes.count = 0; /* what still matters is in the log, and comes again */
     atomic_store(&p->apply->votes.next, INT64_MAX);
     ls_mutex_unlock(&p->lock);
@@ -43,6 +46,8 @@ void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uu
     p->apply->votes.before = position;
     p->apply->votes.by = *donor;
     p->apply->votes.known_upto = index;
+    p->apply->votes.excused_upto = 0;
+    ls_outcomes_inherit(&p->apply->outcomes, position);
     ls_mutex_unlock(&p->lock);
 }
 
@@ -112,6 +117,9 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     }
     if (v->ballot.seqno <= p->apply->votes.before) {
         ls_ballot_get(&v->ballot, &p->apply->votes.by, &said);
+    } else if (!v->decided || v->result != LS_VOTE_SUCCESS) {
+        said = ls_ballot_hidden_answer(&v->ballot,
+                                       ls_outcomes_error(&p->apply->outcomes, v->ballot.seqno));
     }
     return said;
 }
@@ -121,13 +129,25 @@ static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
     bool known = !v->failed && v->ballot.seqno <= p->apply->votes.before &&
                  v->result_index <= p->apply->votes.known_upto;
 
-    return !known && own_value(p, v) != v->result;
+    return !known && v->ballot.seqno > p->apply->votes.excused_upto && own_value(p, v) != v->result;
+}
+
+/* Two nodes that answered each other's open questions could both be voted out. */
+static bool follows_own_question(const struct ls_provider *p, const struct ls_voting *v)
+{
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        const struct ls_voting *own = &p->apply->votes.held[i];
+        if (own->marks && own->ballot.seqno < v->ballot.seqno) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_asked(const struct ls_provider *p, const struct ls_voting *v)
 {
     return !v->decided && !v->answered && !v->awaited && v->ballot.count > 0 &&
-           !ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
+           !ls_ballot_get(&v->ballot, &p->cluster.self, NULL) && !follows_own_question(p, v);
 }
 
 static void note_next(struct ls_provider *p)
@@ -164,7 +184,7 @@ static void submit(struct ls_provider *p, const struct ls_vote *vote)
 static bool look_at_one(struct ls_provider *p, int64_t applied)
 {
     struct ls_vote own = {.seqno = 0};
-    bool outvoted = false;
+    bool outvoted = false, releases = false;
 
     ls_mutex_lock(&p->lock);
     struct ls_voting *v = find(p, atomic_load(&p->apply->votes.next));
@@ -174,6 +194,8 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
         outvoted = v->decided && is_outvoted(p, v);
         v->judged = v->judged || v->decided;
         v->answered = true;
+        releases = v->marks && v->decided;
+        v->marks = v->marks && !releases;
     }
     bool answers = own.seqno > 0 && !v->decided;
     note_next(p);
@@ -182,6 +204,9 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
         submit(p, &own);
     } else if (outvoted) {
         ls_fatal_outvoted(p, own.seqno, own.value);
+    }
+    if (releases) {
+        ls_ddl_mark_release(p);
     }
     return own.seqno > 0;
 }
@@ -313,24 +338,45 @@ void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
     ls_votes_applied(p);
 }
 
-bool ls_votes_skip(struct ls_provider *p, int64_t seqno)
+void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_sst_request r;
+    struct ls_error err = {0};
+
+    if (ls_sst_request_decode(e->payload, e->size, &r, &err) != LS_OK || r.ist_wanted) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        if (!p->apply->votes.held[i].decided) {
+            ls_ballot_retract(&p->apply->votes.held[i].ballot, &r.joiner);
+        }
+    }
+    note_next(p);
+    ls_mutex_unlock(&p->lock);
+}
+
+bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
 {
     if (atomic_load(&p->apply->votes.next) > seqno) {
         return false;
     }
     ls_mutex_lock(&p->lock);
-    struct ls_voting *v = find(p, seqno);
-    bool skip = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
-    struct ls_vote own = {.seqno = seqno};
-    if (skip) {
-        v->failed = true;
-        v->own = own.value = v->result;
-    }
+    const struct ls_voting *v = find(p, seqno);
+    bool failed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
     ls_mutex_unlock(&p->lock);
-    if (skip) { /* who copies this database reads in the log what came of it here */
-        submit(p, &own);
-    }
-    return skip;
+    return failed;
+}
+
+void ls_votes_skip(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find(p, seqno);
+    struct ls_vote own = {.seqno = seqno, .value = v->result};
+    v->failed = true;
+    v->own = v->result;
+    ls_mutex_unlock(&p->lock);
+    submit(p, &own); /* a node that copies this database reads in the log what came of it here */
 }
 
 /* ---- it failed here ---- */
@@ -381,12 +427,12 @@ bool ls_votes_left_open(struct ls_provider *p)
         const struct ls_voting *v = &p->apply->votes.held[i];
         if (needs_result(p, v)) {
             open = true;
-            unsaid = unsaid || !ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
+            unsaid = unsaid || (!v->marks && !ls_ballot_get(&v->ballot, &p->cluster.self, NULL));
         }
     }
     ls_mutex_unlock(&p->lock);
     if (unsaid) {
-        ls_fatal_diverge(p, "a DDL statement failed on this node, which disconnected before the "
+        ls_fatal_diverge(p, "a write-set failed on this node, which disconnected before the "
                             "cluster could vote on it");
     }
     return open;
@@ -445,6 +491,7 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
         *decided ? v->result == v->own : f->statement || ls_link_is_closing(p->link.state);
     v->awaited = false;
     v->judged = *decided;
+    v->marks = f->statement && !*decided;
     note_next(p);
     ls_mutex_unlock(&p->lock);
     return accepted;
@@ -485,6 +532,9 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     }
     ls_info("Write-set %s failed on this node. Starting an inconsistency vote.",
             ls_gtid_format(&at, gtid));
+    if (f->statement) {
+        ls_ddl_mark_hold(p, f->seqno);
+    }
     atomic_fetch_add(&p->gate.votes_awaited, 1);
     ls_gate_go_on(p);
     bool accepted = vote_on(p, f, &decided);
@@ -500,6 +550,9 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
                  decided ? "but not on a majority of the nodes"
                          : "and there is no primary component to vote on it");
         ls_fatal_diverge(p, why);
+    }
+    if (f->statement && decided) {
+        ls_ddl_mark_release(p);
     }
     return accepted;
 }

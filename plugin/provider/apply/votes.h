@@ -29,11 +29,16 @@ void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uu
                      uint64_t index);
 /* [D] */
 void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e);
+/* [D] For an LS_ENTRY_SST_REQUEST: its votes without a result were those of a database that it
+ * discards. */
+void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 /* After the apply order has moved: answers who asks, leaves when the group has decided otherwise.
  */
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the group has decided that this write-set, which is not applied yet, failed. */
-bool ls_votes_skip(struct ls_provider *p, int64_t seqno);
+bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
+/* Such a write-set is not applied, and counts as having failed here too. */
+void ls_votes_skip(struct ls_provider *p, int64_t seqno);
 /* It failed here, and holds the commit order. Waits until the group has decided; true: it failed
  * for the group. Else the node leaves. */
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f);

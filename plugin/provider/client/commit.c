@@ -391,7 +391,8 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
                                .writer = r->statement ? ls_uuid_zero : r->writer,
                                .incarnation = r->incarnation,
                                .statement = r->statement,
-                               .again = r->again};
+                               .again = r->toi.again};
+        r->voted = true;
         rc = ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;

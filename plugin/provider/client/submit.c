@@ -49,6 +49,9 @@ static void before_send(struct ls_submission *s)
     struct ls_provider *p = trx->provider;
 
     int64_t seen = ls_pending_add(&p->pending, trx, &p->apply_order);
+    if (!trx->fragment && ls_trx_is_streaming(trx)) {
+        seen = ls_streams_last_seen(&p->streams, trx, seen);
+    }
     if (atomic_load(&p->state.inconsistent)) { /* numbers pass, and nothing is applied any more */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
@@ -58,6 +61,7 @@ static void before_send(struct ls_submission *s)
     trx->sent = true;
     if (trx->fragment && !trx->streaming) {
         trx->streaming = true;
+        trx->stream_seen = seen;
         atomic_fetch_add(&p->streams.open, 1);
     }
     atomic_fetch_sub(&p->counters.send_now, 1);

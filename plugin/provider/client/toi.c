@@ -1,16 +1,20 @@
-/* Orders a local TOI statement, waits for its turn, sends its clearance, and puts its error to the
- * vote. */
+/* Orders a local TOI statement, waits for its turn, and has its outcome compared. */
 #include "plugin/provider/client/toi.h"
 
+#include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/apply/clearance.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/held.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
+#include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -18,15 +22,44 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 
-static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const wsrep_key_t *keys,
-                        size_t keys_num, const wsrep_buf_t *action, size_t count)
+/* What the server has passed to to_execute_start. */
+struct request {
+    wsrep_conn_id_t conn;
+    const wsrep_key_t *keys;
+    size_t key_count;
+    const wsrep_buf_t *action;
+    size_t action_count;
+    uint32_t flags;
+};
+
+/* The server calls start and end on one thread, with no other TOI statement between them. */
+static _Thread_local struct ls_local_toi local;
+
+static enum ls_rc add_action(struct ls_trx *toi, const wsrep_buf_t *action)
+{
+    const char *zone = ls_session_time_zone();
+    size_t size = 0;
+
+    if (zone == NULL) {
+        return ls_ws_add_data(toi->builder, action->ptr, action->len, true);
+    }
+    void *events = ls_rewrite_time_zone(action->ptr, action->len, zone, &size);
+    enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
+    free(events);
+    return rc;
+}
+
+static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct request *r)
 {
     ls_ws_set_max_size(toi->builder, atomic_load(&p->client->max_ws_size));
-    enum ls_rc rc = ls_submit_add_keys(toi->builder, keys, keys_num, LS_KEY_EXCLUSIVE);
-    for (size_t i = 0; i < count && rc == LS_OK; i++) {
-        rc = ls_ws_add_data(toi->builder, action[i].ptr, action[i].len, true);
+    enum ls_rc rc = ls_submit_add_keys(toi->builder, r->keys, r->key_count, LS_KEY_EXCLUSIVE);
+    for (size_t i = 0; i < r->action_count && rc == LS_OK; i++) {
+        rc = add_action(toi, &r->action[i]);
+    }
+    if (rc == LS_OK && local.note != NULL) {
+        rc = ls_ws_add_data(toi->builder, local.note, local.note_size, false);
     }
     return rc;
 }
@@ -34,20 +67,17 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const wsrep_k
 /* The server does not call to_execute_end for it: its seqno passes here. */
 static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls_rc why)
 {
-    wsrep_status_t rc = why == LS_E_TOOBIG ? WSREP_SIZE_EXCEEDED : WSREP_CONN_FAIL;
-
     if (toi->state == LS_TRX_FAILED) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         ls_monitor_pass(&p->commit_order, toi->seqno);
         ls_monitor_pass(&p->apply_order, toi->seqno);
         ls_progress_applied(p);
-        rc = WSREP_TRX_FAIL;
+        return WSREP_TRX_FAIL;
     }
-    ls_trx_remove(&p->client->tois, toi);
-    return rc;
+    return why == LS_E_TOOBIG ? WSREP_SIZE_EXCEEDED : WSREP_CONN_FAIL;
 }
 
-/* An applier executes it then, as on the other nodes. */
+/* An applier treats it then as on the other nodes. */
 static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
 {
     struct ls_engine *e = ls_node_use_engine(p);
@@ -72,61 +102,30 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
     return ok;
 }
 
-static bool is_held(const struct ls_trx *toi)
+static bool is_held(void)
 {
-    return (toi->flags & LS_WS_HELD) != 0;
+    return (local.flags & LS_WS_HELD) != 0;
 }
 
-/* What becomes of a statement that was handed over. Under LOCK TABLES it is withdrawn, because the
- * server has not checked it against the session's locks. */
+/* What becomes of a statement that was handed over. A held one is skipped, because the server has
+ * not checked it. With claims no other node can have it executed. */
 static enum ls_clearance_state clear_handed(struct ls_provider *p, const struct ls_trx *toi)
 {
-    if (!is_held(toi)) {
+    if (!is_held()) {
         return LS_CLEARANCE_EXECUTE;
     }
-    bool withdraws = ls_server_holds_table_locks();
-    ls_clearance_send(p, toi->seqno, withdraws);
-    return withdraws ? ls_clearance_await(p, toi->seqno) : LS_CLEARANCE_EXECUTE;
-}
-
-/* Some statements lock tables before they come here (CREATE VIEW, all beside LOCK TABLES), and what
- * is ordered before them may need those: the server kills who is in its way, and waits until that
- * one lets go. So a killed session does not wait for its turn, nor does one in a deadlock with its
- * LOCK TABLES (locked.h). False: an applier has the statement, and *fate says what it does. */
-static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi,
-                      enum ls_clearance_state *fate)
-{
-    static const char *const fates[] = {
-        [LS_CLEARANCE_OPEN] = "was already replicated, and may be executed on all nodes",
-        [LS_CLEARANCE_EXECUTE] = "was already replicated, and is executed on all nodes",
-        [LS_CLEARANCE_REFUSED] = "was withdrawn, and is executed on no node",
-    };
-    bool handed = false, deadlock = false;
-    int64_t waiter = 0;
-
-    ls_server_wait_begin();
-    while (!handed &&
-           ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
-                           NULL, NULL) == LS_E_TIMEOUT) {
-        deadlock = ls_locked_is_deadlock(p, toi->seqno, &waiter);
-        handed = (deadlock || ls_server_is_killed()) && hand_over(p, toi);
-    }
-    if (handed) {
-        *fate = clear_handed(p, toi);
-    }
-    ls_server_wait_end();
-    if (handed && deadlock) {
-        ls_locked_yield(waiter, fates[*fate]);
-    }
-    return !handed;
+    ls_clearance_say(p, toi->seqno, LS_WORD_SKIP, 0);
+    return (local.flags & LS_WS_CLAIMS) != 0
+               ? LS_CLEARANCE_SKIP
+               : ls_clearance_await(p, toi->seqno, LS_CLEARANCE_EXECUTE);
 }
 
 static void fail_handed(int64_t seqno, enum ls_clearance_state fate)
 {
-    if (fate == LS_CLEARANCE_REFUSED) {
+    if (fate == LS_CLEARANCE_SKIP) {
         ls_server_fail_statement(
             "Killed while it waited for its turn. No node executes the statement");
-    } else if (fate == LS_CLEARANCE_OPEN) {
+    } else if (fate != LS_CLEARANCE_EXECUTE) {
         ls_server_fail_statement("Killed while it waited for its turn. The statement was already "
                                  "replicated: all nodes may execute it");
     } else {
@@ -139,14 +138,67 @@ static void fail_handed(int64_t seqno, enum ls_clearance_state fate)
     }
 }
 
+/* Some statements lock tables before they come here (CREATE VIEW, all beside LOCK TABLES), and an
+ * earlier seqno may need those: the server then kills this session, and waits for its locks. So a
+ * killed session does not wait for its turn, nor does one in a deadlock with its LOCK TABLES
+ * (locked.h). False: an applier has the statement, and the client's error is set. */
+static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
+{
+    bool handed = false, deadlock = false;
+    int64_t waiter = 0;
+
+    ls_server_wait_begin();
+    while (!handed &&
+           ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
+                           NULL, NULL) == LS_E_TIMEOUT) {
+        deadlock = ls_locked_is_deadlock(p, toi->seqno, &waiter);
+        handed = (deadlock || ls_server_is_killed()) && hand_over(p, toi);
+    }
+    ls_server_wait_end();
+    if (!handed) {
+        return true;
+    }
+    enum ls_clearance_state fate = clear_handed(p, toi);
+    if (deadlock) {
+        ls_locked_yield(waiter, fate == LS_CLEARANCE_SKIP
+                                    ? "was withdrawn, and is executed on no node"
+                                : fate == LS_CLEARANCE_EXECUTE
+                                    ? "was already replicated, and is executed on all nodes"
+                                    : "was already replicated, and may be executed on all nodes");
+    }
+    fail_handed(toi->seqno, fate);
+    return false;
+}
+
+/* The other nodes have withdrawn it, or this node was cut off before its claim counted. An applier
+ * skips it, which takes its GTID. WSREP_WARNING: it is to be ordered again. */
+static wsrep_status_t skip_unclaimed(struct ls_provider *p, const struct ls_trx *toi,
+                                     enum ls_clearance_state state)
+{
+    ls_ddl_mark_end(p);
+    if (!hand_over(p, toi)) { /* the connection has ended, and no node can execute it */
+        ls_monitor_pass(&p->commit_order, toi->seqno);
+        ls_monitor_pass(&p->apply_order, toi->seqno);
+    } else if (state == LS_CLEARANCE_SKIP) {
+        return WSREP_WARNING;
+    }
+    ls_server_fail_statement("This node has lost quorum. No node executes the statement");
+    return WSREP_CONN_FAIL;
+}
+
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx_meta_t *meta)
 {
-    enum ls_clearance_state fate = LS_CLEARANCE_EXECUTE;
+    enum ls_clearance_state state = LS_CLEARANCE_OPEN;
 
-    if (!wait_turn(p, toi, &fate)) {
-        fail_handed(toi->seqno, fate);
-        ls_trx_remove(&p->client->tois, toi);
+    if (!wait_turn(p, toi)) {
         return WSREP_NOT_ALLOWED;
+    }
+    if (is_held() || local.repeat == LS_REPEAT_IF_UNCHANGED) {
+        ls_definitions_read(p->server.data_dir, local.note, local.note_size, &local.before);
+    }
+    ls_ddl_mark_begin(p, toi->seqno, ls_definitions_fingerprint(&local.before));
+    if (is_held() && !ls_held_begin(p, &local, toi->seqno, &state)) {
+        return skip_unclaimed(p, toi, state);
     }
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
@@ -154,11 +206,6 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
-    struct ls_gtid ddl = {ls_uuid_from_wsrep(&meta->gtid.uuid), toi->seqno};
-    ls_saved_state_mark_ddl(p->data.saved, &ddl, NULL);
-    if (is_held(toi)) {
-        ls_clearance_running(p, toi->seqno);
-    }
     /* The others execute it, whatever was killed here: the server, which protects a statement from
      * KILL from now on, would end one that was killed before, and take its error for one to ignore
      * (wsrep_ignore_apply_errors). */
@@ -170,11 +217,41 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     return WSREP_OK;
 }
 
+static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
+{
+    if (is_held() && !ls_held_catch_up(p)) {
+        return WSREP_NOT_ALLOWED;
+    }
+    struct ls_trx *toi = ls_trx_create(&p->client->tois, r->conn);
+    if (toi == NULL) {
+        return WSREP_NODE_FAIL;
+    }
+    toi->conn = r->conn;
+    enum ls_rc rc = build(p, toi, r);
+    if (rc == LS_OK) {
+        rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
+                                WSREP_UNDEFINED_TRX_ID, false);
+    }
+    wsrep_status_t status =
+        rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, meta) : give_up(p, toi, rc);
+    if (status != WSREP_OK) {
+        ls_trx_remove(&p->client->tois, toi);
+    }
+    return status;
+}
+
+static void forget_local(void)
+{
+    free(local.note);
+    local.note = NULL;
+}
+
 wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
                             size_t keys_num, const wsrep_buf_t *action, size_t count,
                             uint32_t flags, wsrep_trx_meta_t *meta)
 {
     struct ls_provider *p = ls_node_of(self);
+    const struct request r = {conn, keys, keys_num, action, count, flags};
 
     ls_submit_clear_meta(meta);
     if ((flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0) {
@@ -191,99 +268,91 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    bool held = ls_node_format(p) >= LS_FORMAT_CLEARANCES && ls_refuse_is_told();
-    if (ls_refuse_statement(keys, keys_num, held)) {
-        return WSREP_NOT_ALLOWED;
+    ls_held_examine(p, keys, keys_num, &local);
+    wsrep_status_t status =
+        ls_refuse_statement(keys, keys_num, is_held()) ? WSREP_NOT_ALLOWED : WSREP_WARNING;
+    while (status == WSREP_WARNING) {
+        status = order(p, &r, meta);
     }
-    struct ls_trx *toi = ls_trx_create(&p->client->tois, conn);
-    if (toi == NULL) {
-        return WSREP_NODE_FAIL;
+    if (status != WSREP_OK) {
+        forget_local();
     }
-    toi->conn = conn;
-    enum ls_rc rc = build(p, toi, keys, keys_num, action, count);
-    if (rc == LS_OK) {
-        flags |= LS_WS_ISOLATION | (held ? LS_WS_HELD : 0);
-        rc = ls_submit_and_wait(p, toi, flags, WSREP_UNDEFINED_TRX_ID, false);
-    }
-    if (rc != LS_OK || toi->state != LS_TRX_CERTIFIED) {
-        return give_up(p, toi, rc);
-    }
-    return enter(p, toi, meta);
+    return status;
 }
 
-/* The other nodes execute what this one has refused. The client must not take its error to mean
- * that nothing has happened. */
-static void leave_refused(struct ls_provider *p, int64_t seqno)
+/* An error that the server hides is still put to the
+ * vote if no applier can be expected to have it: then this node alone has changed, or has not. */
+static void compare_outcome(struct ls_provider *p, int64_t seqno, unsigned code,
+                            const wsrep_buf_t *error)
 {
-    char why[160];
+    enum ls_refusal refusal = ls_refusal_of(code);
+    bool passed = error != NULL && error->len > 0;
+    bool own = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && is_held()) ||
+               ls_server_kill_error() != 0;
+    char text[LS_VOTE_HIDDEN_SIZE];
+    wsrep_buf_t hidden = {text, ls_vote_hidden_text(code, text)};
 
-    snprintf(why, sizeof(why),
-             "this node refused the DDL statement with seqno %lld, but could not tell the other "
-             "nodes in time, so they may execute it",
-             (long long)seqno);
-    ls_server_close_connection();
-    ls_fatal_diverge(p, why);
+    if (code != 0) {
+        ls_outcome_failed(p, seqno, code, !passed && !own);
+    } else if (ls_held_may_have_cleared_error(p, &local)) {
+        ls_outcome_unknown(p, seqno);
+    } else if (!passed) {
+        ls_streams_statement_succeeded(&p->streams, seqno);
+    }
+    if (passed || own) {
+        /* A lost vote is told in the log. The client gets the statement's error. */
+        ls_votes_accept(p, &(struct ls_failure){.seqno = seqno,
+                                                .error = passed ? error : &hidden,
+                                                .statement = true});
+    }
+    if (own && is_held() && atomic_load(&p->state.inconsistent)) {
+        ls_server_close_connection(); /* its error would say that no node has changed */
+    }
 }
 
-/* The statement has ended here. True: the server has refused it, and there is nothing to vote on.
- */
-static bool clear_ended(struct ls_provider *p, int64_t seqno)
+/* The other nodes begin a held statement only now. A client that turns to one of them next finds it
+ * there, as it would any other statement. */
+static void await_appliers(struct ls_provider *p, int64_t seqno)
 {
-    enum ls_refusal refusal = ls_refuse_outcome();
+    struct ls_engine *e = ls_node_use_engine(p);
 
-    ls_clearance_send(p, seqno, refusal != LS_REFUSAL_NONE);
-    if (refusal == LS_REFUSAL_NONE) {
-        return false;
+    if (e != NULL) {
+        ls_server_wait_begin();
+        ls_engine_await_applied_once(e, seqno);
+        ls_server_wait_end();
+        ls_node_drop_engine(p);
     }
-    ls_server_wait_begin();
-    bool in_time = ls_clearance_await(p, seqno) == LS_CLEARANCE_REFUSED;
-    ls_server_wait_end();
-    if (in_time) {
-        return true;
-    }
-    if (refusal == LS_REFUSAL_SESSION) {
-        leave_refused(p, seqno);
-        return true;
-    }
-    ls_warn("This node refused the ALTER with seqno %lld, but could not tell the other nodes in "
-            "time. If the session's alter_algorithm was the cause, they have executed it: compare "
-            "the table's definition on all nodes",
-            (long long)seqno);
-    return false;
 }
 
 wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
 {
     struct ls_provider *p = ls_node_of(self);
     struct ls_trx *toi = ls_trx_find(&p->client->tois, conn);
+    unsigned code = ls_session_error();
 
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
-    bool refused = is_held(toi) && clear_ended(p, toi->seqno);
-    /* A lost vote is told in the log, and not to the client: it gets the statement's error. One
-     * that has come to its end by a time-out or an administrator is none that the others have, and
-     * none that the server tells. */
-    char killed[40];
-    wsrep_buf_t own = {killed, 0};
-    unsigned code = error == NULL || error->len == 0 ? ls_server_kill_error() : 0;
-    if (code != 0) {
-        own.len = (size_t)snprintf(killed, sizeof(killed), "Killed, Error_code: %u;", code);
-        error = &own;
-    }
-    if (!refused && error != NULL && error->len > 0) {
-        ls_votes_accept(
-            p, &(struct ls_failure){.seqno = toi->seqno, .error = error, .statement = true});
+    bool compares = !is_held() || ls_held_end(p, &local, toi->seqno, code);
+    if (compares) {
+        compare_outcome(p, toi->seqno, code, error);
+    } else {
+        ls_outcome_unknown(p, toi->seqno);
     }
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
     ls_monitor_pass(&p->commit_order, toi->seqno);
     ls_monitor_pass(&p->apply_order, toi->seqno);
-    ls_saved_state_mark_safe(p->data.saved, NULL); /* a sync that nobody else has to wait for */
+    ls_votes_applied(p);
+    ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
     ls_progress_committed(p, toi->seqno);
+    if (compares && is_held()) {
+        await_appliers(p, toi->seqno);
+    }
     ls_trx_remove(&p->client->tois, toi);
+    forget_local();
     return WSREP_OK;
 }

@@ -3,6 +3,7 @@
 #include "plugin/provider/delivery/delivery.h"
 
 #include "plugin/provider/apply/clearance.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/delivery/context.h"
@@ -122,6 +123,7 @@ static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct l
                        const struct ls_cert_result *res)
 {
     ls_pending_remove(&p->pending, trx);
+    atomic_store_explicit(&p->delivered_own, e->seqno, memory_order_relaxed);
     ls_mutex_lock(&trx->lock);
     if (!res->pass && res->conflict) {
         trx->conflict_seqno = res->why.seqno;
@@ -199,7 +201,10 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
         }
     }
     if (res.pass && (view.header.flags & LS_WS_HELD) != 0) {
-        ls_clearance_open(p, e);
+        ls_clearance_open(p, e, view.header.flags);
+    }
+    if (res.pass && (view.header.flags & LS_WS_ISOLATION) != 0) {
+        ls_streams_statement(&p->streams, e->seqno, &view);
     }
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
@@ -245,13 +250,14 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         ls_membership_state(p, e);
         break;
     case LS_ENTRY_SST_REQUEST:
+        ls_votes_retract(p, e);
         ls_requests_deliver(p, e);
         break;
     case LS_ENTRY_CUT:
         deliver_cut(p, e);
         break;
     case LS_ENTRY_VOTE:
-        if (!ls_clearance_deliver(p, e, p->delivery->unneeded_upto)) {
+        if (!ls_clearance_deliver(p, e) && !ls_outcome_deliver(p, e)) {
             ls_votes_deliver(p, e);
         }
         break;

@@ -2,6 +2,7 @@
  * and logs each change in the words that Galera's log analysers read. */
 #include "plugin/provider/delivery/membership.h"
 
+#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
@@ -216,6 +217,9 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->continues = p->delivery->cert != NULL && ev->from_log;
     /* What was ordered behind the last that we have and up to the base is not in the stream. */
     bool missed = !join->continues && ev->base.seqno > atomic_load(&p->delivered_seqno);
+    if (!join->continues) {
+        ls_clearance_gap(p);
+    }
     start_index(p, ev, join->continues);
     join->base = ev->base;
     join->joined = ev->joined;

@@ -7,8 +7,11 @@
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
 
+#include <limits.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 #define PLUGIN_VERSION_MAJOR 1 /* of the layout below */
@@ -18,6 +21,7 @@
 #define FLAGS_UNSIGNED_LONG 0x83  /* global, unsigned, long */
 #define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
 #define FLAGS_OF_SWITCH 0x101     /* one for each connection, bool */
+#define FLAGS_STRING 0x05         /* global */
 #define PLUGINS_MAX 100
 #define VARIABLES_MAX 1000
 
@@ -140,6 +144,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
         innodb->flush_at_commit =
             find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
+        innodb->log_dir = find_global(engine, "log_group_home_dir", FLAGS_STRING);
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
     }
@@ -169,6 +174,31 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
             "recovery follows the binary log, and transactions that InnoDB had not flushed would "
             "be lost on this node. Set it to 1 in the configuration, or disable log_bin",
             now);
+}
+
+/* The server exports no function that does this. Its working directory is the data directory. */
+void ls_innodb_sync(const struct ls_innodb *innodb)
+{
+    struct ls_error err = {0};
+    char path[PATH_MAX];
+    int fd;
+
+    if (innodb->log_dir == NULL ||
+        (innodb->flush_at_commit != NULL && *innodb->flush_at_commit == AT_PREPARE)) {
+        return;
+    }
+    snprintf(path, sizeof(path), "%s/ib_logfile0",
+             *innodb->log_dir != NULL ? *innodb->log_dir : ".");
+    enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, &err);
+    if (rc == LS_OK) {
+        rc = ls_file_sync_data(fd, path, &err);
+        ls_file_close(fd);
+    }
+    if (rc != LS_OK) {
+        ls_warn("Cannot sync InnoDB's position after a DDL statement: %s. A power cut within the "
+                "next second could have this node execute it twice. Check the disk",
+                err.text);
+    }
 }
 
 void ls_innodb_look_again(const struct ls_innodb *innodb)

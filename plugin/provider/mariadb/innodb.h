@@ -13,6 +13,7 @@ struct ls_innodb {
     volatile unsigned long *flush_at_commit;
     const struct ls_server_setting *lock_wait_timeout;
     const struct ls_server_switch *strict_mode;
+    const char *const volatile *log_dir;
     unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
@@ -35,6 +36,10 @@ bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on);
  * what was committed, also without a flush at commit. Of a server that does not tell, 1 s is
  * assumed. */
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
+
+/* Syncs the redo log. After a TOI statement the server writes its position there, and syncs that
+ * only with innodb_flush_log_at_trx_commit=1, although the statement's changes are on the disk. */
+void ls_innodb_sync(const struct ls_innodb *innodb);
 
 /* With a binary log, sets innodb_flush_log_at_trx_commit to 1 unless its value already keeps the
  * commit order over a crash. The storage engine must be up. */

@@ -1,6 +1,4 @@
-/* The errors of the checks that the server makes before it changes anything, and before it takes an
- * exclusive lock. Both matter: DROP TABLE a, missing drops a and then fails with 1051, and an
- * exclusive lock rolls back other nodes' streaming transactions, which every node must do alike. */
+/* The errors of the checks that depend on the session. */
 #include "plugin/provider/mariadb/refusals.h"
 
 enum {
@@ -20,11 +18,8 @@ enum {
     ER_ALTER_OPERATION_NOT_SUPPORTED_REASON = 1846,
 };
 
-enum ls_refusal ls_refusal_of(unsigned error, bool writes_rows)
+enum ls_refusal ls_refusal_of(unsigned error)
 {
-    if (writes_rows) {
-        return LS_REFUSAL_NONE;
-    }
     switch (error) {
     case ER_DBACCESS_DENIED_ERROR:
     case ER_ACCESS_DENIED_ERROR:

@@ -1,6 +1,5 @@
 /* Makes the server's checks of LOCK TABLES and DEFINER before a statement is ordered. The kind of
- * statement comes from its text, and its tables from its certification keys. Also reads
- * whether the server has refused a statement that was ordered. */
+ * statement comes from its text, and its tables from its certification keys. */
 #include "plugin/provider/mariadb/refuse.h"
 
 #include "plugin/provider/mariadb/server.h"
@@ -17,9 +16,6 @@
 #define NAME_SIZE 193 /* 64 characters of three bytes */
 #define REASON_SIZE 512
 #define ER_TABLE_NOT_LOCKED_FOR_WRITE 1099
-/* The server counts these two among the commands that can write rows. */
-#define SQLCOM_CREATE_TABLE 1
-#define SQLCOM_SET_OPTION 31 /* SET PASSWORD, SET DEFAULT ROLE */
 #define ALIAS_WITHIN 64 /* words from the start of the server's TABLE, which is twice as long */
 
 struct name {
@@ -165,14 +161,22 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     return true;
 }
 
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
+/* Of this thread's connection; NULL: the server does not tell. */
+static const struct ls_server_text *statement(void)
 {
     void *connection = ls_server_connection();
     const struct ls_server_text *text =
         connection != NULL && ls_symbols.query != NULL ? ls_symbols.query(connection) : NULL;
+
+    return text != NULL && text->str != NULL ? text : NULL;
+}
+
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
+{
+    const struct ls_server_text *text = statement();
     char reason[REASON_SIZE];
 
-    if (text == NULL || text->str == NULL) {
+    if (text == NULL) {
         return false;
     }
     if (!held && ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
@@ -185,7 +189,7 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
     /* The server's check sets the client's error. */
     if (ls_symbols.refuses_definer == NULL ||
         !ls_statement_names_definer(text->str, text->length) ||
-        !ls_symbols.refuses_definer(connection)) {
+        !ls_symbols.refuses_definer(ls_server_connection())) {
         return false;
     }
     ls_warn("An account without the SET USER privilege tried to create a view or a trigger for "
@@ -194,18 +198,16 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
     return true;
 }
 
-bool ls_refuse_is_told(void)
+bool ls_refuse_exchanges(void)
 {
-    return ls_server_connection() != NULL && ls_symbols.status != NULL &&
-           ls_symbols.command_kind != NULL && ls_symbols.writes_rows != NULL;
+    const struct ls_server_text *text = statement();
+
+    return text == NULL || ls_statement_exchanges(text->str, text->length);
 }
 
-enum ls_refusal ls_refuse_outcome(void)
+bool ls_refuse_names_sequence(void)
 {
-    void *connection = ls_server_connection();
-    int kind = ls_symbols.command_kind(connection);
-    bool dml = ls_symbols.writes_rows(connection) && kind != SQLCOM_CREATE_TABLE &&
-               kind != SQLCOM_SET_OPTION;
+    const struct ls_server_text *text = statement();
 
-    return ls_refusal_of((unsigned)ls_symbols.status(connection), dml);
+    return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }

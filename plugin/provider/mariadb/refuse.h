@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_REFUSE_H
 #define LS_PROVIDER_MARIADB_REFUSE_H
 
-#include "plugin/provider/mariadb/refusals.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdbool.h>
@@ -15,10 +14,9 @@
  * refusal is ordered in time. */
 bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
 
-/* Whether this server tells how a statement has ended. Only then may the next be called. */
-bool ls_refuse_is_told(void);
-/* For the statement that this thread's connection has just executed. The error that the server
- * passes to the provider is empty under wsrep_ignore_apply_errors. */
-enum ls_refusal ls_refuse_outcome(void);
+/* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence. Both err on
+ * the side of yes. */
+bool ls_refuse_exchanges(void);
+bool ls_refuse_names_sequence(void);
 
 #endif

@@ -227,16 +227,21 @@ static bool mentions(const char *text, size_t len, const char *const *words)
     return false;
 }
 
-bool ls_statement_opens_others(const char *text, size_t len)
+bool ls_statement_names_sequence(const char *text, size_t len)
 {
-    static const char *const always[] = {"UNION",  "EXCHANGE", "NEXTVAL", "LASTVAL",
-                                         "SETVAL", "CURRVAL",  NULL};
-    static const char *const sources[] = {"LIKE", "SELECT", NULL}; /* of CREATE TABLE only */
+    static const char *const calls[] = {"NEXTVAL", "LASTVAL", "SETVAL", "CURRVAL", NULL};
     static const char *const steps[] = {"NEXT", "PREVIOUS", NULL};
     static const char *const value[] = {"VALUE", NULL};
 
-    return mentions(text, len, always) ||
-           (mentions(text, len, steps) && mentions(text, len, value)) ||
+    return mentions(text, len, calls) || (mentions(text, len, steps) && mentions(text, len, value));
+}
+
+bool ls_statement_opens_others(const char *text, size_t len)
+{
+    static const char *const always[] = {"UNION", "EXCHANGE", NULL};
+    static const char *const sources[] = {"LIKE", "SELECT", NULL}; /* of CREATE TABLE only */
+
+    return mentions(text, len, always) || ls_statement_names_sequence(text, len) ||
            (ls_statement_locks(text, len) != LS_LOCKS_ALTERED_BY_NAME &&
             mentions(text, len, sources));
 }

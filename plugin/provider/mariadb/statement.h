@@ -25,6 +25,9 @@ enum ls_statement_locks ls_statement_locks(const char *text, size_t len);
  * union or EXCHANGE PARTITION. A foreign key's parent is not opened. It errs on the side of yes. */
 bool ls_statement_opens_others(const char *text, size_t len);
 
+/* Whether it may use a sequence. It errs on the side of yes. */
+bool ls_statement_names_sequence(const char *text, size_t len);
+
 /* Whether it makes a view or a trigger for a definer that it names. */
 bool ls_statement_names_definer(const char *text, size_t len);
 

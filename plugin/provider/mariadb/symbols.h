@@ -36,6 +36,13 @@ struct ls_server_text {
     size_t length;
 };
 
+/* A SHOW_VAR that names a counter of the session. */
+struct ls_server_status {
+    const char *name;
+    size_t offset;
+    int type;
+};
+
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
@@ -65,8 +72,15 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL, status, "thd_current_status", int, void *thd)                           \
     FN(LS_FOR_REFUSED_DDL, command_kind, "thd_sql_command", int, const void *thd)                  \
-    FN(LS_FOR_REFUSED_DDL, writes_rows, "thd_sqlcom_can_generate_row_events", bool,                \
-       const void *thd)                                                                            \
+    VAR(LS_FOR_REFUSED_DDL, counters, "com_status_vars", const struct ls_server_status)            \
+    FN(LS_FOR_REFUSED_DDL, find_variable, "_Z19intern_find_sys_varPKcm", const void *,             \
+       const char *name, size_t len)                                                               \
+    FN(LS_FOR_REFUSED_DDL, variable_value,                                                         \
+       "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
+       const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
+    FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
+       "_ZN3THD21push_internal_handlerEP22Internal_error_handler", void, void *thd, void *handler) \
+    FN(LS_FOR_REFUSED_DDL, pop_handler, "_ZN3THD20pop_internal_handlerEv", void *, void *thd)      \
     FN(LS_FOR_REFUSED_DDL, query, "thd_query_string", const struct ls_server_text *, void *thd)    \
     FN(LS_FOR_REFUSED_DDL, refuses_definer, "_Z18sp_process_definerP3THD", bool, void *thd)        \
     FN(LS_FOR_REFUSED_DDL, find_write_locked, "_Z26find_table_for_mdl_upgradeP3THDPKcS2_Pi",       \
@@ -154,8 +168,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
     /* the definitions of indexes */                                                               \
-    FN(LS_FOR_KEYS, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name,      \
-       char *out, size_t size)                                                                     \
+    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned,   \
+       const char *name, char *out, size_t size)                                                   \
     VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
     VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
     /* the texts of keys in conflict reports */                                                    \

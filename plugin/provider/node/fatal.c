@@ -53,6 +53,15 @@ static void leave_different(struct ls_provider *p, const char *text)
     leave(p);
 }
 
+static void leave_or_abort(struct ls_provider *p, const char *text)
+{
+    if (!atomic_load(&p->state.storage_up)) {
+        ls_saved_state_mark_corrupt(p->data.saved, NULL);
+        ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
+    }
+    leave_different(p, text);
+}
+
 void ls_fatal_diverge(struct ls_provider *p, const char *why)
 {
     char text[512];
@@ -63,7 +72,7 @@ void ls_fatal_diverge(struct ls_provider *p, const char *why)
                  "cluster",
                  LS_UUID_STR(&p->cluster.group), (long long)ls_monitor_position(&p->apply_order),
                  why);
-        leave_different(p, text);
+        leave_or_abort(p, text);
     }
 }
 
@@ -76,12 +85,28 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
                  "Vote %llx%s on %s:%lld is inconsistent with group. Leaving cluster",
                  (unsigned long long)vote, vote == 0 ? " (success)" : "",
                  LS_UUID_STR(&p->cluster.group), (long long)seqno);
-        if (!atomic_load(&p->state.storage_up)) {
-            ls_saved_state_mark_corrupt(p->data.saved, NULL);
-            ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
-        }
-        leave_different(p, text);
+        leave_or_abort(p, text);
     }
+}
+
+void ls_fatal_halt(struct ls_provider *p, int64_t seqno)
+{
+    if (atomic_exchange(&p->state.inconsistent, true)) {
+        return;
+    }
+    ls_exit_position_forget();
+    bool commits_wait = atomic_load(&p->delivered_own) > seqno;
+    ls_logger_write(
+        commits_wait ? LS_LOGGER_FATAL : LS_LOGGER_INFO,
+        "This node disconnects before the cluster has decided on the DDL statement with "
+        "seqno %lld, and applies nothing from there on.%s Its data are intact: after a "
+        "restart it rejoins by IST",
+        (long long)seqno,
+        commits_wait ? " The server aborts, because commits wait behind it." : "");
+    if (commits_wait) {
+        ls_process_abort();
+    }
+    leave(p);
 }
 
 void ls_fatal_refused(struct ls_provider *p, const char *what)

@@ -21,5 +21,8 @@ _Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
 /* An applier has lost its payload. Leaves, lets the storage engine flush, and aborts; the database
  * keeps its position. */
 _Noreturn void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
+/* The connection ends while the statement with this seqno is undecided. Nothing more is applied, as
+ * on an inconsistent node, but the database keeps its position, as after a crash. */
+void ls_fatal_halt(struct ls_provider *p, int64_t seqno);
 
 #endif

@@ -37,6 +37,7 @@ void ls_node_drop_engine(struct ls_provider *p)
 void ls_node_settle_ddl(struct ls_provider *p)
 {
     if (atomic_exchange(&p->data.ddl_interrupted, false)) {
+        ls_innodb_sync(&p->innodb);
         ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
@@ -151,4 +152,5 @@ void ls_node_reset(struct ls_provider *p, int64_t position)
     p->cluster.known_upto = 0;
     memset(&p->cluster.config, 0, sizeof(p->cluster.config));
     atomic_store(&p->delivered_seqno, position);
+    atomic_store(&p->delivered_own, 0);
 }

@@ -43,6 +43,7 @@
 #define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
 #define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
 #define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of client/pad_space.h */
+#define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -150,6 +151,10 @@ struct ls_data {
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;
     int64_t ddl_seqno;
+    /* Statements whose outcome the log has yet to confirm, and the last of them (ddl_mark.h).
+     * Guarded by `lock`. */
+    unsigned unconfirmed;
+    int64_t unconfirmed_seqno;
     /* The database has commits that the cluster has not. grastate.dat shows no position until an
      * SST has replaced it. */
     atomic_bool diverged;
@@ -209,6 +214,7 @@ struct ls_provider {
     struct ls_timeline timeline;
     _Atomic int64_t delivered_seqno;
     _Atomic int64_t delivered_writeset; /* the same without views */
+    _Atomic int64_t delivered_own;      /* the last one that a client of this node commits */
 
     /* One lock for all owners, because several waits test fields of different owners together. */
     ls_mutex lock;

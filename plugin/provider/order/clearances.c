@@ -1,4 +1,4 @@
-/* Encodes clearances, and keeps the statements that are open or were refused. */
+/* Encodes clearances, and keeps the held statements that are not simply to be executed. */
 #include "plugin/provider/order/clearances.h"
 
 #include "wsrep/base/assert.h"
@@ -11,8 +11,9 @@ void ls_clearance_encode(const struct ls_clearance *c, uint8_t out[LS_CLEARANCE_
 {
     struct ls_writer w = ls_writer_init(out, LS_CLEARANCE_SIZE);
 
+    LS_ASSERT(c->word < LS_WORD_NONE);
     ls_put_u8(&w, LS_CLEARANCE_VERSION);
-    ls_put_u8(&w, c->refused);
+    ls_put_u8(&w, (uint8_t)c->word);
     ls_put_i64(&w, c->seqno);
 }
 
@@ -20,12 +21,24 @@ bool ls_clearance_decode(const void *data, size_t size, struct ls_clearance *out
 {
     struct ls_reader r = ls_reader_init(data, size);
     uint8_t version = ls_get_u8(&r);
-    uint8_t refused = ls_get_u8(&r);
+    uint8_t word = ls_get_u8(&r);
 
-    out->refused = refused == 1;
+    out->word = word < LS_WORD_NONE ? (enum ls_clearance_word)word : LS_WORD_NONE;
     out->seqno = ls_get_i64(&r);
-    return size == LS_CLEARANCE_SIZE && version == LS_CLEARANCE_VERSION && refused <= 1 &&
-           out->seqno > 0;
+    return size == LS_CLEARANCE_SIZE && version == LS_CLEARANCE_VERSION &&
+           out->word != LS_WORD_NONE && out->seqno > 0;
+}
+
+enum ls_clearance_state ls_clearance_next(enum ls_clearance_state from, enum ls_clearance_word word)
+{
+    static const enum ls_clearance_state next[2][LS_WORD_NONE] = {
+        [LS_CLEARANCE_OPEN] = {LS_CLEARANCE_EXECUTE, LS_CLEARANCE_SKIP, LS_CLEARANCE_CLAIMED,
+                               LS_CLEARANCE_SKIP, LS_CLEARANCE_DROP},
+        [LS_CLEARANCE_CLAIMED] = {LS_CLEARANCE_EXECUTE, LS_CLEARANCE_SKIP, LS_CLEARANCE_CLAIMED,
+                                  LS_CLEARANCE_CLAIMED, LS_CLEARANCE_DROP},
+    };
+
+    return ls_clearance_is_final(from) || word >= LS_WORD_NONE ? from : next[from][word];
 }
 
 void ls_clearances_clear(struct ls_clearances *all)
@@ -39,14 +52,14 @@ static void forget(struct ls_clearances *all, struct ls_held *h)
     *h = all->held[--all->count];
 }
 
-void ls_clearances_open(struct ls_clearances *all, const struct ls_entry *e, int64_t applied)
+void ls_clearances_open(struct ls_clearances *all, const struct ls_entry *e, bool claims,
+                        int64_t now_us)
 {
     /* After an SST from another cluster state a seqno can come a second time. */
-    for (size_t i = all->count; i-- > 0;) {
-        struct ls_held *h = &all->held[i];
-        if (h->seqno == e->seqno || (h->refused && h->seqno < applied - LS_CLEARANCES_KEPT)) {
-            forget(all, h);
-        }
+    struct ls_held *same = ls_clearances_find(all, e->seqno);
+
+    if (same != NULL) {
+        forget(all, same);
     }
     if (all->count == all->room) {
         all->room = all->room == 0 ? FIRST_ROOM : 2 * all->room;
@@ -57,7 +70,9 @@ void ls_clearances_open(struct ls_clearances *all, const struct ls_entry *e, int
                                                .index = e->index,
                                                .origin = e->sub.origin,
                                                .incarnation = e->sub.incarnation,
-                                               .due_us = INT64_MAX};
+                                               .claims = claims,
+                                               .since_us = now_us,
+                                               .says = LS_WORD_NONE};
 }
 
 struct ls_held *ls_clearances_find(const struct ls_clearances *all, int64_t seqno)
@@ -74,35 +89,76 @@ enum ls_clearance_state ls_clearances_state(const struct ls_clearances *all, int
 {
     const struct ls_held *h = ls_clearances_find(all, seqno);
 
-    if (h == NULL) {
-        return LS_CLEARANCE_EXECUTE;
-    }
-    return h->refused ? LS_CLEARANCE_REFUSED : LS_CLEARANCE_OPEN;
+    return h != NULL ? h->state : LS_CLEARANCE_EXECUTE;
 }
 
-const struct ls_held *ls_clearances_take(struct ls_clearances *all, const struct ls_clearance *c)
+enum ls_clearance_effect ls_clearances_take(struct ls_clearances *all, const struct ls_clearance *c,
+                                            int64_t now_us)
 {
     struct ls_held *h = ls_clearances_find(all, c->seqno);
+    enum ls_clearance_effect effect = LS_EFFECT_NONE;
 
-    if (h == NULL || h->refused) {
-        return NULL;
+    if (h == NULL || ls_clearance_next(h->state, c->word) == h->state) {
+        return effect;
     }
-    if (!c->refused) {
+    h->state = ls_clearance_next(h->state, c->word);
+    h->since_us = now_us;
+    if (ls_clearance_is_final(h->state) && h->left_open) {
+        effect = h->state == h->matches ? LS_EFFECT_CONFIRMS : LS_EFFECT_CONTRADICTS;
+        h->left_open = false;
+    }
+    if (h->state == LS_CLEARANCE_EXECUTE) {
         forget(all, h);
-        return NULL;
     }
-    h->refused = true;
-    return h;
+    return effect;
 }
 
-void ls_clearances_plan(struct ls_clearances *all, const struct ls_clearance *c, int64_t due_us)
+/* The turn of this seqno has come, so those far below it are of no more use. */
+static void forget_old(struct ls_clearances *all, int64_t seqno)
+{
+    for (size_t i = all->count; i-- > 0;) {
+        if (all->held[i].seqno < seqno - LS_CLEARANCES_KEPT && !all->held[i].left_open) {
+            forget(all, &all->held[i]);
+        }
+    }
+}
+
+void ls_clearances_await(struct ls_clearances *all, int64_t seqno, int64_t now_us)
+{
+    forget_old(all, seqno);
+    struct ls_held *h = ls_clearances_find(all, seqno);
+    if (h == NULL) {
+        return;
+    }
+    /* To withdraw costs nothing, because the origin orders the statement again. So a stalled origin
+     * is waited for once, however many statements it has ordered. */
+    if (!h->claims || h->state != LS_CLEARANCE_OPEN) {
+        h->since_us = now_us;
+    }
+    h->awaited = true;
+}
+
+bool ls_clearances_say(struct ls_clearances *all, const struct ls_clearance *c, int64_t due_us)
 {
     struct ls_held *h = ls_clearances_find(all, c->seqno);
 
-    if (h != NULL) {
-        h->refuses = h->refuses || c->refused;
-        h->due_us = due_us < h->due_us ? due_us : h->due_us;
+    if (h == NULL || (h->said && h->says != LS_WORD_CLAIM)) {
+        return false;
     }
+    h->says = c->word;
+    h->said = false;
+    h->due_us = due_us;
+    return true;
+}
+
+void ls_clearances_leave_open(struct ls_clearances *all, int64_t seqno,
+                              enum ls_clearance_state matches)
+{
+    struct ls_held *h = ls_clearances_find(all, seqno);
+
+    LS_ASSERT(h != NULL && !ls_clearance_is_final(h->state));
+    h->left_open = true;
+    h->matches = matches;
 }
 
 static bool is_orphan(const struct ls_held *h, const struct ls_config *members)
@@ -112,18 +168,36 @@ static bool is_orphan(const struct ls_held *h, const struct ls_config *members)
     return m == NULL || m->incarnation != h->incarnation;
 }
 
+/* What a node that is not the origin says now. */
+static enum ls_clearance_word impatient_word(const struct ls_held *h,
+                                             const struct ls_config *members, int64_t now_us)
+{
+    bool open = h->state == LS_CLEARANCE_OPEN;
+    int64_t patience_us = !h->claims ? LS_CLEARANCE_FORMAT3_US
+                          : open     ? LS_CLEARANCE_UNCLAIMED_US
+                                     : LS_CLEARANCE_CLAIMED_US;
+
+    if (!h->awaited || (now_us - h->since_us < patience_us && !is_orphan(h, members))) {
+        return LS_WORD_NONE;
+    }
+    return !h->claims ? LS_WORD_EXECUTE : open ? LS_WORD_WITHDRAW : LS_WORD_SKIP;
+}
+
 bool ls_clearances_next_due(struct ls_clearances *all, const struct ls_config *members,
                             int64_t now_us, struct ls_clearance *out)
 {
     for (size_t i = 0; i < all->count; i++) {
         struct ls_held *h = &all->held[i];
-        if (h->refused || h->due_us == INT64_MAX) {
+        if (members == NULL) {
+            h->since_us = now_us;
             continue;
         }
-        int64_t again_us = now_us + LS_CLEARANCE_REPEAT_US;
-        if (h->due_us <= now_us || (h->due_us > again_us && is_orphan(h, members))) {
-            h->due_us = again_us;
-            *out = (struct ls_clearance){.seqno = h->seqno, .refused = h->refuses};
+        enum ls_clearance_word word =
+            h->says != LS_WORD_NONE ? h->says : impatient_word(h, members, now_us);
+        if (h->due_us <= now_us && ls_clearance_next(h->state, word) != h->state) {
+            h->said = h->says != LS_WORD_NONE;
+            h->due_us = now_us + LS_CLEARANCE_REPEAT_US;
+            *out = (struct ls_clearance){.seqno = h->seqno, .word = word};
             return true;
         }
     }

@@ -26,7 +26,8 @@ enum ls_item_type {
     LS_ITEM_NONPRIMARY,
     LS_ITEM_DONATE, /* we were chosen as donor */
     LS_ITEM_SYNCED,
-    LS_ITEM_FINAL, /* left: the last item */
+    LS_ITEM_RECOVERED, /* `origin` was the recovery source after interrupted DDL */
+    LS_ITEM_FINAL,     /* left: the last item */
 };
 
 /* What a CONNECTED item carries. */
@@ -57,6 +58,7 @@ struct ls_item {
     bool unwanted; /* APPLY: this process's own fragment, whose transaction it has rolled back */
     bool mine;     /* VIEW: our membership is in force */
     bool parting;  /* VIEW: the one that we left with */
+    bool marked;   /* RECOVERED: grastate.dat is, until this item is done */
     uint32_t size;
     int64_t seqno;      /* in force after it; its own for APPLY and VIEW */
     int64_t depends_on; /* APPLY */

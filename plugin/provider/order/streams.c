@@ -15,6 +15,7 @@ void ls_streams_init(struct ls_streams *s)
 void ls_streams_destroy(struct ls_streams *s)
 {
     free(s->rollbacks);
+    free(s->keys);
     ls_cond_destroy(&s->changed);
     ls_mutex_destroy(&s->lock);
 }
@@ -115,6 +116,54 @@ struct ls_trx *ls_streams_take_undecided(struct ls_streams *s, uint64_t trx_id)
 struct ls_trx *ls_streams_take_any_undecided(struct ls_streams *s)
 {
     return take_undecided(s, NULL);
+}
+
+void ls_streams_statement(struct ls_streams *s, int64_t seqno, const struct ls_ws_view *view)
+{
+    struct ls_ws_key key;
+
+    ls_mutex_lock(&s->lock);
+    s->key_count = s->open > 0 ? s->key_count : 0;
+    for (uint32_t i = 0; s->open > 0 && i < view->key_count; i++) {
+        ls_ws_view_key(view, i, &key);
+        if (key.type != LS_KEY_EXCLUSIVE) {
+            continue;
+        }
+        if (s->key_count == s->key_capacity) {
+            s->key_capacity = 2 * s->key_capacity + 16;
+            s->keys = realloc(s->keys, s->key_capacity * sizeof(*s->keys));
+            LS_ASSERT(s->keys != NULL);
+        }
+        s->keys[s->key_count++] = (struct ls_statement_key){seqno, key.hash};
+    }
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_streams_statement_succeeded(struct ls_streams *s, int64_t seqno)
+{
+    ls_mutex_lock(&s->lock);
+    for (size_t i = s->key_count; i-- > 0;) {
+        if (s->keys[i].seqno == seqno) {
+            s->keys[i] = s->keys[--s->key_count];
+        }
+    }
+    ls_mutex_unlock(&s->lock);
+}
+
+int64_t ls_streams_last_seen(struct ls_streams *s, const struct ls_trx *trx, int64_t seen)
+{
+    struct ls_ws_key key;
+
+    ls_mutex_lock(&s->lock);
+    for (size_t i = 0; i < s->key_count; i++) {
+        const struct ls_statement_key *k = &s->keys[i];
+        if (k->seqno > trx->stream_seen && k->seqno <= seen &&
+            ls_ws_find_key(trx->builder, &k->hash, &key) >= 0) {
+            seen = k->seqno - 1;
+        }
+    }
+    ls_mutex_unlock(&s->lock);
+    return seen;
 }
 
 void ls_streams_strand(struct ls_streams *s, struct ls_trx *trx)

@@ -12,6 +12,11 @@
  * Stranded transactions could not replicate a fragment, and are about to roll
  * back. The server's view callback can miss that moment and wait for ever, so the view waits first.
  *
+ * Statements that did not succeed here. DDL rolls back the streams that hold its tables, on each
+ * node by itself. One that is skipped or fails here may have done so elsewhere, and those nodes
+ * could not commit the stream. So no stream of this node commits on a table that such a statement
+ * has named.
+ *
  * The lock is taken outside trx->lock. */
 #ifndef LS_PROVIDER_ORDER_STREAMS_H
 #define LS_PROVIDER_ORDER_STREAMS_H
@@ -20,6 +25,11 @@
 
 #include <stdatomic.h>
 
+struct ls_statement_key {
+    int64_t seqno;
+    struct ls_hash128 hash;
+};
+
 struct ls_streams {
     ls_mutex lock;
     ls_cond changed;
@@ -27,6 +37,8 @@ struct ls_streams {
     _Atomic size_t rollback_count;
     size_t rollback_capacity;
     struct ls_trx *undecided;
+    struct ls_statement_key *keys; /* of statements since the oldest open stream began */
+    size_t key_count, key_capacity;
     uint32_t stranded;
     _Atomic uint32_t open; /* transactions whose `streaming` is set */
 };
@@ -48,6 +60,13 @@ void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx);
 /* Removes and returns the one with this id, or any one; NULL: there is none. */
 struct ls_trx *ls_streams_take_undecided(struct ls_streams *s, uint64_t trx_id);
 struct ls_trx *ls_streams_take_any_undecided(struct ls_streams *s);
+
+/* A TOI statement was delivered; it has succeeded on this node, before its seqno passes. */
+void ls_streams_statement(struct ls_streams *s, int64_t seqno, const struct ls_ws_view *view);
+void ls_streams_statement_succeeded(struct ls_streams *s, int64_t seqno);
+/* The last_seen to send with a commit fragment, which has a key for each table of its stream:
+ * `seen`, or one that makes it conflict with such a statement. */
+int64_t ls_streams_last_seen(struct ls_streams *s, const struct ls_trx *trx, int64_t seen);
 
 /* Before the client of trx is woken to roll back. */
 void ls_streams_strand(struct ls_streams *s, struct ls_trx *trx);

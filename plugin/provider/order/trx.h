@@ -92,7 +92,8 @@ struct ls_trx {
     struct ls_submission sub;
     int64_t seqno; /* LS_SEQNO_UNDEFINED until ordered */
     int64_t depends_on;
-    uint64_t index; /* of its entry in the log */
+    int64_t stream_seen; /* last_seen of its first fragment */
+    uint64_t index;      /* of its entry in the log */
     void *yielded;  /* its connection, if that was closed for its LOCK TABLES (client/locked.h) */
     void *provider; /* for the engine's callbacks */
     struct ls_trx *hash_next;

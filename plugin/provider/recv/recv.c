@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -29,6 +30,10 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         break;
     case LS_ITEM_SYNCED:
         ls_views_synced(p, recv_ctx, item);
+        break;
+    case LS_ITEM_RECOVERED:
+        ls_apply_wait(p, recv_ctx, item->seqno, -1);
+        ls_outcome_recovered(p, item, p->recv->skip_upto);
         break;
     case LS_ITEM_FINAL:
         ls_views_final(p, recv_ctx, item);

@@ -4,9 +4,11 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
@@ -226,7 +228,7 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
         return false;
     }
     if (atomic_load(&p->data.ddl_interrupted) && !join->from_log) {
-        return false; /* the origin has the statement whole, or runs it again: its data count */
+        return false; /* another node has completed the statement, or is the recovery source */
     }
     /* A copy that was asked for after this return to the group may stand behind it. */
     return join->continues || join->proven ||
@@ -456,6 +458,9 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
     } else {
         take_view(p, recv_ctx, item);
     }
+    if (item->mine && !p->recv->no_state) {
+        ls_outcome_admitted(p, item->seqno);
+    }
     /* Also when the state that came has the view of our return: what the group was told with it did
      * not count then, see losses_met. */
     if (item->mine && !p->recv->no_state && (p->recv->rejoin || is_doubted(p))) {
@@ -477,6 +482,25 @@ void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *
         show_view(p, recv_ctx, item->config, WSREP_VIEW_NON_PRIMARY,
                   ls_monitor_position(&p->apply_order), true);
     }
+}
+
+void ls_views_cut_off(struct ls_provider *p, void *recv_ctx)
+{
+    struct ls_config *c = calloc(1, sizeof(*c));
+
+    LS_ASSERT(c != NULL);
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    c->group = p->cluster.group;
+    if (me != NULL) {
+        c->members[c->count++] = *me;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (c->count > 0) {
+        show_view(p, recv_ctx, c, WSREP_VIEW_NON_PRIMARY, ls_monitor_position(&p->apply_order),
+                  true);
+    }
+    free(c);
 }
 
 void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
@@ -539,6 +563,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     if (!p->recv->no_state) {
         drain_for_final(p, recv_ctx, p->recv->parted_at > 0 ? p->recv->parted_at - 1 : item->seqno);
     }
+    ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Else it ends as by a crash: the database knows where it stands. Or the file has no
          * position on purpose, and is to keep none. */

@@ -1,6 +1,7 @@
-/* Renders node/timeline.h and node/long_ddl.h as JSON. */
+/* Renders node/timeline.h, node/long_ddl.h and the mismatches of order/outcomes.h as JSON. */
 #include "plugin/provider/stats/events.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 
@@ -43,4 +44,22 @@ json_t *ls_event_long_ddl(struct ls_provider *p)
         ls_rows_set_text(o, "advice", LS_LONG_DDL_ADVICE);
     }
     return o;
+}
+
+json_t *ls_event_ddl_mismatches(struct ls_provider *p)
+{
+    const struct ls_outcomes *all = &p->apply->outcomes;
+    json_t *list = json_array();
+
+    ls_mutex_lock(&p->lock);
+    for (size_t i = 0; i < all->mismatch_count; i++) {
+        json_t *o = json_object();
+
+        ls_rows_set_number(o, "seqno", all->mismatches[i].seqno);
+        ls_rows_set_text(o, "node", all->mismatches[i].node);
+        ls_rows_set_number(o, "error", all->mismatches[i].error);
+        json_array_append_new(list, o);
+    }
+    ls_mutex_unlock(&p->lock);
+    return list;
 }

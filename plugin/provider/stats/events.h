@@ -1,4 +1,5 @@
-/* The timeline as lockstep_event_row_%, and the value of lockstep_long_ddl. */
+/* The timeline as lockstep_event_row_%, and the values of lockstep_long_ddl and
+ * lockstep_ddl_mismatches. */
 #ifndef LS_PROVIDER_STATS_EVENTS_H
 #define LS_PROVIDER_STATS_EVENTS_H
 
@@ -9,5 +10,7 @@ struct ls_provider;
 void ls_event_rows_add(struct ls_provider *p, struct ls_rows *rows);
 /* A new object; NULL while there is no long DDL. */
 json_t *ls_event_long_ddl(struct ls_provider *p);
+/* A new array. */
+json_t *ls_event_ddl_mismatches(struct ls_provider *p);
 
 #endif

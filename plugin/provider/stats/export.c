@@ -379,6 +379,7 @@ static void add_events(struct ls_provider *p, struct text *t)
     if (ddl == NULL) {
         more(t, "null");
     }
+    add_json(t, "ddl_mismatches", ls_event_ddl_mismatches(p));
     begin(t, "last_event");
     more(t, "%lld", (long long)ls_timeline_last_id(&p->timeline));
 }

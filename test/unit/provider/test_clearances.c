@@ -1,9 +1,11 @@
 /* Clearances of TOI statements: which one counts, when one is sent, and what counts as refused. */
 #include "plugin/binlog/events.h"
 #include "plugin/provider/apply/ballot.h"
-#include "plugin/provider/mariadb/noop.h"
+#include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/refusals.h"
+#include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/order/clearances.h"
+#include "plugin/provider/order/outcomes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -22,16 +24,18 @@ static int clear(void **state)
     return 0;
 }
 
-static void deliver(int64_t seqno, int64_t applied)
+static void deliver(int64_t seqno, bool claims)
 {
     struct ls_entry e = {.seqno = seqno, .sub = {.origin = origin, .incarnation = 1}};
 
-    ls_clearances_open(&all, &e, applied);
+    ls_clearances_open(&all, &e, claims, 0);
 }
 
-static bool refuses(int64_t seqno, bool refused)
+static enum ls_clearance_state after(int64_t seqno, enum ls_clearance_word word)
 {
-    return ls_clearances_take(&all, &(struct ls_clearance){seqno, refused}) != NULL;
+    assert_int_equal(ls_clearances_take(&all, &(struct ls_clearance){seqno, word}, 0),
+                     LS_EFFECT_NONE);
+    return ls_clearances_state(&all, seqno);
 }
 
 static struct ls_config with_origin(uint64_t incarnation)
@@ -42,20 +46,27 @@ static struct ls_config with_origin(uint64_t incarnation)
     return c;
 }
 
-static void test_the_first_one_counts(void **state)
+static enum ls_clearance_word due(const struct ls_config *members, int64_t now_us)
+{
+    struct ls_clearance c;
+
+    return ls_clearances_next_due(&all, members, now_us, &c) ? c.word : LS_WORD_NONE;
+}
+
+static void test_the_first_final_word_counts(void **state)
 {
     (void)state;
-    deliver(5, 0);
-    deliver(6, 0);
-    assert_int_equal(ls_clearances_state(&all, 5), LS_CLEARANCE_OPEN);
-    assert_false(refuses(5, false));
-    assert_false(refuses(5, true));
-    assert_int_equal(ls_clearances_state(&all, 5), LS_CLEARANCE_EXECUTE);
-    assert_int_equal(ls_clearances_state(&all, 6), LS_CLEARANCE_OPEN);
-    assert_true(refuses(6, true));
-    assert_false(refuses(6, true));
-    assert_false(refuses(6, false));
-    assert_int_equal(ls_clearances_state(&all, 6), LS_CLEARANCE_REFUSED);
+    for (int64_t seqno = 5; seqno <= 7; seqno++) {
+        deliver(seqno, true);
+    }
+    assert_int_equal(after(5, LS_WORD_EXECUTE), LS_CLEARANCE_EXECUTE);
+    assert_int_equal(after(5, LS_WORD_SKIP), LS_CLEARANCE_EXECUTE);
+    assert_int_equal(after(6, LS_WORD_WITHDRAW), LS_CLEARANCE_SKIP);
+    assert_int_equal(after(6, LS_WORD_CLAIM), LS_CLEARANCE_SKIP);
+    assert_int_equal(after(7, LS_WORD_CLAIM), LS_CLEARANCE_CLAIMED);
+    assert_int_equal(after(7, LS_WORD_WITHDRAW), LS_CLEARANCE_CLAIMED);
+    assert_int_equal(after(7, LS_WORD_DROP), LS_CLEARANCE_DROP);
+    assert_int_equal(after(7, LS_WORD_EXECUTE), LS_CLEARANCE_DROP);
 }
 
 static void test_refusals_are_kept_until_long_applied(void **state)
@@ -64,49 +75,61 @@ static void test_refusals_are_kept_until_long_applied(void **state)
 
     (void)state;
     for (int64_t seqno = 1; seqno <= count; seqno++) {
-        deliver(seqno, -1);
-        assert_true(seqno == 1 || refuses(seqno, true));
+        deliver(seqno, true);
+        assert_int_equal(after(seqno, LS_WORD_SKIP), LS_CLEARANCE_SKIP);
     }
-    deliver(5000, LS_CLEARANCES_KEPT + count);
-    assert_int_equal(all.count, 3);
-    assert_int_equal(ls_clearances_state(&all, 1), LS_CLEARANCE_OPEN);
-    assert_int_equal(ls_clearances_state(&all, count), LS_CLEARANCE_REFUSED);
-    deliver(count, 0);
+    ls_clearances_await(&all, LS_CLEARANCES_KEPT + count, 0);
+    assert_int_equal(all.count, 1);
+    assert_int_equal(ls_clearances_state(&all, count), LS_CLEARANCE_SKIP);
+    deliver(count, true);
     assert_int_equal(ls_clearances_state(&all, count), LS_CLEARANCE_OPEN);
 }
 
-static void test_a_plan_is_repeated_until_the_log_decides(void **state)
+static void test_a_word_is_repeated_until_the_log_decides(void **state)
 {
     const struct ls_config members = with_origin(1);
-    struct ls_clearance c;
 
     (void)state;
-    deliver(5, 0);
-    assert_false(ls_clearances_next_due(&all, &members, 1000, &c));
-    ls_clearances_plan(&all, &(struct ls_clearance){5, true}, 2000);
-    ls_clearances_plan(&all, &(struct ls_clearance){5, false}, 9000000); /* the origin's applier */
-    assert_false(ls_clearances_next_due(&all, &members, 1999, &c));
-    assert_true(ls_clearances_next_due(&all, &members, 2000, &c));
-    assert_true(c.seqno == 5 && c.refused);
-    assert_false(ls_clearances_next_due(&all, &members, 2000, &c));
-    assert_true(ls_clearances_next_due(&all, &members, 2000 + LS_CLEARANCE_REPEAT_US, &c));
-    assert_true(refuses(5, true));
-    assert_false(ls_clearances_next_due(&all, &members, 99000000, &c));
+    deliver(5, true);
+    assert_int_equal(due(&members, 1000), LS_WORD_NONE);
+    assert_true(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_EXECUTE}, 9000));
+    assert_true(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_SKIP}, 2000));
+    assert_int_equal(due(&members, 1999), LS_WORD_NONE);
+    assert_int_equal(due(&members, 2000), LS_WORD_SKIP);
+    assert_int_equal(due(&members, 2000), LS_WORD_NONE);
+    assert_false(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_EXECUTE}, 0));
+    assert_int_equal(due(&members, 2000 + LS_CLEARANCE_REPEAT_US), LS_WORD_SKIP);
+    after(5, LS_WORD_SKIP);
+    assert_int_equal(due(&members, 99000000), LS_WORD_NONE);
+}
+
+static void test_a_stalled_origin_is_waited_for_once(void **state)
+{
+    const struct ls_config members = with_origin(1);
+    const int64_t late_us = LS_CLEARANCE_UNCLAIMED_US;
+
+    (void)state;
+    deliver(5, true);
+    deliver(6, true);
+    ls_clearances_await(&all, 5, 0);
+    assert_int_equal(due(&members, late_us - 1), LS_WORD_NONE);
+    assert_int_equal(due(&members, late_us), LS_WORD_WITHDRAW);
+    after(5, LS_WORD_WITHDRAW);
+    ls_clearances_await(&all, 6, late_us);
+    assert_int_equal(due(&members, late_us), LS_WORD_WITHDRAW);
 }
 
 static void test_an_origin_that_is_gone_is_not_waited_for(void **state)
 {
     const struct ls_config gone[] = {{.count = 0}, with_origin(2)};
-    struct ls_clearance c;
 
     (void)state;
-    for (size_t i = 0; i < 2; i++) {
-        deliver(5, 0);
-        assert_false(ls_clearances_next_due(&all, &gone[i], 0, &c));
-        ls_clearances_plan(&all, &(struct ls_clearance){5, false}, 5000000);
-        assert_true(ls_clearances_next_due(&all, &gone[i], 0, &c));
-        assert_false(c.refused);
-        assert_false(ls_clearances_next_due(&all, &gone[i], 0, &c));
+    for (size_t claims = 0; claims < 2; claims++) {
+        deliver(5, claims);
+        assert_int_equal(due(&gone[claims], 0), LS_WORD_NONE);
+        ls_clearances_await(&all, 5, 0);
+        assert_int_equal(due(NULL, 0), LS_WORD_NONE);
+        assert_int_equal(due(&gone[claims], 0), claims ? LS_WORD_WITHDRAW : LS_WORD_EXECUTE);
     }
 }
 
@@ -117,27 +140,69 @@ static void test_bytes(void **state)
     struct ls_clearance c;
 
     (void)state;
-    ls_clearance_encode(&(struct ls_clearance){0x102, true}, bytes);
+    ls_clearance_encode(&(struct ls_clearance){0x102, LS_WORD_SKIP}, bytes);
     assert_memory_equal(bytes, "\2\1\2\1\0\0\0\0\0\0", LS_CLEARANCE_SIZE);
     for (size_t size = 0; size < sizeof(bytes); size++) {
         assert_int_equal(ls_clearance_decode(bytes, size, &c), size == LS_CLEARANCE_SIZE);
     }
-    assert_true(c.seqno == 0x102 && c.refused);
-    bytes[1] = 2;
+    assert_true(c.seqno == 0x102 && c.word == LS_WORD_SKIP);
+    bytes[1] = LS_WORD_NONE;
     assert_false(ls_clearance_decode(bytes, LS_CLEARANCE_SIZE, &c));
     assert_true(ls_vote_encode(&(struct ls_vote){.seqno = 5}, &w));
     assert_false(ls_clearance_decode(bytes, (size_t)(w.pos - bytes), &c));
 }
 
+static void test_outcome_bytes(void **state)
+{
+    const struct ls_outcome sent = {LS_OUTCOME_MISMATCH, 0x102, 1146, "n2"};
+    uint8_t bytes[LS_OUTCOME_SIZE_MAX] = {0};
+    struct ls_outcome got;
+
+    (void)state;
+    assert_int_equal(ls_outcome_encode(&sent, bytes), 18);
+    assert_memory_equal(bytes, "\3\1\2\1\0\0\0\0\0\0\x7a\4\0\0\2\0n2", 18);
+    for (size_t size = 0; size < sizeof(bytes); size++) {
+        assert_int_equal(ls_outcome_decode(bytes, size, &got), size == 18);
+    }
+    assert_true(ls_outcome_decode(bytes, 18, &got));
+    assert_true(got.seqno == 0x102 && got.error == 1146);
+    assert_string_equal(got.node, "n2");
+    bytes[1] = LS_OUTCOME_KINDS;
+    assert_false(ls_outcome_decode(bytes, 18, &got));
+}
+
+static void test_notes(void **state)
+{
+    const wsrep_buf_t db[] = {{"d", 1}}, table[] = {{"d", 1}, {"t", 2}};
+    const wsrep_key_t keys[] = {{db, 1}, {table, 2}};
+    char drop[LS_DROP_TEXT_SIZE];
+    struct ls_definitions d;
+    size_t size;
+
+    (void)state;
+    char *note = ls_note_make(keys, 2, 1, &size);
+    assert_int_equal(size, 6);
+    assert_memory_equal(note, "\1\1d\0t", 6);
+    assert_true(ls_note_drop_text(note, size, drop));
+    assert_string_equal(drop, "DROP TABLE IF EXISTS `d`.`t`");
+    for (size_t cut = 0; cut < size; cut++) {
+        assert_false(ls_note_drop_text(note, cut, drop));
+    }
+    note[4] = '`';
+    assert_false(ls_note_drop_text(note, size, drop));
+    ls_definitions_read("/", note, size, &d); /* no server names the files */
+    assert_int_equal(ls_definitions_fingerprint(&d), 0);
+    free(note);
+}
+
 static void test_errors(void **state)
 {
     (void)state;
-    assert_int_equal(ls_refusal_of(0, false), LS_REFUSAL_NONE);
-    assert_int_equal(ls_refusal_of(1051, false), LS_REFUSAL_NONE); /* DROP TABLE a, missing */
-    assert_int_equal(ls_refusal_of(1396, false), LS_REFUSAL_NONE); /* DROP USER a, missing */
-    assert_int_equal(ls_refusal_of(1099, false), LS_REFUSAL_SESSION);
-    assert_int_equal(ls_refusal_of(1846, false), LS_REFUSAL_METHOD);
-    assert_int_equal(ls_refusal_of(1142, true), LS_REFUSAL_NONE);
+    assert_int_equal(ls_refusal_of(0), LS_REFUSAL_NONE);
+    assert_int_equal(ls_refusal_of(1051), LS_REFUSAL_NONE); /* DROP TABLE a, missing */
+    assert_int_equal(ls_refusal_of(1396), LS_REFUSAL_NONE); /* DROP USER a, missing */
+    assert_int_equal(ls_refusal_of(1099), LS_REFUSAL_SESSION);
+    assert_int_equal(ls_refusal_of(1846), LS_REFUSAL_METHOD);
 }
 
 static void test_a_refused_statement_does_nothing(void **state)
@@ -153,24 +218,28 @@ static void test_a_refused_statement_does_nothing(void **state)
     size_t size;
 
     (void)state;
-    uint8_t *copy = ls_noop_events(events, sizeof(events), &size);
+    uint8_t *copy = ls_rewrite_statement(events, sizeof(events), LS_STATEMENT_NOTHING, &size);
     assert_int_equal(size, BOTH + 4);
     events[LS_EVENT_HEADER + LS_EVENT_SIZE_AT] = HEAD + 4;
     assert_memory_equal(copy, events, BOTH);
     assert_memory_equal(copy + BOTH, "DO 0", 4);
     free(copy);
-    free(ls_noop_events(events, sizeof(events), &size)); /* now it does not fit */
+    free(ls_rewrite_statement(events, sizeof(events), LS_STATEMENT_NOTHING,
+                              &size)); /* now it does not fit */
     assert_int_equal(size, LS_EVENT_HEADER);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(test_the_first_one_counts, clear),
+        cmocka_unit_test_teardown(test_the_first_final_word_counts, clear),
         cmocka_unit_test_teardown(test_refusals_are_kept_until_long_applied, clear),
-        cmocka_unit_test_teardown(test_a_plan_is_repeated_until_the_log_decides, clear),
+        cmocka_unit_test_teardown(test_a_word_is_repeated_until_the_log_decides, clear),
+        cmocka_unit_test_teardown(test_a_stalled_origin_is_waited_for_once, clear),
         cmocka_unit_test_teardown(test_an_origin_that_is_gone_is_not_waited_for, clear),
         cmocka_unit_test(test_bytes),
+        cmocka_unit_test(test_outcome_bytes),
+        cmocka_unit_test(test_notes),
         cmocka_unit_test(test_errors),
         cmocka_unit_test(test_a_refused_statement_does_nothing),
     };

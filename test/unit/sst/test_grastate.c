@@ -432,9 +432,9 @@ static void test_statement(void **state)
     assert_int_equal(found.state.ddl.seqno, 17);
     assert_true(ls_grastate_is_half(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
-    given.seqno = 17; /* the engine says that it is through */
-    assert_false(ls_grastate_is_half(&found.state, &given));
-    assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, 17);
+    given.seqno = 17; /* it has ended, but perhaps not as on the other nodes */
+    assert_true(ls_grastate_is_half(&found.state, &given));
+    assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
     given.uuid.b[0] ^= 1; /* another history */
     assert_false(ls_grastate_is_half(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);

@@ -1,0 +1,188 @@
+/* The threads' side of outcomes: the table under the provider's lock, and what the log shows. */
+#include "plugin/provider/apply/outcome.h"
+
+#include "plugin/provider/apply/context.h"
+#include "plugin/provider/node/ddl_mark.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#define DISMISS_US 5000000
+#define ER_UNKNOWN_ERROR 1105
+
+void ls_outcome_start(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_clear(&p->apply->outcomes);
+    ls_outcomes_inherit(&p->apply->outcomes, ls_monitor_position(&p->apply_order));
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden)
+{
+    struct ls_outcome o = {.kind = LS_OUTCOME_FAILED, .seqno = seqno, .error = error};
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    ls_text_copy(o.node, sizeof(o.node), me != NULL ? me->name : p->server.node_name);
+    ls_outcomes_note(&p->apply->outcomes, seqno, error);
+    if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+        ls_outcomes_say(&p->apply->outcomes, &o);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
+{
+    ls_outcome_failed(p, seqno, ER_UNKNOWN_ERROR, false);
+}
+
+static void tell_mismatch(struct ls_provider *p, const struct ls_outcome *o)
+{
+    ls_info("The DDL statement with seqno %lld failed on node %s with error %u, and succeeded on "
+            "another node. wsrep_ignore_apply_errors has hidden that, and the nodes may differ. "
+            "Compare them with lockstepctl verify",
+            (long long)o->seqno, o->node, o->error);
+    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING,
+                    "DDL with seqno %lld failed on %s only (error %u)", (long long)o->seqno,
+                    o->node, o->error);
+}
+
+/* An applier checks the database when it has come this far. Until then a crash must not make the
+ * entry look checked. */
+static void queue_recovery(struct ls_provider *p, const struct ls_entry *e)
+{
+    ls_mutex_lock(&p->lock);
+    bool known = e->index <= p->apply->votes.known_upto;
+    ls_mutex_unlock(&p->lock);
+    if (!known) {
+        ls_ddl_mark_begin(p, e->seqno, 0);
+    }
+    ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_RECOVERED,
+                                              .marked = !known,
+                                              .seqno = e->seqno,
+                                              .index = e->index,
+                                              .origin = e->sub.origin});
+}
+
+bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_outcome o;
+
+    if (!ls_outcome_decode(e->payload, e->size, &o)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    bool news = ls_outcomes_take(&p->apply->outcomes, &o, e->seqno);
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+    if (news && o.kind == LS_OUTCOME_MISMATCH) {
+        tell_mismatch(p, &o);
+    } else if (news) {
+        queue_recovery(p, e);
+    }
+    return true;
+}
+
+void ls_outcome_send_due(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    int64_t applied = ls_monitor_position(&p->apply_order), now_us = ls_clock_us();
+    uint8_t bytes[LS_OUTCOME_SIZE_MAX];
+    struct ls_outcome o;
+
+    if (e == NULL) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    while (atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
+           !atomic_load(&p->state.inconsistent) &&
+           ls_outcomes_next_due(&p->apply->outcomes, applied, now_us, &o)) {
+        ls_mutex_unlock(&p->lock);
+        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, ls_outcome_encode(&o, bytes));
+        ls_mutex_lock(&p->lock);
+    }
+    ls_mutex_unlock(&p->lock);
+    ls_node_drop_engine(p);
+}
+
+static void say(struct ls_provider *p, enum ls_outcome_kind kind, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_say(&p->apply->outcomes, &(struct ls_outcome){.kind = kind, .seqno = seqno});
+    ls_mutex_unlock(&p->lock);
+    ls_outcome_send_due(p);
+}
+
+enum ls_rc ls_outcome_dismiss(struct ls_provider *p, const char *value, struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + DISMISS_US, seqno = 0;
+
+    (void)ls_option_parse_int(value, &seqno); /* the option's range was checked */
+    if (ls_node_format(p) < LS_FORMAT_OUTCOMES) {
+        return ls_error_set(err, LS_E_INVAL, "ddl.dismiss needs cluster format %d",
+                            LS_FORMAT_OUTCOMES);
+    }
+    if (seqno > atomic_load(&p->delivered_seqno)) {
+        return ls_error_set(err, LS_E_INVAL, "ddl.dismiss: the cluster has no seqno %lld yet",
+                            (long long)seqno);
+    }
+    say(p, LS_OUTCOME_DISMISSED, seqno);
+    ls_mutex_lock(&p->lock);
+    while (p->apply->outcomes.dismissed_upto < seqno &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    }
+    bool done = p->apply->outcomes.dismissed_upto >= seqno;
+    ls_mutex_unlock(&p->lock);
+    return done ? LS_OK
+                : ls_error_set(err, LS_E_TIMEOUT,
+                               "ddl.dismiss: the cluster has not confirmed it in time. Check that "
+                               "this node is in the primary component");
+}
+
+void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
+{
+    bool source = atomic_load(&p->data.ddl_interrupted);
+
+    if (source && ls_node_format(p) < LS_FORMAT_OUTCOMES) {
+        ls_warn("Below cluster format %d this node cannot tell the other nodes that it has "
+                "recovered from interrupted DDL. A node that returns by IST may differ: rebuild it",
+                LS_FORMAT_OUTCOMES);
+        ls_node_settle_ddl(p);
+        source = false;
+    }
+    if (source) {
+        say(p, LS_OUTCOME_RECOVERED, view_seqno);
+    }
+    ls_mutex_lock(&p->lock);
+    while ((p->data.unconfirmed > 0 || (source && p->apply->outcomes.recovered_at < view_seqno)) &&
+           atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
+           !atomic_load(&p->state.inconsistent)) {
+        ls_cond_wait(&p->changed, &p->lock);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_outcome_recovered(struct ls_provider *p, const struct ls_item *item, int64_t inherited_upto)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_recovery_witness w = {
+        .is_source = ls_uuid_equal(&p->apply->votes.by, &item->origin),
+        .ahead = inherited_upto > item->seqno,
+        .checked_before = item->index <= p->apply->votes.known_upto,
+    };
+    bool announces = w.is_source && item->index > p->cluster.known_upto;
+    ls_mutex_unlock(&p->lock);
+    if (!ls_outcomes_survives_recovery(&w)) {
+        ls_fatal_diverge(p, "the cluster has recovered from interrupted DDL without this node, "
+                            "which cannot prove that the statement has ended alike here");
+    } else if (announces) {
+        ls_node_settle_ddl(p);
+    }
+    if (item->marked) {
+        ls_ddl_mark_end(p);
+    }
+}

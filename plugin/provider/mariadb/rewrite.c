@@ -1,0 +1,112 @@
+/* Copies binary log events, with another text or one more status variable in each query event. */
+#include "plugin/provider/mariadb/rewrite.h"
+
+#include "plugin/binlog/events.h"
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+/* A TOI write-set begins with a format description, which ends with a byte for binlog_checksum and
+ * room for a checksum. */
+#define CHECKSUM_CRC32 1
+#define VARIABLES_SIZE_AT (LS_EVENT_HEADER + 11) /* u16; the status variables follow it */
+#define VARIABLES_AT (VARIABLES_SIZE_AT + 2)
+#define VARIABLE_TIME_ZONE 5 /* then a length of one byte, and the name */
+#define VARIABLE_HEAD 2
+
+/* Writes the event without its checksum; `body` is its size without that. */
+typedef void edit_fn(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
+                     const char *text);
+
+static void put_statement(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
+                          const char *text)
+{
+    uint8_t *event = w->pos;
+
+    ls_put_bytes(w, e->bytes, head);
+    ls_put_bytes(w, text, strlen(text));
+    event[LS_EVENT_TYPE_AT] = LS_EVENT_QUERY;
+}
+
+/* In front of the other variables, because the server stops at one that it does not know. */
+static void put_time_zone(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
+                          const char *name)
+{
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
+    size_t len = strlen(name);
+
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    ls_put_u16(w, (uint16_t)(ls_get_u16(&r) + VARIABLE_HEAD + len));
+    ls_put_u8(w, VARIABLE_TIME_ZONE);
+    ls_put_u8(w, (uint8_t)len);
+    ls_put_bytes(w, name, len);
+    ls_put_bytes(w, e->bytes + VARIABLES_AT, body - VARIABLES_AT);
+}
+
+static void seal(struct ls_writer *w, uint8_t *event, bool checksum)
+{
+    size_t size = (size_t)(w->pos - event);
+    struct ls_writer size_field = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+
+    ls_put_u32(&size_field, (uint32_t)(size + (checksum ? LS_EVENT_CHECKSUM_SIZE : 0)));
+    if (checksum) {
+        ls_put_u32(w, (uint32_t)crc32(0, event, (uInt)size));
+    }
+}
+
+static size_t count_events(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_event e;
+    size_t count = 0;
+
+    while (ls_events_next(&r, &e)) {
+        count++;
+    }
+    return count;
+}
+
+static void *rewrite(const void *events, size_t size, edit_fn *edit, const char *text,
+                     size_t *copy_size)
+{
+    const size_t room =
+        1 + size +
+        count_events(events, size) * (strlen(text) + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
+    uint8_t *copy = malloc(room);
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_event e;
+    struct ls_query q;
+    bool checksum = false;
+
+    LS_ASSERT(copy != NULL);
+    struct ls_writer w = ls_writer_init(copy, room);
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_FORMAT) {
+            checksum = e.bytes[e.size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
+        }
+        size_t body = e.size - (checksum ? LS_EVENT_CHECKSUM_SIZE : 0);
+        if (ls_events_query(&e, &q) && q.head <= body) {
+            uint8_t *event = w.pos;
+            edit(&w, &e, q.head, body, text);
+            seal(&w, event, checksum);
+        } else {
+            ls_put_bytes(&w, e.bytes, e.size);
+        }
+        free(q.inflated);
+    }
+    *copy_size = (size_t)(w.pos - copy);
+    return copy;
+}
+
+void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size)
+{
+    return rewrite(events, size, put_statement, text, copy_size);
+}
+
+void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
+{
+    LS_ASSERT(strlen(name) <= UINT8_MAX);
+    return rewrite(events, size, put_time_zone, name, copy_size);
+}

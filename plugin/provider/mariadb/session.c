@@ -1,0 +1,116 @@
+/* Reads the statement's command, whose name the server's Com_ counters have, and two variables. */
+#include "plugin/provider/mariadb/session.h"
+
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/symbols.h"
+
+#include <stdint.h>
+#include <string.h>
+
+#define SCOPE_SESSION 1
+#define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
+
+static const void *alter_algorithm, *time_zone;
+
+static const struct {
+    const char *name;
+    enum ls_command command;
+} commands[] = {
+    {"create_table", LS_COMMAND_CREATE_TABLE},
+    {"alter_table", LS_COMMAND_ALTER_TABLE},
+    {"create_index", LS_COMMAND_ALTER_TABLE},
+    {"drop_index", LS_COMMAND_ALTER_TABLE},
+    {"optimize", LS_COMMAND_MAINTAIN},
+    {"repair", LS_COMMAND_MAINTAIN},
+    {"rename_table", LS_COMMAND_RENAME_TABLE},
+    {"insert", LS_COMMAND_ROWS},
+    {"insert_select", LS_COMMAND_ROWS},
+    {"replace", LS_COMMAND_ROWS},
+    {"replace_select", LS_COMMAND_ROWS},
+    {"update", LS_COMMAND_ROWS},
+    {"update_multi", LS_COMMAND_ROWS},
+    {"delete", LS_COMMAND_ROWS},
+    {"delete_multi", LS_COMMAND_ROWS},
+    {"load", LS_COMMAND_ROWS},
+    {"truncate", LS_COMMAND_PLAIN},
+    {"drop_table", LS_COMMAND_PLAIN},
+    {"analyze", LS_COMMAND_MAINTAIN},
+    {"flush", LS_COMMAND_PLAIN},
+    {"create_db", LS_COMMAND_PLAIN},
+    {"alter_db", LS_COMMAND_PLAIN},
+    {"drop_db", LS_COMMAND_PLAIN},
+    {"rename_user", LS_COMMAND_RENAME_USER},
+};
+
+static const void *find_variable(const char *name)
+{
+    return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
+}
+
+void ls_session_find(void)
+{
+    alter_algorithm = find_variable("alter_algorithm");
+    time_zone = find_variable("time_zone");
+}
+
+/* 0: there is none of that name. */
+static uintptr_t counter_offset(const char *name)
+{
+    const struct ls_server_status *s = ls_symbols.counters;
+
+    while (s->name != NULL && strcmp(s->name, name) != 0) {
+        s++;
+    }
+    return s->name != NULL ? s->offset : 0;
+}
+
+enum ls_command ls_session_command(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || ls_symbols.counters == NULL || ls_symbols.command_kind == NULL ||
+        ls_symbols.status == NULL) {
+        return LS_COMMAND_UNKNOWN;
+    }
+    uintptr_t offset =
+        counter_offset("select") + (uintptr_t)ls_symbols.command_kind(connection) * COUNTER_SIZE;
+    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+        if (counter_offset(commands[i].name) == offset) {
+            return commands[i].command;
+        }
+    }
+    return LS_COMMAND_OTHER;
+}
+
+unsigned ls_session_error(void)
+{
+    void *connection = ls_symbols.status != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL ? (unsigned)ls_symbols.status(connection) : 0;
+}
+
+/* For the variables whose value is a name. */
+static const char *value_of(const void *variable)
+{
+    static const struct ls_server_text no_base = {"", 0};
+    void *connection = ls_server_connection();
+
+    if (variable == NULL || connection == NULL || ls_symbols.variable_value == NULL) {
+        return NULL;
+    }
+    return ls_symbols.variable_value(variable, connection, SCOPE_SESSION, &no_base);
+}
+
+bool ls_session_limits_alter(void)
+{
+    const char *value = value_of(alter_algorithm);
+
+    return value != NULL && strcmp(value, "DEFAULT") != 0;
+}
+
+const char *ls_session_time_zone(void)
+{
+    const char *name = value_of(time_zone);
+
+    return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
+}

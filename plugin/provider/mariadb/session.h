@@ -1,0 +1,33 @@
+/* What a TOI statement is, and which settings of its session the other nodes lack. For the
+ * connection of this thread. */
+#ifndef LS_PROVIDER_MARIADB_SESSION_H
+#define LS_PROVIDER_MARIADB_SESSION_H
+
+#include <stdbool.h>
+
+enum ls_command {
+    LS_COMMAND_UNKNOWN,      /* this server does not tell */
+    LS_COMMAND_CREATE_TABLE, /* checks the account's rights on the sequences of the table late */
+    LS_COMMAND_ALTER_TABLE,  /* likewise, and the session's alter_algorithm; also for an index */
+    LS_COMMAND_MAINTAIN,     /* OPTIMIZE, REPAIR, ANALYZE: the sequences; errors are rows */
+    LS_COMMAND_RENAME_TABLE,
+    LS_COMMAND_ROWS,  /* DML, which is TOI for MyISAM and Aria tables */
+    LS_COMMAND_PLAIN, /* on tables or databases, with all checks of the account made before */
+    LS_COMMAND_RENAME_USER,
+    LS_COMMAND_OTHER, /* views, accounts, routines and whatever else the server may check late */
+};
+
+/* Looks the variables up; at init, while no plugin is being installed. */
+void ls_session_find(void);
+
+/* As the server has parsed it, whatever its text looks like. */
+enum ls_command ls_session_command(void);
+/* The error with which the server has ended it; 0: none. The error that the server passes to the
+ * provider is empty under wsrep_ignore_apply_errors. */
+unsigned ls_session_error(void);
+/* alter_algorithm is not DEFAULT. */
+bool ls_session_limits_alter(void);
+/* NULL: this server does not tell. */
+const char *ls_session_time_zone(void);
+
+#endif

@@ -1,0 +1,26 @@
+/* The `ddl:` line of grastate.dat (rule 22). It stands from before a TOI statement begins until the
+ * node has proof that it has ended as on the other nodes. A start that finds it trusts neither the
+ * database nor its position, whatever that is. */
+#ifndef LS_PROVIDER_NODE_DDL_MARK_H
+#define LS_PROVIDER_NODE_DDL_MARK_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* Around the execution. fingerprint: of the definition files, see order/ddl_rules.h. The end syncs
+ * the storage engine's position first, or a power cut could have the statement executed twice. */
+void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprint);
+void ls_ddl_mark_end(struct ls_provider *p);
+
+/* Between begin and end: the line also stays until the release, because the log has yet to confirm
+ * the outcome. Any thread may release. `lock` is not held. */
+void ls_ddl_mark_hold(struct ls_provider *p, int64_t seqno);
+void ls_ddl_mark_release(struct ls_provider *p);
+
+/* The connection has ended. Outcomes that are unconfirmed stay so: the statement then counts as
+ * interrupted, as after a crash. */
+void ls_ddl_mark_disconnected(struct ls_provider *p);
+
+#endif

@@ -1,0 +1,30 @@
+/* See ddl_rules.h. */
+#include "plugin/provider/order/ddl_rules.h"
+
+static const struct ls_ddl_report executed = {LS_WORD_EXECUTE, LS_CLEARANCE_EXECUTE, true};
+
+struct ls_ddl_report ls_ddl_conclude(const struct ls_ddl_ending *e)
+{
+    if (!e->refused) {
+        return executed;
+    }
+    if (e->change == LS_CHANGE_DROPPED && e->claims) {
+        return (struct ls_ddl_report){LS_WORD_DROP, LS_CLEARANCE_DROP, false};
+    }
+    /* No other node can do what this one may have done. It loses the vote on its error, and takes
+     * an SST. If it has the only data it wins, and nodes that come later lose. */
+    return (struct ls_ddl_report){LS_WORD_SKIP, LS_CLEARANCE_SKIP, e->change != LS_CHANGE_NOTHING};
+}
+
+void ls_ddl_report(struct ls_clearances *all, int64_t seqno, struct ls_ddl_report *report)
+{
+    if (!ls_clearances_say(all, &(struct ls_clearance){seqno, report->says}, 0)) {
+        *report = executed;
+    }
+}
+
+bool ls_ddl_repeats(enum ls_ddl_repeat repeat, uint64_t before, uint64_t now)
+{
+    return repeat == LS_REPEAT_ALWAYS ||
+           (repeat == LS_REPEAT_IF_UNCHANGED && before != LS_FINGERPRINT_NONE && before == now);
+}
