@@ -361,6 +361,18 @@ static void put_transfer(FILE *f, const struct ls_health_sample *s)
     json_decref(t);
 }
 
+static void put_mismatches(FILE *f, const struct ls_health_sample *s)
+{
+    json_t *list = json_of(s, "lockstep_ddl_mismatches");
+
+    if (json_is_array(list)) {
+        head(f, "lockstep_ddl_mismatches", "gauge",
+             "DDL that failed on some nodes only, and that no operator has dismissed.");
+        fprintf(f, "lockstep_ddl_mismatches %zu\n", json_array_size(list));
+    }
+    json_decref(list);
+}
+
 static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
 {
     json_t *ddl = json_of(s, "lockstep_long_ddl");
@@ -432,6 +444,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
                       "Time from sending a local write-set until it is ordered.");
         put_transfer(f, s);
         put_long_ddl(f, s);
+        put_mismatches(f, s);
     }
     if (fclose(f) != 0) {
         free(*body);

@@ -3,6 +3,8 @@
 
 #include "wsrep/base/options.h"
 
+#include "plugin/ctl/frame/mismatches.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -114,6 +116,21 @@ static void check_format(struct ls_doctor *d)
         d, NULL, LS_DOCTOR_NOTE, fix, "The cluster format is %s. Raising it enables: %s.",
         ls_ctl_status(n, "lockstep_format"), ls_ctl_status(n, "lockstep_format_enables"));
     free(fix);
+}
+
+static void check_mismatches(struct ls_doctor *d)
+{
+    json_t *all = ls_ctl_mismatches(d->cluster);
+
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        char *text = ls_ctl_mismatch_text(json_array_get(all, i));
+        char *fix = ls_ctl_mismatch_fix(json_array_get(all, i));
+
+        ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, fix, "%s", text);
+        free(text);
+        free(fix);
+    }
+    json_decref(all);
 }
 
 /* ---- differences ---- */
@@ -253,6 +270,7 @@ const struct ls_doctor_check ls_doctor_nodes_checks[] = {
     {"status-plugin", .node = check_status_plugin},
     {"server-features", .node = check_server_features},
     {"cluster-format", .cluster = check_format},
+    {"ddl-mismatch", .cluster = check_mismatches},
     {"differences", .cluster = check_differences},
     {0},
 };

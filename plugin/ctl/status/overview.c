@@ -2,6 +2,7 @@
 #include "plugin/ctl/status/overview.h"
 
 #include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/mismatches.h"
 #include "plugin/ctl/status/problems.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -210,6 +211,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
             copy_object(o, "long_ddl", c->nodes[i], "lockstep_long_ddl");
         }
     }
+    json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);
     free(row_of);

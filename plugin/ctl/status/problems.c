@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/mismatches.h"
 #include "wsrep/base/status_socket.h"
 
 #include <inttypes.h>
@@ -276,6 +277,21 @@ static bool check_long_ddl(struct findings *f, const struct ls_ctl_cluster *c)
     return found;
 }
 
+static void check_mismatches(struct findings *f, const struct ls_ctl_cluster *c)
+{
+    json_t *all = ls_ctl_mismatches(c);
+
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        char *text = ls_ctl_mismatch_text(json_array_get(all, i));
+        char *fix = ls_ctl_mismatch_fix(json_array_get(all, i));
+
+        add(f, WARNING, NULL, "%s %s", text, fix);
+        free(text);
+        free(fix);
+    }
+    json_decref(all);
+}
+
 static void check_cluster(struct findings *f, const struct ls_ctl_node *witness, const json_t *rows)
 {
     if (!ls_ctl_has_quorum(witness)) {
@@ -296,6 +312,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
     struct findings f = {{json_array(), json_array(), json_array()}};
     bool long_ddl = check_long_ddl(&f, c);
 
+    check_mismatches(&f, c);
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
 

@@ -82,6 +82,7 @@ interface Report {
     events?: ClusterEvent[];
     transfer?: Transfer | null;
     long_ddl?: LongDdl | null;
+    ddl_mismatches?: { seqno: number; node: string; error: number }[] | null;
     server_missing?: string;
 }
 

@@ -1,0 +1,48 @@
+/* Asks every node, because one that was restarted may have forgotten. */
+#include "plugin/ctl/frame/mismatches.h"
+
+#include <inttypes.h>
+
+static bool contains(const json_t *list, const json_t *wanted)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (json_equal(json_array_get(list, i), wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
+{
+    json_t *all = json_array();
+
+    for (size_t i = 0; i < c->count; i++) {
+        json_t *shown = ls_ctl_status_json(c->nodes[i], "lockstep_ddl_mismatches");
+
+        for (size_t k = 0; k < json_array_size(shown); k++) {
+            if (!contains(all, json_array_get(shown, k))) {
+                json_array_append(all, json_array_get(shown, k));
+            }
+        }
+        json_decref(shown);
+    }
+    return all;
+}
+
+char *ls_ctl_mismatch_text(const json_t *mismatch)
+{
+    return ls_ctl_format("DDL with seqno %" PRId64 " failed on %s with error %" PRId64
+                         ", and succeeded on another node. The nodes may differ.",
+                         ls_ctl_json_number(mismatch, "seqno", 0),
+                         ls_ctl_json_get(mismatch, "node"),
+                         ls_ctl_json_number(mismatch, "error", 0));
+}
+
+char *ls_ctl_mismatch_fix(const json_t *mismatch)
+{
+    return ls_ctl_format(
+        "Compare them with 'lockstepctl verify'. Once they are equal, run SET GLOBAL "
+        "wsrep_provider_options='ddl.dismiss=%" PRId64 "'",
+        ls_ctl_json_number(mismatch, "seqno", 0));
+}

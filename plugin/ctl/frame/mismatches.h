@@ -1,0 +1,13 @@
+/* DDL that failed on some nodes only, hidden by wsrep_ignore_apply_errors. */
+#ifndef LS_CTL_FRAME_MISMATCHES_H
+#define LS_CTL_FRAME_MISMATCHES_H
+
+#include "plugin/ctl/frame/cluster.h"
+
+/* What any node shows in lockstep_ddl_mismatches, each once. A new array. */
+json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c);
+/* What happened, and what to do; for free(). */
+char *ls_ctl_mismatch_text(const json_t *mismatch);
+char *ls_ctl_mismatch_fix(const json_t *mismatch);
+
+#endif
