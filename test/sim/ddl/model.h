@@ -1,0 +1,154 @@
+/* A cluster that executes TOI statements, above a log that is taken for granted: ls-sim proves
+ * that. The nodes run the provider's own rules (plugin/provider/order, apply/ballot.c) and mirror
+ * its threads. Every entry has a seqno here, which is its index. */
+#ifndef LS_TEST_SIM_DDL_MODEL_H
+#define LS_TEST_SIM_DDL_MODEL_H
+
+#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/ddl_rules.h"
+#include "plugin/provider/order/outcomes.h"
+#include "plugin/provider/order/streams.h"
+
+#define NODES_MAX 4
+#define ENTRIES_MAX 512
+#define TICK_US INT64_C(50000)
+#define ERROR_REFUSED 1142
+#define ERROR_LOCAL 1060
+
+enum plant {
+    PLANT_NONE,
+    PLANT_GUESS,         /* an applier without quorum executes */
+    PLANT_TRUST_ERROR,   /* a refusal counts as proof that nothing has changed */
+    PLANT_TRUST_SEQNO,   /* a position at the statement counts as proof that it has ended well */
+    PLANT_REPEAT,        /* the recovery source executes anything again */
+    PLANT_UNSYNCED,      /* the mark goes before the position is synced */
+    PLANT_SILENT_SOURCE, /* RECOVERED is ignored */
+    PLANT_KEEP_STREAM,   /* a stream survives a statement that was skipped on its node */
+    PLANT_IMPATIENT,     /* a wait ends by executing, in spite of claims */
+    PLANT_NO_VOTE,       /* the origin's error is hidden like any other */
+    PLANT_NO_REPORT,     /* a hidden error is not ordered */
+    PLANTS,
+};
+
+/* What the server does with a statement. The refusals happen on its origin only. */
+enum behaviour {
+    SUCCEEDS,
+    FAILS_HALF_WAY,     /* on every node */
+    FAILS_ON_ONE,       /* on the node `victim`, which hides that */
+    REFUSES,            /* having changed nothing */
+    REFUSES_AFTER_LOCK, /* the same, but it has rolled back the stream on its table */
+    REFUSES_AFTER_DROP,
+    REFUSES_HALF_WAY,
+    BEHAVIOURS,
+};
+
+/* What a database has of a statement, or of a stream's commit. */
+enum effect { ABSENT, HALF, DROPPED, WHOLE, TWICE };
+
+enum entry_type { E_STATEMENT, E_CLEARANCE, E_OUTCOME, E_VOTE, E_RESULT, E_VIEW, E_COMMIT };
+
+struct entry {
+    enum entry_type type;
+    int origin;
+    uint64_t incarnation;
+    struct ls_clearance clearance;
+    struct ls_outcome outcome;
+    int64_t about;  /* VOTE, RESULT, COMMIT: a statement */
+    uint64_t value; /* VOTE, RESULT */
+    bool asks;      /* VOTE: its node has the error, and needs a result */
+    /* STATEMENT */
+    enum behaviour behaviour;
+    enum ls_ddl_repeat repeat;
+    bool held;
+    int victim, stream_owner; /* -1: none */
+    int ticks;                /* of one execution */
+    bool ran_long;            /* its origin said "execute" before it had ended */
+    bool acknowledged;
+    struct ls_ballot ballot;
+    int64_t asked_us; /* first */
+    int64_t asked_at; /* last: the seqno before that vote */
+    int64_t result;   /* the seqno of the RESULT; 0: none yet */
+};
+
+/* What survives a crash. */
+struct disk {
+    uint8_t effect[ENTRIES_MAX];
+    bool stream_gone[ENTRIES_MAX]; /* by the statement's seqno */
+    int64_t position, synced;      /* a power cut takes the position back to `synced` */
+    int64_t known;                 /* delivered by some process */
+    int marks;
+    int64_t marked;
+    uint64_t fingerprint;
+    bool corrupt;
+};
+
+/* Where the statement behind `position` is. */
+enum step { IDLE, CLAIMING, AWAITING, MARKING, RUNNING, REPORTED, VOTING, UNMARKING };
+
+/* What a crash takes. */
+struct process {
+    bool up, left, needs_sst, interrupted, synced;
+    int64_t started_us, view, delivered, passed, inherited, known, excused;
+    int by; /* this node, or its donor */
+    int unconfirmed;
+    enum step step;
+    int ticks;
+    bool own; /* the statement is its client's */
+    enum ls_clearance_state state;
+    struct ls_ddl_report report;
+    uint64_t vote[ENTRIES_MAX];
+    bool voting[ENTRIES_MAX], judged[ENTRIES_MAX], recovery[ENTRIES_MAX];
+    struct ls_clearances clearances;
+    struct ls_outcomes outcomes;
+    struct ls_streams streams;
+};
+
+struct node {
+    int index;
+    uint64_t incarnation;
+    bool cut, admitted;
+    int64_t stalled_until_us, away_since_us;
+    struct disk disk;
+    struct process p;
+};
+
+struct world {
+    uint64_t seed, random;
+    enum plant plant;
+    const char *failed; /* the oracle that has found something */
+    bool verbose, claims, recovered, faulted;
+    int64_t now_us;
+    int count;
+    struct node nodes[NODES_MAX];
+    struct ls_config members;
+    struct entry log[ENTRIES_MAX];
+    int64_t last;
+    struct entry flying[ENTRIES_MAX]; /* submitted, not yet ordered */
+    int flying_count;
+};
+
+/* world.c */
+uint32_t draw(struct world *w, uint32_t below);
+struct ls_uuid id_of(int node);
+bool is_primary(const struct world *w, const struct node *n);
+void submit(struct world *w, const struct node *n, struct entry e);
+void world_run(struct world *w);
+
+/* node.c */
+void node_start(struct world *w, struct node *n);
+void node_crash(struct node *n, bool power);
+void node_take_sst(struct world *w, struct node *n, const struct node *donor);
+void node_tick(struct world *w, struct node *n);
+
+/* server.c */
+void server_half_way(struct node *n, const struct entry *e, int64_t seqno);
+unsigned server_finish(struct node *n, const struct entry *e, int64_t seqno, bool own);
+bool server_has_changed_nothing(const struct entry *e);
+
+/* oracle.c */
+void oracle_fail(struct world *w, const char *oracle, const char *what, int64_t seqno);
+void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_clearance_state as);
+void oracle_step(struct world *w);
+void oracle_end(struct world *w);
+
+#endif
