@@ -19,6 +19,8 @@ has_settled() { node_is_dead "$1" || sql "$1" "SELECT 1" >/dev/null 2>&1; }
 must migrate 0 fence --to galera --yes
 expect "status fails on a fenced cluster" ctl_exits 1 1 status
 expect "and says who has fenced it" ctl_said "node1.* is fenced by .*@.* for a migration to Galera"
+expect "doctor fails too" ctl_exits 1 1 doctor
+expect "and says the same" ctl_said "The node is fenced"
 must migrate 0 unfence --yes
 must node_stop 3
 expect "a fence that was called off is gone after a restart" node_start 3

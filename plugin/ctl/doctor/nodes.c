@@ -1,6 +1,7 @@
 /* Checks of the nodes' state, quorum and software, and of the differences between them. */
 #include "plugin/ctl/doctor/nodes.h"
 
+#include "plugin/ctl/frame/fenced.h"
 #include "wsrep/base/options.h"
 
 #include "plugin/ctl/frame/mismatches.h"
@@ -27,6 +28,11 @@ static void check_state(struct ls_doctor *d)
                              "Decide which side to keep, stop the other, and rebuild its nodes.",
                              "This cluster has a second primary component. The writes of one side "
                              "will be lost.");
+        } else if (ls_ctl_is_fenced(n)) {
+            ls_doctor_report(d, n, LS_DOCTOR_ERROR,
+                             "Finish the migration, or call it off with `lockstepctl migrate "
+                             "unfence`.",
+                             "The node is fenced, and rejects all queries.");
         } else if (!ls_ctl_is_synced(n)) {
             bool primary = ls_ctl_status_is(n, "wsrep_cluster_status", "Primary");
             ls_doctor_report(d, n, primary ? LS_DOCTOR_WARNING : LS_DOCTOR_ERROR,

@@ -19,3 +19,11 @@ bool ls_ctl_rejects_queries(const struct ls_ctl_node *n)
 
     return reject[0] != '\0' && strcmp(reject, "NONE") != 0;
 }
+
+bool ls_ctl_is_fenced(const struct ls_ctl_node *n)
+{
+    struct ls_fence fence;
+
+    return ls_ctl_stored_fence(n, &fence) ||
+           (ls_ctl_rejects_queries(n) && (n->provider == LS_CTL_GALERA || !ls_ctl_has_quorum(n)));
+}

@@ -59,15 +59,6 @@ static bool is_starting(const struct ls_ctl_node *n)
     return n->without_sql && ls_ctl_status_is(n, LS_STATUS_STARTING, "ON");
 }
 
-/* Galera and older releases store no fence, and show only its effects. */
-static bool is_fenced(const struct ls_ctl_node *n)
-{
-    struct ls_fence fence;
-
-    return ls_ctl_stored_fence(n, &fence) ||
-           (ls_ctl_rejects_queries(n) && (n->provider == LS_CTL_GALERA || !ls_ctl_has_quorum(n)));
-}
-
 static void report_fence(struct findings *f, const struct ls_ctl_node *n)
 {
     struct ls_fence fence;
@@ -98,7 +89,7 @@ static void check_state(struct findings *f, const struct ls_ctl_node *n)
         add(f, ls_ctl_has_quorum(n) ? WARNING : ERROR, n->name, "%s", n->error);
     } else if (ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected")) {
         add(f, ERROR, n->name, "is disconnected from the cluster. See its error log");
-    } else if (is_fenced(n)) {
+    } else if (ls_ctl_is_fenced(n)) {
         report_fence(f, n);
     } else if (!ls_ctl_has_quorum(n)) {
         add(f, ERROR, n->name, "has no quorum, and commits nothing%s%s",
@@ -335,7 +326,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
         check_setup(&f, n);
     }
     /* A fenced node is isolated on purpose. */
-    bool fenced = witness != NULL && is_fenced(witness) && !ls_ctl_has_quorum(witness);
+    bool fenced = witness != NULL && ls_ctl_is_fenced(witness) && !ls_ctl_has_quorum(witness);
     for (size_t i = 0; i < json_array_size(rows) && !fenced; i++) {
         check_member(&f, rows, i);
     }
