@@ -19,6 +19,7 @@ rebuild() {
     node_stop 3 && log_forget 3 && node_wipe 3 && join_slowly 3 2 || return 1
     sql 1 "INSERT INTO t.k VALUES ('$1')"
 }
+is_primary_of_two() { cluster_has_size 1 2 && [ "$(status 1 wsrep_cluster_status)" = Primary ]; }
 takes_write() { sql 1 "REPLACE INTO t.k VALUES ('$1')" 2>/dev/null; }
 has_row() { [ "$(sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT k FROM t.k WHERE k = '$2'")" = "$2" ]; }
 
@@ -28,7 +29,7 @@ load_start a 1 t.k
 must load_grows a
 node_kill 2
 must space_widen 3
-expect "the third node goes on" wait_until 30 cluster_has_size 1 2
+expect "the third node goes on" wait_until 30 is_primary_of_two
 expect "and takes writes" load_grows a
 load_stop a
 must node_wait 3 120
@@ -41,7 +42,7 @@ say "the joiner is killed"
 must rebuild joiner
 node_kill 3
 must space_widen 3
-expect "the other nodes go on" wait_until 30 cluster_has_size 1 2
+expect "the other nodes go on" wait_until 30 is_primary_of_two
 expect "and take writes" wait_until 30 takes_write two
 must node_start 3
 
