@@ -48,6 +48,8 @@ struct ls_cert {
     int64_t position; /* last seqno given */
     int64_t floor;    /* commit cut, or the start: nothing at or below it counts */
     int64_t barrier;  /* last event that all later ones depend on */
+    int64_t view;     /* last view */
+    int64_t record;   /* last record of a schema change that passed */
     uint64_t dead;    /* the floor as a word */
     bool optimistic_pa;
     double deps_distance;
@@ -318,7 +320,7 @@ static int64_t depends_at_least(const struct ls_cert *c, const struct trial *t)
     const struct ls_ws_header *h = &t->ws->header;
     int64_t depends;
 
-    if (has(t->ws, LS_WS_ISOLATION | LS_WS_PA_UNSAFE | LS_WS_ROLLBACK)) {
+    if (has(t->ws, LS_WS_ISOLATION | LS_WS_PA_UNSAFE | LS_WS_ROLLBACK | LS_WS_CHANGE)) {
         return t->seqno - 1;
     }
     depends = max_i64(c->floor, c->barrier);
@@ -337,6 +339,16 @@ static bool last_seen_in_range(const struct ls_cert *c, const struct trial *t)
            t->seqno - last_seen <= LS_CERT_LENGTH_MAX;
 }
 
+/* A record of a schema change rests on the members and on the record before it. A TOI statement was
+ * checked against the change that its origin knew (rule 39). */
+static bool is_outdated(const struct ls_cert *c, const struct ls_ws_view *ws)
+{
+    int64_t last_seen = ws->header.last_seen;
+
+    return (has(ws, LS_WS_CHANGE | LS_WS_ISOLATION) && last_seen < c->record) ||
+           (has(ws, LS_WS_CHANGE) && last_seen < c->view);
+}
+
 static void trial_pass(struct ls_cert *c, const struct trial *t, struct ls_cert_result *out)
 {
     out->pass = true;
@@ -352,6 +364,9 @@ static void trial_pass(struct ls_cert *c, const struct trial *t, struct ls_cert_
      * way. */
     if (has(t->ws, LS_WS_PA_UNSAFE | LS_WS_ISOLATION)) {
         c->barrier = t->seqno;
+    }
+    if (has(t->ws, LS_WS_CHANGE)) {
+        c->record = c->barrier = t->seqno;
     }
     if (t->seqno <= c->floor) {
         return; /* preloaded, and counts for nothing already */
@@ -379,7 +394,7 @@ static void trial_fail(struct ls_cert *c, const struct trial *t, struct ls_cert_
 static struct trial trial_begin(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source,
                                 const struct ls_ws_view *ws)
 {
-    bool toi = has(ws, LS_WS_ISOLATION);
+    bool toi = has(ws, LS_WS_ISOLATION | LS_WS_CHANGE);
 
     LS_ASSERT(seqno > c->position);
     c->position = seqno;
@@ -411,8 +426,9 @@ void ls_cert_test(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source
 
     *out = (struct ls_cert_result){0};
     if (!has(ws, LS_WS_ROLLBACK)) {
-        pass = last_seen_in_range(c, &t);
-        if (pass && !has(ws, LS_WS_ISOLATION)) {
+        out->ended = is_outdated(c, ws);
+        pass = last_seen_in_range(c, &t) && !out->ended;
+        if (pass && !has(ws, LS_WS_ISOLATION | LS_WS_CHANGE)) {
             t.seen = word_make(c, ws->header.last_seen, BELOW_SEQNO);
             pass = test_keys(c, &t, &out->why);
             out->conflict = !pass;
@@ -438,7 +454,7 @@ void ls_cert_preload(struct ls_cert *c, int64_t seqno, const struct ls_uuid *sou
     if (!pass) {
         trial_fail(c, &t, out);
     } else {
-        if (!has(ws, LS_WS_ROLLBACK | LS_WS_ISOLATION)) {
+        if (!has(ws, LS_WS_ROLLBACK | LS_WS_ISOLATION | LS_WS_CHANGE)) {
             bool no_conflict = test_keys(c, &t, &out->why);
             LS_ASSERT(no_conflict);
             test_previous_fragment(c, &t);
@@ -453,6 +469,7 @@ void ls_cert_view(struct ls_cert *c, int64_t seqno)
     LS_ASSERT(seqno > c->position);
     c->position = seqno;
     c->barrier = seqno;
+    c->view = seqno;
 }
 
 void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source)
@@ -493,6 +510,7 @@ struct ls_cert *ls_cert_create(int64_t start, int64_t cut)
     c->base = start;
     c->position = start;
     c->barrier = start;
+    c->view = c->record = LS_SEQNO_UNDEFINED;
     c->optimistic_pa = true;
     set_floor(c, max_i64(start, cut));
     return c;

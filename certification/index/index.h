@@ -37,7 +37,8 @@ struct ls_cert_result {
     int64_t depends_on; /* everything up to it must have been applied before this is delivered to
                            an applier, also when it failed: a failed fragment rolls back */
     bool conflict;      /* pass == false because of a key; else last_seen or length rules */
-    bool ended;         /* pass == false because a view has ended its streaming transaction */
+    bool ended; /* pass == false because a view has ended its streaming transaction, or because it
+                   has not seen a view or record that rule 39 requires */
     struct ls_cert_conflict why;
 };
 

@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/context.h"
@@ -60,6 +61,7 @@ static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *
 static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_node_init(p, position);
+    ls_change_init(p);
     p->apply = ls_apply_context_create();
     p->apply->show_cut_off = ls_views_cut_off;
     p->transfer = ls_transfer_context_create();
@@ -79,6 +81,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_recv_context_destroy(p->recv);
     ls_transfer_context_destroy(p->transfer);
     ls_apply_context_destroy(p->apply);
+    ls_change_destroy(p);
     ls_node_destroy(p);
 }
 

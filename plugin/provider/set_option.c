@@ -7,6 +7,7 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/fence.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/raise_format.h"
@@ -114,6 +115,9 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);
+    }
+    if (strcmp(name, "ddl.change") == 0) {
+        return ls_change_request(p, value, err);
     }
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return change_peer(e, value, err);

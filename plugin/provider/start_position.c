@@ -44,10 +44,16 @@ static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
                             .safe_to_bootstrap = found->safe_to_bootstrap};
     const struct ls_gtid *ddl = &found->ddl;
 
-    ls_warn("This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
+    if (ddl->seqno == LS_CHANGE_MARK) {
+        ls_warn("This node stopped in a schema change of lockstepctl alter. It will receive an SST "
+                "once that has ended. If all nodes stopped in it, one becomes the donor");
+    } else {
+        ls_warn(
+            "This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
             "an SST from a node that completed the statement. If all nodes crashed in it, one "
             "becomes the recovery source and the donor",
             (long long)ddl->seqno, (long long)at->seqno);
+    }
     p->data.ddl_seqno = ddl->seqno;
     atomic_store(&p->data.ddl_interrupted, true);
     ls_saved_state_mark_ddl(p->data.saved, ddl, NULL);

@@ -7,6 +7,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"
@@ -162,6 +163,7 @@ void ls_timers_tick(void *ctx, bool minority)
 
     ls_queue_look_again(&p->queue);
     ls_transport_tick(p);
+    ls_change_watch(p);
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which
      * refuses ROLLBACK too: the other nodes would keep its locks. */
     ls_ready_follow(&p->recv->ready, minority && atomic_load(&p->streams.open) == 0);

@@ -10,7 +10,10 @@
  * reached. mariadb-operator copies that seqno into grastate.dat, and a node that believed it would
  * skip the write-sets in between.
  *
- * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno. */
+ * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno.
+ *
+ * lockstep-changed.dat holds the last end of a schema change at which this node has stayed
+ * (rule 39). */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -19,7 +22,7 @@
 
 #include <stdbool.h>
 
-enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED, LS_MARK_GTID_DOMAIN };
+enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED, LS_MARK_GTID_DOMAIN, LS_MARK_CHANGED };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
 enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,

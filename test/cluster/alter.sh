@@ -36,6 +36,8 @@ is_copying() {
 alter_launch() {
     local node=$1
     shift
+    : >"$LS_WORK/alter.out" # or a check could read the last run's
+    : >"$LS_WORK/alter.err"
     setsid env --default-signal=INT "$(ctl_program)" --no-defaults --user="${ALTER_USER:-app}" --socket="$(node_dir "$node")/sock" \
         alter "$@" </dev/null >"$LS_WORK/alter.out" 2>"$LS_WORK/alter.err" 9>&- &
     LS_PID[alter]=$!
@@ -88,3 +90,12 @@ model_holds() {
     sed 's/^/    /' "$LS_WORK/model.out"
     return $code
 }
+
+# defined_alike TABLE NODE...
+defined_alike() {
+    local i
+    for i in "${@:3}"; do
+        values_are '=' "$(definition "$2" "$1")" "$(definition "$i" "$1")" || return 1
+    done
+}
+definition() { ask "$1" "SHOW CREATE TABLE $2" | sed 's/ AUTO_INCREMENT=[0-9]*//'; }

@@ -13,6 +13,7 @@ must sql 1 "CREATE DATABASE t"
 run() { client "$1" --default-character-set=utf8mb4 t -e "$2"; }
 
 # like_plain DEFINITION ROWS CHANGE [WRITES]: the writes come from node 2, in the middle of the copy. @ is the table.
+# BY is the method that it must take, if that is no copy.
 contents() { ask "$2" "SHOW CREATE TABLE t.$1; SELECT * FROM t.$1 ORDER BY 1, 2" | sed "s/^$1 CREATE TABLE .$1.//"; }
 like_plain() {
     local name
@@ -23,7 +24,7 @@ like_plain() {
         alter_launch 1 t.ours "$3" --chunk-rows=1 --pause=1h && wait_until 60 is_copying 1 && alter_signal TERM &&
             alter_ends 130 && run 2 "SET wsrep_sync_wait = 15; ${4//@/ours}; ${4//@/plain}" || return 1
     fi
-    ctl_exits 0 1 alter t.ours "$3" --chunk-rows=2 --json && ctl_json "j['method'] == 'copy' and j['resumed'] == bool('${4:+yes}')" &&
+    ctl_exits 0 1 alter t.ours "$3" --chunk-rows=2 --json && ctl_json "j['method'] == '${BY:-copy}' and j['resumed'] == bool('${4:+yes}')" &&
         run 1 "ALTER TABLE plain $3" && values_are '=' "$(contents plain 1)" "$(contents ours 2)"
 }
 
@@ -40,11 +41,19 @@ expect "generated and invisible columns, and a default that is computed" like_pl
 expect "new NOT NULL columns without a default" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
     "ADD e ENUM('x', 'y') NOT NULL, ADD t TEXT NOT NULL, ADD d DATE NOT NULL, ADD y YEAR NOT NULL, ADD u UUID NOT NULL,
      ADD i INET6 NOT NULL, ADD z SET('x') NOT NULL, ADD m TIME NOT NULL, FORCE" "INSERT INTO @ VALUES (6, 1)"
-expect "conversions that round, or depend on the time zone" like_plain \
+BY=fenced expect "conversions that round, or depend on the time zone" like_plain \
     "(id INT PRIMARY KEY, d DECIMAL(8, 3), f DOUBLE, ts TIMESTAMP(3) NULL, e ENUM('a', 'b'), v VARCHAR(9), z DATE)" \
     "INSERT INTO @ SELECT seq, seq / 7, seq / 3, '2020-01-01 12:00:00.5', 1 + seq % 2, CONCAT(seq, ' '), 0 FROM seq_1_to_9" \
-    "MODIFY d DECIMAL(8, 1), MODIFY f FLOAT, MODIFY ts DATETIME, MODIFY e ENUM('b', 'c', 'a'), MODIFY v CHAR(3)" \
-    "SET time_zone = '-07:00'; UPDATE @ SET d = 1.255 WHERE id IN (1, 5); DELETE FROM @ WHERE id = 6"
+    "MODIFY d DECIMAL(8, 1), MODIFY f FLOAT, MODIFY ts DATETIME, MODIFY e ENUM('b', 'c', 'a'), MODIFY v CHAR(3)"
+BY=fenced expect "a TIMESTAMP in the key, in a default and in the partitions" like_plain \
+    "(id INT, at TIMESTAMP, PRIMARY KEY (id, at)) PARTITION BY RANGE (UNIX_TIMESTAMP(at)) (PARTITION p VALUES LESS THAN MAXVALUE)" \
+    "INSERT INTO @ VALUES (1, '2020-01-01')" "ADD until TIMESTAMP NOT NULL DEFAULT '2030-01-01 00:00:00', ADD KEY (until)"
+BY=fenced expect "a new AUTO_INCREMENT column" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_100" \
+    "ADD n TINYINT UNSIGNED AUTO_INCREMENT UNIQUE"
+BY=fenced expect "a first primary key" like_plain "(id INT, a INT)" "INSERT INTO @ VALUES (2, 1), (1, 2)" "ADD PRIMARY KEY (id)"
+for i in 1 2; do must sql "$i" "SET GLOBAL wsrep_mode = 'REQUIRED_PRIMARY_KEY,STRICT_REPLICATION', GLOBAL innodb_force_primary_key = 1"; done
+expect "a server that demands primary keys" like_plain "(id INT PRIMARY KEY, d DECIMAL(5, 1))" "INSERT INTO @ VALUES (1, 1.5)" "MODIFY d DECIMAL(9, 2)"
+for i in 1 2; do must sql "$i" "SET GLOBAL wsrep_mode = '', GLOBAL innodb_force_primary_key = 0"; done
 expect "a text key in another character set and order" like_plain \
     "(k VARCHAR(9), i INT, v TEXT, PRIMARY KEY (k, i)) CHARSET latin1" \
     "INSERT INTO @ VALUES ('a', 1, 'ä'), ('B', 1, 'ö'), ('B', 2, NULL), ('ü', 1, ''), ('z''', 1, 'x'), ('é', 1, 'y')" \
@@ -55,7 +64,7 @@ expect "a wider primary key, and partitions" like_plain "(id INT PRIMARY KEY, p 
     "UPDATE @ SET p = p + 1 WHERE id IN (1, 5)"
 expect "AUTO_INCREMENT keeps its counter and the id 0" like_plain "(id INT AUTO_INCREMENT PRIMARY KEY, a INT)" \
     "INSERT INTO @ VALUES (0, 0), (1, 1), (2, 2); ALTER TABLE @ AUTO_INCREMENT = 500" "MODIFY id BIGINT AUTO_INCREMENT"
-expect "an empty table" like_plain "(id TIMESTAMP PRIMARY KEY, a INT)" "DO 0" "ADD INDEX (a)"
+expect "an empty table" like_plain "(id DATETIME PRIMARY KEY, a INT)" "DO 0" "ADD INDEX (a)"
 
 odd="a.b \`'\\% é;-- $(printf 'x%.0s' {1..50})"
 quoted="\`${odd//\`/\`\`}\`"
@@ -64,11 +73,11 @@ expect "a name of 64 odd characters" ctl_exits 0 1 alter "t.$quoted" "CHANGE \`a
 expect_same "keeps its row" 2 "$(ask 2 "SELECT \`c)\` FROM t.$quoted")"
 expect "nothing is left of these" nothing_left
 
-# is_refused TABLE CHANGE REGEX
+# is_refused TABLE CHANGE REGEX: as a copy.
 is_refused() {
     local before
     before=$(ask 1 "SHOW STATUS LIKE 'wsrep_last_committed'")
-    ctl_exits 4 1 alter "$1" "$2" && ctl_said "$3" && values_are '=' "$before" "$(ask 1 "SHOW STATUS LIKE 'wsrep_last_committed'")"
+    ctl_exits 4 1 alter "$1" "$2" --method=copy && ctl_said "$3" && values_are '=' "$before" "$(ask 1 "SHOW STATUS LIKE 'wsrep_last_committed'")"
 }
 must run 1 "CREATE TABLE keyless (a INT); CREATE TABLE parent (id INT PRIMARY KEY, a INT); CREATE VIEW v AS SELECT 1;
     CREATE TABLE child (id INT PRIMARY KEY, p INT, CONSTRAINT up FOREIGN KEY (p) REFERENCES parent (id));
@@ -77,9 +86,9 @@ must run 1 "CREATE TABLE keyless (a INT); CREATE TABLE parent (id INT PRIMARY KE
     CREATE TABLE cased (k VARCHAR(5) COLLATE latin1_bin PRIMARY KEY); INSERT INTO cased VALUES ('a'), ('A')"
 must rows_table a 1000
 expect "no primary key" is_refused t.keyless FORCE "no primary key.*plain ALTER TABLE"
-expect "a parent" is_refused t.parent FORCE "foreign key up from t.child to t.parent.*foreign_key_checks=0"
+expect "a parent" is_refused t.parent FORCE "foreign key up from t.child to t.parent"
 expect "a child" is_refused t.child "DROP FOREIGN KEY up, FORCE" "foreign key up"
-expect "a trigger" is_refused t.audited FORCE "has the trigger .*Drop its triggers first"
+expect "a trigger" is_refused t.audited FORCE "has the trigger .*, which would stay"
 expect "system versioning" is_refused t.history FORCE "system-versioned"
 expect "a view" is_refused t.v FORCE "not a table"
 expect "a missing table" is_refused t.nope FORCE "no such table"
@@ -88,7 +97,11 @@ expect "keys that a new collation makes equal" is_refused t.cased "MODIFY k VARC
 expect "a unique key on a new constant column" is_refused t.a "ADD c INT NOT NULL, ADD UNIQUE (c)" "1000 rows have"
 expect "another engine, which ALGORITHM=INSTANT does not stop" is_refused t.a ENGINE=Aria "only InnoDB"
 expect "dropping the primary key" is_refused t.a "DROP PRIMARY KEY" "would have no primary key"
-expect "a key whose values change" is_refused t.a "MODIFY id FLOAT" "could not be found"
+expect "a key whose values change" is_refused t.a "MODIFY id FLOAT" "may convert its values otherwise"
+expect "another key" is_refused t.a "DROP PRIMARY KEY, ADD PRIMARY KEY (n)" "could not be found"
+must run 1 "CREATE TRIGGER caller AFTER DELETE ON audited FOR EACH ROW UPDATE a SET n = 0"
+expect "a table that a trigger writes to" is_refused t.a FORCE "the trigger or routine .* may write to it"
+must run 1 "DROP TRIGGER caller"
 expect "a partition exchange" is_refused t.a "EXCHANGE PARTITION p WITH TABLE t.parent" "single partitions"
 expect "a syntax error" is_refused t.a "ADD ADD" "the server rejects the change"
 must sql 2 "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = $(node_port 1), MASTER_USER = 'app'; START SLAVE SQL_THREAD"
@@ -107,10 +120,10 @@ fails_on() {
 expect "a value that does not fit" ctl_exits 1 1 alter t.a "MODIFY n TINYINT"
 expect "is named" ctl_said "a row does not fit the changed table: .*Out of range"
 expect "and nothing is left" nothing_left
-expect "a long value arrives" fails_on "MODIFY s VARCHAR(5)" "UPDATE a SET s = 'too long' WHERE id = 900" "Data too long"
-expect_same "and is kept" "too long" "$(ask 1 "SELECT s FROM t.a WHERE id = 900")"
-expect "a value arrives that the ENUM lacks" fails_on "MODIFY s ENUM($(seq -f "'s%g'" -s , 1000))" \
-    "INSERT INTO a VALUES (0, 0, 'x')" "Data truncated"
+expect "a large value arrives" fails_on "MODIFY n SMALLINT" "UPDATE a SET n = 99999 WHERE id = 900" "Out of range"
+expect_same "and is kept" 99999 "$(ask 1 "SELECT n FROM t.a WHERE id = 900")"
+expect "a value arrives past a new CHECK" fails_on "ADD CHECK (n > 0)" \
+    "SET check_constraint_checks = 0; INSERT INTO a VALUES (0, 0, 'x')" "CONSTRAINT .* failed"
 expect "a duplicate arrives" fails_on "ADD UNIQUE (n)" "UPDATE a SET n = 1 WHERE id = 900" "Duplicate entry"
 expect_same "and both rows are kept" "1 900" "$(ask 1 "SELECT id FROM t.a WHERE n = 1")"
 expect "a duplicate of a row that is not copied yet" fails_on "ADD UNIQUE (n)" "INSERT INTO a VALUES (0, 20, '')" "Duplicate entry"
@@ -130,7 +143,7 @@ must after_pause "UPDATE @ SET s = 'S1' WHERE id = 1"
 expect "a copy that differs is noticed" ctl_exits 1 2 alter t.a FORCE
 expect "by the comparison" ctl_said "differ from their copies"
 must after_pause "CREATE TABLE late (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES a (id))"
-expect "a new foreign key is refused" ctl_exits 4 2 alter t.a FORCE
+expect "a new foreign key is refused" ctl_exits 4 2 alter t.a FORCE --method=copy
 expect "--cancel removes the copy" ctl_exits 0 2 alter t.a --cancel
 expect "all of it" nothing_left
 must run 1 "DROP TABLE late"
@@ -142,14 +155,14 @@ expect "and says so" ctl_said "Removed the unfinished copy of an earlier run: FO
 
 # The states in which a run is killed just before and just after its rename.
 must rows_table a 100
-must alter_slowly 1 t.a "MODIFY s VARCHAR(5)"
+must alter_slowly 1 t.a "MODIFY n SMALLINT"
 must alter_signal KILL
 must alter_ends 137
 shadow=$(our_tables 1 _new)
 must run 1 "REPLACE INTO $shadow SELECT * FROM a; UPDATE $(our_tables 1 _job) SET phase = 'swap'"
-expect "just before the rename, a write that does not fit is refused" refused 1406 1 "INSERT INTO t.a VALUES (0, 0, 'too long')"
+expect "just before the rename, a write that does not fit is refused" refused 1264 1 "INSERT INTO t.a VALUES (0, 99999, '')"
 must run 1 "RENAME TABLE a TO ${shadow%new}old, $shadow TO a"
-expect "the next run finds the change made" ctl_exits 0 2 alter t.a "MODIFY s VARCHAR(5)" --json
+expect "the next run finds the change made" ctl_exits 0 2 alter t.a "MODIFY n SMALLINT" --json
 expect "and does not make it again" ctl_json 'j["changed"] and j["copied_rows"] == 0 and not j["unfinished"]'
 expect "nothing is left" nothing_left
 

@@ -16,7 +16,7 @@ survives_kills() {
     local ms=0 node=1 code=137 kills=-1
     while [ "$code" = 137 ]; do
         kills=$((kills + 1)) ms=$((ms + 40 + ms / 4)) node=$((node % 3 + 1)) code=0
-        alter_launch "$node" t.m "$1"
+        alter_launch "$node" t.m "$1" --method="$3"
         sleep "$((ms / 1000)).$(printf %03d $((ms % 1000)))"
         alter_signal KILL 2>/dev/null
         wait "${LS_PID[alter]}" 2>/dev/null || code=$?
@@ -26,8 +26,10 @@ survives_kills() {
     [ "$code" = 0 ] || cat "$LS_WORK/alter.out" "$LS_WORK/alter.err"
     [ "$code" = 0 ] && defined 1 t.m "$2" && model_grows 1 2 3
 }
-expect "a new type, with kills" survives_kills "MODIFY n BIGINT NOT NULL" 'n. bigint'
-expect "a new index and column, with kills" survives_kills "ADD UNIQUE IF NOT EXISTS by_s (s), ADD IF NOT EXISTS c INT DEFAULT 1" by_s
+expect "a new type, with kills" survives_kills "MODIFY n BIGINT NOT NULL" 'n. bigint' copy
+expect "a new index and column, with kills" survives_kills "ADD UNIQUE IF NOT EXISTS by_s (s), ADD IF NOT EXISTS c INT DEFAULT 1" by_s copy
+expect "an index that is built online, with kills" survives_kills "ADD INDEX IF NOT EXISTS by_n (n)" by_n online
+expect "a fenced change, with kills" survives_kills "MODIFY s VARCHAR(30)" 's. varchar.30' fenced
 
 change="MODIFY id BIGINT, DROP c"
 must alter_slowly 1 t.m "$change"
@@ -70,7 +72,7 @@ expect "the copy waits for a node that lags" lags_behind
 
 must disk_fill "${LS_DISK[3]}" 110000
 expect "too little disk space on one node is refused" ctl_exits 4 1 alter t.m FORCE
-expect "with the figures" ctl_said "the copy needs [0-9.]+ MiB of disk space, and node3 has [0-9.]+ MiB"
+expect "with the figures" ctl_said "the change needs [0-9.]+ MiB of disk space, and node3 has [0-9.]+ MiB"
 must disk_clear "${LS_DISK[3]}"
 must alter_slowly 1 t.m FORCE
 must disk_fill "${LS_DISK[3]}" 110000

@@ -15,6 +15,7 @@ lose_trigger() {
 }
 
 must lose_trigger 3 UPDATE
+must sql 2 "SET wsrep_on = OFF; CREATE TABLE t.$(our_tables 1 _job | sed 's/job$/try99999/') (id INT PRIMARY KEY)" # of a killed run
 alter_launch 1 t.a "$change" --chunk-rows=1 --pause=20ms --json
 expect "a copy whose trigger one node lacks" alter_ends 0
 expect "is not resumed, but made again" ctl_json 'j["changed"] and not j["resumed"] and j["copied_rows"] == 100'

@@ -128,6 +128,11 @@ size_t ls_ws_keys_bytes(const struct ls_ws_builder *b)
     return (size_t)b->keys.count * LS_WS_KEY_SIZE;
 }
 
+struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b)
+{
+    return (struct ls_piece){b->ordered.bytes, b->ordered.size};
+}
+
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b)
 {
     return b->ordered.size + b->unordered.size;

@@ -46,8 +46,9 @@ enum ls_ws_flag {
     LS_WS_STRICT_ON = 0x20000,  /* innodb_strict_mode of the origin's session */
     LS_WS_STRICT_OFF = 0x40000, /* neither: the applier's own counts */
     LS_WS_CLAIMS = 0x800000,    /* cluster format 4, with HELD: its origin claims it first */
-    LS_WS_FLAGS_ALL =
-        LS_WS_SERVER_FLAGS | LS_WS_CLAIMS | LS_WS_HELD | LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
+    LS_WS_CHANGE = 0x1000000,   /* format 4: a record of a schema change (rule 39) */
+    LS_WS_FLAGS_ALL = LS_WS_SERVER_FLAGS | LS_WS_CHANGE | LS_WS_CLAIMS | LS_WS_HELD |
+                      LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
 };
 
 /* Whether a write-set with these flags is only a part of its transaction. */
@@ -105,6 +106,7 @@ int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *h
                        struct ls_ws_key *out);
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b);
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b);
+struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b);
 size_t ls_ws_size(const struct ls_ws_builder *b); /* of the whole encoding */
 
 /* Encodes into pieces that point into the builder (valid until it changes): at most LS_WS_PIECES,

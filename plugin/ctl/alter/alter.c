@@ -1,9 +1,12 @@
-/* The command: chooses between an instant change, a new copy and an earlier run's, and reports what
+/* The command: runs a change by its method, or takes over an earlier run's, and reports what
  * has become of the table. README.md has the design. */
 #include "plugin/ctl/alter/alter.h"
 
 #include "plugin/ctl/alter/checks.h"
+#include "plugin/ctl/alter/local.h"
+#include "plugin/ctl/alter/method.h"
 #include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/related.h"
 #include "plugin/ctl/alter/shadow.h"
 #include "plugin/ctl/alter/triggers.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -14,12 +17,19 @@
 #include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+
+#define CHUNK_US 40000
 
 static bool cancel;
-static int64_t chunk_us = 40000, chunk_rows, pause_us;
+static const char *method;
+static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
 
 static const struct ls_ctl_option options[] = {
-    {"cancel", NULL, "Remove the unfinished copy of the table. Takes no CHANGE.", .flag = &cancel},
+    {"cancel", NULL, "End the unfinished change of the table. Takes no CHANGE.", .flag = &cancel},
+    {"method", "NAME",
+     "For a change that is not instant, use this method or none: online, copy or fenced.",
+     .text = &method},
     {"chunk-time", "TIME",
      "The time that copying a chunk should take. Other commits can wait about as long. Default: "
      "40ms.",
@@ -35,11 +45,13 @@ struct alter {
     struct ls_alter_plan plan;
     struct ls_alter_job job;
     struct ls_alter_copy copy;
-    bool remains;  /* an earlier run has left objects, and they are still there */
-    bool began;    /* this run works on a copy */
-    bool resumed;  /* an earlier run's */
-    bool changed;  /* the table has the new definition */
-    bool in_doubt; /* or may have */
+    struct ls_alter_local local;
+    enum ls_alter_method only; /* --method */
+    bool remains;              /* an earlier run has left objects, and they are still there */
+    bool began;                /* this run works on a copy */
+    bool resumed;              /* an earlier run's */
+    bool changed;              /* the table has the new definition */
+    bool in_doubt;             /* or may have */
     int64_t began_us;
 };
 
@@ -112,6 +124,8 @@ static void print_plan(const struct alter *a)
     if (!ls_ctl_common.dry_run) {
         return;
     }
+    ls_ctl_say(LS_CTL_PLAIN, "Method: copy. Applications go on writing, more slowly; a write that "
+                             "meets a chunk gets a deadlock error (1213)");
     ls_ctl_say(LS_CTL_PLAIN, "1. Create a shadow table with the change: %s",
                a->run.change.text.text);
     ls_ctl_say(LS_CTL_PLAIN, "2. Create three triggers that repeat every write there");
@@ -128,6 +142,7 @@ static bool run_instant(struct alter *a)
     struct ls_alter_run *r = &a->run;
     struct ls_ctl_node *n = r->node;
 
+    a->plan.method = LS_ALTER_BY_INSTANT;
     if (ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_BOLD, "The change is instant: ALTER TABLE %s ALGORITHM=%s, %s",
                    r->quoted.text, a->plan.algorithm, r->change.text.text);
@@ -141,6 +156,7 @@ static bool run_instant(struct alter *a)
     if (!a->changed && (n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
                         n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON)) {
         a->plan.algorithm = NULL;
+        a->plan.method = LS_ALTER_UNDECIDED;
         return true;
     }
     a->in_doubt =
@@ -203,7 +219,6 @@ static bool begin_copy(struct alter *a)
 static bool run_copy(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    int64_t view;
 
     a->copy = (struct ls_alter_copy){.run = r,
                                      .plan = &a->plan,
@@ -211,8 +226,7 @@ static bool run_copy(struct alter *a)
                                      .chunk_us = chunk_us,
                                      .chunk_rows = chunk_rows,
                                      .pause_us = pause_us};
-    if (!ls_alter_plan_copy(r, &a->plan) || !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view) ||
-        !can_resume(a, &a->resumed) || !check(a)) {
+    if (!can_resume(a, &a->resumed) || !check(a)) {
         return false;
     }
     print_plan(a);
@@ -225,11 +239,100 @@ static bool run_copy(struct alter *a)
     return ok && ls_alter_shadow_remove(&a->job, true);
 }
 
+static void print_local_plan(const struct alter *a, const json_t *tables)
+{
+    const struct ls_alter_plan *p = &a->plan;
+    struct ls_ctl_buf names = {0};
+
+    for (size_t i = 0; i < json_array_size(tables); i++) {
+        const json_t *pair = json_array_get(tables, i);
+        ls_ctl_buf_add(&names, "%s%s.%s", i > 0 ? ", " : "",
+                       json_string_value(json_array_get(pair, 0)),
+                       json_string_value(json_array_get(pair, 1)));
+    }
+    ls_ctl_say(LS_CTL_BOLD, "%s.%s is altered on every node at once: about %" PRId64 " rows, %s",
+               a->run.db, a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    print_columns(p);
+    if (p->method == LS_ALTER_BY_ONLINE) {
+        ls_ctl_say(LS_CTL_PLAIN, "Method: online. Applications go on writing, with a short wait at "
+                                 "the start and at the end");
+    } else {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Method: fenced. Until it ends, writes to %s wait or get a deadlock error "
+                   "(1213). Reads, and writes to all other tables, go on",
+                   names.text);
+        ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "A node that is down or restarts meanwhile will need an SST");
+    ls_ctl_buf_free(&names);
+}
+
+static bool run_local(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    json_t *tables = ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan))
+                         ? ls_alter_related(r)
+                         : NULL;
+    bool ok = tables != NULL;
+
+    if (ok) {
+        print_local_plan(a, tables);
+    }
+    ok = ok && (ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
+                                          ls_alter_local_make(&a->local, &a->plan, tables)));
+    json_decref(tables);
+    return ok;
+}
+
+/* The provider has an open change of this table. */
+static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
+{
+    struct ls_alter_run *r = &a->run;
+
+    a->plan.method = open->fenced ? LS_ALTER_BY_FENCE : LS_ALTER_BY_ONLINE;
+    if (ls_ctl_common.dry_run) {
+        a->local.open = true;
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is altering %s.%s, or has left its change open, which would be %s",
+                   r->db, r->table, cancel ? "ended" : "finished");
+        return true;
+    }
+    if (!cancel) {
+        a->resumed = true;
+        return ls_alter_local_resume(&a->local);
+    }
+    if (!ls_alter_local_cancel(&a->local)) {
+        return false;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
+               a->local.changed ? "most nodes had made it already, so it stands"
+                                : "the table is unchanged");
+    return true;
+}
+
+/* The options of a copy ask for one, and so does an earlier copy that could be resumed. */
+static bool run_slow(struct alter *a)
+{
+    bool copy_first = chunk_us != CHUNK_US || chunk_rows > 0 || pause_us > 0 ||
+                      (a->job.owned && is_same_change(a));
+
+    return ls_alter_method_choose(&a->run, &a->plan, a->only, copy_first) &&
+           (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
+           (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
+}
+
 static bool work(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
 
-    if (!ls_alter_begin(r) || !ls_alter_job_has_remains(r, &a->remains)) {
+    if (!ls_alter_begin(r) || !ls_alter_nodes_refresh(r)) {
+        return false;
+    }
+    struct ls_alter_open open = ls_alter_open_of(r, r->node);
+    if (open.seqno != 0 && open.ours) {
+        return take_over_local(a, &open);
+    }
+    if (!ls_alter_job_has_remains(r, &a->remains)) {
         return false;
     }
     if (a->remains && ls_ctl_common.dry_run) {
@@ -239,13 +342,13 @@ static bool work(struct alter *a)
     } else if (a->remains && !take_over(a)) {
         return false;
     } else if (cancel && !a->job.run) {
-        ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished copy", r->db, r->table);
+        ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished change", r->db, r->table);
     }
     if (cancel || a->changed) {
         return true;
     }
     return ls_alter_plan_try(r, &a->plan) && (a->plan.algorithm == NULL || run_instant(a)) &&
-           (a->plan.algorithm != NULL || run_copy(a));
+           (a->plan.algorithm != NULL || run_slow(a));
 }
 
 /* A statement that fails in the middle of a copy has often met DDL or a faulty write. */
@@ -305,6 +408,11 @@ static void clean_up(struct alter *a)
         a->changed = j->phase == LS_ALTER_DONE;
         a->in_doubt = j->phase == LS_ALTER_SWAP;
     }
+    if (a->local.began || a->local.open) {
+        a->remains = a->local.open;
+        a->changed = a->local.changed;
+        a->in_doubt = a->local.began && a->local.open;
+    }
     ls_alter_job_release(j);
 }
 
@@ -312,6 +420,13 @@ static const char *state_text(const struct alter *a)
 {
     if (a->run.end == LS_ALTER_REPLACED) {
         return "This run has left the table to it";
+    }
+    if (a->local.began && a->local.open) {
+        return "The change is still open. Run the same command again, on any node, to finish it, "
+               "or with --cancel to end it";
+    }
+    if (a->local.began && !a->changed) {
+        return "The table is unchanged";
     }
     if (a->changed) {
         return a->remains ? "The table has been changed. Run the same command again to clean up"
@@ -341,7 +456,7 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began ? LS_CTL_PROBLEM : LS_CTL_FAILED;
+        return a->began || a->local.began ? LS_CTL_PROBLEM : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -351,9 +466,6 @@ static enum ls_ctl_exit report(const struct alter *a)
 {
     const struct ls_alter_run *r = &a->run;
     int64_t took_us = ls_clock_us() - a->began_us;
-    const char *method = a->plan.algorithm != NULL  ? "instant"
-                         : a->plan.identity != NULL ? "copy"
-                                                    : NULL;
 
     if (r->end != LS_ALTER_GOING) {
         ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
@@ -362,23 +474,35 @@ static enum ls_ctl_exit report(const struct alter *a)
     } else if (a->changed && a->began) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
                    ls_ctl_duration(took_us).text, a->copy.compared);
-    } else if (a->changed && method != NULL) {
+    } else if (a->changed && a->local.began) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s", r->db, r->table,
+                   ls_ctl_duration(took_us).text);
+    } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
     }
-    ls_ctl_print_json(json_pack(
-        "{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:o*}", "schema", ls_ctl_json_text(r->db),
-        "table", ls_ctl_json_text(r->table), "method", ls_ctl_json_text(method), "changed",
-        a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed, "unfinished",
-        a->remains, "copied_rows", (json_int_t)a->copy.copied, "seconds",
-        (double)(took_us - took_us % 1000) / 1e6, "error",
-        r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+    ls_ctl_print_json(json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:o*}", "schema",
+                                ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table),
+                                "method", ls_ctl_json_text(ls_alter_method_name(a->plan.method)),
+                                "changed", a->in_doubt ? json_null() : json_boolean(a->changed),
+                                "resumed", a->resumed, "unfinished", a->remains, "copied_rows",
+                                (json_int_t)a->copy.copied, "seconds",
+                                (double)(took_us - took_us % 1000) / 1e6, "error",
+                                r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
     return exit_code(a);
 }
 
-static enum ls_ctl_exit read_arguments(struct ls_alter_run *r, const struct ls_ctl_list *arguments)
+static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list *arguments)
 {
+    struct ls_alter_run *r = &a->run;
     const char *why;
 
+    for (enum ls_alter_method m = LS_ALTER_BY_ONLINE; method != NULL && m <= LS_ALTER_BY_FENCE;
+         m++) {
+        a->only = strcasecmp(method, ls_alter_method_name(m)) == 0 ? m : a->only;
+    }
+    if (method != NULL && a->only == LS_ALTER_UNDECIDED) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--method is online, copy or fenced, not '%s'", method);
+    }
     if (!ls_alter_split_name(arguments->items[0], &r->db, &r->table)) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "'%s' is not DB.TABLE. Put a name that contains a dot in backticks",
@@ -407,8 +531,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct alter *a = ls_ctl_alloc(sizeof(*a));
     struct ls_alter_run *r = &a->run;
-    enum ls_ctl_exit code = read_arguments(r, arguments);
+    enum ls_ctl_exit code = read_arguments(a, arguments);
 
+    a->local.run = r;
     a->began_us = ls_clock_us();
     if (code == LS_CTL_OK) {
         ls_ctl_cluster_open(&r->cluster);
@@ -422,6 +547,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         }
         ls_ctl_cluster_close(&r->cluster);
     }
+    ls_alter_local_free(&a->local);
     ls_alter_plan_free(&a->plan);
     ls_alter_run_free(r);
     free(a);
@@ -433,24 +559,25 @@ const struct ls_ctl_command ls_ctl_alter_command = {
     .arguments = "DB.TABLE [CHANGE]",
     .min_arguments = 1,
     .max_arguments = 2,
-    .summary = "Change a table while all nodes go on writing to it",
+    .summary = "Change a table without stopping the cluster",
     .description =
         "CHANGE is what follows the table's name in `ALTER TABLE`. An instant change simply runs. "
-        "For "
-        "any other, the rows are copied into a shadow table, in chunks that wait for the slowest "
-        "node, while triggers repeat every write there. The tables are then compared, and swapped "
-        "in "
-        "one rename. The command asks no question; `--dry-run` prints the plan.\n"
+        "For any other, the command takes the first method that gives what a plain `ALTER TABLE` "
+        "gives. `online`: InnoDB builds indexes on every node, while writes go on. `copy`: the "
+        "rows "
+        "are copied into a shadow table, while triggers repeat every write there. `fenced`: every "
+        "node runs the statement, while only writes to this table and to those that foreign keys "
+        "tie to it wait or get error 1213. The options of a copy put that method first. The "
+        "command asks no question; `--dry-run` prints the method and what applications will "
+        "notice.\n"
         "\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
         "\n"
-        "After Ctrl-C or a crash the table is whole. The same command, on any node, resumes the "
-        "copy; "
-        "another change or `--cancel` removes it. Only one run at a time works on a table.\n"
+        "After Ctrl-C or a crash the table is whole. The same command, on any node, finishes the "
+        "change, and `--cancel` ends it. Only one run at a time works on a table.\n"
         "\n"
-        "A table without a primary key, or with foreign keys or triggers, is not copied. The exit "
-        "code is 4 after such a refusal, and 1 if the copy was discarded, as for a value that "
-        "does not fit.",
+        "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
+        "table unchanged, as for a value that does not fit.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -186,6 +186,28 @@ static void note_column(struct span s, struct ls_alter_change *c)
     json_array_append_new(c->columns, names);
 }
 
+static bool adds_foreign_key(struct span s)
+{
+    return begins(s, "ADD") && find(s, "FOREIGN KEY", false) != s.end;
+}
+
+static void note_parent(struct span s, struct ls_alter_change *c)
+{
+    json_t *names = json_array();
+
+    s.at = find(s, "REFERENCES", false);
+    for (bool more = take(&s, "REFERENCES"); more && s.at < s.end; more = take(&s, ".")) {
+        char *name = unquote(s.at->at, s.at->size);
+        json_array_append_new(names, ls_ctl_json_text(name));
+        free(name);
+        s.at++;
+    }
+    if (json_array_size(names) > 0) {
+        json_array_append(c->parents, names);
+    }
+    json_decref(names);
+}
+
 /* Clauses that remove or move rows, reach other tables, or copy the table whatever ALGORITHM says.
  */
 static const char *unsupported(struct span s)
@@ -214,9 +236,8 @@ static const char *unsupported(struct span s)
     if (begins(s, "ORDER BY")) {
         return "InnoDB keeps rows in the order of the primary key. Leave ORDER BY out";
     }
-    if (find(s, "REFERENCES", true) != s.end) {
-        return "it adds a foreign key. Check the rows yourself, then run a plain ALTER TABLE with "
-               "foreign_key_checks=0, which is instant if the columns have an index";
+    if (find(s, "REFERENCES", true) != s.end && !adds_foreign_key(s)) {
+        return "a column has REFERENCES. Write ADD FOREIGN KEY as a clause of its own";
     }
     if (find(s, "SYSTEM VERSIONING", true) != s.end) {
         return "it changes system versioning. " PLAIN;
@@ -245,7 +266,21 @@ static bool sets_counter(struct span s)
 static void add_clause(struct span s, struct ls_alter_change *c)
 {
     append(&c->text, ", ", s);
-    if (!begins(s, "DROP FOREIGN KEY")) {
+    struct span name = s;
+    if (adds_foreign_key(s)) {
+        c->foreign = true;
+        note_parent(s, c);
+    } else if (begins(s, "DROP FOREIGN KEY")) {
+        c->foreign = true;
+    } else if (take(&name, "DROP CONSTRAINT") && !begins(name, "IF EXISTS")) {
+        struct ls_ctl_buf *const parts[] = {&c->for_copy, &c->rest};
+        c->foreign = true;
+        for (size_t i = 0; i < 2; i++) {
+            ls_ctl_buf_add(parts[i], "%sDROP CONSTRAINT IF EXISTS", parts[i]->size > 0 ? ", " : "");
+            append(parts[i], " ", name);
+        }
+    } else {
+        c->foreign = c->foreign || begins(s, "DROP CONSTRAINT");
         bool drops_index = begins(s, "DROP INDEX") || begins(s, "DROP KEY");
         append(&c->for_copy, ", ", s);
         append(drops_index ? &c->index_drops : &c->rest, ", ", s);
@@ -304,7 +339,7 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
     enum ls_alter_reading reading = LS_ALTER_INVALID;
     size_t count = 0;
 
-    *c = (struct ls_alter_change){.columns = json_array()};
+    *c = (struct ls_alter_change){.columns = json_array(), .parents = json_array()};
     *why = tokenize(ls_text_trim(copy), tokens, &count);
     while (count > 0 && *tokens[count - 1].at == ';') {
         count--;
@@ -325,7 +360,8 @@ void ls_alter_change_free(struct ls_alter_change *c)
     ls_ctl_buf_free(&c->rest);
     ls_ctl_buf_free(&c->for_copy);
     json_decref(c->columns);
-    c->columns = NULL;
+    json_decref(c->parents);
+    c->columns = c->parents = NULL;
 }
 
 static size_t name_size(const char *s)

@@ -10,9 +10,11 @@
 
 struct ls_alter_change {
     struct ls_ctl_buf text; /* all of it, without comments and with single blanks */
-    /* The same without DROP FOREIGN KEY, since an empty copy has none; whole, and in two parts. */
+    /* The same without foreign keys, since an empty copy has none; whole, and in two parts. */
     struct ls_ctl_buf for_copy, index_drops, rest;
     json_t *columns;   /* [old name, new name], or [old name] if the column is dropped */
+    json_t *parents;   /* of new foreign keys: [table] or [database, table] */
+    bool foreign;      /* it adds or drops a foreign key, or may */
     bool partitions;   /* ends with PARTITION BY or REMOVE PARTITIONING */
     bool sets_counter; /* has the table option AUTO_INCREMENT */
 };

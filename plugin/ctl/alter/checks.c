@@ -15,7 +15,7 @@
 /* Secondary indexes that are filled in the order of the primary key have half-empty pages. */
 int64_t ls_alter_space_needed(const struct ls_alter_plan *p)
 {
-    return p->original.bytes + p->original.bytes / 2;
+    return p->original.bytes + (p->method == LS_ALTER_BY_COPY ? p->original.bytes / 2 : 0);
 }
 
 /* -1 if unknown. Without the status plugin, only a server on this machine can be measured. */
@@ -60,10 +60,11 @@ static bool check_space(struct ls_alter_run *r, struct ls_ctl_node *n, int64_t n
                     ls_ctl_bytes(needed).text);
     }
     return bytes < 0 || bytes >= needed ||
-           ls_alter_stop(r, LS_ALTER_REFUSED,
-                         "the copy needs %s of disk space, and %s has %s. Free more space there; a "
-                         "plain ALTER TABLE that rebuilds the table needs about as much",
-                         ls_ctl_bytes(needed).text, n->name, ls_ctl_bytes(bytes).text);
+           ls_alter_stop(
+               r, LS_ALTER_REFUSED,
+               "the change needs %s of disk space, and %s has %s. Free more space there; a "
+               "plain ALTER TABLE that rebuilds the table needs about as much",
+               ls_ctl_bytes(needed).text, n->name, ls_ctl_bytes(bytes).text);
 }
 
 static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
@@ -75,8 +76,8 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
     free(running);
     return !replicates ||
            ls_alter_stop(r, LS_ALTER_REFUSED,
-                         "%s is a replica of another server, whose row events fire no triggers and "
-                         "would be lost. Change the table on that server, or STOP SLAVE until this "
+                         "%s is a replica of another server, whose writes could be neither copied "
+                         "nor held back. Change the table on that server, or STOP SLAVE until this "
                          "command has ended",
                          n->name);
 }
@@ -107,7 +108,7 @@ static bool is_new(const struct ls_alter_plan *p, const struct ls_alter_key *key
     return true;
 }
 
-/* Adds the part's value as the new key would compare it. False if only the copy can tell. */
+/* Adds the part's value as the new key would compare it. False if only the change can tell. */
 static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 {
     const struct ls_alter_column *c = part->column;
@@ -116,6 +117,10 @@ static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
         ls_ctl_buf_add(sql, "''");
         return !c->generated && !c->counter && strcmp(c->fallback, "NULL") != 0 &&
                (c->fallback[0] == '\0' || strchr("'-0123456789", c->fallback[0]) != NULL);
+    }
+    if (ls_alter_conversion(c) == LS_ALTER_OTHER) {
+        ls_ctl_buf_add(sql, "''");
+        return false;
     }
     ls_ctl_buf_add(sql, "%s", part->length > 0 ? "LEFT(" : "");
     if (c->charset[0] != '\0') {
@@ -173,21 +178,14 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
 {
     int64_t needed = (bytes > 0 ? bytes : 0) + RESERVE_BYTES;
 
-    if (!p->super &&
-        strcmp(ls_ctl_variable(r->node, "log_bin_trust_function_creators"), "ON") != 0) {
-        return ls_alter_stop(
-            r, LS_ALTER_REFUSED,
-            "the copy needs triggers, which this account may not create in a cluster. "
-            "Use one with the SUPER privilege, or set "
-            "log_bin_trust_function_creators=ON");
-    }
     if (!ls_ctl_has_privilege(r->node, "REFERENCES", NULL)) {
         ls_ctl_warn("check yourself that no foreign key of another database refers to the table: "
                     "this account sees only those of tables on which it has privileges");
     }
     for (size_t i = 0; i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
-        if (n->mysql != NULL && (!check_space(r, n, needed) || !check_replica(r, n))) {
+        if (n->mysql != NULL && (!check_space(r, n, needed) ||
+                                 (p->method != LS_ALTER_BY_ONLINE && !check_replica(r, n)))) {
             return false;
         }
     }

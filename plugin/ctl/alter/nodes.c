@@ -20,7 +20,7 @@ static size_t count_data_nodes(const struct ls_ctl_node *n)
     return count;
 }
 
-static bool is_member(const struct ls_ctl_cluster *c, size_t index)
+bool ls_alter_nodes_is_member(const struct ls_ctl_cluster *c, size_t index)
 {
     const struct ls_ctl_node *n = c->nodes[index];
     const char *state = ls_ctl_status(c->nodes[0], "wsrep_cluster_state_uuid");
@@ -59,7 +59,7 @@ bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t
     }
     *view = ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1);
     for (size_t i = 0; i < c->count; i++) {
-        reached += is_member(c, i);
+        reached += ls_alter_nodes_is_member(c, i);
         missing = c->nodes[i]->mysql == NULL ? c->nodes[i] : missing;
     }
     if (reached >= count_data_nodes(r->node)) {
@@ -81,7 +81,7 @@ bool ls_alter_nodes_each(struct ls_alter_run *r, bool (*fn)(struct ls_alter_run 
     for (size_t i = 0; ok && i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
         int64_t timeout_us = n->timeout_us;
-        if (n != first && !is_member(&r->cluster, i)) {
+        if (n != first && !ls_alter_nodes_is_member(&r->cluster, i)) {
             continue;
         }
         r->node = n;

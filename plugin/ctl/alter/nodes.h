@@ -11,6 +11,9 @@ bool ls_alter_nodes_refresh(struct ls_alter_run *r);
  * run with `end` unless every data node of that view is connected. */
 bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t *view);
 
+/* It is connected, in the primary component, and not in the list twice. */
+bool ls_alter_nodes_is_member(const struct ls_ctl_cluster *c, size_t index);
+
 /* Calls fn with each connected node as the run's node, once that node has applied everything that
  * was committed. Stops at the first failure. */
 bool ls_alter_nodes_each(struct ls_alter_run *r, bool (*fn)(struct ls_alter_run *r, void *ctx),

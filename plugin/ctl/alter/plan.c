@@ -7,39 +7,6 @@
 
 #define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
 
-static bool is_among(const char *type, const char *types)
-{
-    size_t size = strlen(type);
-
-    for (const char *at = types; size > 0 && (at = strstr(at, type)) != NULL; at++) {
-        if ((at == types || at[-1] == ' ') && (at[size] == ' ' || at[size] == '\0')) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool both_among(const struct ls_alter_column *c, const char *types)
-{
-    return is_among(c->type, types) && is_among(c->source->type, types);
-}
-
-enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c)
-{
-    if (strcmp(c->full_type, c->source->full_type) == 0 &&
-        strcmp(c->collation, c->source->collation) == 0) {
-        return LS_ALTER_SAME;
-    }
-    if (both_among(c, "tinyint smallint mediumint int bigint")) {
-        return LS_ALTER_NUMBER;
-    }
-    if (both_among(c, "char varchar tinytext text mediumtext longtext") ||
-        both_among(c, "varbinary tinyblob blob mediumblob longblob")) {
-        return LS_ALTER_STRING;
-    }
-    return LS_ALTER_OTHER;
-}
-
 /* What ALTER TABLE stores in a new NOT NULL column that has no default; NULL if the server needs no
  * value from us. */
 static const char *implicit_value(const struct ls_alter_column *c)
@@ -58,7 +25,7 @@ static const char *implicit_value(const struct ls_alter_column *c)
         return NULL;
     }
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
-        if (is_among(c->type, values[i][0])) {
+        if (ls_alter_is_among(c->type, values[i][0])) {
             return values[i][1];
         }
     }
@@ -156,7 +123,7 @@ static bool map_column(struct ls_alter_run *r, struct ls_alter_plan *p,
                   from->name);
 }
 
-static bool map_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
+bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
     json_t *fates = fold_names(r);
     bool ok = fates != NULL;
@@ -202,47 +169,63 @@ static bool identifies(const struct ls_alter_plan *p, const struct ls_alter_key 
 
 static bool find_identity(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    if (!ls_alter_has_primary_key(&p->changed)) {
-        return REFUSE(r,
-                      "the changed table would have no primary key, which replication needs. Add "
-                      "one in the same change");
-    }
     for (size_t i = 0; i < p->changed.key_count; i++) {
         if (identifies(p, &p->changed.keys[i])) {
             p->identity = &p->changed.keys[i];
             return true;
         }
     }
-    return REFUSE(r,
-                  "no unique key of the changed table has the values of the present primary key, "
-                  "so a row's copy could not be found. Keep its columns in a unique key; "
-                  "integers may stay integers, and text may stay text. " LS_ALTER_ALTERNATIVE);
+    return REFUSE(r, "no unique key of the changed table has the values of the present primary "
+                     "key, so a row's copy could not be found");
 }
 
 static bool check_kind(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     const struct ls_alter_table *t = &p->original;
+    const char *options = strstr(t->definition, "\n) ENGINE=");
 
     if (strcmp(t->kind, "BASE TABLE") != 0) {
-        return REFUSE(r, "it is system-versioned, and a copy would lose its history. " //
-                      LS_ALTER_ALTERNATIVE);
-    }
-    if (strcmp(t->engine, "InnoDB") != 0 || strcmp(p->changed.engine, "InnoDB") != 0) {
-        return REFUSE(r, "only InnoDB tables can be copied under writes, not %s. %s",
-                      strcmp(t->engine, "InnoDB") != 0 ? t->engine : p->changed.engine,
-                      LS_ALTER_ALTERNATIVE);
+        return REFUSE(r, "it is system-versioned, and a copy would lose its history");
     }
     if (!ls_alter_has_primary_key(t)) {
-        return REFUSE(r,
-                      "it has no primary key, by which rows are copied and found. Add one with a "
-                      "plain ALTER TABLE, which pauses commits on all nodes while it runs");
+        return REFUSE(r, "it has no primary key, by which rows are copied and found");
     }
-    const char *options = strstr(t->definition, "\n) ENGINE=");
     if (options != NULL && strstr(options, " DATA DIRECTORY") != NULL) {
-        return REFUSE(r, "it has a DATA DIRECTORY, which a copy would not keep. " //
-                      LS_ALTER_ALTERNATIVE);
+        return REFUSE(r, "it has a DATA DIRECTORY, which a copy would not keep");
     }
-    return true;
+    if (json_array_size(r->change.parents) > 0) {
+        return REFUSE(r, "it adds a foreign key, whose cascades fire no triggers");
+    }
+    return p->super ||
+           strcmp(ls_ctl_variable(r->node, "log_bin_trust_function_creators"), "ON") == 0 ||
+           REFUSE(r,
+                  "its triggers need the SUPER privilege, or log_bin_trust_function_creators=ON");
+}
+
+/* A prepared statement keeps the list of tables that its triggers and functions reach. It would
+ * fail with error 1146 once the table's new triggers add to that list. */
+static bool check_callers(struct ls_alter_run *r)
+{
+    json_t *rows = ls_alter_rows(
+        r, "look for triggers and functions",
+        "WITH bodies AS (SELECT TRIGGER_NAME AS name, ACTION_STATEMENT AS body, TRUE AS inlined "
+        "FROM information_schema.TRIGGERS WHERE TRIGGER_NAME NOT LIKE '\\_lockstep\\_%%' UNION ALL "
+        "SELECT ROUTINE_NAME, ROUTINE_DEFINITION, ROUTINE_TYPE <> 'PROCEDURE' FROM "
+        "information_schema.ROUTINES WHERE ROUTINE_SCHEMA NOT IN ('sys', 'mysql')) "
+        "SELECT name FROM bodies WHERE CONVERT(body USING utf8mb4) REGEXP "
+        "CONCAT('(?i)(insert|replace|update|delete)[^;]*(?<![[:alnum:]_$])\\\\Q', '%s', "
+        "'\\\\E(?![[:alnum:]_$])') AND (inlined OR EXISTS (SELECT 1 FROM bodies WHERE inlined AND "
+        "body REGEXP '(?i)\\\\bcall\\\\b')) LIMIT 1",
+        r->table);
+    bool ok = rows != NULL &&
+              (json_array_size(rows) == 0 ||
+               REFUSE(r,
+                      "the trigger or routine %s may write to it, and prepared statements that "
+                      "call that would fail",
+                      ls_ctl_json_get(json_array_get(rows, 0), "name")));
+
+    json_decref(rows);
+    return ok;
 }
 
 static bool check_dependents(struct ls_alter_run *r)
@@ -254,72 +237,63 @@ static bool check_dependents(struct ls_alter_run *r)
 
     if (ok && key != NULL) {
         ok =
-            REFUSE(r,
-                   "it is part of the foreign key %s. Cascades fire no triggers, and the key would "
-                   "stay with the old table. Drop the key first and add it afterwards with "
-                   "foreign_key_checks=0; both are instant. Or use a plain ALTER TABLE",
-                   key);
+            REFUSE(r, "it is part of the foreign key %s, which would stay with the old table", key);
     } else if (ok && trigger != NULL) {
-        ok = REFUSE(r,
-                    "it has the trigger %s, which cannot move to the new table in the same moment "
-                    "as the rename. Drop its triggers first and create them afterwards, or use a "
-                    "plain ALTER TABLE",
-                    trigger);
+        ok = REFUSE(r, "it has the trigger %s, which would stay with the old table", trigger);
     }
     free(trigger);
     free(key);
+    return ok && check_callers(r);
+}
+
+static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    struct ls_ctl_buf names = {0};
+    const char *first = NULL;
+
+    for (size_t i = 0; i < p->changed.column_count; i++) {
+        const char *why = ls_alter_inexact(&p->changed.columns[i]);
+        if (why != NULL) {
+            ls_ctl_buf_add(&names, "%s%s", first != NULL ? ", " : "", p->changed.columns[i].name);
+            first = first != NULL ? first : why;
+        }
+    }
+    bool ok = first == NULL || REFUSE(r, "it is not exact for %s: %s", names.text, first);
+    ls_ctl_buf_free(&names);
     return ok;
 }
 
-static bool is_timestamp(const char *type)
-{
-    return strcmp(type, "timestamp") == 0;
-}
-
-/* Bounds of a TIMESTAMP key are unambiguous only in UTC, but conversions and defaults must follow
- * the server's zone. */
-static bool choose_time_zone(struct ls_alter_run *r, struct ls_alter_plan *p)
+/* Bounds of a TIMESTAMP key are unambiguous only in UTC, but the definition and its expressions
+ * follow the server's zone. */
+static bool check_time_zone(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     const char *zone = ls_ctl_variable(r->node, "time_zone");
-    bool key_needs_utc = false, needs_zone = false;
 
-    for (size_t i = 0; i < p->layout.key_count; i++) {
-        key_needs_utc = key_needs_utc || is_timestamp(p->layout.columns[p->layout.key[i]].type);
-    }
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
-        if (c->source != NULL && is_timestamp(c->type) != is_timestamp(c->source->type)) {
-            p->converts_time = needs_zone = true;
-        } else if (c->source == NULL && strchr(c->fallback, '(') != NULL) {
-            needs_zone = needs_zone || is_among(c->type, "date time datetime");
-        }
-    }
     if (strcmp(zone, "SYSTEM") == 0) {
         zone = ls_ctl_variable(r->node, "system_time_zone");
     }
-    if (key_needs_utc && needs_zone && !is_among(zone, "UTC +00:00")) {
-        return REFUSE(r,
-                      "its primary key has a TIMESTAMP, which must be read in UTC, and the change "
-                      "depends on the server's time zone. " LS_ALTER_ALTERNATIVE);
+    for (size_t i = 0; i < p->layout.key_count; i++) {
+        if (strcmp(p->layout.columns[p->layout.key[i]].type, "timestamp") == 0 &&
+            !ls_alter_is_among(zone, "UTC +00:00")) {
+            return REFUSE(r, "its primary key has a TIMESTAMP, and the server's zone is not UTC");
+        }
     }
-    return !key_needs_utc || ls_ctl_chunks_session(r->node) ||
-           ls_alter_failed(r, "set the time zone");
+    return true;
 }
 
 bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    if (!check_kind(r, p) || !check_dependents(r)) {
+    if (!check_kind(r, p) || !check_columns(r, p) || !check_dependents(r)) {
         return false;
     }
     if (!ls_ctl_layout_read(r->node, r->db, r->table, &p->layout)) {
         return ls_alter_failed(r, "read the table's definition");
     }
     if (!p->layout.key_unique) {
-        return REFUSE(r,
-                      "its primary key has a column prefix or mixes ASC and DESC, so it cannot be "
-                      "read in small ranges. " LS_ALTER_ALTERNATIVE);
+        return REFUSE(r, "its primary key has a column prefix or mixes ASC and DESC, so it cannot "
+                         "be read in small ranges");
     }
-    return map_columns(r, p) && find_identity(r, p) && choose_time_zone(r, p);
+    return find_identity(r, p) && check_time_zone(r, p);
 }
 
 void ls_alter_plan_free(struct ls_alter_plan *p)
@@ -327,5 +301,7 @@ void ls_alter_plan_free(struct ls_alter_plan *p)
     ls_alter_table_free(&p->original);
     ls_alter_table_free(&p->changed);
     ls_ctl_layout_free(&p->layout);
+    ls_ctl_buf_free(&p->passed_over);
+    free(p->empty_definition);
     *p = (struct ls_alter_plan){0};
 }

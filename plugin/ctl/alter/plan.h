@@ -3,37 +3,44 @@
 #ifndef LS_CTL_ALTER_PLAN_H
 #define LS_CTL_ALTER_PLAN_H
 
+#include "plugin/ctl/alter/exact.h"
 #include "plugin/ctl/alter/table.h"
 #include "plugin/ctl/chunks/chunks.h"
 
 #define LS_ALTER_ALTERNATIVE                                                                       \
     "A plain ALTER TABLE can do it, and pauses commits on all nodes while it runs"
 
+enum ls_alter_method {
+    LS_ALTER_UNDECIDED,
+    LS_ALTER_BY_INSTANT,
+    LS_ALTER_BY_ONLINE,
+    LS_ALTER_BY_COPY,
+    LS_ALTER_BY_FENCE,
+};
+
 struct ls_alter_plan {
     struct ls_alter_table original, changed;
-    const char *algorithm; /* "INSTANT" or "NOCOPY"; NULL: the table must be copied */
-    bool super;            /* the account has that privilege */
+    char *empty_definition; /* of the empty copy before the change; it has no foreign keys */
+    const char *algorithm;  /* "INSTANT" or "NOCOPY"; NULL: the change reads the rows */
+    bool without_lock;      /* the server accepts it with ALGORITHM=INPLACE, LOCK=NONE */
+    bool super;             /* the account has that privilege */
+    enum ls_alter_method method;
+    struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
 
     /* For a copy: */
     struct ls_ctl_layout layout;
     const struct ls_alter_key *identity; /* the changed table's key that finds a row's copy */
-    bool converts_time;                  /* a column changes to or from TIMESTAMP */
 };
 
 /* Fills in the tables and the algorithm. Free the plan in any case. */
 bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *p);
-/* Fills in the rest, or refuses a table that cannot be copied safely. */
+/* Drops the empty copies that killed runs have left on any node. Needs the SUPER privilege. */
+bool ls_alter_plan_tidy(struct ls_alter_run *r);
+/* Finds the source of each column of the changed table. */
+bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p);
+/* Fills in what a copy needs, or refuses a change that a copy cannot make exactly. */
 bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p);
 void ls_alter_plan_free(struct ls_alter_plan *p);
-
-/* How a column's type differs from its source's. The first three keep every value that fits. */
-enum ls_alter_conversion {
-    LS_ALTER_SAME,
-    LS_ALTER_NUMBER, /* between integer types */
-    LS_ALTER_STRING, /* between text types or collations, or between VARBINARY and BLOB types */
-    LS_ALTER_OTHER,
-};
-enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c);
 
 /* Pieces of SQL. `row` is what qualifies the original's columns: NEW, OLD, or a table. */
 

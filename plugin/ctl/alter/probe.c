@@ -5,6 +5,8 @@
  * temporary table does not serve, because the server always alters one by copying. */
 #include "plugin/ctl/alter/plan.h"
 
+#include "plugin/ctl/alter/nodes.h"
+
 #include <mysqld_error.h>
 #include <stdio.h>
 #include <string.h>
@@ -43,6 +45,24 @@ static bool drop_abandoned(struct ls_alter_run *r)
     return ok;
 }
 
+static bool tidy_node(struct ls_alter_run *r, void *ctx)
+{
+    if (!ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF")) {
+        return true; /* the account is another one there */
+    }
+    bool ok = drop_abandoned(r);
+    if (!ls_alter_exec(r, WHAT, "SET SESSION wsrep_on=ON, sql_log_bin=ON")) {
+        ls_ctl_disconnect(r->node); /* nothing else may run unreplicated */
+        return false;
+    }
+    return ok;
+}
+
+bool ls_alter_plan_tidy(struct ls_alter_run *r)
+{
+    return ls_alter_nodes_each(r, tidy_node, NULL);
+}
+
 static bool accepts(const struct probe *p, const char *algorithm, const struct ls_ctl_buf *clauses)
 {
     return clauses->size == 0 || ls_ctl_exec(p->run->node, "ALTER TABLE `%s`.`%s` ALGORITHM=%s, %s",
@@ -55,8 +75,8 @@ static const char *quick_algorithm(const struct probe *p)
 {
     const struct ls_alter_change *c = &p->run->change;
 
-    if (c->partitions || !accepts(p, "NOCOPY", &c->index_drops) ||
-        !accepts(p, "INSTANT", &c->rest)) {
+    if (c->partitions || json_array_size(c->parents) > 0 ||
+        !accepts(p, "NOCOPY", &c->index_drops) || !accepts(p, "INSTANT", &c->rest)) {
         return NULL;
     }
     return c->index_drops.size > 0 ? "NOCOPY" : "INSTANT";
@@ -79,12 +99,19 @@ static bool apply(const struct probe *p)
 
 static bool try_change(const struct probe *p, struct ls_alter_plan *plan)
 {
-    if (!create(p)) {
+    if (!create(p) || (plan->empty_definition = ls_alter_definition(p->run, p->name)) == NULL) {
         return false;
     }
     plan->algorithm = quick_algorithm(p);
-    if (plan->algorithm == NULL && !(create(p) && apply(p))) {
-        return false;
+    if (plan->algorithm == NULL) {
+        if (!create(p)) {
+            return false;
+        }
+        plan->without_lock = !p->run->change.partitions &&
+                             accepts(p, "INPLACE, LOCK=NONE", &p->run->change.for_copy);
+        if (!plan->without_lock && !apply(p)) {
+            return false;
+        }
     }
     if (!ls_alter_table_read(p->run, p->name, &plan->changed)) {
         return false;

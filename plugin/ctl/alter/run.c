@@ -206,7 +206,10 @@ bool ls_alter_begin(struct ls_alter_run *r)
         return ls_alter_stop(r, LS_ALTER_REFUSED,
                              "%s is not a node of a cluster. Use a plain ALTER TABLE", n->name);
     }
-    if (!ls_ctl_is_synced(n)) {
+    /* A donor waits for the end of an open change, and may be the only node that can end it. */
+    if (!ls_ctl_is_synced(n) &&
+        !(ls_ctl_has_quorum(n) && ls_ctl_status_is(n, "wsrep_ready", "ON") &&
+          ls_ctl_status(n, "wsrep_schema_change")[0] == '{')) {
         return ls_alter_stop(
             r, LS_ALTER_REFUSED,
             "%s is not a Synced node of a primary component. Connect to one that is", n->name);

@@ -13,7 +13,7 @@
 enum ls_alter_end {
     LS_ALTER_GOING,
     LS_ALTER_REFUSED,    /* before anything was changed */
-    LS_ALTER_IMPOSSIBLE, /* the copy cannot succeed, and is removed */
+    LS_ALTER_IMPOSSIBLE, /* the change cannot succeed; a copy is removed */
     LS_ALTER_CUT_OFF,    /* the node is gone or has no quorum; a later run resumes */
     LS_ALTER_STOPPED,    /* by a signal; a later run resumes */
     LS_ALTER_REPLACED,   /* another run has taken over */

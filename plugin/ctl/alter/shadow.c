@@ -5,8 +5,22 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define RENAME_ATTEMPTS 5
+
+/* With wsrep_mode=REQUIRED_PRIMARY_KEY the server refuses LIKE. */
+static bool create_alike(struct ls_alter_copy *c, const char *what)
+{
+    struct ls_alter_run *r = c->run;
+
+    if (strstr(ls_ctl_variable(r->node, "wsrep_mode"), "REQUIRED_PRIMARY_KEY") != NULL) {
+        return ls_alter_exec(r, what, "CREATE TABLE IF NOT EXISTS `%s`.`%s`%s", r->db,
+                             r->names.shadow, c->plan->original.definition);
+    }
+    return ls_alter_exec(r, what, "CREATE TABLE IF NOT EXISTS `%s`.`%s` LIKE `%s`.`%s`", r->db,
+                         r->names.shadow, r->db, r->table);
+}
 
 bool ls_alter_shadow_create(struct ls_alter_copy *c)
 {
@@ -14,9 +28,7 @@ bool ls_alter_shadow_create(struct ls_alter_copy *c)
     const char *what = "create the shadow table";
 
     return ls_alter_job_sweep(c->job, false) &&
-           ls_alter_job_renew(c->job, c->plan->original.definition) &&
-           ls_alter_exec(r, what, "CREATE TABLE IF NOT EXISTS `%s`.`%s` LIKE `%s`.`%s`", r->db,
-                         r->names.shadow, r->db, r->table) &&
+           ls_alter_job_renew(c->job, c->plan->original.definition) && create_alike(c, what) &&
            (ls_ctl_exec(r->node, "ALTER TABLE `%s`.`%s` %s", r->db, r->names.shadow,
                         r->change.text.text) ||
             ls_alter_failed(r, what)) &&

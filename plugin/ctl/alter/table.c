@@ -21,6 +21,9 @@ static void take_columns(struct ls_alter_table *t, const json_t *rows)
             .charset = ls_ctl_json_get(row, "CHARACTER_SET_NAME"),
             .collation = ls_ctl_json_get(row, "COLLATION_NAME"),
             .fallback = ls_ctl_json_get(row, "COLUMN_DEFAULT"),
+            .characters = ls_ctl_json_number(row, "CHARACTER_MAXIMUM_LENGTH", 0),
+            .bytes = ls_ctl_json_number(row, "CHARACTER_OCTET_LENGTH", 0),
+            .scale = ls_ctl_json_number(row, "NUMERIC_SCALE", 0),
             .nullable = strcmp(ls_ctl_json_get(row, "IS_NULLABLE"), "YES") == 0,
             .generated = strcmp(ls_ctl_json_get(row, "IS_GENERATED"), "ALWAYS") == 0,
             .counter = strstr(ls_ctl_json_get(row, "EXTRA"), "auto_increment") != NULL,
@@ -133,7 +136,7 @@ bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists)
     return ok;
 }
 
-static char *without_name_and_counter(const char *create)
+char *ls_alter_definition_in(const char *create)
 {
     static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
     const char *at = create + strcspn(create, "`");
@@ -168,7 +171,7 @@ char *ls_alter_definition(struct ls_alter_run *r, const char *name)
     char *text =
         rows == NULL
             ? NULL
-            : without_name_and_counter(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
+            : ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
     json_decref(rows);
     return text;
 }

@@ -5,10 +5,11 @@
 #include "plugin/ctl/alter/run.h"
 
 struct ls_alter_column {
-    const char *name, *folded;       /* the second in lower case, as the server compares names */
-    const char *type, *full_type;    /* "varchar", "varchar(20)" */
-    const char *charset, *collation; /* "" unless it holds text */
-    const char *fallback;            /* its DEFAULT as SQL; "" if it has none */
+    const char *name, *folded;        /* the second in lower case, as the server compares names */
+    const char *type, *full_type;     /* "varchar", "varchar(20)" */
+    const char *charset, *collation;  /* "" unless it holds text */
+    const char *fallback;             /* its DEFAULT as SQL; "" if it has none */
+    int64_t characters, bytes, scale; /* limits of a string; decimal places */
     bool nullable, generated, counter;
     /* In the changed table: the original's column whose values it takes, or NULL. */
     const struct ls_alter_column *source;
@@ -47,6 +48,8 @@ bool ls_alter_has_primary_key(const struct ls_alter_table *t);
 /* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is
  * missing. NULL after a failure. */
 char *ls_alter_definition(struct ls_alter_run *r, const char *name);
+/* The same from the text of SHOW CREATE TABLE. */
+char *ls_alter_definition_in(const char *create);
 bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
 
 /* Counts the table's triggers that belong to the current copy, and names one that is not ours at

@@ -32,10 +32,10 @@ static void write_settings(struct writer *w)
 {
     const struct ls_ctl_node *n = w->run->node;
 
-    ls_ctl_buf_add(&w->with, "SET STATEMENT sql_notes = 0");
-    if (w->plan->converts_time) {
-        ls_ctl_buf_sql(&w->with, ", time_zone = '%s'", ls_ctl_variable(n, "time_zone"));
-    }
+    ls_ctl_buf_sql(&w->with,
+                   "SET STATEMENT sql_notes = 0, check_constraint_checks = 1, unique_checks = 1, "
+                   "time_zone = '%s'",
+                   ls_ctl_variable(n, "time_zone"));
     if (strcmp(ls_ctl_variable(n, "innodb_snapshot_isolation"), "ON") == 0) {
         ls_ctl_buf_add(&w->with, ", innodb_snapshot_isolation = OFF");
     }
@@ -48,21 +48,20 @@ static void write_fault_handler(struct writer *w)
 {
     const char *job = w->run->job;
 
-    ls_ctl_buf_sql(
-        &w->sql,
-        "DECLARE lockstep_n INT; DECLARE lockstep_text TEXT CHARSET utf8mb4;\n"
-        "DECLARE EXIT HANDLER FOR SQLEXCEPTION, 1265 BEGIN\n"
-        "  GET DIAGNOSTICS lockstep_n = NUMBER;\n"
-        "  GET DIAGNOSTICS CONDITION lockstep_n lockstep_text = MESSAGE_TEXT, "
-        "lockstep_n = MYSQL_ERRNO;\n"
-        "  IF lockstep_n IN (1020, 1180, 1205, 1213, 1317) THEN RESIGNAL; END IF;\n"
-        "  %s SELECT COUNT(*) INTO lockstep_n FROM `%s` WHERE id = " LS_ALTER_FAULT_ROW
-        " AND phase <> 'swap' FOR UPDATE;\n"
-        "  IF lockstep_n = 0 THEN RESIGNAL; END IF;\n"
-        "  UPDATE `%s` SET fault = IFNULL(fault, lockstep_text) WHERE id = " LS_ALTER_FAULT_ROW
-        ";\n"
-        "END;\n",
-        w->with.text, job, job);
+    ls_ctl_buf_sql(&w->sql,
+                   "DECLARE lockstep_n INT; DECLARE lockstep_text TEXT CHARSET utf8mb4;\n"
+                   "DECLARE EXIT HANDLER FOR SQLEXCEPTION, 1265 BEGIN\n"
+                   "  GET DIAGNOSTICS lockstep_n = NUMBER;\n"
+                   "  GET DIAGNOSTICS CONDITION lockstep_n lockstep_text = MESSAGE_TEXT, "
+                   "lockstep_n = MYSQL_ERRNO;\n"
+                   "  IF lockstep_n IN (1020, 1180, 1205, 1213, 1317) THEN RESIGNAL; END IF;\n"
+                   "  %s SELECT COUNT(*) INTO lockstep_n FROM `%s` WHERE id = " LS_ALTER_FAULT_ROW
+                   " AND phase <> 'swap' FOR UPDATE;\n"
+                   "  IF lockstep_n = 0 THEN RESIGNAL; END IF;\n"
+                   "  UPDATE `%s` SET fault = IFNULL(fault, lockstep_text) WHERE id "
+                   "= " LS_ALTER_FAULT_ROW ";\n"
+                   "END;\n",
+                   w->with.text, job, job);
 }
 
 static void write_where(struct writer *w, const char *row)

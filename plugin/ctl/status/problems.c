@@ -297,6 +297,33 @@ static void check_cluster(struct findings *f, const struct ls_ctl_node *witness,
     }
 }
 
+static void check_schema_change(struct findings *f, const struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        json_t *change = ls_ctl_status_json(c->nodes[i], "wsrep_schema_change");
+        bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0;
+        bool found =
+            ls_ctl_has_quorum(c->nodes[i]) && json_is_true(json_object_get(change, "member"));
+        struct ls_ctl_buf name = {0}, word = {0};
+
+        if (found) {
+            ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(change, "schema"),
+                           ls_ctl_json_get(change, "table"));
+            ls_ctl_buf_shell(&word, name.text);
+            add(f, WARNING, NULL,
+                "lockstepctl alter has a change of %s open: %sSSTs wait. If that command has "
+                "ended, run it again, or: lockstepctl alter %s --cancel",
+                name.text, fenced ? "writes to the table are refused, and " : "", word.text);
+        }
+        ls_ctl_buf_free(&name);
+        ls_ctl_buf_free(&word);
+        json_decref(change);
+        if (found) {
+            return;
+        }
+    }
+}
+
 json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
                         const json_t *rows, json_t *const *row_of)
 {
@@ -304,6 +331,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
     bool long_ddl = check_long_ddl(&f, c);
 
     check_mismatches(&f, c);
+    check_schema_change(&f, c);
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
 

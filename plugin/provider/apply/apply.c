@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/backup_hold.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
@@ -215,6 +216,26 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
     return true;
 }
 
+/* A record of a schema change is the provider's; the server only notes its seqno. A write-set on a
+ * table of the change waits for all earlier ones. If it held the table while it waited for the
+ * commit order, the change's ALTER TABLE would wait for it, and the earlier one for that. */
+static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+{
+    struct ls_ws_view view;
+    bool open = atomic_load(&p->change.open);
+
+    if (!item->pass || (!open && !item->change) || atomic_load(&p->state.inconsistent) ||
+        ls_ws_view_init(&view, item->payload, item->size, NULL) != LS_OK) {
+        return;
+    }
+    if (item->change) {
+        ls_change_apply(p, item->seqno, &view, item->seqno <= p->apply->reapply_upto);
+        item->pass = false;
+    } else if (ls_change_is_in_events(p, view.data, view.data_size, false)) {
+        ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
+    }
+}
+
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop)
 {
@@ -233,6 +254,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     r.pin = item->pin;
     count_start(p, item, waited);
     item->pass = item->pass && !is_voted_down(p, item);
+    follow_change(p, recv_ctx, item);
     if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->state.inconsistent)) { /* else a vote was lost, which has been told */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);

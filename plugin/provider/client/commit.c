@@ -12,6 +12,7 @@
 #include "plugin/provider/client/loser.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/fatal.h"
@@ -156,7 +157,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
          */
         return aborted ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
     case LS_TRX_ABORTED:
-        return WSREP_CONN_FAIL;
+        return trx->fenced ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
     default:
         LS_ASSERT(!"a decided state");
         return WSREP_NODE_FAIL;
@@ -182,6 +183,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     wsrep_status_t rc = (flags & LS_WS_TRX_END) == 0 ? ls_fragment_check(p, flags) : WSREP_OK;
     if (rc != WSREP_OK) {
         return rc;
+    }
+    if (ls_table_fence_refuses_commit(p, trx)) {
+        return WSREP_TRX_FAIL;
     }
     trx->conn = conn;
     if (ls_submit_and_wait(p, trx, flags, trx->id, true) == LS_E_TOOBIG) {
@@ -265,6 +269,8 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     ls_server_wait_begin();
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
+    } else if (!its_turn && atomic_load(&p->change.open)) {
+        its_turn = ls_table_fence_await_turn(p, trx, must_give_way);
     } else {
         ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_give_way, trx);
         its_turn = true;
@@ -454,6 +460,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     ls_mutex_unlock(&trx->lock);
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
+    wait_us += ls_table_fence_release(p, trx);
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_monitor_pass(&p->apply_order, trx->seqno);

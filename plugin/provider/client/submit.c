@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
+#include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -52,6 +53,7 @@ static void before_send(struct ls_submission *s)
     if (!trx->fragment && ls_trx_is_streaming(trx)) {
         seen = ls_streams_last_seen(&p->streams, trx, seen);
     }
+    seen = ls_table_fence_limit_seen(p, trx, seen);
     if (atomic_load(&p->state.inconsistent)) { /* numbers pass, and nothing is applied any more */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
@@ -116,7 +118,7 @@ static bool cancelled(struct ls_submission *s)
     ls_mutex_lock(&trx->lock);
     bool yes = trx->aborted;
     ls_mutex_unlock(&trx->lock);
-    return yes || yields_its_locks(s);
+    return yes || yields_its_locks(s) || ls_table_fence_cancels(trx->provider, trx);
 }
 
 static void count_replicated(struct ls_provider *p, const struct ls_trx *trx)

@@ -10,6 +10,7 @@
 #include "plugin/provider/client/held.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -225,6 +226,10 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     struct ls_trx *toi = ls_trx_create(&p->client->tois, r->conn);
     if (toi == NULL) {
         return WSREP_NODE_FAIL;
+    }
+    if (ls_table_fence_refuses_statement(p, toi, r->keys, r->key_count)) {
+        ls_trx_remove(&p->client->tois, toi);
+        return WSREP_NOT_ALLOWED;
     }
     toi->conn = r->conn;
     enum ls_rc rc = build(p, toi, r);

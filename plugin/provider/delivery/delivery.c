@@ -11,6 +11,7 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/stream_views.h"
+#include "plugin/provider/transfer/deferred.h"
 #include "plugin/provider/transfer/requests.h"
 
 #include "certification/index/index.h"
@@ -170,6 +171,7 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
 
     ls_log_shed(ev->pin);
     ev->pin = NULL; /* the item's now */
+    item.change = (flags & LS_WS_CHANGE) != 0;
     if (ls_ws_is_fragment(flags)) {
         item.stream = true;
         item.unwanted =
@@ -214,6 +216,9 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     } else if (e->seqno > p->delivery->unneeded_upto) {
         queue_foreign(p, ev, view.header.flags, &res);
     }
+    if (res.pass && (view.header.flags & LS_WS_CHANGE) != 0) {
+        ls_deferred_follow(p, e->seqno, &view);
+    }
     /* Behind the word to who waits: a verdict that a crash takes is found again. */
     ls_log_set_verdict(ls_engine_log(eng), e->index, res.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
 }
@@ -245,6 +250,7 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
     case LS_ENTRY_CONFIG:
         atomic_store(&p->delivered_seqno, e->seqno);
         ls_membership_config(p, ev);
+        ls_deferred_check_joiners(p);
         break;
     case LS_ENTRY_STATE:
         ls_membership_state(p, e);

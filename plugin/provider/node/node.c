@@ -9,6 +9,7 @@
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define KEEP_TIMES 10
@@ -124,8 +125,16 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
 }
 
+static void drop_donations(struct ls_change *c)
+{
+    while (c->donation_count > 0) {
+        free(c->donations[--c->donation_count].donation);
+    }
+}
+
 void ls_node_destroy(struct ls_provider *p)
 {
+    drop_donations(&p->change);
     ls_monitor_destroy(&p->commit_order);
     ls_monitor_destroy(&p->apply_order);
     ls_queue_destroy(&p->queue);
@@ -143,6 +152,7 @@ void ls_node_reset(struct ls_provider *p, int64_t position)
     p->gate.dumping = false;
     p->state.desyncs = 0;
     p->state.donations = 0;
+    drop_donations(&p->change);
     p->state.unreported_sst_error = 0;
     p->state.lag.out = false;
     ls_lag_forget(&p->state.lag);

@@ -22,6 +22,7 @@
 #include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
 #include "plugin/provider/node/timeline.h"
+#include "plugin/provider/order/change_rule.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
@@ -44,6 +45,9 @@
 #define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
 #define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of client/pad_space.h */
 #define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
+#define LS_FORMAT_CHANGES 4
+/* The seqno with which grastate.dat is marked during a change: no database is ever past it. */
+#define LS_CHANGE_MARK (INT64_MAX - 1)
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -196,6 +200,26 @@ struct ls_long_ddl {
     char node[LS_NAME_SIZE];         /* its origin */
 };
 
+/* See change.h. Guarded by its own `lock`, which is taken before the provider's; except the
+ * atomics. */
+struct ls_change {
+    ls_mutex lock;
+    struct ls_change_state state;
+    struct ls_change_record begin; /* unless the role is OUT; empty if a restart has lost it */
+    int64_t last_seqno;            /* of the last record that was applied */
+    bool marked;                   /* by this process */
+    int64_t watched_us, kicked_us; /* the timer's */
+    atomic_bool open;              /* the role is not OUT */
+    atomic_bool aside;             /* it is BYSTANDER: this node must not become Synced */
+    _Atomic int64_t begun_at;      /* the last seqno at which it left OUT */
+    _Atomic int committing;        /* local transactions, see client/table_fence.c */
+    _Atomic int64_t gave_way_us;
+    /* [D] The log is between a change's two records, and these donations wait for its end. */
+    atomic_bool delivering;
+    struct ls_item donations[LS_MAX_MEMBERS];
+    size_t donation_count;
+};
+
 struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
@@ -227,6 +251,7 @@ struct ls_provider {
     struct ls_gate gate;
     struct ls_stall stall;
     struct ls_long_ddl long_ddl;
+    struct ls_change change;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
     struct ls_apply_context *apply;

@@ -56,6 +56,7 @@ struct ls_item {
     bool pass;     /* APPLY: certified */
     bool stream;   /* APPLY: a fragment of a streaming transaction */
     bool unwanted; /* APPLY: this process's own fragment, whose transaction it has rolled back */
+    bool change;   /* APPLY: a record of a schema change */
     bool mine;     /* VIEW: our membership is in force */
     bool parting;  /* VIEW: the one that we left with */
     bool marked;   /* RECOVERED: grastate.dat is, until this item is done */

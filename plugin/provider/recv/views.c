@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
@@ -331,6 +332,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         set_position(p, position);
         ls_node_storage_up(p);
         ls_node_settle_ddl(p);
+        ls_change_forget(p);
     }
     if (!known) {
         keep_view(p, NULL);
@@ -568,6 +570,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         /* Else it ends as by a crash: the database knows where it stands. Or the file has no
          * position on purpose, and is to keep none. */
         bool keeps = atomic_load(&p->data.diverged) || atomic_load(&p->data.ddl_interrupted);
+        keeps = keeps || atomic_load(&p->change.open);
         keeps = keeps || !atomic_load(&p->state.storage_up); /* it is as the start found it */
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             save_final(p);

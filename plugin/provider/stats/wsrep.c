@@ -3,6 +3,7 @@
 #include "plugin/provider/stats/wsrep.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 
@@ -319,6 +320,9 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
     add_orders(p, s, a);
     add_state(p, s, a);
     add_group(s, a);
+    char change[LS_CHANGE_TEXT_SIZE];
+    ls_change_describe(p, change);
+    add_text(a, "schema_change", "%s", change);
     free(s);
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */
 }

@@ -57,6 +57,11 @@ static void end_failed_donation(struct ls_provider *p)
     }
 }
 
+void ls_donation_cancel(struct ls_provider *p)
+{
+    end_donation(p, -ECANCELED);
+}
+
 void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_donation *d = item->donation;

@@ -9,5 +9,7 @@ struct ls_provider;
 
 void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 wsrep_status_t ls_donation_sst_sent(wsrep_t *self, const wsrep_gtid_t *id, int rcode);
+/* Ends a donation that has not begun. */
+void ls_donation_cancel(struct ls_provider *p);
 
 #endif

@@ -1,10 +1,10 @@
 /* Chooses donors and tracks which node donates to which, identically on all members. */
 #include "plugin/provider/transfer/requests.h"
 
-#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/deferred.h"
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/assert.h"
@@ -150,12 +150,9 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
     }
     d->dumps = d->bypass_at == LS_SEQNO_UNDEFINED && d->size >= sizeof(DUMP_METHOD) &&
                memcmp(d->request, DUMP_METHOD, sizeof(DUMP_METHOD)) == 0;
-    if (d->dumps) {
-        ls_gate_for_dump(p, true);
-    }
-    ls_queue_put(&p->queue,
-                 &(struct ls_item){
-                     .type = LS_ITEM_DONATE, .seqno = e->seqno, .index = e->index, .donation = d});
+    ls_deferred_donate(
+        p, &(struct ls_item){
+               .type = LS_ITEM_DONATE, .seqno = e->seqno, .index = e->index, .donation = d});
 }
 
 /* `lock` is held. What the choice means for us as the joiner. */

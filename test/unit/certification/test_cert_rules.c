@@ -13,6 +13,7 @@
 #define END LS_WS_TRX_END
 #define TRX (START | END)
 #define TOI (TRX | LS_WS_ISOLATION)
+#define CHANGE (TRX | LS_WS_CHANGE)
 #define ROLLBACK (LS_WS_ROLLBACK | LS_WS_PA_UNSAFE)
 
 /* source, last seen, flags (0: an ordinary transaction), then the keys */
@@ -119,6 +120,20 @@ static void test_matrix(void **state)
 /* ---- histories ---- */
 
 static const struct history histories[] = {
+    {.what = "a record of a schema change fails the writes to its tables that have not seen it",
+     .steps = {{WS("B", 0, 0, "x:d/t/1"), PASS, 0},
+               {WS("A", 0, CHANGE, "x:d/t"), PASS, 1},
+               {WS("A", 1, 0, "x:d/t/2"), CONFLICT, 0},
+               {WS("B", 1, 0, "x:d/u/2"), PASS, 2}}},
+    {.what = "and every record and statement that has not",
+     .steps = {{WS("A", 0, CHANGE, "x:d/t"), PASS, 0},
+               {WS("B", 0, CHANGE, "x:d/u"), REFUSED, 0},
+               {WS("B", 0, TOI, "x:d/u"), REFUSED, 0},
+               {WS("B", 1, TOI, "x:d/u"), PASS, 3},
+               {WS("B", 1, CHANGE, "x:d/u"), PASS, 4}}},
+    {.what = "a record fails unless it has seen the last view",
+     .view_at = 1,
+     .steps = {{WS("A", 0, CHANGE, "x:d/t"), REFUSED, 0}, {WS("A", 1, CHANGE, "x:d/t"), PASS, 2}}},
     {.what = "different rows have nothing to do with each other",
      .steps = {{WS("A", 0, 0, "x:d/t/1"), PASS, 0}, {WS("B", 0, 0, "x:d/t/2"), PASS, 0}}},
     {.what = "the depended on is the last that touched the key, not the last",

@@ -1,0 +1,492 @@
+/* Opens a change, runs the workers, and ends it with the definition that most nodes have; see
+ * local.h. The end names only nodes whose definition was read under the worker's lock. */
+#include "plugin/ctl/alter/local.h"
+
+#include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/base/hash.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 10000
+#define REPEAT_US 1000000 /* a record that has failed certification leaves no trace */
+#define PATIENCE_US 30000000
+#define NAMES_MOST 16384 /* bytes that a record takes */
+#define EACH_WORKER(l, w)                                                                          \
+    for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
+
+static bool is_alive(const struct ls_alter_worker *w)
+{
+    return w->node->mysql != NULL;
+}
+
+static bool takes_part(const struct ls_alter_local *l, const struct ls_alter_worker *w)
+{
+    return is_alive(w) && w->open.member && w->open.seqno == l->seqno;
+}
+
+static bool is_done(const struct ls_alter_local *l, const struct ls_alter_worker *w)
+{
+    return w->open.started && w->definition != l->before;
+}
+
+static int64_t position_of(const struct ls_alter_worker *w)
+{
+    return ls_ctl_status_number(w->node, "wsrep_last_committed", -1);
+}
+
+static uint64_t hash_of(const char *text)
+{
+    return ls_hash64(text, strlen(text));
+}
+
+static int by_uuid(const void *a, const void *b)
+{
+    return strcmp(((const struct ls_alter_worker *)a)->uuid,
+                  ((const struct ls_alter_worker *)b)->uuid);
+}
+
+static void add_workers(struct ls_alter_local *l)
+{
+    const struct ls_ctl_cluster *c = &l->run->cluster;
+
+    l->workers = ls_ctl_alloc(c->count * sizeof(*l->workers));
+    for (size_t i = 0; i < c->count; i++) {
+        if (ls_alter_nodes_is_member(c, i)) {
+            struct ls_alter_worker *w = &l->workers[l->count++];
+            w->run = l->run;
+            w->node = ls_ctl_node_new(c->nodes[i]->address);
+            snprintf(w->uuid, sizeof(w->uuid), "%s",
+                     ls_ctl_status(c->nodes[i], "wsrep_gcomm_uuid"));
+            (void)ls_alter_worker_connect(w);
+        }
+    }
+    qsort(l->workers, l->count, sizeof(*l->workers), by_uuid);
+}
+
+/* ---- the beginning ---- */
+
+static bool lost(struct ls_alter_local *l, const struct ls_alter_worker *w, enum ls_alter_end end)
+{
+    return ls_alter_stop(l->run, end, "cannot work on %s: %s", w->node->name, w->node->error);
+}
+
+static bool prepare_workers(struct ls_alter_local *l)
+{
+    add_workers(l);
+    EACH_WORKER(l, w)
+    {
+        bool got = false;
+        if (!is_alive(w) || !ls_alter_worker_lock(w, false, &got) ||
+            (got && !ls_alter_worker_inspect(w))) {
+            return lost(l, w, LS_ALTER_REFUSED);
+        }
+        if (!got) {
+            return ls_alter_stop(
+                l->run, LS_ALTER_REFUSED,
+                "another lockstepctl alter is working on %s. Wait for it, or stop it",
+                w->node->name);
+        }
+        if (w->definition != l->before) {
+            return ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                                 "the table has another definition on %s than the plan was made "
+                                 "for. Compare the nodes with lockstepctl verify",
+                                 w->node->name);
+        }
+    }
+    return true;
+}
+
+static bool write_begin(struct ls_alter_local *l, const json_t *tables, const char *note,
+                        struct ls_ctl_buf *request)
+{
+    size_t size = 0;
+
+    ls_ctl_buf_add(request, "%s,%s,", l->fenced ? "fenced" : "online", note);
+    for (size_t i = 0; i < 2 * json_array_size(tables); i++) {
+        const char *name = json_string_value(json_array_get(json_array_get(tables, i / 2), i % 2));
+        for (size_t k = 0; k <= strlen(name); k++, size++) {
+            ls_ctl_buf_add(request, "%02x", (unsigned char)name[k]);
+        }
+    }
+    return size <= NAMES_MOST ||
+           ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                         "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
+                         json_array_size(tables) - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
+}
+
+static bool open_change(struct ls_alter_local *l, const char *note, const char *request)
+{
+    struct ls_alter_worker *w = &l->workers[0];
+    int64_t sent_us = 0;
+
+    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+        if (ls_clock_us() > sent_us + REPEAT_US) {
+            sent_us = ls_clock_us();
+            if (ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
+                l->began = l->open = true;
+            } else if (!l->open && is_alive(w)) {
+                return ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                                     "%s does not begin the change, as when a node is not Synced. "
+                                     "Its error log has the reason",
+                                     w->node->name);
+            }
+        }
+        ls_thread_sleep(POLL_US);
+        if (!ls_alter_worker_refresh(w)) {
+            return lost(l, w, LS_ALTER_CUT_OFF);
+        }
+        if (w->open.ours && strcmp(w->open.note, note) == 0) {
+            l->seqno = w->open.seqno;
+            return true;
+        }
+    }
+    return ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "%s has not applied the change's beginning",
+                         w->node->name);
+}
+
+/* ---- the statements ---- */
+
+/* A node that lags comes to the change later, and one without quorum perhaps never. */
+static bool awaits_begin(const struct ls_alter_local *l, struct ls_alter_worker *w)
+{
+    return ls_alter_worker_refresh(w) && w->open.seqno != l->seqno && ls_ctl_has_quorum(w->node) &&
+           position_of(w) < l->seqno;
+}
+
+static bool await_nodes(struct ls_alter_local *l)
+{
+    EACH_WORKER(l, w)
+    {
+        for (int64_t tell_us = ls_clock_us() + 3 * REPEAT_US; awaits_begin(l, w);) {
+            if (ls_clock_us() > tell_us) {
+                tell_us = INT64_MAX;
+                ls_ctl_warn("waiting for %s, which lags behind", w->node->name);
+            }
+            if (!ls_alter_sleep(l->run, POLL_US)) {
+                return false;
+            }
+        }
+        if (ls_alter_worker_inspect(w) && !w->open.started && w->definition != l->before) {
+            return ls_alter_stop(l->run, LS_ALTER_IMPOSSIBLE,
+                                 "another statement has altered the table meanwhile");
+        }
+    }
+    return true;
+}
+
+static void watch_workers(struct ls_alter_local *l)
+{
+    int *told = ls_ctl_alloc((l->count + 1) * sizeof(*told));
+    size_t running;
+
+    do {
+        ls_thread_sleep(POLL_US);
+        running = 0;
+        for (size_t i = 0; i < l->count; i++) {
+            int waits = atomic_load(&l->workers[i].lock_waits);
+            running += atomic_load(&l->workers[i].running);
+            if (waits > told[i]) {
+                told[i] = waits;
+                ls_ctl_warn("a transaction or query on %s keeps the table open; trying again there",
+                            l->workers[i].node->name);
+            }
+        }
+        ls_ctl_progress((int64_t)(l->count - running), (int64_t)l->count, "nodes", "Altering");
+    } while (running > 0);
+    ls_ctl_progress_end();
+    free(told);
+}
+
+static bool run_workers(struct ls_alter_local *l)
+{
+    struct ls_alter_run *r = l->run;
+    char *statement =
+        ls_ctl_format("ALTER TABLE %s %s%s", r->quoted.text,
+                      l->fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ", r->change.text.text);
+
+    EACH_WORKER(l, w)
+    {
+        if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && !is_done(l, w)) {
+            ls_alter_worker_start(w, statement, l->timestamp);
+        }
+    }
+    watch_workers(l);
+    EACH_WORKER(l, w)
+    {
+        ls_alter_worker_join(w);
+    }
+    free(statement);
+    return ls_alter_sleep(r, 0);
+}
+
+/* ---- the end ---- */
+
+/* Reads every node, and waits until each member is either read or out of the cluster. */
+static bool survey(struct ls_alter_local *l, bool forced)
+{
+    for (int64_t began_us = ls_clock_us();; ls_thread_sleep(10 * POLL_US)) {
+        int64_t members = 0, read = 0, alive = 0;
+        EACH_WORKER(l, w)
+        {
+            alive += is_alive(w);
+            if (ls_alter_worker_inspect(w) && takes_part(l, w) && ls_ctl_has_quorum(w->node)) {
+                members = w->open.members > members ? w->open.members : members;
+                read++;
+            }
+        }
+        if (read > 0 && (read >= members || forced)) {
+            return true;
+        }
+        if (alive == 0 || ls_clock_us() > began_us + PATIENCE_US) {
+            return ls_alter_stop(l->run, LS_ALTER_CUT_OFF,
+                                 "only %" PRId64 " of the nodes that take part can be asked", read);
+        }
+    }
+}
+
+static size_t count_alike(const struct ls_alter_local *l, const struct ls_alter_worker *like)
+{
+    size_t count = 0;
+
+    EACH_WORKER(l, w)
+    {
+        count += takes_part(l, w) && (like == NULL || w->definition == like->definition);
+    }
+    return count;
+}
+
+/* A node of the cluster with the most frequent definition; the new one wins a tie. */
+static struct ls_alter_worker *find_winner(const struct ls_alter_local *l)
+{
+    struct ls_alter_worker *winner = NULL;
+    size_t best = 0;
+
+    EACH_WORKER(l, w)
+    {
+        size_t score = 2 * count_alike(l, w) + is_done(l, w);
+        if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && score > best) {
+            best = score;
+            winner = w;
+        }
+    }
+    return winner;
+}
+
+/* Sends the end through any of the winners, until all of them that have quorum have applied it. */
+static bool close_change(struct ls_alter_local *l, uint64_t definition, const char *request)
+{
+    int64_t sent_us = 0;
+
+    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+        size_t behind = 0;
+        EACH_WORKER(l, w)
+        {
+            if (w->definition != definition || !ls_alter_worker_refresh(w) ||
+                !ls_ctl_has_quorum(w->node)) {
+                continue;
+            }
+            behind += w->open.seqno == l->seqno;
+            l->open = l->open && w->open.seqno == l->seqno;
+            if (l->open && ls_clock_us() > sent_us + REPEAT_US &&
+                ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
+                sent_us = ls_clock_us();
+            }
+        }
+        if (!l->open && behind == 0) {
+            break;
+        }
+        ls_thread_sleep(POLL_US);
+    }
+    return !l->open ||
+           ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "no node has applied the change's end");
+}
+
+/* After survey(). */
+static bool conclude(struct ls_alter_local *l)
+{
+    const struct ls_alter_worker *winner = find_winner(l);
+    struct ls_ctl_buf request = {0};
+    bool made = is_done(l, winner), succeeded = true;
+
+    ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
+    EACH_WORKER(l, w)
+    {
+        if (takes_part(l, w) && w->definition == winner->definition) {
+            ls_ctl_buf_add(&request, ",%s", w->uuid);
+            succeeded = succeeded && w->succeeded;
+        } else if (made || w->open.started || w->statement != NULL) {
+            ls_ctl_warn("%s is not known to have the table that the other nodes have (%s). It "
+                        "leaves the cluster: restart it, and it receives an SST",
+                        w->node->name,
+                        w->error != NULL ? w->error
+                        : is_alive(w)    ? "its definition differs"
+                                         : w->node->error);
+        }
+    }
+    bool ok = close_change(l, winner->definition, request.text);
+    l->changed = ok && (made || succeeded); /* a rebuild leaves the definition as it is */
+    ls_ctl_buf_free(&request);
+    return ok;
+}
+
+/* Ends the statements that run, also those that a broken connection has left behind. */
+static void take_locks(struct ls_alter_local *l, bool only_own)
+{
+    EACH_WORKER(l, w)
+    {
+        bool got = is_alive(w) && w->locked;
+        if (!got && (w->locked || !only_own) && (is_alive(w) || ls_alter_worker_connect(w))) {
+            while (ls_alter_worker_lock(w, true, &got) && !got) {
+            }
+        }
+        if (!got) {
+            ls_ctl_disconnect(w->node);
+        }
+    }
+}
+
+/* The run has failed or was interrupted. It ends the change unless that would cost an SST. */
+static bool give_up(struct ls_alter_local *l)
+{
+    take_locks(l, true);
+    if (survey(l, false) && count_alike(l, find_winner(l)) == count_alike(l, NULL)) {
+        (void)conclude(l);
+    }
+    return false;
+}
+
+static bool finish(struct ls_alter_local *l)
+{
+    if (!await_nodes(l) || !run_workers(l)) {
+        return give_up(l);
+    }
+    if (!survey(l, false) || !conclude(l)) {
+        return false;
+    }
+    EACH_WORKER(l, w)
+    {
+        if (!l->changed && w->error != NULL) {
+            return ls_alter_stop(l->run, LS_ALTER_IMPOSSIBLE, "ALTER TABLE has failed on %s: %s",
+                                 w->node->name, w->error);
+        }
+    }
+    return l->changed ||
+           ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "too few nodes could make the change");
+}
+
+bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p,
+                         const json_t *tables)
+{
+    struct ls_ctl_buf request = {0};
+
+    l->fenced = p->method == LS_ALTER_BY_FENCE;
+    l->change = hash_of(l->run->change.text.text);
+    l->before = hash_of(p->original.definition);
+    l->timestamp = ls_clock_wall_ms() / 1000;
+    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
+                               (uint64_t)l->timestamp);
+    bool ok = write_begin(l, tables, note, &request) && prepare_workers(l) &&
+              ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) && finish(l);
+    free(note);
+    ls_ctl_buf_free(&request);
+    return ok;
+}
+
+/* ---- the change of an earlier run ---- */
+
+static void adopt(struct ls_alter_local *l)
+{
+    struct ls_alter_open open = ls_alter_open_of(l->run, l->run->node);
+    char *at = open.note;
+
+    l->seqno = open.seqno;
+    l->fenced = open.fenced;
+    l->open = true;
+    l->change = strtoull(at, &at, 16);
+    l->before = strtoull(at + (*at == ':'), &at, 16);
+    l->timestamp = (int64_t)strtoull(at + (*at == ':'), NULL, 16);
+}
+
+/* An end that the earlier run has sent may still be in flight, and must not come after this run's
+ * statements have begun. A newer record makes it fail certification. So this waits until every
+ * member has applied one, or that end. */
+static bool renew(struct ls_alter_local *l)
+{
+    char request[32];
+    int64_t seen = 0, sent_us = 0;
+
+    snprintf(request, sizeof(request), "renew,%" PRId64, l->seqno);
+    EACH_WORKER(l, w)
+    {
+        int64_t at = ls_alter_worker_refresh(w) ? position_of(w) : 0;
+        seen = at > seen ? at : seen;
+    }
+    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+        size_t renewed = 0, behind = 0;
+        EACH_WORKER(l, w)
+        {
+            if (!ls_alter_worker_refresh(w) || !takes_part(l, w) || !ls_ctl_has_quorum(w->node)) {
+                continue;
+            }
+            *(w->open.last_record > seen ? &renewed : &behind) += 1;
+            if (renewed == 0 && ls_clock_us() > sent_us + REPEAT_US &&
+                ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
+                sent_us = ls_clock_us();
+            }
+        }
+        if (behind == 0) {
+            l->began = l->open = renewed > 0;
+            return l->open ||
+                   ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                                 "another lockstepctl alter has just ended. Check the table");
+        }
+        ls_thread_sleep(POLL_US);
+    }
+    return ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "a node lags behind; see lockstepctl status");
+}
+
+bool ls_alter_local_resume(struct ls_alter_local *l)
+{
+    adopt(l);
+    if (l->change != hash_of(l->run->change.text.text)) {
+        return ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                             "an earlier run has begun another change of it. Finish that with the "
+                             "same command, or end it with --cancel");
+    }
+    add_workers(l);
+    EACH_WORKER(l, w)
+    {
+        bool got = false;
+        for (int i = 0; is_alive(w) && ls_alter_worker_lock(w, false, &got) && !got; i++) {
+            if (i == 0) {
+                ls_ctl_warn("waiting for the earlier run or its statement on %s", w->node->name);
+            }
+            if (!ls_alter_sleep(l->run, 0)) {
+                return false;
+            }
+        }
+    }
+    return renew(l) && survey(l, false) && finish(l);
+}
+
+bool ls_alter_local_cancel(struct ls_alter_local *l)
+{
+    adopt(l);
+    add_workers(l);
+    take_locks(l, false);
+    return renew(l) && survey(l, true) && conclude(l);
+}
+
+void ls_alter_local_free(struct ls_alter_local *l)
+{
+    EACH_WORKER(l, w)
+    {
+        ls_alter_worker_free(w);
+    }
+    free(l->workers);
+}

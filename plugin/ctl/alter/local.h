@@ -1,0 +1,33 @@
+/* The methods online and fenced: the server's own ALTER TABLE on every node at once, between two
+ * records that the provider orders (rule 39). The provider decides which nodes keep their data, so
+ * this command may be killed at any point. */
+#ifndef LS_CTL_ALTER_LOCAL_H
+#define LS_CTL_ALTER_LOCAL_H
+
+#include "plugin/ctl/alter/plan.h"
+#include "plugin/ctl/alter/worker.h"
+
+struct ls_alter_local {
+    struct ls_alter_run *run;
+    bool fenced;
+    bool began;   /* this run has worked on an open change */
+    bool open;    /* which has not ended, or may not have */
+    bool changed; /* it has ended with the change made */
+
+    struct ls_alter_worker *workers; /* sorted by UUID, the order in which runs take the locks */
+    size_t count;
+    int64_t seqno;
+    /* The record's note: */
+    uint64_t change, before; /* hashes of the clauses, and of the old definition */
+    int64_t timestamp;
+};
+
+/* tables: of ls_alter_related(). */
+bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p,
+                         const json_t *tables);
+/* These two take over the change that is open on the run's table. */
+bool ls_alter_local_resume(struct ls_alter_local *l);
+bool ls_alter_local_cancel(struct ls_alter_local *l);
+void ls_alter_local_free(struct ls_alter_local *l);
+
+#endif

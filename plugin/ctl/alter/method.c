@@ -1,0 +1,215 @@
+/* What each method needs of the change, the table and the cluster; see method.h. The checks refuse
+ * as everywhere in this folder, and a refusal of one method leads to the next. */
+#include "plugin/ctl/alter/method.h"
+
+#include "plugin/ctl/alter/exact.h"
+#include "plugin/ctl/alter/nodes.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
+#define PLAIN_KEY "  KEY `"
+
+const char *ls_alter_method_name(enum ls_alter_method method)
+{
+    static const char *const names[] = {[LS_ALTER_BY_INSTANT] = "instant",
+                                        [LS_ALTER_BY_ONLINE] = "online",
+                                        [LS_ALTER_BY_COPY] = "copy",
+                                        [LS_ALTER_BY_FENCE] = "fenced"};
+
+    return names[method];
+}
+
+/* ---- the server's own ALTER TABLE on each node ---- */
+
+static size_t series_size(const char *version)
+{
+    size_t major = strcspn(version, ".");
+
+    return version[major] == '\0' ? major : major + 2 + strcspn(version + major + 1, ".");
+}
+
+static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
+{
+    const char *state = ls_ctl_status(n, "wsrep_schema_change");
+    const char *version = ls_ctl_variable(r->node, "version");
+
+    if (strcmp(state, "none") != 0) {
+        return state[0] == '{'
+                   ? REFUSE(r, "another table is being altered; see lockstepctl status")
+                   : REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
+    }
+    if (!ls_ctl_is_synced(n)) {
+        return REFUSE(r, "%s is not Synced", n->name);
+    }
+    return strncmp(version, ls_ctl_variable(n, "version"), series_size(version)) == 0 ||
+           REFUSE(r, "%s and %s run different series of MariaDB", r->node->name, n->name);
+}
+
+static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        if (r->cluster.nodes[i]->mysql != NULL && !check_node(r, r->cluster.nodes[i])) {
+            return false;
+        }
+    }
+    return p->super || REFUSE(r, "it needs the SUPER privilege");
+}
+
+/* Sorts the lines of a definition, without their commas, into keys that are not unique and the
+ * rest. */
+static void split_definition(const char *text, struct ls_ctl_buf *keys, struct ls_ctl_buf *rest)
+{
+    while (*text != '\0') {
+        size_t size = strcspn(text, "\n");
+        struct ls_ctl_buf *to = strncmp(text, PLAIN_KEY, strlen(PLAIN_KEY)) == 0 ? keys : rest;
+        ls_ctl_buf_bytes(to, text, size - (size > 0 && text[size - 1] == ','));
+        ls_ctl_buf_add(to, "\n");
+        text += size + (text[size] == '\n');
+    }
+}
+
+static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
+{
+    bool found = false;
+
+    for (size_t i = 0; !found && i < t->column_count; i++) {
+        struct ls_ctl_buf name = {0};
+        ls_ctl_buf_sql(&name, "`%s`", t->columns[i].name);
+        found = t->columns[i].generated && strstr(keys, name.text) != NULL;
+        ls_ctl_buf_free(&name);
+    }
+    return found;
+}
+
+static bool has_children(struct ls_alter_run *r, bool *found)
+{
+    int64_t count;
+    bool ok =
+        ls_alter_number(r, &count, "look for foreign keys",
+                        "SELECT COUNT(*) AS n FROM information_schema.REFERENTIAL_CONSTRAINTS "
+                        "WHERE UNIQUE_CONSTRAINT_SCHEMA = '%s' AND REFERENCED_TABLE_NAME = '%s'",
+                        r->db, r->table);
+
+    *found = count > 0;
+    return ok;
+}
+
+/* Nodes finish at different times, so both definitions must accept the same writes, and give them
+ * the same certification keys. Those contain an index's number; an index that is not unique has
+ * them in a parent table, and in one without a primary key. */
+static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    struct ls_ctl_buf keys[2] = {{0}}, rest[2] = {{0}};
+    bool parent = false, ok = has_children(r, &parent);
+
+    split_definition(p->empty_definition, &keys[0], &rest[0]);
+    split_definition(p->changed.definition, &keys[1], &rest[1]);
+    const char *before = ls_ctl_buf_text(&keys[0]), *after = ls_ctl_buf_text(&keys[1]);
+    bool appends = strncmp(before, after, keys[0].size) == 0;
+    if (ok && (r->change.foreign || json_array_size(r->change.columns) > 0 ||
+               strcmp(ls_ctl_buf_text(&rest[0]), ls_ctl_buf_text(&rest[1])) != 0)) {
+        ok = REFUSE(r, "it changes more than indexes that are not unique");
+    } else if (ok && !appends && (parent || !ls_alter_has_primary_key(&p->original))) {
+        ok = REFUSE(r, "it renumbers indexes that certification uses");
+    } else if (ok && indexes_generated(&p->changed, after + (appends ? keys[0].size : 0))) {
+        ok = REFUSE(r, "it indexes a generated column");
+    } else if (ok && !p->without_lock) {
+        ok = REFUSE(r, "InnoDB cannot make it under writes");
+    }
+    for (size_t i = 0; i < 2; i++) {
+        ls_ctl_buf_free(&keys[i]);
+        ls_ctl_buf_free(&rest[i]);
+    }
+    return ok && check_cluster(r, p);
+}
+
+/* The statement must give every node the same rows. */
+static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    const char *zone = ls_ctl_variable(r->node, "system_time_zone");
+
+    for (size_t i = 0; i < p->changed.column_count; i++) {
+        const struct ls_alter_column *c = &p->changed.columns[i];
+        if (ls_alter_is_unrepeatable(c)) {
+            return REFUSE(r,
+                          "the default of %s may give each node other values. Add the column "
+                          "without it, and fill it with UPDATE",
+                          c->name);
+        }
+        if (c->counter && (c->source == NULL || !c->source->counter) &&
+            !ls_alter_has_primary_key(&p->original)) {
+            return REFUSE(r,
+                          "without a primary key, each node would number the rows of %s in its own "
+                          "order",
+                          c->name);
+        }
+    }
+    /* A later run tells by the definition whether a node has run the statement. */
+    if (json_array_size(r->change.columns) > 0 &&
+        strcmp(p->empty_definition, p->changed.definition) == 0) {
+        return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
+                         "in two steps");
+    }
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        const struct ls_ctl_node *n = r->cluster.nodes[i];
+        if (n->mysql != NULL && strcmp(ls_ctl_variable(r->node, "time_zone"), "SYSTEM") == 0 &&
+            strcmp(ls_ctl_variable(n, "system_time_zone"), zone) != 0) {
+            return REFUSE(r, "%s and %s are in different time zones", r->node->name, n->name);
+        }
+    }
+    return check_cluster(r, p);
+}
+
+/* ---- the choice ---- */
+
+static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    const char *engine =
+        strcmp(p->original.engine, "InnoDB") != 0 ? p->original.engine : p->changed.engine;
+
+    if (strcmp(engine, "InnoDB") != 0) {
+        return REFUSE(r, "only InnoDB tables can be altered under writes, not %s. %s", engine,
+                      LS_ALTER_ALTERNATIVE);
+    }
+    if (ls_alter_has_primary_key(&p->original) && !ls_alter_has_primary_key(&p->changed)) {
+        return REFUSE(r, "the changed table would have no primary key, which replication needs. "
+                         "Add one in the same change");
+    }
+    return true;
+}
+
+bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
+                            enum ls_alter_method only, bool copy_first)
+{
+    static bool (*const checks[])(struct ls_alter_run *, struct ls_alter_plan *) = {
+        [LS_ALTER_BY_ONLINE] = check_online,
+        [LS_ALTER_BY_COPY] = ls_alter_plan_copy,
+        [LS_ALTER_BY_FENCE] = check_fenced};
+    const enum ls_alter_method order[] = {copy_first ? LS_ALTER_BY_COPY : LS_ALTER_BY_ONLINE,
+                                          copy_first ? LS_ALTER_BY_ONLINE : LS_ALTER_BY_COPY,
+                                          LS_ALTER_BY_FENCE};
+    int64_t view;
+
+    if (!check_table(r, p) || !ls_alter_plan_columns(r, p) ||
+        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view)) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
+        if (only != LS_ALTER_UNDECIDED && only != order[i]) {
+            continue;
+        }
+        if (checks[order[i]](r, p)) {
+            p->method = order[i];
+            return true;
+        }
+        if (r->end != LS_ALTER_REFUSED) {
+            return false;
+        }
+        ls_ctl_buf_add(&p->passed_over, "Not %s: %s. ", ls_alter_method_name(order[i]),
+                       r->why.text);
+        r->end = LS_ALTER_GOING;
+    }
+    return REFUSE(r, "no method can make the change. %s" LS_ALTER_ALTERNATIVE, p->passed_over.text);
+}

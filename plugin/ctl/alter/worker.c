@@ -1,0 +1,175 @@
+/* The session and the statement of a worker; see worker.h. */
+#include "plugin/ctl/alter/worker.h"
+
+#include "plugin/ctl/alter/table.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "wsrep/base/hash.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LOCK "'lockstepctl alter'"
+#define RETRY_US 250000
+#define RETRY_MOST_US 10000000
+#define LOG_OVERFLOWS 3
+
+/* While the statement waits for a lock, so does everything else on its table, appliers too: hence
+ * the short timeouts. The other settings make the result the same on every node. */
+static const char session[] =
+    "SET SESSION wsrep_on=OFF, lock_wait_timeout=2, innodb_lock_wait_timeout=2, "
+    "max_statement_time=0, wait_timeout=31536000, sql_quote_show_create=1, "
+    "sql_mode='STRICT_ALL_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
+    "auto_increment_increment=1, auto_increment_offset=1, foreign_key_checks=1, unique_checks=1, "
+    "check_constraint_checks=1";
+static const char *const shared[] = {"time_zone", "innodb_strict_mode",
+                                     "explicit_defaults_for_timestamp",
+                                     "system_versioning_alter_history"};
+
+struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct ls_ctl_node *n)
+{
+    json_t *o = ls_ctl_status_json(n, "wsrep_schema_change");
+    struct ls_alter_open open = {
+        .seqno = ls_ctl_json_number(o, "seqno", 0),
+        .ours = strcmp(ls_ctl_json_get(o, "schema"), r->db) == 0 &&
+                strcmp(ls_ctl_json_get(o, "table"), r->table) == 0,
+        .fenced = strcmp(ls_ctl_json_get(o, "method"), "fenced") == 0,
+        .member = json_is_true(json_object_get(o, "member")),
+        .started = json_is_true(json_object_get(o, "started")),
+        .last_record = ls_ctl_json_number(o, "last_record", 0),
+        .members = ls_ctl_json_number(o, "members", 0),
+    };
+
+    snprintf(open.note, sizeof(open.note), "%s", ls_ctl_json_get(o, "note"));
+    json_decref(o);
+    return open;
+}
+
+static bool keep(struct ls_alter_worker *w, bool ok)
+{
+    if (!ok) {
+        ls_ctl_disconnect(w->node);
+    }
+    return ok;
+}
+
+bool ls_alter_worker_connect(struct ls_alter_worker *w)
+{
+    struct ls_ctl_node *n = w->node;
+    bool ok = ls_ctl_connect(n) && ls_ctl_exec(n, "%s", session);
+
+    if (ok && !ls_ctl_status_is(n, "wsrep_gcomm_uuid", w->uuid)) {
+        snprintf(n->error, sizeof(n->error), "its address leads to another node");
+        ok = false;
+    }
+    for (size_t i = 0; ok && i < sizeof(shared) / sizeof(shared[0]); i++) {
+        ok = ls_ctl_exec(n, "SET SESSION %s = '%s'", shared[i],
+                         ls_ctl_variable(w->run->node, shared[i]));
+    }
+    return keep(w, ok);
+}
+
+bool ls_alter_worker_lock(struct ls_alter_worker *w, bool evict, bool *got)
+{
+    struct ls_ctl_node *n = w->node;
+    char *holder = evict ? ls_ctl_value(n, "SELECT IS_USED_LOCK(" LOCK ")") : NULL;
+
+    if (holder != NULL) {
+        (void)ls_ctl_exec(n, "KILL %lu", strtoul(holder, NULL, 10));
+    }
+    free(holder);
+    char *answer = ls_ctl_value(n, "SELECT GET_LOCK(" LOCK ", 1)");
+    bool ok = answer != NULL;
+    *got = ok && strcmp(answer, "1") == 0;
+    w->locked = w->locked || *got;
+    free(answer);
+    return keep(w, ok);
+}
+
+bool ls_alter_worker_refresh(struct ls_alter_worker *w)
+{
+    if (w->node->mysql == NULL || !keep(w, ls_ctl_refresh(w->node))) {
+        return false;
+    }
+    w->open = ls_alter_open_of(w->run, w->node);
+    return true;
+}
+
+bool ls_alter_worker_inspect(struct ls_alter_worker *w)
+{
+    json_t *rows = ls_alter_worker_refresh(w)
+                       ? ls_ctl_rows(w->node, "SHOW CREATE TABLE %s", w->run->quoted.text)
+                       : NULL;
+
+    if (rows == NULL) {
+        w->definition = 0;
+        return keep(w, w->node->mysql != NULL && w->node->error_number == ER_NO_SUCH_TABLE);
+    }
+    char *text = ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
+    w->definition = ls_hash64(text, strlen(text));
+    free(text);
+    json_decref(rows);
+    return true;
+}
+
+static void *work(void *arg)
+{
+    struct ls_alter_worker *w = arg;
+    struct ls_ctl_node *n = w->node;
+    int64_t pause_us = RETRY_US;
+    int overflows = 0;
+
+    n->timeout_us = 0;
+    while (!(w->succeeded = ls_ctl_exec(n, "%s", w->statement))) {
+        if (n->mysql == NULL || n->error_number == ER_CONNECTION_KILLED ||
+            n->error_number == ER_SERVER_SHUTDOWN) {
+            ls_ctl_disconnect(n);
+            break;
+        }
+        if (ls_alter_conflicted(n)) {
+            atomic_fetch_add(&w->lock_waits, 1);
+        } else if (n->error_number != ER_INNODB_ONLINE_LOG_TOO_BIG ||
+                   ++overflows == LOG_OVERFLOWS) {
+            w->error = ls_ctl_format("%s", n->error);
+            break;
+        }
+        if (!ls_ctl_sleep(pause_us)) {
+            break;
+        }
+        pause_us = 2 * pause_us < RETRY_MOST_US ? 2 * pause_us : RETRY_MOST_US;
+    }
+    n->timeout_us = ls_ctl_common.timeout_us;
+    atomic_store(&w->running, false);
+    return NULL;
+}
+
+void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp)
+{
+    char *request = ls_ctl_format("start,%" PRId64, w->open.seqno);
+    bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64, timestamp) &&
+              ls_ctl_set_provider_option(w->node, "ddl.change", request);
+
+    free(request);
+    w->statement = statement;
+    atomic_store(&w->running, keep(w, ok));
+    w->threaded = ok && ls_thread_start(&w->thread, "ls-alter", work, w);
+    if (ok && !w->threaded) {
+        work(w);
+    }
+}
+
+void ls_alter_worker_join(struct ls_alter_worker *w)
+{
+    if (w->threaded) {
+        ls_thread_join(w->thread);
+    }
+    w->threaded = false;
+}
+
+void ls_alter_worker_free(struct ls_alter_worker *w)
+{
+    ls_ctl_node_free(w->node);
+    free(w->error);
+}

@@ -1,0 +1,165 @@
+/* Checks write-sets against the open schema change, and breaks deadlocks with its statement; see
+ * table_fence.h. */
+#include "plugin/provider/client/table_fence.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/change.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/os/clock.h"
+#include "wsrep/writeset/keyset.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define RETRY_PAUSE_US 100000
+#define CHECK_US 5000
+#define GATHER_US 500000
+
+/* The last fragment of a streaming transaction may have only keys. */
+static bool has_fenced_key(struct ls_change *c, const struct ls_ws_builder *b)
+{
+    const char *db, *table;
+    struct ls_ws_key key;
+    bool found = false;
+
+    ls_mutex_lock(&c->lock);
+    for (size_t at = 0;
+         !found && c->begin.fenced && ls_change_next_table(&c->begin, &at, &db, &table);) {
+        struct ls_hash128 hash = ls_key_hash_next(ls_key_hash_root(), db, strlen(db));
+        hash = ls_key_hash_next(hash, table, strlen(table));
+        found = ls_ws_find_key(b, &hash, &key) >= 0;
+    }
+    ls_mutex_unlock(&c->lock);
+    return found;
+}
+
+/* The events name more tables than the keys: appliers open every table that the statement had
+ * locked, also one in which it changed no row. */
+bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
+{
+    struct ls_change *c = &p->change;
+
+    trx->fence_seen = atomic_load(&c->begun_at);
+    if (!atomic_load(&c->open)) {
+        return false;
+    }
+    if (!trx->fence_counted) {
+        trx->fence_counted = true;
+        atomic_fetch_add(&c->committing, 1);
+    }
+    struct ls_piece data = ls_ws_ordered_data(trx->builder);
+    trx->fence_near = ls_change_is_in_events(p, data.data, data.len, false);
+    trx->fenced =
+        has_fenced_key(c, trx->builder) || ls_change_is_in_events(p, data.data, data.len, true);
+    return trx->fenced;
+}
+
+static bool is_part(const wsrep_key_t *key, size_t i, const char *name)
+{
+    return strnlen(key->key_parts[i].ptr, key->key_parts[i].len) == strlen(name) &&
+           memcmp(key->key_parts[i].ptr, name, strlen(name)) == 0;
+}
+
+/* A key without a table stands for its whole database. */
+static bool covers(const wsrep_key_t *key, const char *db, const char *table)
+{
+    return key->key_parts_num > 0 && key->key_parts[0].len > 0 && is_part(key, 0, db) &&
+           (key->key_parts_num == 1 || key->key_parts[1].len == 0 || is_part(key, 1, table));
+}
+
+bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
+                                      const wsrep_key_t *keys, size_t count)
+{
+    struct ls_change *c = &p->change;
+    const char *db, *table;
+    char reason[512] = "";
+
+    toi->fence_seen = atomic_load(&c->begun_at);
+    ls_mutex_lock(&c->lock);
+    for (size_t at = 0; reason[0] == '\0' && ls_change_next_table(&c->begin, &at, &db, &table);) {
+        for (size_t i = 0; i < count; i++) {
+            if (covers(&keys[i], db, table)) {
+                snprintf(reason, sizeof(reason),
+                         "lockstepctl alter is using the table '%.192s.%.192s'. Try again when it "
+                         "has ended; see lockstepctl status",
+                         db, table);
+            }
+        }
+    }
+    ls_mutex_unlock(&c->lock);
+    if (reason[0] != '\0') {
+        (void)ls_server_fail_statement(reason);
+    }
+    return reason[0] != '\0';
+}
+
+int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *trx, int64_t seen)
+{
+    int64_t begun_at = atomic_load(&p->change.begun_at);
+
+    return begun_at != trx->fence_seen && seen >= begun_at ? begun_at - 1 : seen;
+}
+
+int64_t ls_table_fence_release(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (trx->fence_counted) {
+        trx->fence_counted = false;
+        atomic_fetch_sub(&p->change.committing, 1);
+    }
+    return trx->fenced ? RETRY_PAUSE_US : 0;
+}
+
+/* The statement can also wait for a transaction inside InnoDB, where it locks the child tables. The
+ * server's graph does not show that, so a write to any table of the change gives way to any wait.
+ */
+static bool is_in_the_way(struct ls_provider *p, const struct ls_trx *trx, int64_t seqno)
+{
+    unsigned long holder;
+    int64_t waiter;
+
+    return ls_running_waits_for_me(&p->running, seqno, &waiter) ||
+           (trx->fence_near && ls_running_waits_for_lock(
+                                   &p->running, ls_monitor_position(&p->apply_order) + 1, &holder));
+}
+
+bool ls_table_fence_cancels(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (atomic_load(&p->change.open) && !ls_server_holds_table_locks() &&
+        is_in_the_way(p, trx, LS_LOCKED_UNORDERED)) {
+        trx->fenced = true;
+    }
+    return trx->fenced;
+}
+
+/* While a replay is pending, the server lets no transaction begin its commit (trap 20). One that
+ * holds the table would then keep the deadlock alive. So the first replay waits until all open
+ * transactions have come to their commit, for a limited time; the other replays follow at once. */
+static bool is_gathered(struct ls_provider *p, int64_t since_us)
+{
+    struct ls_change *c = &p->change;
+    int64_t now_us = ls_clock_us();
+
+    return atomic_load(&c->committing) >= (int)ls_trx_count(&p->client->trxs) ||
+           now_us > since_us + GATHER_US || atomic_load(&c->gave_way_us) > since_us - GATHER_US;
+}
+
+bool ls_table_fence_await_turn(struct ls_provider *p, struct ls_trx *trx, bool (*ends)(void *trx))
+{
+    int64_t since_us = ls_clock_us();
+
+    while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + CHECK_US, ends, trx) ==
+           LS_E_TIMEOUT) {
+        if (is_gathered(p, since_us) && is_in_the_way(p, trx, trx->seqno)) {
+            atomic_store(&p->change.gave_way_us, ls_clock_us());
+            ls_mutex_lock(&trx->lock);
+            ls_trx_abort(trx, 0);
+            ls_mutex_unlock(&trx->lock);
+            trx->yielded = ls_server_connection();
+            return false;
+        }
+    }
+    return true;
+}

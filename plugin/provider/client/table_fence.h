@@ -1,0 +1,35 @@
+/* Keeps this node's statements off the tables of an open schema change (rule 39), and out of the
+ * way of its ALTER TABLE.
+ *
+ * A write-set that has seen the change's BEGIN is refused here, before it is sent. One that has not
+ * fails certification against that record. */
+#ifndef LS_PROVIDER_CLIENT_TABLE_FENCE_H
+#define LS_PROVIDER_CLIENT_TABLE_FENCE_H
+
+#include "wsrep/api/wsrep_api.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+struct ls_trx;
+
+/* Before a transaction's write-set is sent. True: it must fail with a deadlock error. */
+bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx);
+/* The same for a TOI statement, whose error this sets. */
+bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
+                                      const wsrep_key_t *keys, size_t count);
+/* The last_seen to send: a write-set has not seen a BEGIN that it was not checked against. */
+int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *trx, int64_t seen);
+/* The transaction is released. Returns how long its client should wait before it tries again. */
+int64_t ls_table_fence_release(struct ls_provider *p, struct ls_trx *trx);
+
+/* An ALTER TABLE that waits for its exclusive lock makes appliers wait too. If it waits for a local
+ * transaction, which waits for those appliers, the transaction must give way. One that is not sent
+ * yet is cancelled: */
+bool ls_table_fence_cancels(struct ls_provider *p, struct ls_trx *trx);
+/* One that waits for the commit order is aborted, and so replayed. Returns when its turn has come,
+ * or `ends` says so; false if it was aborted here. */
+bool ls_table_fence_await_turn(struct ls_provider *p, struct ls_trx *trx, bool (*ends)(void *trx));
+
+#endif

@@ -1,0 +1,65 @@
+/* Keeps DONATE items out of the apply queue until a schema change has ended; see deferred.h. */
+#include "plugin/provider/transfer/deferred.h"
+
+#include "plugin/provider/node/gate.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/donation.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+
+#include <stdlib.h>
+
+static void queue(struct ls_provider *p, const struct ls_item *item)
+{
+    if (item->donation->dumps) {
+        ls_gate_for_dump(p, true);
+    }
+    ls_queue_put(&p->queue, item);
+}
+
+void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
+{
+    struct ls_change *c = &p->change;
+
+    if (!atomic_load(&c->delivering) || item->donation->bypass_at != LS_SEQNO_UNDEFINED) {
+        queue(p, item);
+    } else if (c->donation_count < LS_MAX_MEMBERS) {
+        ls_info("The SST waits for the end of the schema change in wsrep_schema_change");
+        c->donations[c->donation_count++] = *item;
+    } else { /* a donor is not chosen again, so no cluster comes here */
+        free(item->donation);
+    }
+}
+
+void ls_deferred_check_joiners(struct ls_provider *p)
+{
+    struct ls_change *c = &p->change;
+
+    for (size_t i = c->donation_count; i-- > 0;) {
+        struct ls_donation *d = c->donations[i].donation;
+        const struct ls_member *m = ls_config_find(&p->cluster.config, &d->joiner);
+        if (m == NULL || m->incarnation != d->joiner_incarnation) {
+            free(d);
+            c->donations[i] = c->donations[--c->donation_count];
+            ls_donation_cancel(p);
+        }
+    }
+}
+
+void ls_deferred_follow(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view)
+{
+    struct ls_change *c = &p->change;
+    struct ls_change_record *r = malloc(sizeof(*r));
+
+    LS_ASSERT(r != NULL);
+    if (ls_change_decode(view->data, view->data_size, r)) {
+        atomic_store(&c->delivering, !ls_change_is_end(r->kind));
+    }
+    free(r);
+    while (!atomic_load(&c->delivering) && c->donation_count > 0) {
+        struct ls_item *item = &c->donations[--c->donation_count];
+        item->seqno = seqno;
+        queue(p, item);
+    }
+}
