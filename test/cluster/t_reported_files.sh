@@ -6,7 +6,6 @@
 # shellcheck source=test/cluster/reported.sh
 . "$(dirname "$0")/reported.sh"
 [ "$(id -u)" = 0 ] || die "this test runs lockstepctl as another user than the server, and needs root"
-NODE_CNF="innodb-flush-log-at-timeout=2700"
 test_begin
 must wrapper_install
 dir=$(node_dir 1) cache=$LS_WORK/cache
@@ -18,12 +17,18 @@ must keys_table 1 t.k
 uuid=$(status 1 wsrep_cluster_state_uuid)
 rows=0
 
-# crash: with 50 commits that only the log has.
+# crash: with 50 commits that only the log has. InnoDB may flush at any time, so its files of before are put back.
 crash() {
-    must sql 1 "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS; $(seq -f "INSERT INTO t.k VALUES ('%g');" $((rows + 1)) $((rows + 50)))"
+    must node_stop 1
+    must cp -a "$dir/data" "$dir/before"
+    must node_start 1 --wsrep-new-cluster
+    must sql 1 "$(seq -f "INSERT INTO t.k VALUES ('%g');" $((rows + 1)) $((rows + 50)))"
     rows=$((rows + 50))
     last=$(status 1 wsrep_last_committed)
     node_kill 1
+    must cp -a "$dir/data/grastate.dat" "$dir/before/"
+    must rm -r "$dir/data"
+    must mv "$dir/before" "$dir/data"
 }
 # asked FILE ARG...: the seqno that the wrapper reports with this option file.
 asked() {
@@ -34,7 +39,7 @@ asked() {
 }
 start_at_reported() {
     rm "$dir/started"
-    must node_start 1 --wsrep-start-position="$uuid:$last"
+    must node_start 1 --wsrep-new-cluster --wsrep-start-position="$uuid:$last"
     expect_same "$1" "$rows" "$(sql 1 "SELECT COUNT(*) FROM t.k")"
 }
 
