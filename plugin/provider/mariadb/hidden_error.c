@@ -33,7 +33,7 @@ void ls_hidden_error_begin(struct ls_error_watch *w)
 
     *w = (struct ls_error_watch){.functions = (const void *)functions,
                                  .connection = can ? ls_server_connection() : NULL};
-    if (w->connection != NULL) {
+    if (can && w->connection != NULL) {
         s->push_handler(w->connection, w);
     }
 }
