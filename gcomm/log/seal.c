@@ -116,3 +116,8 @@ bool ls_seal_open(struct ls_cipher *cipher, struct ls_entry_head *head, const vo
     ls_cipher_update(&run, in, out, head->h.size);
     return ls_cipher_end(&run, head->tag);
 }
+
+struct ls_cipher_run ls_seal_open_begin(struct ls_cipher *cipher, struct ls_entry_head *head)
+{
+    return begin(cipher, head, false);
+}

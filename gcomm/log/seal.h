@@ -19,5 +19,7 @@ bool ls_seal_end(struct ls_cipher_run *run, struct ls_entry_head *head, uint64_t
 bool ls_seal_open_header(struct ls_cipher *cipher, struct ls_entry_head *head);
 /* Decrypts and authenticates the header and the payload, from `in` to `out`. */
 bool ls_seal_open(struct ls_cipher *cipher, struct ls_entry_head *head, const void *in, void *out);
+/* The same in steps: the payload goes through the run, and ls_cipher_end() takes head->tag. */
+struct ls_cipher_run ls_seal_open_begin(struct ls_cipher *cipher, struct ls_entry_head *head);
 
 #endif

@@ -1,0 +1,25 @@
+/* Appends the committed entries of a node's log to a copy in another directory, which reader.h
+ * reads like a log. Its segments have the format of log.c, and are encrypted if there are keys.
+ * The caller makes sure that a directory has one writer. */
+#ifndef LS_LOG_COPY_H
+#define LS_LOG_COPY_H
+
+#include "gcomm/log/reader.h"
+
+struct ls_log_copy;
+
+/* Finds the end of the copy, and removes an unfinished batch behind it. The directory must exist.
+ */
+enum ls_rc ls_log_copy_open(const char *dir, const char *key_file, struct ls_log_copy **out,
+                            struct ls_error *err);
+/* Discards what was appended since the last commit. c may be NULL. */
+void ls_log_copy_close(struct ls_log_copy *c);
+
+/* Appends the entry that `from` has just returned, which must continue the copy. A segment ends
+ * where one of the source does. After an error the copy can only be closed. */
+enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
+                              const struct ls_entry *e, struct ls_error *err);
+/* Makes what was appended durable and visible to readers, as a whole. */
+enum ls_rc ls_log_copy_commit(struct ls_log_copy *c, struct ls_error *err);
+
+#endif
