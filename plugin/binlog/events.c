@@ -6,6 +6,11 @@
 
 #define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
 #define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
+#define QUERY_VARIABLES_AT 11  /* their size, in the body */
+#define VARIABLE_TIME_ZONE 5
+#define VARIABLE_CATALOG 6
+#define VARIABLE_INVOKER 11
+#define VARIABLE_COLLATIONS 131
 #define ZLIB_RATIO_MAX 1032
 #define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
 
@@ -73,4 +78,39 @@ bool ls_events_query(const struct ls_event *e, struct ls_query *out)
     out->text = (const char *)r.pos;
     out->len = ls_reader_left(&r);
     return true;
+}
+
+static void get_short_text(struct ls_reader *r, char out[256])
+{
+    size_t size = ls_get_u8(r);
+
+    ls_get_bytes(r, out, size);
+    out[size] = '\0';
+}
+
+/* A variable is a code and a value, whose size follows from the code. */
+bool ls_events_invoker(const struct ls_event *e, struct ls_invoker *out)
+{
+    static const uint8_t sizes[UINT8_MAX + 1] = {[0] = 4, [1] = 8, [3] = 4,  [4] = 6,   [7] = 2,
+                                                 [8] = 2, [9] = 8, [10] = 4, [128] = 3, [129] = 8};
+    struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
+
+    (void)ls_get_view(&r, QUERY_VARIABLES_AT);
+    size_t size = ls_get_u16(&r);
+    const uint8_t *variables = ls_get_view(&r, size);
+    for (r = ls_reader_init(variables, r.failed ? 0 : size); ls_reader_left(&r) > 0;) {
+        uint8_t code = ls_get_u8(&r);
+
+        if (code == VARIABLE_INVOKER) {
+            get_short_text(&r, out->user);
+            get_short_text(&r, out->host);
+            return !r.failed;
+        }
+        if (code == VARIABLE_TIME_ZONE || code == VARIABLE_CATALOG || code == VARIABLE_COLLATIONS) {
+            (void)ls_get_view(&r, (size_t)ls_get_u8(&r) * (code == VARIABLE_COLLATIONS ? 4 : 1));
+        } else if (sizes[code] == 0 || ls_get_view(&r, sizes[code]) == NULL) {
+            break;
+        }
+    }
+    return false;
 }

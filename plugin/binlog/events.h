@@ -55,4 +55,10 @@ struct ls_query {
 /* False for another type of event, and for a corrupt one. */
 bool ls_events_query(const struct ls_event *e, struct ls_query *out);
 
+/* The account that ran a query, which its event has if the statement depends on it. */
+struct ls_invoker {
+    char user[256], host[256];
+};
+bool ls_events_invoker(const struct ls_event *e, struct ls_invoker *out);
+
 #endif

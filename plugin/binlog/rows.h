@@ -1,0 +1,95 @@
+/* Reads table map events, and splits row events into rows and values. */
+#ifndef LS_BINLOG_ROWS_H
+#define LS_BINLOG_ROWS_H
+
+#include "plugin/binlog/events.h"
+
+#define LS_COLUMNS_MAX 4096
+#define LS_ROWS_FLAGS_AT (LS_EVENT_HEADER + 6)
+
+enum ls_column_type {
+    LS_TYPE_TINY = 1,
+    LS_TYPE_SHORT = 2,
+    LS_TYPE_LONG = 3,
+    LS_TYPE_FLOAT = 4,
+    LS_TYPE_DOUBLE = 5,
+    LS_TYPE_OLD_TIMESTAMP = 7, /* the old types do not say whether they have a fraction */
+    LS_TYPE_LONGLONG = 8,
+    LS_TYPE_INT24 = 9,
+    LS_TYPE_DATE = 10,
+    LS_TYPE_OLD_TIME = 11,
+    LS_TYPE_OLD_DATETIME = 12,
+    LS_TYPE_YEAR = 13,
+    LS_TYPE_VARCHAR = 15,
+    LS_TYPE_BIT = 16,
+    LS_TYPE_TIMESTAMP = 17,
+    LS_TYPE_DATETIME = 18,
+    LS_TYPE_TIME = 19,
+    LS_TYPE_BLOB_COMPRESSED = 140,
+    LS_TYPE_VARCHAR_COMPRESSED = 141,
+    LS_TYPE_DECIMAL = 246,
+    LS_TYPE_ENUM = 247,
+    LS_TYPE_SET = 248,
+    LS_TYPE_BLOB = 252,
+    LS_TYPE_CHAR = 254,
+    LS_TYPE_GEOMETRY = 255,
+};
+
+struct ls_column {
+    uint8_t type;
+    uint8_t prefix;        /* bytes that give a value's size; 0: the size is fixed */
+    uint16_t size;         /* the fixed size; for CHAR, that of the padded value */
+    uint8_t digits, scale; /* of DECIMAL; scale also of the temporal types */
+};
+
+struct ls_table_map {
+    uint64_t id;
+    bool has_triggers;
+    char db[256], name[256];
+    uint32_t count;
+    struct ls_column columns[LS_COLUMNS_MAX];
+};
+
+/* False for a corrupt event and for an unknown column type. */
+bool ls_table_map_read(const struct ls_event *e, struct ls_table_map *out);
+/* Of a table map or a row event; UINT64_MAX if it is too short. */
+uint64_t ls_event_table_id(const struct ls_event *e);
+
+enum ls_row_kind { LS_ROW_INSERT, LS_ROW_UPDATE, LS_ROW_DELETE };
+
+enum ls_rows_flag {
+    LS_ROWS_STATEMENT_END = 1,
+    LS_ROWS_NO_FOREIGN_KEY_CHECKS = 2,
+    LS_ROWS_NO_UNIQUE_CHECKS = 4,
+};
+
+struct ls_rows {
+    enum ls_row_kind kind;
+    bool compressed;
+    uint8_t plain_type; /* of the same event without compression */
+    uint16_t flags;
+    uint32_t count;            /* of columns */
+    const uint8_t *present[2]; /* bitmaps of the columns in a row's first and second image */
+    size_t head;               /* bytes of the event before its rows */
+    struct ls_reader rest;
+};
+
+bool ls_event_has_rows(uint8_t type);
+/* False for another type of event, and for a corrupt one. */
+bool ls_rows_read(const struct ls_event *e, struct ls_rows *out);
+/* Every image has every column. */
+bool ls_rows_are_full(const struct ls_rows *rows);
+
+struct ls_value {
+    enum { LS_VALUE_ABSENT, LS_VALUE_NULL, LS_VALUE_SET } state;
+    const uint8_t *bytes; /* without the prefix */
+    size_t size;
+};
+
+/* Takes the next image from rows->rest: an UPDATE has two for each row, `which` 0 and 1, and the
+ * other kinds one. values has map->count places, or is NULL. False: the bytes do not fit the map.
+ */
+bool ls_rows_next_image(struct ls_rows *rows, const struct ls_table_map *map, unsigned which,
+                        struct ls_value *values);
+
+#endif

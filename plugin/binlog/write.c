@@ -1,0 +1,71 @@
+/* See write.h. */
+#include "plugin/binlog/write.h"
+
+#include <zlib.h>
+
+#define BINLOG_VERSION 4
+#define EVENT_TYPES 171
+#define GTID_BODY 19
+#define GTID_STANDALONE 1
+#define GTID_TRANSACTIONAL 4
+#define GTID_DDL 32
+
+static struct ls_writer begin(uint32_t time_s, uint8_t type, uint32_t server_id, uint8_t *out)
+{
+    memset(out, 0, LS_EVENT_MADE_MAX);
+    ls_event_set(out, 0, time_s);
+    out[LS_EVENT_TYPE_AT] = type;
+    ls_event_set(out, LS_EVENT_SERVER_AT, server_id);
+    return ls_writer_init(out + LS_EVENT_HEADER, LS_EVENT_MADE_MAX - LS_EVENT_HEADER);
+}
+
+static size_t end(uint8_t *out, size_t size)
+{
+    ls_event_set(out, LS_EVENT_SIZE_AT, (uint32_t)size);
+    return size;
+}
+
+size_t ls_event_make_format(bool checksums, uint8_t *out)
+{
+    static const char server_version[50] = "10.11.0-MariaDB-lockstep";
+    /* The size of the fixed part of each type that can occur, from type 1 on. */
+    /* clang-format off */
+    static const uint8_t fixed[EVENT_TYPES + 1] = {
+        [LS_EVENT_QUERY] = 13, [LS_EVENT_FORMAT] = 57 + EVENT_TYPES, [LS_EVENT_TABLE_MAP] = 8,
+        [LS_EVENT_WRITE_ROWS] = 8, 8, 8, [30] = 10, 10, 10, [LS_EVENT_GTID] = GTID_BODY};
+    /* clang-format on */
+    struct ls_writer w = begin(0, LS_EVENT_FORMAT, 1, out);
+
+    ls_put_u16(&w, BINLOG_VERSION);
+    ls_put_bytes(&w, server_version, sizeof(server_version));
+    ls_put_u32(&w, 0); /* not the start of a server, which would end open transactions */
+    ls_put_u8(&w, LS_EVENT_HEADER);
+    ls_put_bytes(&w, fixed + 1, EVENT_TYPES);
+    ls_put_u8(&w, checksums);
+    size_t size = (size_t)(w.pos - out);
+    if (checksums) {
+        return end(out, size);
+    }
+    end(out, size + LS_EVENT_CHECKSUM_SIZE);
+    ls_put_u32(&w, (uint32_t)crc32_z(0, out, size));
+    return size + LS_EVENT_CHECKSUM_SIZE;
+}
+
+size_t ls_event_make_gtid(uint32_t time_s, uint32_t server_id, uint64_t seqno, bool standalone,
+                          bool ddl, uint8_t *out)
+{
+    struct ls_writer w = begin(time_s, LS_EVENT_GTID, server_id, out);
+
+    ls_put_u64(&w, seqno);
+    ls_put_u32(&w, 0); /* domain */
+    ls_put_u8(&w, (standalone ? GTID_STANDALONE : 0) | (ddl ? GTID_DDL : GTID_TRANSACTIONAL));
+    return end(out, LS_EVENT_HEADER + GTID_BODY);
+}
+
+size_t ls_event_make_xid(uint32_t time_s, uint32_t server_id, uint64_t seqno, uint8_t *out)
+{
+    struct ls_writer w = begin(time_s, LS_EVENT_XID, server_id, out);
+
+    ls_put_u64(&w, seqno);
+    return end(out, (size_t)(w.pos - out));
+}

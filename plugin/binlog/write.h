@@ -1,0 +1,31 @@
+/* Makes the events that a binary log needs around those of a write-set. Their bytes depend only on
+ * the arguments, so that every node makes the same. */
+#ifndef LS_BINLOG_WRITE_H
+#define LS_BINLOG_WRITE_H
+
+#include "plugin/binlog/events.h"
+
+#define LS_BINLOG_MAGIC "\xfe\x62in"
+#define LS_EVENT_MADE_MAX 256 /* the size of `out` below */
+
+/* Each returns the event's size. A format description always ends with the place of a checksum,
+ * which is filled in unless later events have one: their writer then adds it. */
+size_t ls_event_make_format(bool checksums, uint8_t *out);
+size_t ls_event_make_gtid(uint32_t time_s, uint32_t server_id, uint64_t seqno, bool standalone,
+                          bool ddl, uint8_t *out);
+size_t ls_event_make_xid(uint32_t time_s, uint32_t server_id, uint64_t seqno, uint8_t *out);
+
+static inline uint32_t ls_event_get(const uint8_t *event, size_t at)
+{
+    uint32_t value;
+
+    memcpy(&value, event + at, sizeof(value));
+    return value;
+}
+
+static inline void ls_event_set(uint8_t *event, size_t at, uint32_t value)
+{
+    memcpy(event + at, &value, sizeof(value));
+}
+
+#endif
