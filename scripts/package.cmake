@@ -16,7 +16,8 @@ install(PROGRAMS scripts/service/garb-systemd DESTINATION bin)
 install(CODE "file(CREATE_LINK lockstep-arbitrator \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/bin/garbd SYMBOLIC)")
 install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
 install(FILES scripts/service/10-lockstep.conf DESTINATION lib/systemd/system/mariadb.service.d)
-install(FILES scripts/service/garb.service scripts/service/lockstep-health.service DESTINATION lib/systemd/system)
+install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
+        DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.
 foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf
                  61-lockstep.cnf=/etc/mysql/mariadb.conf.d/61-lockstep.cnf)

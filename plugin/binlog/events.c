@@ -7,6 +7,7 @@
 #define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
 #define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
 #define QUERY_VARIABLES_AT 11  /* their size, in the body */
+#define VARIABLE_CHARSETS 4
 #define VARIABLE_TIME_ZONE 5
 #define VARIABLE_CATALOG 6
 #define VARIABLE_INVOKER 11
@@ -89,7 +90,7 @@ static void get_short_text(struct ls_reader *r, char out[256])
 }
 
 /* A variable is a code and a value, whose size follows from the code. */
-bool ls_events_invoker(const struct ls_event *e, struct ls_invoker *out)
+void ls_events_session(const struct ls_event *e, struct ls_query_session *out)
 {
     static const uint8_t sizes[UINT8_MAX + 1] = {[0] = 4, [1] = 8, [3] = 4,  [4] = 6,   [7] = 2,
                                                  [8] = 2, [9] = 8, [10] = 4, [128] = 3, [129] = 8};
@@ -98,19 +99,28 @@ bool ls_events_invoker(const struct ls_event *e, struct ls_invoker *out)
     (void)ls_get_view(&r, QUERY_VARIABLES_AT);
     size_t size = ls_get_u16(&r);
     const uint8_t *variables = ls_get_view(&r, size);
+    *out = (struct ls_query_session){0};
     for (r = ls_reader_init(variables, r.failed ? 0 : size); ls_reader_left(&r) > 0;) {
         uint8_t code = ls_get_u8(&r);
 
-        if (code == VARIABLE_INVOKER) {
+        if (code == VARIABLE_CHARSETS) {
+            out->client = ls_get_u16(&r);
+            out->connection = ls_get_u16(&r);
+            out->server = ls_get_u16(&r);
+        } else if (code == VARIABLE_COLLATIONS) {
+            out->has_defaults = true;
+            out->default_count = ls_get_u8(&r);
+            for (size_t i = 0; i < out->default_count; i++) {
+                (void)ls_get_u16(&r); /* the character set, which the collation implies */
+                out->defaults[i] = ls_get_u16(&r);
+            }
+        } else if (code == VARIABLE_INVOKER) {
             get_short_text(&r, out->user);
             get_short_text(&r, out->host);
-            return !r.failed;
-        }
-        if (code == VARIABLE_TIME_ZONE || code == VARIABLE_CATALOG || code == VARIABLE_COLLATIONS) {
-            (void)ls_get_view(&r, (size_t)ls_get_u8(&r) * (code == VARIABLE_COLLATIONS ? 4 : 1));
+        } else if (code == VARIABLE_TIME_ZONE || code == VARIABLE_CATALOG) {
+            (void)ls_get_view(&r, ls_get_u8(&r));
         } else if (sizes[code] == 0 || ls_get_view(&r, sizes[code]) == NULL) {
             break;
         }
     }
-    return false;
 }

@@ -55,10 +55,14 @@ struct ls_query {
 /* False for another type of event, and for a corrupt one. */
 bool ls_events_query(const struct ls_event *e, struct ls_query *out);
 
-/* The account that ran a query, which its event has if the statement depends on it. */
-struct ls_invoker {
-    char user[256], host[256];
+/* What a query event says of its session, and only a replication thread adopts. */
+struct ls_query_session {
+    uint16_t client, connection, server; /* collations; 0: not given */
+    bool has_defaults;                   /* character_set_collations, from MariaDB 11.2 on */
+    uint8_t default_count;
+    uint16_t defaults[UINT8_MAX];
+    char user[256], host[256]; /* the invoker, if the statement depends on it; else "" */
 };
-bool ls_events_invoker(const struct ls_event *e, struct ls_invoker *out);
+void ls_events_session(const struct ls_event *e, struct ls_query_session *out);
 
 #endif

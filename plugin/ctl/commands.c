@@ -1,7 +1,13 @@
 /* The commands of lockstepctl, in the order of the help. */
 #include "plugin/ctl/alter/alter.h"
+#include "plugin/ctl/backup/archive.h"
+#include "plugin/ctl/backup/backup.h"
+#include "plugin/ctl/backup/inventory.h"
+#include "plugin/ctl/backup/restore.h"
 #include "plugin/ctl/doctor/doctor.h"
 #include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/history/export.h"
+#include "plugin/ctl/history/list.h"
 #include "plugin/ctl/migrate/check.h"
 #include "plugin/ctl/migrate/fence.h"
 #include "plugin/ctl/migrate/switch.h"
@@ -16,6 +22,7 @@
 #include "plugin/ctl/status/status.h"
 #include "plugin/ctl/tls/issue.h"
 #include "plugin/ctl/tls/status.h"
+#include "plugin/ctl/undo/undo.h"
 #include "plugin/ctl/verify/verify.h"
 
 /* clang-format off */
@@ -35,6 +42,15 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_tls_issue_command,
     &ls_ctl_tls_status_command,
     &ls_ctl_alter_command,
+    &ls_ctl_log_command,
+    &ls_ctl_log_show_command,
+    &ls_ctl_log_export_command,
+    &ls_ctl_undo_command,
+    &ls_ctl_backup_command,
+    &ls_ctl_backup_list_command,
+    &ls_ctl_backup_prune_command,
+    &ls_ctl_archive_command,
+    &ls_ctl_restore_command,
     &ls_ctl_migrate_check_command,
     &ls_ctl_migrate_fence_command,
     &ls_ctl_migrate_unfence_command,

@@ -83,7 +83,7 @@ if ! wait_until 20 runs; then
     must false
 fi
 
-for unit in garb lockstep-health; do
+for unit in garb lockstep-archive lockstep-health; do
     expect_silent "$unit.service is as systemd wants it" \
         inside env "SYSTEMD_UNIT_PATH=$dir/units" "MANPATH=$dir/installed/usr/share/man" systemd-analyze verify --recursive-errors=no $unit.service
 done

@@ -1,6 +1,8 @@
 /* Checks of settings that can lose data, or make nodes diverge or leave. */
 #include "plugin/ctl/doctor/safety.h"
 
+#include "plugin/ctl/backup/health.h"
+
 #include "plugin/ctl/frame/option_file.h"
 
 #include <stdlib.h>
@@ -190,6 +192,24 @@ static void check_isolation(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
+static void check_archive(struct ls_doctor *d)
+{
+    const struct ls_ctl_node *n = ls_doctor_first_synced(d);
+    json_t *findings = n != NULL ? ls_archive_findings(n) : NULL, *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        bool warning = json_is_true(json_object_get(finding, "warning"));
+
+        ls_doctor_report(d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
+                         warning ? "See the journal of lockstep-archive.service on each node."
+                                 : "'lockstepctl restore --dry-run' checks the archive.",
+                         "%s.", ls_ctl_json_get(finding, "text"));
+    }
+    json_decref(findings);
+}
+
 const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"durability", .node = check_durability},
     {"binary-log", .node = check_binary_log},
@@ -199,6 +219,7 @@ const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"apply-errors", .node = check_apply_errors},
     {"applier-timeouts", .node = check_applier_timeouts},
     {"sst-method", .node = check_sst_method},
+    {"archive", .cluster = check_archive},
     {"isolation", .node = check_isolation},
     {0},
 };

@@ -261,6 +261,20 @@ static enum ls_ctl_exit take_command_word(struct ls_ctl_invocation *out, const c
     return code;
 }
 
+/* "log" is a command, and the first word of "log show". */
+static bool take_subcommand(struct ls_ctl_invocation *out, const char *word)
+{
+    const char *first = out->command->name;
+
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        if (ls_ctl_in_family(*c, first) && strcmp((*c)->name + strlen(first) + 1, word) == 0) {
+            out->command = *c;
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum ls_ctl_exit take_words(struct parser *p)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -275,7 +289,7 @@ static enum ls_ctl_exit take_words(struct parser *p)
             code = word[1] == '-' ? take_long(p, word + 2) : take_short(p, word + 1);
         } else if (p->out->command == NULL) {
             code = take_command_word(p->out, word);
-        } else {
+        } else if (!options || p->out->arguments.count > 0 || !take_subcommand(p->out, word)) {
             append(&p->out->arguments, word);
         }
     }

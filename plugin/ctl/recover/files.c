@@ -90,6 +90,11 @@ char *ls_ctl_state_dir(const char *datadir)
     return provider_dir("base_dir", datadir);
 }
 
+char *ls_ctl_log_key_file(const char *datadir)
+{
+    return path_or(ls_ctl_provider_setting("log.key_file"), datadir, "");
+}
+
 /* The provider keeps the log out of a directory that an SST would replace. */
 char *ls_ctl_log_dir(const char *datadir)
 {
@@ -138,7 +143,7 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
                            enum ls_rc identity_state, struct ls_error *err)
 {
     char boot_id[LS_BOOT_ID_SIZE] = "";
-    char *key_file = path_or(ls_ctl_provider_setting("log.key_file"), datadir, "");
+    char *key_file = ls_ctl_log_key_file(datadir);
     struct ls_log_options options = {.dir = dir,
                                      .max_bytes = LOG_BYTES,
                                      .read_only = true,

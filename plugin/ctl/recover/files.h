@@ -12,6 +12,8 @@ char *ls_ctl_default_datadir(void);
 char *ls_ctl_state_dir(const char *datadir);
 /* The same for the write-set log. */
 char *ls_ctl_log_dir(const char *datadir);
+/* Its log.key_file, or ""; for free(). */
+char *ls_ctl_log_key_file(const char *datadir);
 
 /* What `position --json` prints, for json_decref(). NULL: the files cannot be read. The option
  * files supply gcache.dir and log.key_file. */

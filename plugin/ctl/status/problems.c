@@ -3,6 +3,7 @@
 #include "plugin/ctl/status/problems.h"
 
 #include "gcomm/options/cluster_url.h"
+#include "plugin/ctl/backup/health.h"
 #include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
@@ -283,6 +284,19 @@ static void check_mismatches(struct findings *f, const struct ls_ctl_cluster *c)
     json_decref(all);
 }
 
+static void check_archive(struct findings *f, const struct ls_ctl_node *witness)
+{
+    json_t *findings = ls_archive_findings(witness), *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        add(f, json_is_true(json_object_get(finding, "warning")) ? WARNING : NOTE, NULL, "%s",
+            ls_ctl_json_get(finding, "text"));
+    }
+    json_decref(findings);
+}
+
 static void check_cluster(struct findings *f, const struct ls_ctl_node *witness, const json_t *rows)
 {
     if (!ls_ctl_has_quorum(witness)) {
@@ -291,6 +305,7 @@ static void check_cluster(struct findings *f, const struct ls_ctl_node *witness,
         return;
     }
     check_size(f, witness, rows);
+    check_archive(f, witness);
     if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
         add(f, NOTE, NULL, "'lockstepctl upgrade-format' would enable %s",
             ls_ctl_status(witness, "lockstep_format_enables"));

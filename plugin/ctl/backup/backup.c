@@ -1,0 +1,326 @@
+/* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
+#include "plugin/ctl/backup/backup.h"
+
+#include "plugin/ctl/backup/store.h"
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/history/source.h"
+#include "sst/transport/data_size.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/child.h"
+#include "wsrep/service/date.h"
+#include "wsrep/service/folder.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 250000
+#define POLLS_FOR_LOG 40
+#define OUTPUT_BYTES (1 << 20)
+
+struct job {
+    struct ls_ctl_node *node;
+    const char *store, *datadir;
+    struct ls_backup backup;
+    char *data, *output;
+    int64_t expected_bytes;
+};
+
+/* The server's settings that can decide what a statement does, and that its event lacks. */
+static json_t *settings_of(const struct ls_ctl_node *n)
+{
+    static const char *const names[] = {"character_set_collations",
+                                        "character_set_server",
+                                        "collation_server",
+                                        "default_storage_engine",
+                                        "explicit_defaults_for_timestamp",
+                                        "innodb_compression_default",
+                                        "innodb_default_row_format",
+                                        "innodb_encrypt_tables",
+                                        "innodb_file_per_table",
+                                        "innodb_strict_mode",
+                                        "lower_case_table_names",
+                                        "mysql56_temporal_format",
+                                        "old_mode",
+                                        "slave_type_conversions",
+                                        "system_versioning_alter_history"};
+    json_t *settings = json_object();
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        json_object_set(settings, names[i], json_object_get(n->variables, names[i]));
+    }
+    return settings;
+}
+
+/* A stream that is open at the backup's position is in the table by now, or begins later. */
+static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
+{
+    int64_t position = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
+    char *after = ls_ctl_value(j->node,
+                               "SELECT LEAST(COALESCE(MIN(seqno) - 1, %" PRId64 "), %" PRId64
+                               ") FROM mysql.wsrep_streaming_log WHERE seqno > 0",
+                               position, position);
+
+    if (after == NULL) {
+        return ls_error_set(err, LS_E_IO, "%.400s", j->node->error);
+    }
+    j->backup.log_after = strtoll(after, NULL, 10);
+    free(after);
+    return LS_OK;
+}
+
+static enum ls_rc run_tool(const struct job *j, const struct ls_child_plan *plan, bool copies,
+                           struct ls_error *err)
+{
+    bool succeeded = false;
+    int pid;
+    enum ls_rc rc = ls_child_start(plan, &pid, err);
+
+    while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
+        int64_t size = copies ? ls_backup_size(j->data) : 0;
+
+        ls_ctl_progress(size, copies && size <= j->expected_bytes ? j->expected_bytes : 0, "bytes",
+                        copies ? "Copying the database" : "Preparing the backup");
+        rc = ls_ctl_sleep(POLL_US) ? ls_store_check_space(j->backup.dir, 0, err)
+                                   : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        if (rc != LS_OK) {
+            ls_child_kill(pid);
+        }
+    }
+    ls_ctl_progress_end();
+    if (rc == LS_OK && !succeeded) {
+        ls_store_show_output(j->output);
+        rc = ls_error_set(err, LS_E_IO, "mariabackup has failed");
+    }
+    return rc;
+}
+
+/* The password goes through the environment, which other users cannot read. */
+static enum ls_rc run_mariabackup(const struct job *j, struct ls_error *err)
+{
+    const struct ls_ctl_file_choice *files = &ls_ctl_file_choice;
+    char *defaults = files->only != NULL ? ls_ctl_format("--defaults-file=%s", files->only)
+                     : files->extra != NULL
+                         ? ls_ctl_format("--defaults-extra-file=%s", files->extra)
+                         : ls_ctl_format(files->none ? "--no-defaults" : "--backup");
+    char *target = ls_ctl_format("--target-dir=%s", j->data);
+    char *datadir = ls_ctl_format("--datadir=%s", j->datadir);
+    char *address = ls_ctl_format("--socket=%s", j->node->address);
+    char *user = ls_ctl_format("--user=%s", j->node->mysql->user);
+    char *password =
+        ls_ctl_login.password != NULL ? ls_ctl_format("MYSQL_PWD=%s", ls_ctl_login.password) : NULL;
+    const char *copy[] = {"mariabackup", defaults, "--backup",         "--galera-info",
+                          target,        datadir,  "--host=localhost", address,
+                          user,          NULL};
+    const char *prepare[] = {"mariabackup", "--no-defaults", "--prepare", target, NULL};
+
+    enum ls_rc rc =
+        run_tool(j, &(struct ls_child_plan){copy, j->output, password, NULL}, true, err);
+    if (rc == LS_OK) {
+        rc = run_tool(j, &(struct ls_child_plan){prepare, j->output, NULL, NULL}, false, err);
+    }
+    free(defaults);
+    free(target);
+    free(datadir);
+    free(address);
+    free(user);
+    free(password);
+    return rc;
+}
+
+/* The position that InnoDB has in the prepared copy. The *_galera_info files may have the one that
+ * the server reported instead. */
+static enum ls_rc read_position(struct job *j, struct ls_error *err)
+{
+    static const char mark[] = "Recovered WSREP position: ";
+    char *output = ls_store_read_tail(j->output, OUTPUT_BYTES), *text = strstr(output, mark);
+    struct ls_gtid position = {.seqno = -1};
+
+    if (text != NULL) {
+        text += strlen(mark);
+        text[strcspn(text, " ,\n")] = '\0';
+    }
+    bool valid = text != NULL && ls_gtid_parse(text, &position) && position.seqno >= 0 &&
+                 ls_ctl_status_is(j->node, "wsrep_cluster_state_uuid", LS_UUID_STR(&position.uuid));
+    j->backup.pos.seqno = position.seqno;
+    free(output);
+    return valid ? LS_OK
+                 : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
+}
+
+static enum ls_rc advance_to(struct ls_log_reader *r, int64_t seqno, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+    struct ls_entry e;
+
+    for (int polls = 0; rc == LS_OK && ls_log_reader_pos(r).seqno < seqno;) {
+        rc = ls_log_reader_next(r, &e, err);
+        if ((rc == LS_E_NOTFOUND || rc == LS_E_BUSY) && polls++ < POLLS_FOR_LOG) {
+            ls_ctl_sleep(POLL_US);
+            rc = LS_OK;
+        }
+    }
+    if (rc == LS_E_NOTFOUND || (rc == LS_OK && ls_log_reader_pos(r).seqno != seqno)) {
+        rc =
+            ls_error_set(err, LS_E_CLOSED, "the node's log lacks the copy's seqno %" PRId64, seqno);
+    }
+    return rc;
+}
+
+static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
+{
+    struct ls_source source = ls_source_find(j->node);
+    struct ls_history h;
+    enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
+    int64_t seqno = j->backup.pos.seqno;
+
+    rc = rc != LS_OK
+             ? rc
+             : ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, seqno - 1), err);
+    rc = rc != LS_OK ? rc : advance_to(h.reader, seqno, err);
+    if (rc == LS_OK) {
+        j->backup.pos = ls_log_reader_pos(h.reader);
+    }
+    ls_history_close(&h);
+    ls_source_free(&source);
+    return rc;
+}
+
+static enum ls_rc record(struct job *j, struct ls_error *err)
+{
+    const struct ls_ctl_node *n = j->node;
+    int64_t bytes = ls_backup_size(j->data);
+    struct ls_ctl_short digest;
+    enum ls_rc rc = ls_backup_digest(j->data, NULL, bytes, &digest, err);
+
+    j->backup.record =
+        json_pack("{s:o, s:s, s:s, s:I, s:s, s:o}", "node", ls_ctl_json_text(n->name),
+                  "cluster_uuid", ls_ctl_status(n, "wsrep_cluster_state_uuid"), "server_version",
+                  ls_ctl_variable(n, "version"), "bytes", (json_int_t)bytes, "digest", digest.text,
+                  "settings", settings_of(n));
+    json_object_set(j->backup.record, "provider", json_object_get(n->variables, "wsrep_provider"));
+    rc = rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
+    return rc != LS_OK ? rc : ls_folder_give(j->backup.dir, j->datadir, err);
+}
+
+static enum ls_rc take(struct job *j, struct ls_error *err)
+{
+    struct ls_date d = ls_date_utc(ls_moment_now());
+    struct ls_backup *b = &j->backup;
+
+    b->name = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
+                            d.second);
+    b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
+    j->data = ls_ctl_format("%s/data", b->dir);
+    j->output = ls_ctl_format("%s/mariabackup.txt", b->dir);
+    j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
+    enum ls_rc rc = ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
+    rc = rc != LS_OK ? rc : find_log_start(j, err);
+    rc = rc != LS_OK ? rc : ls_folder_make(b->dir, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    rc = run_mariabackup(j, err);
+    b->finished_s = ls_moment_now();
+    rc = rc != LS_OK ? rc : read_position(j, err);
+    rc = rc != LS_OK ? rc : find_in_log(j, err);
+    rc = rc != LS_OK ? rc : record(j, err);
+    if (rc != LS_OK) {
+        (void)ls_folder_remove(b->dir, false, NULL);
+    }
+    return rc;
+}
+
+/* What it creates belongs to the server's user, as whom the archiver runs. */
+static enum ls_rc make_folder(const struct job *j, const char *name, struct ls_error *err)
+{
+    char *path = ls_ctl_format("%s%s", j->store, name);
+    enum ls_rc rc = ls_folder_make(path, err);
+
+    rc = rc == LS_OK ? ls_folder_give(path, j->datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
+    free(path);
+    return rc;
+}
+
+static enum ls_rc lock_store(const struct job *j, int *lock, struct ls_error *err)
+{
+    enum ls_rc rc = make_folder(j, "", err);
+
+    rc = rc != LS_OK ? rc : make_folder(j, "/log", err);
+    rc = rc != LS_OK ? rc : make_folder(j, "/backups", err);
+    return rc != LS_OK ? rc : ls_store_lock(j->store, "backups", lock, err);
+}
+
+static enum ls_ctl_exit back_up(struct job *j)
+{
+    struct ls_ctl_node *n = j->node;
+    struct ls_error err = {0};
+    int lock = -1;
+
+    if (!ls_ctl_connect(n)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+    }
+    if (!ls_ctl_is_local(n) || n->provider != LS_CTL_LOCKSTEP || !ls_ctl_is_synced(n)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "A backup is taken on a Synced node of Lockstep, through its socket");
+    }
+    j->datadir = ls_ctl_variable(n, "datadir");
+    char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(j->store, '/') - j->store), j->store);
+    bool inside = ls_file_is_below(parent, j->datadir) || ls_file_is_same(parent, j->datadir) ||
+                  ls_file_is_same(j->store, j->datadir);
+    free(parent);
+    if (inside) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s is in the data directory, which an SST replaces",
+                           j->store);
+    }
+    enum ls_rc rc = lock_store(j, &lock, &err);
+    rc = rc != LS_OK ? rc : take(j, &err);
+    ls_file_close(lock);
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "Backup %s is at seqno %" PRId64 " (%s), in %s.", j->backup.name,
+               j->backup.pos.seqno,
+               ls_ctl_bytes(ls_ctl_json_number(j->backup.record, "bytes", 0)).text, j->store);
+    ls_ctl_print_json(json_pack("{s:s, s:I, s:O}", "name", j->backup.name, "seqno",
+                                (json_int_t)j->backup.pos.seqno, "bytes",
+                                json_object_get(j->backup.record, "bytes")));
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    char *store = ls_store_choose(arguments);
+
+    if (store == NULL) {
+        return LS_CTL_USAGE;
+    }
+    struct job j = {.node = ls_ctl_node_new(NULL), .store = store};
+    enum ls_ctl_exit code = back_up(&j);
+    json_decref(j.backup.record);
+    free(j.backup.name);
+    free(j.backup.dir);
+    free(j.data);
+    free(j.output);
+    ls_ctl_node_free(j.node);
+    free(store);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_backup_command = {
+    .name = "backup",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Take a backup that restore can continue from",
+    .description =
+        "Copies the local node with `mariabackup`, prepares the copy, and records its position in "
+        "the log and a checksum. Run it as root on a `Synced` node. A backup that fails is "
+        "removed. " LS_STORE_HELP "\n\n"
+        "The JSON has `name`, `seqno` and `bytes`.",
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

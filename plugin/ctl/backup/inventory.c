@@ -1,0 +1,354 @@
+/* lockstepctl backup list and backup prune: what an archive can restore, and what it can spare. */
+#include "plugin/ctl/backup/inventory.h"
+
+#include "plugin/ctl/backup/store.h"
+#include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/history/source.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/folder.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static int64_t keep = 2;
+
+struct timeline {
+    int number;
+    struct ls_history history;
+    size_t first_needed; /* of its parts */
+};
+
+struct inventory {
+    char *store;
+    struct ls_backups backups;
+    struct timeline *timelines;
+    size_t count;
+};
+
+static enum ls_rc open_inventory(struct inventory *v, bool unfinished_too, struct ls_error *err)
+{
+    struct ls_source source = ls_source_find(NULL);
+    enum ls_rc rc = ls_backups_list(v->store, unfinished_too, &v->backups, err);
+    int newest = ls_timeline_newest(v->store);
+
+    v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
+    for (int number = 1; rc == LS_OK && number <= newest; number++) {
+        struct timeline *t = &v->timelines[v->count];
+        char *dir = ls_timeline_dir(v->store, number);
+
+        t->number = number;
+        rc = ls_history_open(&t->history, dir, source.key_file, err);
+        if (rc == LS_OK) {
+            v->count++;
+        } else {
+            ls_history_close(&t->history);
+            rc = err->code == LS_E_NOTFOUND ? LS_OK : rc;
+        }
+        free(dir);
+    }
+    ls_source_free(&source);
+    return rc;
+}
+
+static void close_inventory(struct inventory *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        ls_history_close(&v->timelines[i].history);
+    }
+    free(v->timelines);
+    ls_backups_free(&v->backups);
+    free(v->store);
+}
+
+static size_t first_part_for(const struct ls_log_files *files, const struct ls_backup *b)
+{
+    size_t by_seqno = ls_log_files_find_seqno(files, b->log_after);
+    size_t by_index = ls_log_files_find_index(files, b->pos.index);
+
+    return by_seqno < by_index ? by_seqno : by_index;
+}
+
+/* ---- list ---- */
+
+/* Reads from the last part before a missing one, and further back until it meets a transaction. */
+static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct ls_error *err)
+{
+    struct ls_history *h = &t->history;
+    size_t first = ls_log_files_find_index(&h->files, b->pos.index), part = first;
+    int64_t time_s = 0;
+    enum ls_rc rc;
+
+    while (part + 1 < h->files.count &&
+           h->files.parts[part + 1].number == h->files.parts[part].number + 1) {
+        part++;
+    }
+    size_t count = h->files.count; /* hides the parts behind a missing one */
+    h->files.count = part + 1;
+    do {
+        rc = ls_history_seek(h, h->files.parts[part].seqno, err);
+        while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
+            time_s = h->transaction.time_s;
+        }
+    } while (rc == LS_E_NOTFOUND && time_s == 0 && part-- > first);
+    bool broken = h->files.count < count;
+    h->files.count = count;
+    return rc != LS_E_NOTFOUND
+               ? NULL
+               : json_pack("{s:i, s:I, s:s, s:b}", "timeline", t->number, "seqno",
+                           (json_int_t)h->seqno, "time",
+                           ls_moment_text(time_s > b->finished_s ? time_s : b->finished_s).text,
+                           "segment_missing", broken);
+}
+
+static json_t *describe(struct inventory *v, const struct ls_backup *b, struct ls_error *err)
+{
+    json_t *reaches = json_array();
+    enum ls_relation relation;
+
+    for (size_t i = 0; i < v->count; i++) {
+        struct timeline *t = &v->timelines[i];
+
+        if (ls_timeline_relate(&t->history.files, &b->pos, &relation, err) != LS_OK ||
+            (relation == LS_RELATION_CONTAINS &&
+             json_array_append_new(reaches, find_reach(t, b, err)) != 0)) {
+            json_decref(reaches);
+            return NULL;
+        }
+    }
+    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o}", "name", ls_ctl_json_text(b->name), "node",
+                     json_object_get(b->record, "node"), "bytes",
+                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->pos.seqno, "time",
+                     ls_moment_text(b->finished_s).text, "reaches", reaches);
+}
+
+/* Returns whether an unbroken log continues the backup. */
+static bool add_row(struct ls_ctl_table *table, const json_t *backup)
+{
+    const json_t *reaches = json_object_get(backup, "reaches"), *reach;
+    struct ls_ctl_buf to = {0};
+    bool sound = false;
+    size_t i;
+
+    json_array_foreach(reaches, i, reach)
+    {
+        sound = !json_is_true(json_object_get(reach, "segment_missing"));
+        ls_ctl_buf_add(&to, "%s%s (seqno %" PRId64 ", timeline %" PRId64 ")%s", i > 0 ? "; " : "",
+                       ls_ctl_json_get(reach, "time"), ls_ctl_json_number(reach, "seqno", 0),
+                       ls_ctl_json_number(reach, "timeline", 0),
+                       sound ? "" : ", then a segment is missing");
+    }
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s", ls_ctl_json_get(backup, "name"));
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s",
+                ls_ctl_bytes(ls_ctl_json_number(backup, "bytes", 0)).text);
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s (seqno %" PRId64 ")", ls_ctl_json_get(backup, "time"),
+                ls_ctl_json_number(backup, "seqno", 0));
+    ls_ctl_cell(table, sound ? LS_CTL_PLAIN : LS_CTL_BAD, "%s",
+                to.size > 0 ? to.text : "no archived log continues it");
+    ls_ctl_buf_free(&to);
+    return sound;
+}
+
+static enum ls_ctl_exit list(struct inventory *v)
+{
+    json_t *all = json_array();
+    struct ls_error err = {0};
+    enum ls_rc rc = open_inventory(v, false, &err);
+    bool sound = false;
+
+    for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
+        rc = json_array_append_new(all, describe(v, &v->backups.items[i], &err)) == 0 ? LS_OK
+                                                                                      : err.code;
+    }
+    if (rc != LS_OK) {
+        json_decref(all);
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the archive: %s", err.text);
+    }
+    struct ls_ctl_table *table = ls_ctl_table_new("BACKUP|>SIZE|RESTORES FROM|TO");
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        sound = add_row(table, json_array_get(all, i));
+    }
+    ls_ctl_table_print(table);
+    ls_ctl_print_json(json_pack("{s:o}", "backups", all));
+    return sound ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+/* ---- prune ---- */
+
+/* The index of the oldest backup that stays. */
+static size_t first_kept(const struct ls_backups *backups)
+{
+    size_t first = backups->count;
+
+    for (int64_t kept = 0; first > 0 && kept < keep;) {
+        kept += backups->items[--first].record != NULL;
+    }
+    return first;
+}
+
+/* The newest timeline keeps at least its last part, which the archiver continues. */
+static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    enum ls_rc rc = LS_OK;
+
+    t->first_needed = files->count - (t == &v->timelines[v->count - 1]);
+    for (size_t i = first_kept(&v->backups); rc == LS_OK && i < v->backups.count; i++) {
+        const struct ls_backup *b = &v->backups.items[i];
+        enum ls_relation relation = LS_RELATION_DIFFERS;
+
+        rc = b->record != NULL ? ls_timeline_relate(files, &b->pos, &relation, err) : LS_OK;
+        bool uses = relation == LS_RELATION_CONTAINS ||
+                    (relation == LS_RELATION_ENDS_BEFORE && t == &v->timelines[v->count - 1]);
+        if (uses && first_part_for(files, b) < t->first_needed) {
+            t->first_needed = first_part_for(files, b);
+        }
+    }
+    return rc;
+}
+
+static enum ls_rc remove_backup(const struct ls_backup *b, struct ls_error *err)
+{
+    char *record = ls_ctl_format("%s/backup.json", b->dir);
+    enum ls_rc rc = b->record != NULL ? ls_file_unlink(record, err) : LS_OK;
+
+    free(record);
+    rc = rc != LS_OK ? rc : ls_file_sync_dir(b->dir, err);
+    return rc != LS_OK ? rc : ls_folder_remove(b->dir, false, err);
+}
+
+static enum ls_rc remove_parts(const struct timeline *t, struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; rc == LS_OK && i < t->first_needed; i++) {
+        char *path = ls_log_files_path(files, files->parts[i].number);
+
+        rc = path != NULL ? ls_file_unlink(path, err)
+                          : ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+        free(path);
+    }
+    return rc == LS_OK && t->first_needed == files->count ? ls_folder_remove(files->dir, false, err)
+                                                          : rc;
+}
+
+static bool goes(const struct inventory *v, size_t i)
+{
+    return i < first_kept(&v->backups) || v->backups.items[i].record == NULL;
+}
+
+/* What would be removed, as the command's JSON; NULL on an error. */
+static json_t *plan_prune(struct inventory *v, struct ls_error *err)
+{
+    json_t *names = json_array();
+    uint64_t bytes = 0;
+
+    for (size_t i = 0; i < v->count; i++) {
+        if (find_needed(v, &v->timelines[i], err) != LS_OK) {
+            json_decref(names);
+            return NULL;
+        }
+        for (size_t part = 0; part < v->timelines[i].first_needed; part++) {
+            bytes += v->timelines[i].history.files.parts[part].bytes;
+        }
+    }
+    for (size_t i = 0; i < v->backups.count; i++) {
+        const struct ls_backup *b = &v->backups.items[i];
+
+        if (goes(v, i)) {
+            ls_ctl_say(LS_CTL_PLAIN, "Remove the %sbackup %s.",
+                       b->record == NULL ? "unfinished " : "", b->name);
+            json_array_append_new(names, ls_ctl_json_text(b->name));
+        }
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Remove %s of log that no remaining backup needs.",
+               ls_ctl_bytes((int64_t)bytes).text);
+    return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
+}
+
+static enum ls_ctl_exit prune(struct inventory *v)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err = {0};
+    json_t *plan = NULL;
+    int lock = -1;
+    enum ls_rc rc = ls_store_lock(v->store, "backups", &lock, &err);
+
+    rc = rc != LS_OK ? rc : open_inventory(v, true, &err);
+    if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
+        rc = err.code;
+    }
+    if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
+        for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
+            rc = goes(v, i) ? remove_backup(&v->backups.items[i], &err) : LS_OK;
+        }
+        for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
+            rc = remove_parts(&v->timelines[i], &err);
+        }
+    }
+    ls_file_close(lock);
+    if (rc == LS_OK && code == LS_CTL_OK) {
+        ls_ctl_print_json(json_incref(plan));
+    }
+    json_decref(plan);
+    return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot prune: %s", err.text);
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments,
+                            enum ls_ctl_exit (*command)(struct inventory *v))
+{
+    struct inventory v = {.store = ls_store_choose(arguments)};
+    enum ls_ctl_exit code = v.store != NULL ? command(&v) : LS_CTL_USAGE;
+
+    close_inventory(&v);
+    return code;
+}
+
+static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
+{
+    return run(arguments, list);
+}
+
+static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
+{
+    return keep >= 1 ? run(arguments, prune)
+                     : ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+}
+
+static const struct ls_ctl_option list_options[] = {LS_SOURCE_KEY_OPTION, {0}};
+
+const struct ls_ctl_command ls_ctl_backup_list_command = {
+    .name = "backup list",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Show from when to when a restore is possible",
+    .description =
+        "Lists each backup with the end of the archived log that continues it. It reads little; "
+        "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
+        "The exit code is 1 unless an unbroken log continues the newest backup. The JSON has "
+        "`backups`, each with `name`, `node`, `bytes`, `seqno`, `time` and `reaches` (`timeline`, "
+        "`seqno`, `time`, `segment_missing`).",
+    .options = list_options,
+    .run = run_list,
+};
+
+static const struct ls_ctl_option prune_options[] = {
+    {"keep", "N", "The number of newest backups that stay. Default: 2.", .number = &keep},
+    LS_SOURCE_KEY_OPTION,
+    {0},
+};
+
+const struct ls_ctl_command ls_ctl_backup_prune_command = {
+    .name = "backup prune",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Remove old backups, and the log that only they need",
+    .description =
+        "Unfinished backups are removed too. The archiver can keep running. " LS_STORE_HELP
+        "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+    .options = prune_options,
+    .flags = LS_CTL_CHANGES,
+    .run = run_prune,
+};

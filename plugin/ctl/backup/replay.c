@@ -1,0 +1,273 @@
+/* See replay.h. The rows of many transactions are sent and committed together, and a large
+ * transaction in pieces: nothing reads the database before the replay has ended. */
+#include "plugin/ctl/backup/replay.h"
+
+#include "plugin/ctl/backup/scratch.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/changes.h"
+#include "plugin/ctl/history/send.h"
+#include "plugin/ctl/history/words.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdlib.h>
+
+#define BATCH_BYTES ((size_t)1 << 20)
+
+struct replay {
+    struct ls_ctl_node *node;
+    const struct ls_transaction *transaction;
+    struct ls_ctl_buf batch;
+    int64_t first;          /* seqno in the batch */
+    struct ls_ctl_buf maps; /* the table map events of the statement at hand */
+};
+
+static enum ls_rc flush(struct replay *r, struct ls_error *err)
+{
+    struct ls_ctl_node *n = r->node;
+
+    if (r->batch.size > 0 && (!ls_ctl_exec(n, "START TRANSACTION") ||
+                              !ls_send_events(n, &r->batch) || !ls_ctl_exec(n, "COMMIT"))) {
+        return ls_error_set(
+            err, LS_E_IO,
+            "the rows of seqnos %" PRId64 " to %" PRId64 " do not fit the backup: %.300s", r->first,
+            r->transaction->seqno > 0 ? r->transaction->seqno : r->first, n->error);
+    }
+    return LS_OK;
+}
+
+/* A full batch ends the statement early, and its rest begins with the table maps again. */
+static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct ls_error *err)
+{
+    uint16_t flags = c->rows.flags & ~LS_ROWS_NO_UNIQUE_CHECKS;
+    bool ends = (flags & LS_ROWS_STATEMENT_END) != 0;
+    size_t start = r->batch.size;
+
+    ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    bool full = r->batch.size >= BATCH_BYTES;
+    flags |= full ? LS_ROWS_STATEMENT_END : 0;
+    memcpy(r->batch.text + start + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
+    enum ls_rc rc = full ? flush(r, err) : LS_OK;
+    if (ends) {
+        r->maps.size = 0;
+    } else if (full) {
+        ls_ctl_buf_bytes(&r->batch, r->maps.text, r->maps.size);
+    }
+    return rc;
+}
+
+/* The errors that follow from the statement and the database alone, and so were the cluster's too.
+ * Any other may be this machine's. */
+static bool is_inherent(unsigned error)
+{
+    static const unsigned errors[] = {ER_DB_CREATE_EXISTS,
+                                      ER_DB_DROP_EXISTS,
+                                      ER_BAD_DB_ERROR,
+                                      ER_TABLE_EXISTS_ERROR,
+                                      ER_BAD_TABLE_ERROR,
+                                      ER_NO_SUCH_TABLE,
+                                      ER_BAD_FIELD_ERROR,
+                                      ER_DUP_FIELDNAME,
+                                      ER_DUP_KEYNAME,
+                                      ER_DUP_ENTRY,
+                                      ER_INVALID_DEFAULT,
+                                      ER_MULTIPLE_PRI_KEY,
+                                      ER_KEY_COLUMN_DOES_NOT_EXIST,
+                                      ER_WRONG_AUTO_KEY,
+                                      ER_CANT_REMOVE_ALL_FIELDS,
+                                      ER_CANT_DROP_FIELD_OR_KEY,
+                                      ER_TOO_LONG_KEY,
+                                      ER_BLOB_KEY_WITHOUT_LENGTH,
+                                      ER_NONEXISTING_GRANT,
+                                      ER_NONEXISTING_TABLE_GRANT,
+                                      ER_CANNOT_USER,
+                                      ER_PASSWORD_NO_MATCH,
+                                      ER_SP_ALREADY_EXISTS,
+                                      ER_SP_DOES_NOT_EXIST,
+                                      ER_TRG_ALREADY_EXISTS,
+                                      ER_TRG_DOES_NOT_EXIST,
+                                      ER_EVENT_ALREADY_EXISTS,
+                                      ER_EVENT_DOES_NOT_EXIST,
+                                      ER_WRONG_OBJECT,
+                                      ER_UNKNOWN_VIEW,
+                                      ER_UNKNOWN_SEQUENCES,
+                                      ER_ROW_IS_REFERENCED,
+                                      ER_ROW_IS_REFERENCED_2,
+                                      ER_NO_REFERENCED_ROW_2,
+                                      ER_TRUNCATE_ILLEGAL_FK,
+                                      ER_DROP_INDEX_FK,
+                                      ER_FK_COLUMN_CANNOT_DROP,
+                                      ER_CONSTRAINT_FAILED};
+
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+        if (errors[i] == error) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A statement that failed in the cluster is executed too, for the part of it that took effect. */
+static enum ls_rc compare_outcome(const struct replay *r, const struct ls_change *c, bool succeeded,
+                                  struct ls_error *err)
+{
+    const struct ls_transaction *t = r->transaction;
+    struct ls_ctl_buf text = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (succeeded && t->fate != LS_FATE_FAILED) {
+        return LS_OK;
+    }
+    ls_words_add_masked(&text, &(struct ls_sql_text){c->text, c->text_size, c->db}, 100);
+    if (succeeded) {
+        rc = ls_error_set(err, LS_E_IO,
+                          "seqno %" PRId64 " failed in the cluster, but not here: %s. If it had no "
+                          "effect there, restore with --skip %" PRId64,
+                          t->seqno, text.text, t->seqno);
+    } else if (t->fate == LS_FATE_COMMITTED || !is_inherent(r->node->error_number)) {
+        rc = ls_error_set(err, LS_E_IO,
+                          "seqno %" PRId64 " fails here: %s: %.200s. If it had no effect in the "
+                          "cluster, restore with --skip %" PRId64,
+                          t->seqno, text.text, r->node->error, t->seqno);
+    } else {
+        ls_ctl_warn("Seqno %" PRId64 " fails, as it did in the cluster: %s: %s", t->seqno,
+                    text.text, r->node->error);
+    }
+    ls_ctl_buf_free(&text);
+    return rc;
+}
+
+/* The server ignores an event's invoker outside of replication, and has made our account the admin
+ * of a new role. The second connection has the settings that our quoting needs. */
+static enum ls_rc pass_roles_on(struct replay *r, const struct ls_query_session *to,
+                                struct ls_error *err)
+{
+    struct ls_ctl_node *n = ls_ctl_node_new(r->node->address);
+    json_t *roles = ls_ctl_connect(n) ? ls_ctl_rows(n, "SELECT Role FROM mysql.roles_mapping"
+                                                       " WHERE User = '" LS_SCRATCH_USER "'")
+                                      : NULL;
+    bool passed = roles != NULL;
+
+    n->timeout_us = 0;
+    for (size_t i = 0; passed && i < json_array_size(roles); i++) {
+        const char *role = ls_ctl_json_get(json_array_get(roles, i), "Role");
+
+        passed = (to->host[0] != '\0'
+                      ? ls_ctl_exec(n, "GRANT `%s` TO `%s`@`%s` WITH ADMIN OPTION", role, to->user,
+                                    to->host)
+                      : ls_ctl_exec(n, "GRANT `%s` TO `%s` WITH ADMIN OPTION", role, to->user)) &&
+                 ls_ctl_exec(n, "REVOKE `%s` FROM CURRENT_USER", role);
+    }
+    enum ls_rc rc =
+        passed ? LS_OK
+               : ls_error_set(err, LS_E_IO, "cannot set the admin of a role: %.400s", n->error);
+    json_decref(roles);
+    ls_ctl_node_free(n);
+    return rc;
+}
+
+static bool set_default_collations(struct ls_ctl_node *n, const struct ls_query_session *s)
+{
+    struct ls_ctl_buf ids = {0};
+
+    for (size_t i = 0; i < s->default_count; i++) {
+        ls_ctl_buf_add(&ids, ", %u", s->defaults[i]);
+    }
+    char *map = ls_ctl_value(
+        n,
+        "SELECT COALESCE(GROUP_CONCAT(CHARACTER_SET_NAME, '=', FULL_COLLATION_NAME), '')"
+        " FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY WHERE ID IN (0%s)",
+        ls_ctl_buf_text(&ids));
+    bool set = map != NULL && ls_ctl_exec(n, "SET character_set_collations = '%s'", map);
+    free(map);
+    ls_ctl_buf_free(&ids);
+    return set;
+}
+
+/* Each statement gets a new session, so that none inherits a setting from the one before. BINLOG
+ * takes the other settings from the event. */
+static bool begin_session(struct ls_ctl_node *n, uint32_t flags, const struct ls_query_session *s)
+{
+    const char *strict = (flags & LS_WS_STRICT_ON) != 0    ? "ON"
+                         : (flags & LS_WS_STRICT_OFF) != 0 ? "OFF"
+                                                           : "DEFAULT";
+
+    ls_ctl_disconnect(n);
+    bool connected = ls_ctl_connect(n);
+    n->timeout_us = 0;
+    return connected && ls_send_format(n) &&
+           ls_ctl_exec(n, "SET innodb_strict_mode = %s", strict) &&
+           (!s->has_defaults || set_default_collations(n, s)) &&
+           ls_ctl_exec(
+               n, "SET character_set_client = %u, collation_connection = %u, collation_server = %u",
+               s->client, s->connection, s->server);
+}
+
+static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls_error *err)
+{
+    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct ls_query_session session;
+    enum ls_rc rc = flush(r, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    ls_events_session(&c->event, &session);
+    if (!begin_session(r->node, r->transaction->flags, &session)) {
+        return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
+                            r->transaction->seqno, r->node->error);
+    }
+    ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    rc = compare_outcome(r, c, ls_send_events(r->node, &r->batch), err);
+    return rc == LS_OK && session.user[0] != '\0' && ls_words_has(&sql, "ROLE")
+               ? pass_roles_on(r, &session, err)
+               : rc;
+}
+
+static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    struct replay *r = ctx;
+
+    r->first = r->batch.size == 0 ? r->transaction->seqno : r->first;
+    if (c->event.type == LS_EVENT_TABLE_MAP) {
+        ls_ctl_buf_bytes(&r->maps, c->event.bytes, c->event.size);
+        ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    }
+    return c->map != NULL                    ? add_rows(r, c, err)
+           : c->event.type == LS_EVENT_QUERY ? execute(r, c, err)
+                                             : LS_OK;
+}
+
+static bool is_skipped(const struct ls_transaction *t, const struct ls_ctl_list *skipped)
+{
+    for (size_t i = 0; (t->flags & LS_WS_ISOLATION) != 0 && i < skipped->count; i++) {
+        if (strtoll(skipped->items[i], NULL, 10) == t->seqno) {
+            ls_ctl_warn("Seqno %" PRId64 " is skipped", t->seqno);
+            return true;
+        }
+    }
+    return false;
+}
+
+enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_ctl_list *skipped,
+                     struct ls_error *err)
+{
+    struct replay r = {.node = n, .transaction = &h->transaction};
+    enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    int64_t start = h->seqno;
+
+    while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
+        rc =
+            is_skipped(r.transaction, skipped) ? LS_OK : ls_changes_each(h, replay_change, &r, err);
+        ls_ctl_progress(h->seqno - start, h->upto - start, "seqnos", "Replaying");
+    }
+    ls_ctl_progress_end();
+    if (rc == LS_E_NOTFOUND) {
+        rc = h->seqno >= h->upto
+                 ? flush(&r, err)
+                 : ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
+    }
+    ls_ctl_buf_free(&r.batch);
+    ls_ctl_buf_free(&r.maps);
+    return rc;
+}

@@ -1,0 +1,13 @@
+/* Applies the transactions of a log to a server that has no provider. */
+#ifndef LS_CTL_BACKUP_REPLAY_H
+#define LS_CTL_BACKUP_REPLAY_H
+
+#include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/frame/node.h"
+#include "plugin/ctl/history/history.h"
+
+/* From the history's position up to h->upto. skipped: seqnos of statements to leave out. */
+enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_ctl_list *skipped,
+                     struct ls_error *err);
+
+#endif

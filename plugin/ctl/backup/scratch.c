@@ -1,0 +1,263 @@
+/* See scratch.h. */
+#include "plugin/ctl/backup/scratch.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/service/child.h"
+#include "wsrep/service/folder.h"
+#include "wsrep/service/service.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 50000
+#define ACCOUNT LS_SCRATCH_USER "@localhost"
+#define PACKAGED_PROVIDER "/usr/lib/lockstep/liblockstep.so"
+
+struct arguments {
+    const char **items;
+    size_t count;
+};
+
+/* Takes the word. */
+static void add(struct arguments *a, char *word)
+{
+    a->items = ls_ctl_grow(a->items, a->count + 2, sizeof(*a->items));
+    a->items[a->count++] = word;
+    a->items[a->count] = NULL;
+}
+
+/* The machine's option files are not read: their paths may be those of a running server. For the
+ * same reason a statement's DATA DIRECTORY is ignored. */
+static enum ls_rc launch(struct ls_scratch *s, struct arguments *purpose, struct ls_error *err)
+{
+    static const char *const fixed[] = {"--user=root",
+                                        "--skip-networking",
+                                        "--skip-slave-start",
+                                        "--skip-symbolic-links",
+                                        "--event-scheduler=OFF",
+                                        "--max-allowed-packet=1G",
+                                        "--innodb-undo-directory=.",
+                                        "--innodb-buffer-pool-size=512M",
+                                        "--innodb-flush-log-at-trx-commit=0",
+                                        "--innodb-doublewrite=0",
+                                        "--skip-innodb-buffer-pool-load-at-startup",
+                                        "--loose-skip-strict-password-validation"};
+    struct arguments a = {0};
+    const char *name;
+    json_t *value;
+
+    add(&a, ls_ctl_format("mariadbd"));
+    add(&a, ls_ctl_format("--defaults-file=%s/backup-my.cnf", s->datadir));
+    add(&a, ls_ctl_format("--datadir=%s", s->datadir));
+    add(&a, ls_ctl_format("--socket=%s/socket", s->dir));
+    add(&a, ls_ctl_format("--pid-file=%s/pid", s->dir));
+    add(&a, ls_ctl_format("--tmpdir=%s", s->dir));
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++) {
+        add(&a, ls_ctl_format("%s", fixed[i]));
+    }
+    json_object_foreach(json_object_get(s->backup->record, "settings"), name, value)
+    {
+        add(&a, ls_ctl_format("--loose-%s=%s", name,
+                              json_is_string(value) ? json_string_value(value) : ""));
+    }
+    for (size_t i = 0; i < purpose->count; i++) {
+        add(&a, (char *)(uintptr_t)purpose->items[i]);
+    }
+    free(purpose->items);
+    for (size_t i = 0; i < s->options->count; i++) {
+        const char *option = s->options->items[i];
+
+        add(&a, ls_ctl_format("--%s", option + strspn(option, "-")));
+    }
+    enum ls_rc rc =
+        ls_child_start(&(struct ls_child_plan){a.items, s->output, NULL, s->datadir}, &s->pid, err);
+    s->pid = rc == LS_OK ? s->pid : 0;
+    while (a.count > 0) {
+        free((void *)(uintptr_t)a.items[--a.count]);
+    }
+    free(a.items);
+    return rc;
+}
+
+static enum ls_rc report_exit(struct ls_scratch *s, struct ls_error *err)
+{
+    ls_store_show_output(s->output);
+    return ls_error_set(err, LS_E_IO, "mariadbd has failed on the restored files");
+}
+
+static enum ls_rc log_in(struct ls_scratch *s, struct ls_error *err)
+{
+    bool succeeded;
+
+    while (!ls_ctl_connect(s->node)) {
+        if (ls_ctl_login_refused(s->node)) {
+            return ls_error_set(err, LS_E_IO, "%.400s", s->node->error);
+        }
+        if (ls_child_has_ended(s->pid, &succeeded)) {
+            s->pid = 0;
+            return report_exit(s, err);
+        }
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+    }
+    s->node->timeout_us = 0;
+    return LS_OK;
+}
+
+/* The release series is what precedes the second dot. */
+static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err)
+{
+    const char *wanted = ls_ctl_json_get(s->backup->record, "server_version");
+    const char *found = ls_ctl_variable(s->node, "version");
+    size_t major = strcspn(wanted, ".") + 1;
+
+    if (strlen(wanted) > major &&
+        strncmp(wanted, found, major + strcspn(wanted + major, ".") + 1) == 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_VERSION, "the backup is of MariaDB %s, but this machine has %s",
+                        wanted, found);
+}
+
+/* The password suits the plugins that check its strength. */
+enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
+{
+    static char password[64];
+    enum ls_rc rc = ls_service_temp_dir(&s->dir, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    snprintf(password, sizeof(password), "abcdABCD-+-+%016" PRIx64 "%016" PRIx64, ls_os_random(),
+             ls_os_random());
+    char *init = ls_ctl_format("%s/init.sql", s->dir),
+         *address = ls_ctl_format("%s/socket", s->dir);
+    char *sql = ls_ctl_format("CREATE OR REPLACE USER " ACCOUNT " IDENTIFIED BY '%s';\n"
+                              "GRANT ALL ON *.* TO " ACCOUNT " WITH GRANT OPTION;\n",
+                              password);
+    s->output = ls_ctl_format("%s/output", s->dir);
+    s->node = ls_ctl_node_new(address);
+    ls_ctl_login = (struct ls_ctl_login){.user = LS_SCRATCH_USER, .password = password};
+    rc = ls_file_replace(init, sql, strlen(sql), err);
+    rc = rc != LS_OK ? rc : ls_folder_give(s->dir, s->datadir, err);
+    if (rc == LS_OK) {
+        struct arguments purpose = {0};
+
+        add(&purpose, ls_ctl_format("--init-file=%s", init));
+        rc = launch(s, &purpose, err);
+    }
+    free(init);
+    free(address);
+    free(sql);
+    if (rc == LS_OK && ls_ctl_login_prepare() != LS_CTL_OK) {
+        rc = ls_error_set(err, LS_E_IO, "the client library cannot be started");
+    }
+    rc = rc != LS_OK ? rc : log_in(s, err);
+    return rc != LS_OK ? rc : check_version(s, err);
+}
+
+static enum ls_rc await_exit(struct ls_scratch *s, struct ls_error *err)
+{
+    bool succeeded;
+
+    while (!ls_child_has_ended(s->pid, &succeeded)) {
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+    }
+    s->pid = 0;
+    return succeeded ? LS_OK : report_exit(s, err);
+}
+
+/* InnoDB takes a position only from a provider. Without grastate.dat, a bootstrap draws a new
+ * cluster state UUID. This cluster has a name of its own, and listens only on the loopback. */
+static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
+{
+    static const char *const fixed[] = {"--wsrep-on=ON",
+                                        "--wsrep-new-cluster",
+                                        "--wsrep-cluster-address=gcomm://",
+                                        "--wsrep-node-address=127.0.0.1",
+                                        "--binlog-format=ROW",
+                                        "--innodb-autoinc-lock-mode=2"};
+    const char *provider = ls_ctl_json_get(s->backup->record, "provider");
+    struct arguments purpose = {0};
+    uint16_t port;
+    int fd;
+    enum ls_rc rc = ls_listen_open("127.0.0.1", 0, 1, &fd, &port, err); /* finds a free port */
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    ls_listen_close(fd);
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++) {
+        add(&purpose, ls_ctl_format("%s", fixed[i]));
+    }
+    add(&purpose, ls_ctl_format("--wsrep-provider=%s",
+                                ls_file_exists(provider) ? provider : PACKAGED_PROVIDER));
+    add(&purpose, ls_ctl_format("--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random()));
+    add(&purpose, ls_ctl_format("--wsrep-provider-options=base_port=%u;gcache.size=8M;"
+                                "gmcast.listen_addr=tcp://127.0.0.1:%u",
+                                port, port));
+    rc = launch(s, &purpose, err);
+    while (rc == LS_OK && (rc = log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
+        rc = ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+    }
+    return rc;
+}
+
+/* Runs the statements, which NULL ends, and shuts the server down. */
+static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements,
+                             struct ls_error *err)
+{
+    for (; *statements != NULL; statements++) {
+        if (!ls_ctl_exec(s->node, "%s", *statements)) {
+            return ls_error_set(err, LS_E_IO, "%s: %.400s", *statements, s->node->error);
+        }
+    }
+    ls_ctl_disconnect(s->node);
+    ls_child_terminate(s->pid);
+    return await_exit(s, err);
+}
+
+/* On a new connection, since replayed statements have changed the session's settings. */
+enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
+{
+    static const char *const forget[] = {"DELETE FROM mysql.wsrep_streaming_log",
+                                         "DELETE FROM mysql.wsrep_cluster_members",
+                                         "DELETE FROM mysql.wsrep_cluster", NULL};
+    static const char *const leave[] = {"DROP USER " ACCOUNT, NULL};
+    enum ls_rc rc = log_in(s, err);
+
+    rc = rc != LS_OK ? rc : stop_after(s, forget, err);
+    rc = rc != LS_OK ? rc : bootstrap(s, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    const char *found = ls_ctl_status(s->node, "wsrep_cluster_state_uuid");
+    if (strcmp(found, ls_ctl_json_get(s->backup->record, "cluster_uuid")) == 0 ||
+        !ls_uuid_parse(found, uuid)) {
+        return ls_error_set(err, LS_E_IO, "the database has not taken a new cluster state UUID");
+    }
+    return stop_after(s, leave, err);
+}
+
+void ls_scratch_close(struct ls_scratch *s)
+{
+    if (s->node != NULL) {
+        ls_ctl_node_free(s->node);
+    }
+    if (s->pid != 0) {
+        ls_child_kill(s->pid);
+    }
+    if (s->dir != NULL) {
+        (void)ls_folder_remove(s->dir, false, NULL);
+    }
+    free(s->dir);
+    free(s->output);
+}

@@ -1,0 +1,27 @@
+/* A server on the directory that is being restored. It takes no clients from the network, and the
+ * account that this process uses is gone at the end. */
+#ifndef LS_CTL_BACKUP_SCRATCH_H
+#define LS_CTL_BACKUP_SCRATCH_H
+
+#include "plugin/ctl/backup/store.h"
+#include "plugin/ctl/frame/node.h"
+
+#define LS_SCRATCH_USER "lockstep_restore"
+
+struct ls_scratch {
+    const char *datadir;
+    const struct ls_backup *backup;
+    const struct ls_ctl_list *options; /* the user's */
+    struct ls_ctl_node *node;
+
+    char *dir, *output; /* temporary */
+    int pid;            /* 0: it does not run */
+};
+
+enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err);
+/* Makes the database the only node of a new cluster, whose state UUID it returns, and stops it. */
+enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err);
+/* Kills the server if it still runs. */
+void ls_scratch_close(struct ls_scratch *s);
+
+#endif

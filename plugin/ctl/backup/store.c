@@ -1,0 +1,308 @@
+/* See store.h. */
+#include "plugin/ctl/backup/store.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/folder.h"
+#include "wsrep/service/service.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define RECORD "backup.json"
+#define JSON_BYTES_MAX (1 << 20)
+#define BLOCK_BYTES ((size_t)1 << 20)
+#define RESERVE_BYTES ((uint64_t)1 << 30)
+#define OUTPUT_BYTES_SHOWN 1500
+
+static void note_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+    char **dir = ctx;
+
+    if (strcmp(s->group, "lockstepctl") == 0 && strcmp(s->name, "archive-dir") == 0) {
+        free(*dir);
+        *dir = s->value != NULL && s->value[0] != '\0' ? ls_ctl_format("%s", s->value) : NULL;
+    }
+}
+
+char *ls_store_configured(void)
+{
+    char *dir = NULL;
+
+    (void)ls_ctl_option_files_read(note_setting, &dir, NULL);
+    return dir;
+}
+
+char *ls_store_choose(const struct ls_ctl_list *arguments)
+{
+    char *given =
+        arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_store_configured();
+    char *dir = given != NULL && given[0] != '\0' ? ls_service_absolute(given) : NULL;
+
+    if (dir == NULL) {
+        ls_ctl_fail(
+            LS_CTL_USAGE,
+            "Name a directory, or set archive-dir in the option files' [lockstepctl] group");
+    }
+    free(given);
+    return dir;
+}
+
+json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err)
+{
+    char *path = ls_ctl_format("%s/%s", dir, name), *text = NULL;
+    json_t *value = NULL;
+    size_t size;
+
+    if (ls_file_read_small(path, JSON_BYTES_MAX, &text, &size, err) == LS_OK &&
+        (value = json_loadb(text, size, 0, NULL)) == NULL) {
+        ls_error_set(err, LS_E_CORRUPT, "%s is corrupt", path);
+    }
+    free(text);
+    free(path);
+    return value;
+}
+
+enum ls_rc ls_store_write_json(const char *dir, const char *name, const json_t *value,
+                               struct ls_error *err)
+{
+    char *path = ls_ctl_format("%s/%s", dir, name), *text = json_dumps(value, JSON_INDENT(2));
+    enum ls_rc rc = text != NULL ? ls_file_replace(path, text, strlen(text), err)
+                                 : ls_error_set(err, LS_E_NOMEM, "no memory for %s", path);
+
+    free(text);
+    free(path);
+    return rc;
+}
+
+static bool parse_chain(const char *text, struct ls_hash128 *out)
+{
+    char *end;
+
+    out->hi = strtoull(text, &end, 16);
+    if (*end != '-') {
+        return false;
+    }
+    out->lo = strtoull(end + 1, &end, 16);
+    return *end == '\0';
+}
+
+static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
+{
+    const json_t *r = b->record = ls_store_read_json(b->dir, RECORD, err);
+
+    if (r == NULL) {
+        return err->code == LS_E_NOTFOUND ? LS_OK : err->code;
+    }
+    b->pos.seqno = ls_ctl_json_number(r, "seqno", -1);
+    b->pos.index = (uint64_t)ls_ctl_json_number(r, "index", 0);
+    b->log_after = ls_ctl_json_number(r, "log_after", 0);
+    b->finished_s = ls_ctl_json_number(r, "finished", -1);
+    if (ls_ctl_json_number(r, "version", 0) != LS_BACKUP_VERSION || b->pos.seqno < 0 ||
+        b->finished_s < 0 || !parse_chain(ls_ctl_json_get(r, "chain"), &b->pos.chain)) {
+        return ls_error_set(err, LS_E_CORRUPT, "%s/" RECORD " is corrupt, or of a newer release",
+                            b->dir);
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
+{
+    char *chain = ls_ctl_format("%016" PRIx64 "-%016" PRIx64, b->pos.chain.hi, b->pos.chain.lo);
+
+    json_object_update_new(
+        b->record,
+        json_pack("{s:i, s:I, s:I, s:s, s:I, s:I}", "version", LS_BACKUP_VERSION, "seqno",
+                  (json_int_t)b->pos.seqno, "index", (json_int_t)b->pos.index, "chain", chain,
+                  "log_after", (json_int_t)b->log_after, "finished", (json_int_t)b->finished_s));
+    free(chain);
+    enum ls_rc rc = ls_file_sync_all(b->dir, err);
+    return rc != LS_OK ? rc : ls_store_write_json(b->dir, RECORD, b->record, err);
+}
+
+static void free_backup(struct ls_backup *b)
+{
+    free(b->name);
+    free(b->dir);
+    json_decref(b->record);
+}
+
+enum ls_rc ls_backups_list(const char *store, bool unfinished_too, struct ls_backups *out,
+                           struct ls_error *err)
+{
+    char *dir = ls_ctl_format("%s/backups", store);
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_file_list_dir(dir, "2", "Z", &list, err);
+
+    *out = (struct ls_backups){.items = ls_ctl_alloc((list.count + 1) * sizeof(*out->items))};
+    if (rc == LS_E_NOTFOUND) {
+        rc = ls_error_set(err, LS_E_IO,
+                          "%s has no backups. Mount its disk, or run 'lockstepctl backup'", store);
+    }
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        struct ls_backup *b = &out->items[out->count];
+
+        *b = (struct ls_backup){.name = ls_ctl_format("%s", list.names[i]),
+                                .dir = ls_ctl_format("%s/%s", dir, list.names[i])};
+        rc = read_record(b, err);
+        if (b->record != NULL || unfinished_too) {
+            out->count++;
+        } else {
+            free_backup(b);
+        }
+    }
+    ls_file_list_free(&list);
+    free(dir);
+    return rc;
+}
+
+void ls_backups_free(struct ls_backups *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        free_backup(&list->items[i]);
+    }
+    free(list->items);
+    *list = (struct ls_backups){0};
+}
+
+struct digest {
+    const char *copy;
+    uint8_t *block;
+    uint64_t sum; /* of each entry's hash, so that the order of the walk does not matter */
+    int64_t done, total;
+};
+
+/* to is -1 without a copy. */
+static enum ls_rc digest_bytes(struct digest *d, const struct ls_folder_entry *e, int from, int to,
+                               uint64_t *hash, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+    size_t got = BLOCK_BYTES;
+
+    for (uint64_t at = 0; rc == LS_OK && got == BLOCK_BYTES; at += got) {
+        if (ls_ctl_interrupted()) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+        rc = ls_file_read_at(from, d->block, BLOCK_BYTES, at, &got, e->path, err);
+        if (rc == LS_OK && to >= 0) {
+            rc = ls_file_write_at(to, d->block, got, at, d->copy, err);
+        }
+        *hash = ls_hash64_seeded(d->block, rc == LS_OK ? got : 0, *hash);
+        d->done += (int64_t)got;
+        ls_ctl_progress(d->done, d->total, "bytes", "%s the backup",
+                        to >= 0 ? "Copying" : "Checking");
+    }
+    return rc;
+}
+
+static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    struct digest *d = ctx;
+    char *copy = d->copy != NULL ? ls_ctl_format("%s/%s", d->copy, e->relative) : NULL;
+    uint64_t hash = ls_hash64(e->relative, strlen(e->relative));
+    enum ls_rc rc = LS_OK;
+    int from = -1, to = -1;
+
+    if (copy != NULL) {
+        rc = e->is_dir ? ls_folder_make(copy, err) : ls_folder_create_file(copy, &to, err);
+    }
+    if (rc == LS_OK && !e->is_dir &&
+        (rc = ls_file_open(e->path, LS_FILE_READ, &from, err)) == LS_OK) {
+        rc = digest_bytes(d, e, from, to, &hash, err);
+    }
+    d->sum += hash;
+    ls_file_close(from);
+    ls_file_close(to);
+    free(copy);
+    return rc;
+}
+
+enum ls_rc ls_backup_digest(const char *dir, const char *copy, int64_t total,
+                            struct ls_ctl_short *out, struct ls_error *err)
+{
+    struct digest d = {.copy = copy, .block = ls_ctl_alloc(BLOCK_BYTES), .total = total};
+    enum ls_rc rc = ls_folder_walk(dir, digest_entry, &d, err);
+
+    ls_ctl_progress_end();
+    snprintf(out->text, sizeof(out->text), "%016" PRIx64, d.sum);
+    free(d.block);
+    return rc;
+}
+
+static enum ls_rc add_size(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    *(int64_t *)ctx += e->is_dir ? 0 : (int64_t)e->size;
+    return LS_OK;
+}
+
+int64_t ls_backup_size(const char *dir)
+{
+    int64_t size = 0;
+
+    (void)ls_folder_walk(dir, add_size, &size, NULL);
+    return size;
+}
+
+enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err)
+{
+    char *path = ls_ctl_format("%s/%s/lock", store, part);
+    enum ls_rc rc = ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE, fd, err);
+
+    if (rc == LS_OK && (rc = ls_file_lock(*fd, path, err)) != LS_OK) {
+        ls_file_close(*fd);
+        *fd = -1;
+    }
+    if (rc == LS_E_BUSY) {
+        ls_error_set(err, rc, "another lockstepctl is writing to %s/%s", store, part);
+    }
+    free(path);
+    return rc;
+}
+
+enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err)
+{
+    uint64_t free_bytes = 0, total = 0;
+    enum ls_rc rc = ls_file_space(dir, &free_bytes, &total, err);
+    uint64_t needed = bytes + (total / 4 < RESERVE_BYTES ? total / 4 : RESERVE_BYTES);
+
+    if (rc == LS_OK && free_bytes < needed) {
+        return ls_error_set(err, LS_E_NOSPC,
+                            "the disk of %s is low on space: %s must be free. Run 'lockstepctl "
+                            "backup prune', or enlarge it",
+                            dir, ls_ctl_bytes((int64_t)needed).text);
+    }
+    return rc;
+}
+
+char *ls_store_read_tail(const char *path, size_t most)
+{
+    char *text = ls_ctl_alloc(most + 1);
+    uint64_t size = 0;
+    size_t got;
+    int fd;
+
+    if (ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK &&
+        ls_file_size(fd, &size, path, NULL) == LS_OK) {
+        (void)ls_file_read_at(fd, text, most, size > most ? size - most : 0, &got, path, NULL);
+    }
+    ls_file_close(fd);
+    return text;
+}
+
+void ls_store_show_output(const char *path)
+{
+    char *text = ls_store_read_tail(path, OUTPUT_BYTES_SHOWN), *cursor = text, *line;
+
+    for (bool cut = strlen(text) == OUTPUT_BYTES_SHOWN; (line = ls_text_next_line(&cursor)) != NULL;
+         cut = false) {
+        if (!cut && line[0] != '\0') {
+            ls_ctl_warn("| %s", line);
+        }
+    }
+    free(text);
+}

@@ -1,0 +1,27 @@
+/* The logs in an archive. A timeline is one unbroken copy of the log, in DIR/log/NUMBER. The next
+ * one begins after a gap, or when the cluster's history has forked from it. */
+#ifndef LS_CTL_BACKUP_TIMELINES_H
+#define LS_CTL_BACKUP_TIMELINES_H
+
+#include "gcomm/log/reader.h"
+
+/* The highest number; 0: dir has none, or is no archive. */
+int ls_timeline_newest(const char *dir);
+/* For free(). */
+char *ls_timeline_dir(const char *dir, int number);
+
+/* Where the committed log ends. */
+enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *out,
+                           struct ls_error *err);
+
+enum ls_relation {
+    LS_RELATION_CONTAINS, /* the log has this position, with the same history */
+    LS_RELATION_DIFFERS,  /* it has another entry there */
+    LS_RELATION_ENDS_BEFORE,
+    LS_RELATION_BEGINS_AFTER,
+};
+/* Of a node's log or a timeline to a position. */
+enum ls_rc ls_timeline_relate(const struct ls_log_files *log, const struct ls_log_pos *pos,
+                              enum ls_relation *out, struct ls_error *err);
+
+#endif

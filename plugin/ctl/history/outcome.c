@@ -1,0 +1,128 @@
+/* See outcome.h. */
+#include "plugin/ctl/history/outcome.h"
+
+#include "plugin/ctl/frame/text.h"
+#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/clearances.h"
+#include "plugin/provider/order/outcomes.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <stdlib.h>
+
+struct ls_fate_note {
+    int64_t seqno;
+    enum ls_clearance_state clearance;
+    bool voting, decided, failed;
+};
+
+void ls_fates_clear(struct ls_fates *f)
+{
+    free(f->notes);
+    *f = (struct ls_fates){0};
+}
+
+static struct ls_fate_note *find(const struct ls_fates *f, int64_t seqno)
+{
+    for (size_t i = 0; i < f->count; i++) {
+        if (f->notes[i].seqno == seqno) {
+            return &f->notes[i];
+        }
+    }
+    return NULL;
+}
+
+static struct ls_fate_note *find_or_add(struct ls_fates *f, int64_t seqno)
+{
+    struct ls_fate_note *note = find(f, seqno);
+
+    if (note == NULL) {
+        f->notes = ls_ctl_grow(f->notes, f->count + 1, sizeof(*f->notes));
+        note = &f->notes[f->count++];
+        *note = (struct ls_fate_note){.seqno = seqno};
+    }
+    return note;
+}
+
+/* The first result counts. An outcome (rule 33) only compares the nodes, and decides nothing. */
+static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
+{
+    struct ls_clearance clearance;
+    struct ls_fate_note *note;
+    struct ls_vote vote;
+
+    if (ls_clearance_decode(e->payload, e->size, &clearance)) {
+        note = find_or_add(f, clearance.seqno);
+        note->clearance = ls_clearance_next(note->clearance, clearance.word);
+        return LS_OK;
+    }
+    if (ls_outcome_decode(e->payload, e->size, &(struct ls_outcome){0})) {
+        return LS_OK;
+    }
+    if (ls_vote_decode(e->payload, e->size, &vote, NULL) != LS_OK) {
+        return ls_error_set(err, LS_E_VERSION, "it is a vote that this lockstepctl cannot read");
+    }
+    note = find_or_add(f, vote.seqno);
+    note->voting = true;
+    if (vote.is_result && !note->decided) {
+        note->decided = true;
+        note->failed = vote.value != LS_VOTE_SUCCESS;
+    }
+    return LS_OK;
+}
+
+bool ls_fates_need(const struct ls_entry *e)
+{
+    return e->type == LS_ENTRY_VOTE || e->type == LS_ENTRY_CUT || e->type == LS_ENTRY_CONFIG;
+}
+
+enum ls_rc ls_fates_note(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (e->type == LS_ENTRY_VOTE) {
+        rc = note_vote(f, e, err);
+    } else if (e->type == LS_ENTRY_CUT) {
+        rc = ls_cut_decode(e->payload, e->size, &f->cut, err);
+        f->settled_view = f->cut >= f->view ? f->view : f->settled_view;
+    } else if ((e->flags & LS_EF_SEQNO) != 0) {
+        f->view = e->seqno;
+    }
+    return rc;
+}
+
+static void forget_below(struct ls_fates *f, int64_t seqno)
+{
+    for (size_t i = f->count; i-- > 0;) {
+        if (f->notes[i].seqno < seqno) {
+            f->notes[i] = f->notes[--f->count];
+        }
+    }
+}
+
+enum ls_fate ls_fates_decide(struct ls_fates *f, int64_t seqno, uint32_t flags, bool at_end)
+{
+    static const struct ls_fate_note nothing;
+    bool statement = (flags & LS_WS_ISOLATION) != 0;
+
+    forget_below(f, seqno);
+    const struct ls_fate_note *note = find(f, seqno);
+    note = note != NULL ? note : &nothing;
+    if ((flags & LS_WS_HELD) != 0 && note->clearance == LS_CLEARANCE_SKIP) {
+        return LS_FATE_REFUSED;
+    }
+    if ((flags & LS_WS_HELD) != 0 && note->clearance == LS_CLEARANCE_DROP) {
+        return LS_FATE_DROPPED;
+    }
+    /* At format 3, a statement whose clearance was lost in an outage has been executed. */
+    if ((flags & LS_WS_HELD) != 0 && !ls_clearance_is_final(note->clearance) &&
+        ((flags & LS_WS_CLAIMS) != 0 || f->settled_view < seqno)) {
+        return LS_FATE_OPEN;
+    }
+    if (note->voting) {
+        return !note->decided ? LS_FATE_OPEN : note->failed ? LS_FATE_FAILED : LS_FATE_COMMITTED;
+    }
+    if (f->cut < seqno && (statement || !at_end)) {
+        return LS_FATE_OPEN;
+    }
+    return statement ? LS_FATE_EXECUTED : LS_FATE_COMMITTED;
+}

@@ -1,0 +1,114 @@
+/* See range.h. */
+#include "plugin/ctl/history/range.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define POLL_US 100000
+#define POLLS_PER_CHECK 100
+
+struct ls_range_choice ls_range_choice;
+
+enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, bool follow)
+{
+    const struct ls_range_choice *c = &ls_range_choice;
+    struct ls_history *h = &r->history;
+    int64_t first = 0, last = INT64_MAX, now_s = ls_moment_now();
+    struct ls_error err = {0};
+
+    *r = (struct ls_range){.since_s = INT64_MIN, .until_s = INT64_MAX, .follow = follow};
+    if ((c->since != NULL && ls_moment_parse(c->since, now_s, &r->since_s, &err) != LS_OK) ||
+        (c->until != NULL && ls_moment_parse(c->until, now_s, &r->until_s, &err) != LS_OK)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    if (r->since_s > r->until_s) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--since is later than --until");
+    }
+    if (c->seqnos != NULL && !ls_seqnos_parse(c->seqnos, &first, &last)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "'%s' is no seqno or range. Write N, FIRST-LAST or FIRST-",
+                           c->seqnos);
+    }
+    r->source = ls_source_find(n);
+    enum ls_rc rc = ls_history_open(h, r->source.dir, r->source.key_file, &err);
+    if (rc == LS_OK && first > 0) {
+        rc = ls_history_seek(h, first - 1, &err);
+    } else if (rc == LS_OK && c->since != NULL) {
+        rc = ls_history_seek_time(h, r->since_s, &err);
+        if (h->files.parts[0].index > 0 && h->files.parts[0].begun_s > r->since_s) {
+            ls_ctl_warn("The log begins only at %s, with seqno %" PRId64,
+                        ls_moment_text(h->files.parts[0].begun_s).text,
+                        h->files.parts[0].seqno + 1);
+        }
+    }
+    h->upto = last;
+    h->waits = follow;
+    r->begun = c->since == NULL;
+    return rc == LS_OK ? LS_CTL_OK : ls_source_fail(&err);
+}
+
+void ls_range_close(struct ls_range *r)
+{
+    ls_history_close(&r->history);
+    ls_source_free(&r->source);
+}
+
+static enum ls_rc follow(struct ls_history *h, struct ls_error *err)
+{
+    enum ls_rc rc = ls_history_next(h, err);
+
+    for (int polls = 1; (rc == LS_E_NOTFOUND || rc == LS_E_BUSY) && h->seqno < h->upto; polls++) {
+        if (fflush(stdout) != 0) {
+            return LS_E_NOTFOUND;
+        }
+        ls_ctl_sleep(POLL_US);
+        rc = polls % POLLS_PER_CHECK == 0 ? ls_history_next_patiently(h, err)
+                                          : ls_history_next(h, err);
+        if (rc == LS_E_BUSY && polls % POLLS_PER_CHECK == 0) {
+            break;
+        }
+    }
+    return rc;
+}
+
+static enum ls_ctl_exit report_end(const struct ls_history *h)
+{
+    if (h->open != 0) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "Stopped before seqno %" PRId64
+                           ": it still runs, or the log ends before its outcome",
+                           h->open);
+    }
+    if (h->upto != INT64_MAX && h->seqno < h->upto) {
+        return ls_ctl_fail(LS_CTL_PROBLEM, "The log in %s ends at seqno %" PRId64, h->files.dir,
+                           ls_log_reader_pos(h->reader).seqno);
+    }
+    return LS_CTL_OK;
+}
+
+bool ls_range_next(struct ls_range *r, enum ls_ctl_exit *code)
+{
+    struct ls_history *h = &r->history;
+    const struct ls_transaction *t = &h->transaction;
+    struct ls_error err = {0};
+    enum ls_rc rc;
+
+    *code = LS_CTL_OK;
+    while ((rc = r->follow ? follow(h, &err) : ls_history_next_patiently(h, &err)) == LS_OK &&
+           t->time_s <= r->until_s && !ls_ctl_output_failed()) {
+        if (t->incomplete && ls_range_choice.seqnos == NULL) {
+            ls_ctl_warn("Seqno %" PRId64 " is left out: it commits a streaming transaction that "
+                        "began before this log does",
+                        t->seqno);
+        } else if ((r->begun |= t->time_s >= r->since_s)) {
+            return true;
+        }
+    }
+    if (rc != LS_OK && !ls_ctl_output_failed()) {
+        *code = rc == LS_E_NOTFOUND ? report_end(h) : ls_source_fail(&err);
+    }
+    return false;
+}

@@ -1,0 +1,81 @@
+/* See source.h. */
+#include "plugin/ctl/history/source.h"
+
+#include "gcomm/log/identity.h"
+#include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/recover/files.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct ls_source_choice ls_source_choice;
+
+/* A path among the server's provider options, for free(); "" if it is not set. */
+static char *server_path(const struct ls_ctl_node *n, const char *option)
+{
+    char *value = ls_ctl_provider_option(n, option);
+    char *path = value == NULL || value[0] == '\0' || value[0] == '/'
+                     ? ls_ctl_format("%s", value != NULL ? value : "")
+                     : ls_ctl_format("%s/%s", ls_ctl_variable(n, "datadir"), value);
+
+    free(value);
+    return path;
+}
+
+static struct ls_source of_server(const struct ls_ctl_node *n)
+{
+    struct ls_source s = {server_path(n, "gcache.dir"), server_path(n, "log.key_file")};
+
+    if (s.dir[0] == '\0' || !ls_identity_is_in(s.dir)) {
+        free(s.dir);
+        s.dir = ls_ctl_format("%s", ls_ctl_variable(n, "datadir"));
+    }
+    return s;
+}
+
+static struct ls_source of_option_files(void)
+{
+    char *datadir = ls_ctl_default_datadir();
+    struct ls_source s = {ls_ctl_log_dir(datadir), ls_ctl_log_key_file(datadir)};
+
+    free(datadir);
+    return s;
+}
+
+struct ls_source ls_source_find(const struct ls_ctl_node *n)
+{
+    const char *from = ls_source_choice.from;
+    struct ls_source s =
+        n != NULL && n->mysql != NULL && ls_ctl_is_local(n) ? of_server(n) : of_option_files();
+
+    if (from != NULL) {
+        int timeline = ls_timeline_newest(from);
+
+        free(s.dir);
+        s.dir = timeline > 0 ? ls_timeline_dir(from, timeline) : ls_ctl_log_dir(from);
+    }
+    if (ls_source_choice.key_file != NULL) {
+        free(s.key_file);
+        s.key_file = ls_ctl_format("%s", ls_source_choice.key_file);
+    }
+    return s;
+}
+
+void ls_source_free(struct ls_source *s)
+{
+    free(s->dir);
+    free(s->key_file);
+    *s = (struct ls_source){0};
+}
+
+enum ls_ctl_exit ls_source_fail(const struct ls_error *err)
+{
+    if (err->code == LS_E_INTERRUPTED) {
+        return LS_CTL_STOPPED;
+    }
+    return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the write-set log: %s%s", err->text,
+                       strstr(err->text, "Permission denied") != NULL
+                           ? ". Run lockstepctl as root, or as the server's user"
+                           : "");
+}

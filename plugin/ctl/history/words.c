@@ -1,0 +1,155 @@
+/* See words.h. */
+#include "plugin/ctl/history/words.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#define NAME_SIZE 256
+
+/* A digit may come before a word, as the version of an executable comment. */
+static bool is_word_at(const struct ls_sql_text *s, size_t at, const char *word, size_t size)
+{
+    const unsigned char *text = (const unsigned char *)s->text;
+    size_t end = at + size;
+
+    return end <= s->size && tolower(text[at]) == tolower((unsigned char)word[0]) &&
+           strncasecmp(s->text + at, word, size) == 0 &&
+           (at == 0 || !(isalpha(text[at - 1]) || text[at - 1] == '_')) &&
+           (end == s->size || !(isalnum(text[end]) || text[end] == '_'));
+}
+
+/* s->size: it is not there. */
+static size_t find_word(const struct ls_sql_text *s, const char *word)
+{
+    size_t at = 0, size = strlen(word);
+
+    while (at < s->size && !is_word_at(s, at, word, size)) {
+        at++;
+    }
+    return at;
+}
+
+bool ls_words_has(const struct ls_sql_text *s, const char *word)
+{
+    return find_word(s, word) < s->size;
+}
+
+bool ls_words_begin_with(const struct ls_sql_text *s, const char *word)
+{
+    size_t at = 0;
+
+    while (at < s->size && isspace((unsigned char)s->text[at])) {
+        at++;
+    }
+    return at < s->size && is_word_at(s, at, word, strlen(word));
+}
+
+static bool has_unusual_byte(const char *text, size_t size, const char *also)
+{
+    for (size_t i = 0; i < size; i++) {
+        if ((text[i] & 0x80) != 0 || (text[i] != '\0' && strchr(also, text[i]) != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A name with a quote, or outside of ASCII, has several spellings. */
+static bool may_name(const struct ls_sql_text *s, const char *name)
+{
+    return ls_words_has(s, name) ||
+           (has_unusual_byte(name, strlen(name), "`\"") &&
+            has_unusual_byte(s->text, s->size, strpbrk(name, "`\"") != NULL ? "`\"" : ""));
+}
+
+/* db is "" for any. */
+static bool may_name_table(const struct ls_sql_text *s, const char *db, const char *table)
+{
+    bool in_db = db[0] == '\0' || strcasecmp(s->db, db) == 0 || may_name(s, db);
+    bool drops_db = (ls_words_has(s, "DROP") || ls_words_has(s, "REPLACE")) &&
+                    (ls_words_has(s, "DATABASE") || ls_words_has(s, "SCHEMA"));
+
+    return (in_db && (strcmp(table, "*") == 0 || may_name(s, table))) ||
+           (drops_db && db[0] != '\0' && may_name(s, db));
+}
+
+bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char *table)
+{
+    static const char *const harmless[] = {"ANALYZE", "OPTIMIZE", "GRANT", "REVOKE", "FLUSH"};
+
+    for (size_t i = 0; i < sizeof(harmless) / sizeof(harmless[0]); i++) {
+        if (ls_words_begin_with(s, harmless[i])) {
+            return false;
+        }
+    }
+    return may_name_table(s, db, table);
+}
+
+void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+{
+    static const char *const secrets[] = {"IDENTIFIED",      "PASSWORD",   "OLD_PASSWORD",
+                                          "MASTER_PASSWORD", "CONNECTION", "authentication_string"};
+    struct ls_sql_text shown = {s->text, s->size < most ? s->size : most, s->db};
+    size_t end = shown.size;
+
+    for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++) {
+        size_t at = find_word(&shown, secrets[i]);
+
+        while (at < end && s->text[at] != '\'' && s->text[at] != '"') {
+            at++;
+        }
+        end = at < end ? at : end;
+    }
+    for (size_t i = 0; i < end; i++) {
+        ls_ctl_buf_bytes(b, s->text[i] != '\0' ? &s->text[i] : "?", 1);
+    }
+    ls_ctl_buf_add(b, "%s", end < shown.size ? "<masked>" : end < s->size ? "..." : "");
+}
+
+static void split(const char *pattern, char db[NAME_SIZE], char table[NAME_SIZE])
+{
+    bool quoted = false;
+    size_t size = 0;
+
+    db[0] = table[0] = '\0';
+    for (const char *c = pattern; *c != '\0'; c++) {
+        if (*c == '`' && !(quoted && c[1] == '`')) {
+            quoted = !quoted;
+        } else if (*c == '.' && !quoted && db[0] == '\0') {
+            memcpy(db, table, size + 1);
+            table[size = 0] = '\0';
+        } else if (size + 1 < NAME_SIZE) {
+            table[size++] = *c;
+            table[size] = '\0';
+            c += *c == '`';
+        }
+    }
+}
+
+bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table)
+{
+    char wanted_db[NAME_SIZE], wanted[NAME_SIZE];
+
+    for (size_t i = 0; i < patterns->count; i++) {
+        split(patterns->items[i], wanted_db, wanted);
+        if ((wanted_db[0] == '\0' || strcmp(wanted_db, db) == 0) &&
+            (strcmp(wanted, "*") == 0 || strcmp(wanted, table) == 0)) {
+            return true;
+        }
+    }
+    return patterns->count == 0;
+}
+
+bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql_text *s)
+{
+    char db[NAME_SIZE] = "", table[NAME_SIZE] = "";
+
+    for (size_t i = 0; i < patterns->count; i++) {
+        split(patterns->items[i], db, table);
+        if (may_name_table(s, db, table)) {
+            return true;
+        }
+    }
+    return patterns->count == 0;
+}

@@ -1,0 +1,29 @@
+/* Searches the text of statements, which may be any bytes. It does not parse them: quoting depends
+ * on the session's sql_mode and character set, so each function errs on its safe side instead. */
+#ifndef LS_CTL_HISTORY_WORDS_H
+#define LS_CTL_HISTORY_WORDS_H
+
+#include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/frame/text.h"
+
+struct ls_sql_text {
+    const char *text;
+    size_t size;
+    const char *db; /* the default database */
+};
+
+/* In any case, and also inside quotes and comments. */
+bool ls_words_has(const struct ls_sql_text *s, const char *word);
+bool ls_words_begin_with(const struct ls_sql_text *s, const char *word);
+/* False only if it cannot have changed the table's definition, or removed its rows. */
+bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char *table);
+
+/* Adds the text, up to `most` bytes of it. It ends at the first quote after a word that can
+ * introduce a password. */
+void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most);
+
+/* A pattern is TABLE, DB.TABLE or DB.*, with or without backticks. No patterns match all. */
+bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table);
+bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql_text *s);
+
+#endif

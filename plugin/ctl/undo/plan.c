@@ -1,0 +1,205 @@
+/* See plan.h. */
+#include "plugin/ctl/undo/plan.h"
+
+#include "plugin/ctl/history/describe.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define TRANSACTIONS_SHOWN 10
+
+struct reading {
+    struct ls_undo_plan *plan;
+    const struct ls_transaction *transaction;
+    bool takes, leaves; /* rows of this transaction */
+    struct ls_ctl_buf record;
+};
+
+void ls_undo_refuse(struct ls_undo_plan *p, const char *fmt, ...)
+{
+    struct ls_ctl_buf text = {0};
+    va_list args;
+
+    va_start(args, fmt);
+    ls_ctl_buf_vadd(&text, fmt, args);
+    va_end(args);
+    json_t *reason = ls_ctl_json_text(text.text);
+    if (!json_equal(reason, json_array_get(p->refusals, json_array_size(p->refusals) - 1))) {
+        json_array_append(p->refusals, reason);
+    }
+    json_decref(reason);
+    ls_ctl_buf_free(&text);
+}
+
+bool ls_undo_is_refused(const struct ls_undo_plan *p)
+{
+    return json_array_size(p->refusals) > 0;
+}
+
+struct ls_undo_table *ls_undo_find_table(const struct ls_undo_plan *p, const char *db,
+                                         const char *name)
+{
+    for (size_t i = 0; i < p->table_count; i++) {
+        if (strcmp(p->tables[i]->name, name) == 0 && strcmp(p->tables[i]->db, db) == 0) {
+            return p->tables[i];
+        }
+    }
+    return NULL;
+}
+
+static struct ls_undo_table *note_table(struct reading *r, const struct ls_table_map *map)
+{
+    struct ls_undo_plan *p = r->plan;
+    struct ls_undo_table *t = ls_undo_find_table(p, map->db, map->name);
+
+    if (t == NULL) {
+        t = ls_ctl_alloc(sizeof(*t));
+        t->db = ls_ctl_format("%s", map->db);
+        t->name = ls_ctl_format("%s", map->name);
+        t->taken = ls_tables_match(p->patterns, map->db, map->name);
+        t->first_seqno = r->transaction->seqno;
+        t->column_count = map->count;
+        p->tables = ls_ctl_grow(p->tables, p->table_count + 1, sizeof(*p->tables));
+        p->tables[p->table_count++] = t;
+    }
+    t->has_triggers |= map->has_triggers;
+    return t;
+}
+
+static bool is_same_value(const struct ls_value *a, const struct ls_value *b)
+{
+    return a->state == b->state && a->size == b->size &&
+           (a->size == 0 || memcmp(a->bytes, b->bytes, a->size) == 0);
+}
+
+static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
+{
+    struct ls_value *old = ls_ctl_alloc(2 * c->map->count * sizeof(*old)),
+                    *new = old + c->map->count;
+    struct ls_rows rows = c->rows;
+    bool valid = true, update = rows.kind == LS_ROW_UPDATE;
+
+    while (valid && ls_reader_left(&rows.rest) > 0) {
+        valid = ls_rows_next_image(&rows, c->map, 0, old) &&
+                (!update || ls_rows_next_image(&rows, c->map, 1, new));
+        for (uint32_t i = 0; valid && update && i < c->map->count; i++) {
+            t->updated[i] |= new[i].state != LS_VALUE_ABSENT && !is_same_value(&old[i], &new[i]);
+        }
+        t->rows[rows.kind]++;
+    }
+    free(old);
+    return valid;
+}
+
+static bool has_old_type(const struct ls_table_map *map)
+{
+    for (uint32_t i = 0; i < map->count; i++) {
+        uint8_t type = map->columns[i].type;
+
+        if (type == LS_TYPE_OLD_TIMESTAMP || type == LS_TYPE_OLD_TIME ||
+            type == LS_TYPE_OLD_DATETIME) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct ls_error *err)
+{
+    struct ls_undo_table *t = note_table(r, c->map);
+    bool valid = count_rows(t, c);
+
+    r->takes |= t->taken;
+    r->leaves |= !t->taken;
+    if (!t->taken) {
+        return LS_OK;
+    }
+    if (!valid || has_old_type(c->map)) {
+        ls_undo_refuse(r->plan,
+                       "The rows of %s.%s cannot be decoded with certainty, as with dates in the "
+                       "format of MariaDB 5",
+                       t->db, t->name);
+    } else if (!ls_rows_are_full(&c->rows)) {
+        ls_undo_refuse(r->plan,
+                       "Seqno %" PRId64 " has only some columns of the rows of %s.%s, because "
+                       "binlog_row_image was not FULL",
+                       r->transaction->seqno, t->db, t->name);
+    }
+    ls_ctl_buf_bytes(&r->record, c->map_event.bytes, c->map_event.size);
+    ls_ctl_buf_bytes(&r->record, c->event.bytes, c->event.size);
+    return ls_spool_push(&r->plan->spool, &r->record, err);
+}
+
+static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct reading *r = ctx;
+
+    if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
+        struct ls_ctl_buf text = {0};
+
+        ls_words_add_masked(&text, &sql, 120);
+        ls_undo_refuse(r->plan,
+                       "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. Get "
+                       "the data from a backup with 'lockstepctl restore DIR --before %" PRId64 "'",
+                       r->transaction->seqno, text.text, r->transaction->seqno);
+        ls_ctl_buf_free(&text);
+    }
+    return c->map != NULL ? take_rows(r, c, err) : LS_OK;
+}
+
+static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
+                                   struct ls_error *err)
+{
+    struct reading r = {.plan = p, .transaction = &h->transaction};
+    enum ls_rc rc = ls_changes_each(h, take_change, &r, err);
+    bool matches;
+
+    ls_ctl_buf_free(&r.record);
+    p->splits |= r.takes && r.leaves;
+    if (rc == LS_OK && r.takes && p->count++ < TRANSACTIONS_SHOWN) {
+        json_t *description = ls_describe_transaction(h, p->patterns, &matches, err);
+
+        rc = json_array_append_new(p->transactions, description) == 0 ? LS_OK : err->code;
+    }
+    return rc;
+}
+
+enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *source,
+                             struct ls_error *err)
+{
+    struct ls_history h;
+    enum ls_rc rc = ls_history_open(&h, source->dir, source->key_file, err);
+
+    p->transactions = json_array();
+    p->refusals = json_array();
+    rc = rc != LS_OK ? rc : ls_history_seek(&h, p->first - 1, err);
+    rc = rc != LS_OK ? rc : ls_spool_open(&p->spool, err);
+    h.upto = p->last;
+    while (rc == LS_OK && !ls_undo_is_refused(p) &&
+           (rc = ls_history_next_patiently(&h, err)) == LS_OK) {
+        rc = take_transaction(p, &h, err);
+    }
+    if (rc == LS_E_NOTFOUND && h.seqno < p->last) {
+        ls_undo_refuse(p, "The log in %s does not reach seqno %" PRId64, h.files.dir, p->last);
+    } else if (rc == LS_E_NOTFOUND && p->count == 0 && !ls_undo_is_refused(p)) {
+        ls_undo_refuse(p, "No committed transaction there changes rows%s. See 'lockstepctl log'",
+                       p->patterns->count > 0 ? " of these tables" : "");
+    }
+    ls_history_close(&h);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+void ls_undo_plan_free(struct ls_undo_plan *p)
+{
+    for (size_t i = 0; i < p->table_count; i++) {
+        free(p->tables[i]->db);
+        free(p->tables[i]->name);
+        json_decref(p->tables[i]->columns);
+        free(p->tables[i]);
+    }
+    free(p->tables);
+    json_decref(p->transactions);
+    json_decref(p->refusals);
+    ls_spool_close(&p->spool);
+}

@@ -1,0 +1,12 @@
+/* Takes the plan's rows back, last first, in the connection's open transaction. Each row is locked
+ * and compared with what the log says that it became, and then the server applies the inverse row
+ * event. So the old values return as the bytes that they were, and no trigger runs. */
+#ifndef LS_CTL_UNDO_REVERSE_H
+#define LS_CTL_UNDO_REVERSE_H
+
+#include "plugin/ctl/undo/plan.h"
+
+/* Rows that were changed since, and the server's errors, are added to the plan's refusals. */
+enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct ls_error *err);
+
+#endif

@@ -1,0 +1,178 @@
+# Random transactions and DDL on all nodes under faults; then restores to random seqnos equal the checksums taken there.
+# RESTORE_SEED=N repeats the choices.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+test_begin
+RANDOM=${RESTORE_SEED:=$$}
+say "  seed $RESTORE_SEED"
+store=$LS_WORK/archive
+echo "1;$(openssl rand -hex 32)" >"$LS_WORK/keys"
+chmod 600 "$LS_WORK/keys"
+server_owns "$LS_WORK/keys"
+NODE_OPTIONS="gcache.size=8M;log.key_file=$LS_WORK/keys"
+must cluster_start 3
+printf '[lockstepctl]\narchive-dir=%s\n' "$store" | tee -a "$LS_WORK"/n[123]/my.cnf >/dev/null
+# on NODE ARG...: lockstepctl with that node's option file.
+on() { "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
+connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
+
+# Everything that the load can change.
+state() {
+    local table
+    for table in $(sql "$1" "SET wsrep_sync_wait=15; SELECT table_name FROM information_schema.tables WHERE table_schema = 't' ORDER BY 1"); do
+        echo "SHOW CREATE TABLE t.$table; CHECKSUM TABLE t.$table EXTENDED;"
+    done | client "$1" --batch | sed 's/ AUTO_INCREMENT=[0-9]*//'
+    sql "$1" "SELECT user, host FROM mysql.global_priv ORDER BY 1, 2; SELECT * FROM mysql.roles_mapping ORDER BY 1, 2, 3;
+        SELECT * FROM information_schema.schemata WHERE schema_name = 'other';
+        SELECT name, definer FROM mysql.proc WHERE db = 't' ORDER BY 1;
+        SELECT trigger_name, definer FROM information_schema.triggers WHERE trigger_schema = 't' ORDER BY 1"
+}
+statement() {
+    local table=t.t$((RANDOM % 3)) id=$((RANDOM % 300)) n=$RANDOM
+    case $((RANDOM % 24)) in
+    0) echo "ALTER TABLE $table ADD c$((n % 3)) INT DEFAULT $n;" ;;
+    1) echo "ALTER TABLE $table DROP c$((n % 3));" ;;
+    2) echo "CREATE OR REPLACE TABLE t.copy$((n % 2)) (PRIMARY KEY (id)) SELECT id, n FROM $table;" ;;
+    3) echo "DROP TABLE t.copy0, t.copy1;" ;;
+    4) echo "CREATE USER u$n IDENTIFIED BY 'p'; CREATE PROCEDURE t.p$n() SELECT 1; CREATE OR REPLACE VIEW t.v AS SELECT $n;" ;;
+    5) echo "TRUNCATE t.t2;" ;;
+    6 | 7) echo "SET wsrep_trx_fragment_size=3000; REPLACE $table (id, n, v) SELECT seq, $n, REPEAT('x', 2000) FROM t.seq_${id}_to_$((id + 60));
+        SET wsrep_trx_fragment_size=0;" ;;
+    8) echo "SET wsrep_trx_fragment_size=1; BEGIN; UPDATE $table SET n = -1 WHERE id < 9; ROLLBACK; SET wsrep_trx_fragment_size=0;" ;;
+    9 | 10) echo "DELETE FROM $table WHERE id BETWEEN $id AND $id + 5;" ;;
+    1?) echo "BEGIN; REPLACE $table (id, n, v) VALUES ($id, $n, UUID()); UPDATE t.t0 SET n = n + 1 WHERE id = 1; COMMIT;" ;;
+    *) echo "UPDATE $table SET n = n + RAND() * 100 WHERE id % 7 = $((n % 7));" ;;
+    esac
+}
+# round FAULT...: load on all nodes during the fault, then a checkpoint.
+points=()
+round() {
+    local i writers=()
+    for i in 1 2 3; do
+        for _ in $(seq 40); do statement; done >"$LS_WORK/load$i"
+        # The server can hang if its own CREATE TABLE ... SELECT meets a backup (docs/operating/backup.md).
+        [ "$*" != "back_up $i" ] || sed -i '/^CREATE OR REPLACE TABLE/d' "$LS_WORK/load$i"
+        client "$i" --force <"$LS_WORK/load$i" >/dev/null 2>&1 &
+        writers+=($!)
+    done
+    "$@"
+    wait "${writers[@]}"
+    must cluster_wait_size 3 1 2 3
+    state 1 >"$LS_WORK/state"
+    points+=("$(status 1 wsrep_last_committed)")
+    mv "$LS_WORK/state" "$LS_WORK/state.${points[-1]}"
+}
+crash() { sleep 0.2 && node_kill "$1" && must node_start "$1" && must node_wait "$1"; }
+outage() {
+    local i
+    wait "${writers[@]}"
+    for i in 1 2 3; do node_kill "$i"; done
+    for i in 1 2 3; do node_launch "$i"; done
+    for i in 1 2 3; do must node_wait "$i"; done
+}
+back_up() { must exits_with 0 connected "$1" backup; }
+# restored_equals SEQNO ARG...: a restore with these arguments, started as node 4, has the state taken at the seqno.
+restored_equals() {
+    node_kill 4
+    rm -rf "$(node_dir 4)"
+    mkdir "$(node_dir 4)"
+    CLUSTER=restored NODES=0 node_configure 4
+    touch "$(node_dir 4)/started" # as under systemd, InnoDB is asked for its position
+    server_owns "$(node_dir 4)"
+    exits_with 0 on 1 restore --datadir "$(node_dir 4)/data" --yes "${@:2}" && node_start 4 --wsrep-new-cluster &&
+        state 4 | diff "$LS_WORK/state.$1" -
+}
+declines() { exits_with 4 on 1 restore --datadir "$LS_WORK/never" --yes "${@:2}" && ctl_said "$1" && ! test -e "$LS_WORK/never"; }
+
+mkdir "$LS_WORK/elsewhere"
+server_owns "$LS_WORK/elsewhere"
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.t0 (id INT PRIMARY KEY, n INT, v TEXT); CREATE TABLE t.t1 LIKE t.t0;
+    CREATE TABLE t.t2 LIKE t.t0; CREATE TABLE t.slow LIKE t.t0; INSERT INTO t.t0 VALUES (1, 0, '')"
+expect "an archiver does not create a missing archive" exits_with 3 on 1 archive --once
+must session_open slow 3
+must session slow "SET wsrep_trx_fragment_size=1"
+must session slow "BEGIN"
+must session slow "INSERT INTO t.slow VALUES (1, 1, 'before the backup')"
+round back_up 1
+for i in 1 2 3; do
+    setsid "$(ctl_program)" --defaults-file="$(node_dir "$i")/my.cnf" archive 2>"$LS_WORK/archiver$i" &
+    LS_PID[archiver$i]=$!
+done
+must session slow "COMMIT"
+session_close slow
+must sql 2 "CREATE ROLE r; CREATE TRIGGER t.g BEFORE INSERT ON t.t1 FOR EACH ROW SET NEW.n = NEW.n + 1; USE t;
+    INSERT INTO slow SELECT seq, seq, REPEAT('y', 1000) FROM seq_2_to_5000"
+must sql 1 "SET NAMES latin1, sql_mode=ANSI_QUOTES, foreign_key_checks=0, collation_server=latin2_bin; CREATE DATABASE other;
+    CREATE TABLE t.\"session\" (id INT PRIMARY KEY, c CHAR(9) CHARSET utf8mb4 DEFAULT 'é', FOREIGN KEY (id) REFERENCES nowhere (id))"
+round crash 1
+round crash $((RANDOM % 2 + 2))
+kill -KILL "${LS_PID[archiver1]}"
+round outage
+sleep 1
+moment=$(date '+%F %T')
+at_moment=${points[-1]}
+round back_up 2
+round true
+last=${points[-1]}
+is_archived() { exits_with 0 on 1 backup list --json && ctl_json "j['backups'][-1]['reaches'][0]['seqno'] >= $last"; }
+expect "the archive reaches the last commit" eventually is_archived
+connected 1 status >"$LS_WORK/ctl.out"
+expect "status shows its lag" ctl_said "The archive is at seqno"
+
+for point in "${points[1]}" "${points[RANDOM % 2 + 2]}" "${points[RANDOM % 2 + 4]}"; do
+    expect "a restore to seqno $point has the state taken there" restored_equals "$point" --before $((point + 1))
+done
+expect "so has a restore to a time" restored_equals "$at_moment" --to "$moment"
+oldest=$(basename "$(find "$store/backups" -mindepth 1 -maxdepth 1 -type d | sort | head -n 1)")
+expect "and one to the end, from the older backup" restored_equals "$last" --to latest --backup "$oldest"
+expect_different "the result is a new cluster" "$(status 1 wsrep_cluster_state_uuid)" "$(status 4 wsrep_cluster_state_uuid)"
+node_kill 4
+kill "${LS_PID[archiver2]}" "${LS_PID[archiver3]}"
+wait "${LS_PID[archiver2]}" "${LS_PID[archiver3]}"
+unset "LS_PID[archiver1]" "LS_PID[archiver2]" "LS_PID[archiver3]"
+
+expect "a point beyond the archive is refused" declines "before that point" --before $((last + 1000))
+expect "so is one before the first backup" declines "no backup from before" --to yesterday
+echo "2;$(openssl rand -hex 32)" >"$LS_WORK/other-keys"
+chmod 600 "$LS_WORK/other-keys"
+expect "and a missing key" declines "key" --to latest --key-file "$LS_WORK/other-keys"
+segments=("$store"/log/1/*.seg)
+middle=$(find "$store/log/1" -name '*.seg' -size +4M | head -n 1)
+cp -p "$middle" "$LS_WORK/segment"
+printf XXXX | dd of="$middle" bs=1 seek=3000000 conv=notrunc status=none
+expect "and a corrupt segment" declines "corrupt" --to latest --backup "$oldest"
+rm "$middle"
+expect "and a missing one" declines "missing|gap" --to latest --backup "$oldest"
+mv "$LS_WORK/segment" "$middle"
+echo >>"$store/backups/$oldest/data/t/t0.frm"
+expect "and a changed backup" declines "were changed or are corrupt" --to latest --backup "$oldest"
+
+expect "prune removes the older backup" exits_with 0 on 1 backup prune --keep 1 --yes
+expect "and its log" test ! -e "$store/backups/$oldest" -a ! -e "${segments[0]}"
+expect "the newer one still restores" restored_equals "$last" --to latest
+expect "a data directory is never overwritten" exits_with 4 on 1 restore --datadir "$(node_dir 4)/data" --to latest --yes
+
+# The restored cluster has another history.
+printf '[lockstepctl]\narchive-dir=%s\n' "$store" >>"$(node_dir 4)/my.cnf"
+must sql 4 "INSERT INTO t.t0 (id, n) VALUES (-1, 0)"
+expect "its log does not continue the archive" exits_with 1 on 4 archive --once
+must node_stop 3
+rm -f "$(node_dir 3)"/data/lockstep* "$(node_dir 3)/data/grastate.dat"
+must sql 1 "UPDATE t.t0 SET n = n + 1; UPDATE t.t0 SET n = n + 1"
+sleep 2
+must node_start 3
+expect "a node whose log begins later reports the gap" exits_with 1 on 3 archive --once
+connected 1 doctor >"$LS_WORK/ctl.out"
+expect "and doctor shows it" ctl_said "there is a gap"
+node_kill 4
+must node_stop 1
+must node_stop 2
+must sql 3 "CREATE TABLE t.far (id INT PRIMARY KEY) DATA DIRECTORY '$LS_WORK/elsewhere'"
+back_up 3
+must sql 3 "INSERT INTO t.far VALUES (1)"
+expect "a new backup begins a new timeline" exits_with 0 on 3 archive --once --json
+expect "which is the second" ctl_json "j['timeline'] == 2"
+must node_stop 3
+before=$(md5sum <"$LS_WORK/elsewhere/t/far.ibd")
+expect "it restores" exits_with 0 on 1 restore --datadir "$LS_WORK/second" --to latest --yes
+expect_same "and leaves a table outside of the old data directory alone" "$before" "$(md5sum <"$LS_WORK/elsewhere/t/far.ibd")"

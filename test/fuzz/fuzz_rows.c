@@ -1,0 +1,87 @@
+/* Row events from other nodes, statements from clients, times from users: whatever the bytes, each
+ * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
+#include "plugin/binlog/values.h"
+#include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/history/words.h"
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+
+#define SHAPE_BYTES 3
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static struct ls_table_map map;
+
+static void check_value(const struct ls_column *c, struct ls_value v, const struct ls_reader *in)
+{
+    char text[LS_VALUE_TEXT_SIZE];
+    void *inflated;
+
+    LS_ASSERT(v.bytes >= in->pos && v.bytes + v.size <= in->end);
+    if (ls_column_class(c) == LS_CLASS_BYTES) {
+        ls_value_inflate(c, &v, &inflated);
+        free(inflated);
+    } else {
+        ls_value_format(c, &v, v.size % 2 == 0, text);
+        LS_ASSERT(text[0] != '\0' && strchr(text, '\'') == NULL);
+    }
+}
+
+static void check_rows(struct ls_rows rows)
+{
+    static struct ls_value values[LS_COLUMNS_MAX];
+    const struct ls_reader in = rows.rest;
+
+    while (ls_reader_left(&rows.rest) > 0 && ls_rows_next_image(&rows, &map, 0, values)) {
+        for (uint32_t i = 0; i < map.count; i++) {
+            if (values[i].state == LS_VALUE_SET) {
+                check_value(&map.columns[i], values[i], &in);
+            }
+        }
+    }
+}
+
+/* One column, with the input's first bytes as its type and metadata. */
+static void check_shaped(const uint8_t *data, size_t size)
+{
+    static const uint8_t types[] = {1,  2,  3,  4,  5,  7,   8,   9,   10,  11,  12, 13,
+                                    15, 16, 17, 18, 19, 140, 141, 246, 252, 254, 255};
+    uint8_t event[LS_EVENT_HEADER + 17] = {0}, *columns = event + LS_EVENT_HEADER + 12, all = 1;
+
+    memcpy(columns, (uint8_t[]){1, types[data[0] % sizeof(types)], 2, data[1], data[2]}, 5);
+    if (ls_table_map_read(&(struct ls_event){event, sizeof(event), LS_EVENT_TABLE_MAP}, &map)) {
+        check_rows(
+            (struct ls_rows){.count = 1,
+                             .present = {&all, &all},
+                             .rest = ls_reader_init(data + SHAPE_BYTES, size - SHAPE_BYTES)});
+    }
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct ls_sql_text sql = {(const char *)data, size, "db"};
+    struct ls_ctl_buf text = {0};
+    struct ls_rows rows;
+    int64_t first, last;
+
+    if (size >= LS_EVENT_HEADER) {
+        (void)ls_table_map_read(&(struct ls_event){data, size, LS_EVENT_TABLE_MAP}, &map);
+        ls_events_session(&(struct ls_event){data, size, LS_EVENT_QUERY},
+                          &(struct ls_query_session){0});
+        if (ls_rows_read(&(struct ls_event){data, size, 23 + data[0] % 10}, &rows)) {
+            LS_ASSERT(rows.head <= size);
+            (void)ls_rows_are_full(&rows);
+        }
+    }
+    if (size > SHAPE_BYTES) {
+        check_shaped(data, size);
+    }
+    (void)ls_words_may_change(&sql, "db", "t`\xc3\xa9");
+    ls_words_add_masked(&text, &sql, 200);
+    (void)ls_moment_parse(text.text, 1800000000, &first, NULL);
+    LS_ASSERT(!ls_seqnos_parse(text.text, &first, &last) || (first > 0 && first <= last));
+    (void)ls_tables_match(&(struct ls_ctl_list){(const char *[]){text.text}, 1}, "db", "t");
+    ls_ctl_buf_free(&text);
+    return 0;
+}

@@ -1,0 +1,171 @@
+/* The pure parts of reading the log: outcomes, times, and what a statement may have changed. */
+#include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/history/outcome.h"
+#include "plugin/ctl/history/words.h"
+#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/clearances.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#define HELD (LS_WS_ISOLATION | LS_WS_HELD)
+#define NOON_S 1772362800 /* 2026-03-01 12:00 in central Europe */
+
+static enum ls_rc note(struct ls_fates *f, uint8_t type, const uint8_t *payload, size_t size)
+{
+    return ls_fates_note(
+        f, &(struct ls_entry){.type = type, .payload = payload, .size = (uint32_t)size}, NULL);
+}
+
+static void cut(struct ls_fates *f, int64_t seqno)
+{
+    uint8_t bytes[16];
+    struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+
+    ls_cut_encode(seqno, &w);
+    assert_int_equal(note(f, LS_ENTRY_CUT, bytes, (size_t)(w.pos - bytes)), LS_OK);
+}
+
+static void vote(struct ls_fates *f, int64_t seqno, bool is_result, uint64_t value)
+{
+    uint8_t bytes[64];
+    struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+
+    ls_vote_encode(&(struct ls_vote){.is_result = is_result, .seqno = seqno, .value = value}, &w);
+    assert_int_equal(note(f, LS_ENTRY_VOTE, bytes, (size_t)(w.pos - bytes)), LS_OK);
+}
+
+static void clear(struct ls_fates *f, int64_t seqno, enum ls_clearance_word word)
+{
+    uint8_t bytes[LS_CLEARANCE_SIZE];
+
+    ls_clearance_encode(&(struct ls_clearance){seqno, word}, bytes);
+    assert_int_equal(note(f, LS_ENTRY_VOTE, bytes, sizeof(bytes)), LS_OK);
+}
+
+static void rows_wait_for_the_cut_or_a_vote(void **state)
+{
+    struct ls_fates f = {0};
+
+    assert_int_equal(ls_fates_decide(&f, 5, 0, false), LS_FATE_OPEN);
+    assert_int_equal(ls_fates_decide(&f, 5, 0, true), LS_FATE_COMMITTED);
+    vote(&f, 5, false, 9);
+    cut(&f, 6);
+    assert_int_equal(ls_fates_decide(&f, 5, 0, true), LS_FATE_OPEN);
+    vote(&f, 5, true, 9);
+    vote(&f, 5, true, LS_VOTE_SUCCESS);
+    assert_int_equal(ls_fates_decide(&f, 5, 0, false), LS_FATE_FAILED);
+    assert_int_equal(ls_fates_decide(&f, 6, 0, false), LS_FATE_COMMITTED);
+    assert_int_equal(note(&f, LS_ENTRY_VOTE, (uint8_t[]){200, 0, 0}, 3), LS_E_VERSION);
+    ls_fates_clear(&f);
+}
+
+static void a_statement_follows_its_first_clearance(void **state)
+{
+    struct ls_fates f = {0};
+
+    clear(&f, 5, LS_WORD_SKIP);
+    clear(&f, 5, LS_WORD_EXECUTE);
+    clear(&f, 6, LS_WORD_EXECUTE);
+    clear(&f, 6, LS_WORD_SKIP);
+    assert_int_equal(ls_fates_decide(&f, 5, HELD, false), LS_FATE_REFUSED);
+    assert_int_equal(ls_fates_decide(&f, 6, HELD, true), LS_FATE_OPEN);
+    cut(&f, 7);
+    assert_int_equal(ls_fates_decide(&f, 6, HELD, false), LS_FATE_EXECUTED);
+    assert_int_equal(ls_fates_decide(&f, 7, HELD, true), LS_FATE_OPEN);
+    clear(&f, 7, LS_WORD_CLAIM);
+    clear(&f, 7, LS_WORD_WITHDRAW);
+    assert_int_equal(ls_fates_decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_OPEN);
+    clear(&f, 7, LS_WORD_DROP);
+    assert_int_equal(ls_fates_decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_DROPPED);
+    ls_fates_clear(&f);
+}
+
+/* Seconds after noon; INT64_MIN if it is refused. */
+static int64_t moment(const char *text)
+{
+    int64_t s;
+
+    return ls_moment_parse(text, NOON_S, &s, NULL) == LS_OK ? s - NOON_S : INT64_MIN;
+}
+
+static void times_are_read_as_people_type_them(void **state)
+{
+    static const char *const invalid[] = {"",
+                                          "12",
+                                          "25:00",
+                                          "2026-02-30",
+                                          "13 pm",
+                                          "12:00 Mars",
+                                          "2026-03-29 02:30",
+                                          "2026-10-25 02:30"};
+
+    assert_int_equal(moment(" now "), 0);
+    assert_int_equal(moment("12:01"), 60);
+    assert_int_equal(moment("Yesterday 1:00:05 PM"), -23 * 3600 + 5);
+    assert_int_equal(moment("2026/03/01"), -12 * 3600);
+    assert_int_equal(moment("2026-03-01T11:00:01.75Z"), 1);
+    assert_int_equal(moment("2026-03-01 06:00 -0500"), 0);
+    assert_int_equal(moment("1 hour 30 mins ago"), -5400);
+    assert_int_equal(moment("10m"), -600);
+    assert_int_equal(moment("@1772362801"), 1);
+    assert_string_equal(ls_moment_text(NOON_S).text, "2026-03-01 12:00:00+01:00");
+    assert_int_equal(moment(ls_moment_text(NOON_S).text), 0);
+    for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
+        assert_true(moment(invalid[i]) == INT64_MIN);
+    }
+}
+
+static bool may_change(const char *db, const char *text, const char *table)
+{
+    return ls_words_may_change(&(struct ls_sql_text){text, strlen(text), db}, "shop", table);
+}
+
+static void a_statement_counts_if_it_may_name_the_table(void **state)
+{
+    assert_true(may_change("shop", "alter table `ORDERS` add x int", "orders"));
+    assert_true(may_change("", "RENAME TABLE a.b TO shop . orders", "orders"));
+    assert_true(may_change("", "DROP SCHEMA shop", "orders"));
+    assert_true(may_change("shop", "TRUNCATE caf\xe9", "caf\xc3\xa9"));
+    assert_true(may_change("shop", "TRUNCATE `a``b`", "a`b"));
+    assert_false(may_change("other", "DROP TABLE orders", "orders"));
+    assert_false(may_change("shop", "DROP TABLE old_orders, orders2", "orders"));
+    assert_false(may_change("shop", "ANALYZE TABLE orders", "orders"));
+}
+
+static void assert_masked(const char *text, const char *wanted)
+{
+    struct ls_ctl_buf b = {0};
+
+    ls_words_add_masked(&b, &(struct ls_sql_text){text, strlen(text), ""}, 60);
+    assert_string_equal(b.text, wanted);
+    ls_ctl_buf_free(&b);
+}
+
+static void passwords_are_masked(void **state)
+{
+    assert_masked("GRANT ALL ON *.* TO 'a' identified by \"x\"",
+                  "GRANT ALL ON *.* TO 'a' identified by <masked>");
+    assert_masked("SET PASSWORD = PASSWORD('a\\'b')", "SET PASSWORD = PASSWORD(<masked>");
+    assert_masked("CREATE USER a /*!50001IDENTIFIED BY 'x'*/",
+                  "CREATE USER a /*!50001IDENTIFIED BY <masked>");
+    assert_masked("ALTER TABLE t ADD password TEXT", "ALTER TABLE t ADD password TEXT");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rows_wait_for_the_cut_or_a_vote),
+        cmocka_unit_test(a_statement_follows_its_first_clearance),
+        cmocka_unit_test(times_are_read_as_people_type_them),
+        cmocka_unit_test(a_statement_counts_if_it_may_name_the_table),
+        cmocka_unit_test(passwords_are_masked),
+    };
+
+    setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,104 @@
+/* See child.h. */
+#include "wsrep/service/child.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Ours with the setting in front, which the first lookup finds; for free(). */
+static char **environment_with(const char *setting)
+{
+    size_t count = 0;
+
+    while (environ[count] != NULL) {
+        count++;
+    }
+    char **all = calloc(count + 2, sizeof(*all));
+    if (all != NULL) {
+        all[0] = (char *)(uintptr_t)setting;
+        memcpy(all + (setting != NULL), environ, count * sizeof(*all));
+    }
+    return all;
+}
+
+/* In the child. It gets a session of its own, so that Ctrl-C reaches only us. */
+static _Noreturn void execute(char *const argv[], char *const environment[], const char *fallback,
+                              const struct stat *owner, int input, int output)
+{
+    static const char failed[] = "The program is not installed, or cannot be executed\n";
+    sigset_t none;
+
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    if (owner != NULL &&
+        (setgroups(0, NULL) != 0 || setgid(owner->st_gid) != 0 || setuid(owner->st_uid) != 0)) {
+        _exit(126);
+    }
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    setsid();
+    dup2(input, STDIN_FILENO);
+    dup2(output, STDOUT_FILENO);
+    dup2(output, STDERR_FILENO);
+    execvpe(argv[0], argv, environment);
+    execve(fallback, argv, environment);
+    _exit(write(STDERR_FILENO, failed, sizeof(failed) - 1) < 0 ? 126 : 127);
+}
+
+enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_error *err)
+{
+    const char *const *argv = plan->argv, *output = plan->output;
+    bool changes_user = plan->owner_of != NULL && geteuid() == 0;
+    struct stat owner;
+
+    if (changes_user && stat(plan->owner_of, &owner) != 0) {
+        return ls_error_errno(err, errno, "cannot read %s", plan->owner_of);
+    }
+    char fallback[PATH_MAX], **environment = environment_with(plan->setting);
+    int in = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    int out = open(output, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600);
+
+    snprintf(fallback, sizeof(fallback), "/usr/sbin/%s", argv[0]);
+    *pid = environment != NULL && in >= 0 && out >= 0 ? fork() : -1;
+    if (*pid == 0) {
+        execute((char *const *)(uintptr_t)argv, environment, fallback, changes_user ? &owner : NULL,
+                in, out);
+    }
+    enum ls_rc rc =
+        *pid > 0 ? LS_OK
+                 : ls_error_errno(err, errno, "cannot run %s with output to %s", argv[0], output);
+    close(in);
+    close(out);
+    free(environment);
+    return rc;
+}
+
+bool ls_child_has_ended(int pid, bool *succeeded)
+{
+    int status = -1;
+    bool ended = waitpid(pid, &status, WNOHANG) != 0;
+
+    *succeeded = ended && status == 0;
+    return ended;
+}
+
+void ls_child_terminate(int pid)
+{
+    kill(pid, SIGTERM);
+}
+
+void ls_child_kill(int pid)
+{
+    kill(pid, SIGKILL);
+    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+}

@@ -1,0 +1,31 @@
+/* Whole directory trees, for backups. Nothing here follows a symbolic link inside a tree. */
+#ifndef LS_SERVICE_FOLDER_H
+#define LS_SERVICE_FOLDER_H
+
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_folder_entry {
+    const char *path;
+    const char *relative; /* to the top of the tree */
+    bool is_dir;
+    uint64_t size;
+};
+typedef enum ls_rc ls_folder_fn(void *ctx, const struct ls_folder_entry *e, struct ls_error *err);
+
+/* Calls fn for everything below dir, a directory before its content, until an error. */
+enum ls_rc ls_folder_walk(const char *dir, ls_folder_fn *fn, void *ctx, struct ls_error *err);
+
+/* For its owner alone. LS_E_EXISTS if it is there. */
+enum ls_rc ls_folder_make(const char *dir, struct ls_error *err);
+/* Removes the content, and dir too unless `keep`. */
+enum ls_rc ls_folder_remove(const char *dir, bool keep, struct ls_error *err);
+/* As root: gives dir and its content to the owner of `model`. For another user it does nothing. */
+enum ls_rc ls_folder_give(const char *dir, const char *model, struct ls_error *err);
+
+/* A new file for its owner alone. LS_E_EXISTS if it is there. */
+enum ls_rc ls_folder_create_file(const char *path, int *fd, struct ls_error *err);
+
+#endif
