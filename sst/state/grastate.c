@@ -32,7 +32,7 @@ static const struct {
     [KEY_SEQNO] = {"seqno", "a seqno, or -1"},
     [KEY_SAFE] = {"safe_to_bootstrap", "0 or 1"},
     [KEY_DDL] = {"ddl", "uuid:seqno"},
-    [KEY_DDL_FILES] = {"ddl_files", "16 hexadecimal digits"},
+    [KEY_DDL_FILES] = {"ddl_files", "seqno:hash"},
 };
 
 struct reader {
@@ -65,6 +65,18 @@ static bool parse_flag(const char *text, bool *out)
     return false;
 }
 
+static bool parse_files(const char *text, struct ls_ddl_files *out)
+{
+    char *end = NULL;
+
+    out->seqno = strtoll(text, &end, 10);
+    if (out->seqno <= 0 || end[0] != ':' || end[1] == '\0') {
+        return false;
+    }
+    out->hash = strtoull(end + 1, &end, 16);
+    return *end == '\0';
+}
+
 static bool parse_value(enum key key, const char *value, struct ls_grastate *out)
 {
     switch (key) {
@@ -75,8 +87,7 @@ static bool parse_value(enum key key, const char *value, struct ls_grastate *out
     case KEY_SAFE:
         return parse_flag(value, &out->safe_to_bootstrap);
     case KEY_DDL_FILES:
-        out->ddl_files = strtoull(value, NULL, 16);
-        return strlen(value) == 16 && strspn(value, "0123456789abcdefABCDEF") == 16;
+        return parse_files(value, &out->ddl_files);
     default:
         return ls_gtid_parse(value, &out->ddl);
     }
@@ -243,7 +254,7 @@ struct ls_saved_state {
     struct ls_grastate written; /* what the file shows */
     unsigned unsafe;            /* nested marks */
     struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
-    uint64_t ddl_files;
+    struct ls_ddl_files ddl_files;
     bool corrupt;
     char never_path[PATH_MAX + sizeof(NEVER_NAME)];
     bool never;       /* that file exists */
@@ -288,9 +299,9 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
         len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl:     %s:%lld\n",
                         LS_UUID_STR(&g->ddl.uuid), (long long)g->ddl.seqno);
     }
-    if (!ls_uuid_is_zero(&g->ddl.uuid) && g->ddl_files != 0) {
-        len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl_files: %016llx\n",
-                        (unsigned long long)g->ddl_files);
+    if (!ls_uuid_is_zero(&g->ddl.uuid) && g->ddl_files.seqno != 0) {
+        len += snprintf(text + len, sizeof(text) - (size_t)len, "ddl_files: %lld:%016llx\n",
+                        (long long)g->ddl_files.seqno, (unsigned long long)g->ddl_files.hash);
     }
     len += snprintf(text + len, sizeof(text) - (size_t)len, LS_GRASTATE_SIGNATURE);
     struct ls_error own;
@@ -323,7 +334,8 @@ static bool same_state(const struct ls_grastate *a, const struct ls_grastate *b)
 {
     return ls_uuid_equal(&a->position.uuid, &b->position.uuid) &&
            a->position.seqno == b->position.seqno && a->safe_to_bootstrap == b->safe_to_bootstrap &&
-           ls_uuid_equal(&a->ddl.uuid, &b->ddl.uuid) && a->ddl.seqno == b->ddl.seqno;
+           ls_uuid_equal(&a->ddl.uuid, &b->ddl.uuid) && a->ddl.seqno == b->ddl.seqno &&
+           (ls_uuid_is_zero(&a->ddl.uuid) || a->ddl_files.seqno == b->ddl_files.seqno);
 }
 
 /* What the file has to show now. In a statement the data are those of the position all the same;
@@ -394,6 +406,7 @@ static enum ls_rc load(struct ls_saved_state *s, struct ls_saved_state_found *fo
     rc = interpret(s, found, err);
     found->ours = strstr(s->found_text, LS_GRASTATE_SIGNATURE) != NULL;
     s->written = s->found = found->state;
+    s->ddl_files = found->state.ddl_files;
     if (ls_recovery_mark_is_set(s->dir, LS_MARK_REPORTED)) {
         found->state.position.seqno = LS_SEQNO_UNDEFINED; /* only the storage engine knows it */
     }
@@ -507,35 +520,43 @@ enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error 
     return ls_saved_state_mark_ddl(s, &no_position, err);
 }
 
-enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
-                                   struct ls_error *err)
-{
-    return ls_saved_state_mark_ddl_files(s, ddl, ls_saved_state_ddl_files(s, ddl->seqno), err);
-}
-
-uint64_t ls_saved_state_ddl_files(const struct ls_saved_state *s, int64_t seqno)
-{
-    return seqno == s->found.ddl.seqno ? s->found.ddl_files : 0;
-}
-
-enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
-                                         uint64_t files, struct ls_error *err)
+static enum ls_rc mark(struct ls_saved_state *s, const struct ls_gtid *ddl,
+                       struct ls_ddl_files files, struct ls_error *err)
 {
     enum ls_rc rc;
 
     ls_mutex_lock(&s->lock);
     s->unsafe++;
+    if (files.seqno > s->ddl_files.seqno) {
+        s->ddl_files = files;
+    }
     /* A transfer of the whole state is more than a statement; of two of these the later one counts:
      * the other is through. */
     if (s->unsafe == 1 || ls_uuid_is_zero(&ddl->uuid) ||
         (!ls_uuid_is_zero(&s->ddl.uuid) && ddl->seqno > s->ddl.seqno)) {
         s->ddl = *ddl;
-        s->ddl_files = files;
     }
     s->state.safe_to_bootstrap = s->state.safe_to_bootstrap && !ls_uuid_is_zero(&s->ddl.uuid);
     rc = write_current(s, err);
     ls_mutex_unlock(&s->lock);
     return rc;
+}
+
+enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
+                                   struct ls_error *err)
+{
+    return mark(s, ddl, (struct ls_ddl_files){0}, err);
+}
+
+enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
+                                         uint64_t hash, struct ls_error *err)
+{
+    return mark(s, ddl, (struct ls_ddl_files){ddl->seqno, hash}, err);
+}
+
+struct ls_ddl_files ls_saved_state_ddl_files(const struct ls_saved_state *s)
+{
+    return s->found.ddl_files;
 }
 
 enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *err)
@@ -547,6 +568,7 @@ enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *e
     s->unsafe--;
     if (s->unsafe == 0) {
         s->ddl = no_position;
+        s->ddl_files = (struct ls_ddl_files){0};
     }
     rc = write_current(s, err);
     ls_mutex_unlock(&s->lock);

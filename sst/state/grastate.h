@@ -9,9 +9,9 @@
  *     uuid:    <uuid of the history, zero when the position is not to be trusted>
  *     seqno:   <last applied write-set after a clean stop, else -1>
  *     safe_to_bootstrap: <1 when this node was the last of the cluster and has its data, else 0>
- *     ddl:     <uuid:seqno of a statement in total order, until its outcome is certain; a key of
- * our own> ddl_files: <a hash of the definition files that it names, from before it began;
- * likewise>
+ *     ddl:     <uuid:seqno of a TOI statement, until its outcome is certain; a key of our own>
+ *     ddl_files: <with it, seqno:hash of the last statement that was begun, and of the definition
+ *                 files that it names as they were before>
  *
  * The file is replaced as a whole and durably; a reader or a crash sees the old or the new one.
  * Where the disk has no room for that, what shows no position is written in place. */
@@ -30,13 +30,18 @@
  * have gone on without the write-set log. */
 #define LS_GRASTATE_SIGNATURE "# written by Lockstep\n"
 
+struct ls_ddl_files {
+    int64_t seqno; /* 0: the file has no such line */
+    uint64_t hash; /* 0: not known */
+};
+
 struct ls_grastate {
     struct ls_gtid position;
     bool unnamed; /* safe to bootstrap, and written by hand without a line for it: the storage
                      engine says where it stands */
     bool safe_to_bootstrap;
     struct ls_gtid ddl; /* zero uuid: none */
-    uint64_t ddl_files; /* 0: not known */
+    struct ls_ddl_files ddl_files;
 };
 
 /* LS_E_CORRUPT with a text that names the line when the bytes are no such file. Without a
@@ -88,11 +93,11 @@ enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error 
 /* For a statement in total order, which is named. What is said of the bootstrap stays. */
 enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
                                    struct ls_error *err);
-/* The same with ddl_files. A statement that the file named at start keeps what it had there. */
+/* The same for a statement that begins now. Only a later one replaces its ddl_files. */
 enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
-                                         uint64_t files, struct ls_error *err);
-/* Those that the file had at start for this statement; 0: none. */
-uint64_t ls_saved_state_ddl_files(const struct ls_saved_state *s, int64_t seqno);
+                                         uint64_t hash, struct ls_error *err);
+/* What the file had at start. */
+struct ls_ddl_files ls_saved_state_ddl_files(const struct ls_saved_state *s);
 enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *err);
 
 /* This node has diverged: no position, and not safe to bootstrap, until its data are replaced. */

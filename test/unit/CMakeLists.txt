@@ -14,6 +14,7 @@ ls_test(test_writeset SOURCES writeset/test_writeset.c LINK ls_writeset PkgConfi
 ls_test(test_options SOURCES base/test_options.c LINK ls_base PkgConfig::CMOCKA)
 ls_test(test_text SOURCES base/test_text.c LINK ls_base PkgConfig::CMOCKA)
 ls_test(test_grastate SOURCES sst/test_grastate.c LINK ls_state PkgConfig::CMOCKA)
+ls_test(test_grastate_files SOURCES sst/test_grastate_files.c log/fixture.c LINK ls_state ls_log PkgConfig::CMOCKA)
 ls_test(test_donor SOURCES sst/test_donor.c LINK ls_donor PkgConfig::CMOCKA)
 ls_test(test_provider_options SOURCES options/test_provider_options.c LINK ls_options PkgConfig::CMOCKA)
 ls_test(test_address_forms SOURCES options/test_address_forms.c LINK ls_options PkgConfig::CMOCKA)

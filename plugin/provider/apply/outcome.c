@@ -59,7 +59,7 @@ static void queue_recovery(struct ls_provider *p, const struct ls_entry *e)
     bool known = e->index <= p->apply->votes.known_upto;
     ls_mutex_unlock(&p->lock);
     if (!known) {
-        ls_ddl_mark_begin(p, e->seqno, 0);
+        ls_ddl_mark_doubt(p);
     }
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_RECOVERED,
                                               .marked = !known,

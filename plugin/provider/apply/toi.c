@@ -32,7 +32,9 @@ static uint64_t fingerprint(const struct ls_provider *p, const struct ls_ws_view
 
 static bool repeats(struct ls_provider *p, const struct ls_ws_view *view, int64_t seqno)
 {
-    uint64_t before = ls_saved_state_ddl_files(p->data.saved, seqno), now = fingerprint(p, view);
+    const struct ls_ddl_files saved = ls_saved_state_ddl_files(p->data.saved);
+    uint64_t before = saved.seqno == seqno ? saved.hash : LS_FINGERPRINT_NONE,
+             now = fingerprint(p, view);
 
     if (ls_ddl_repeats(repeat_of(view), before, now)) {
         ls_info("Executing the interrupted DDL statement with seqno %lld again", (long long)seqno);
@@ -64,7 +66,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     if (!ls_clearance_is_final(state)) {
         return false;
     }
-    t->again = atomic_load(&p->data.ddl_interrupted) && t->seqno <= p->data.ddl_seqno;
+    t->again = t->seqno <= ls_ddl_mark_interrupted(p);
     t->marked = state != LS_CLEARANCE_SKIP;
     if (state == LS_CLEARANCE_SKIP) {
         ls_info("Skipping the DDL statement with seqno %lld: its origin has refused it, or has not "

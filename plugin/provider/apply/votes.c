@@ -33,10 +33,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
     p->apply->votes.by = p->cluster.self;
     p->apply->votes.known_upto = known_upto;
     p->apply->votes.forgotten_upto = 0;
-    p->apply->votes.excused_upto = atomic_load(&p->data.ddl_interrupted) ? p->data.ddl_seqno : 0;
-    if (p->apply->votes.excused_upto == LS_CHANGE_MARK) { /* it names no statement */
-        p->apply->votes.excused_upto = p->apply->votes.before + 1;
-    }
+    p->apply->votes.excused_upto = ls_ddl_mark_interrupted(p);
     p->apply->votes.count = 0; /* what still matters is in the log, and comes again */
     atomic_store(&p->apply->votes.next, INT64_MAX);
     ls_mutex_unlock(&p->lock);

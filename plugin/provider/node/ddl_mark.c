@@ -40,6 +40,23 @@ void ls_ddl_mark_release(struct ls_provider *p)
     ls_state_check_sync(p);
 }
 
+void ls_ddl_mark_doubt(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_gtid none = {p->cluster.group, 0};
+    ls_mutex_unlock(&p->lock);
+    ls_saved_state_mark_ddl(p->data.saved, &none, NULL);
+}
+
+int64_t ls_ddl_mark_interrupted(struct ls_provider *p)
+{
+    if (!atomic_load(&p->data.ddl_interrupted)) {
+        return 0;
+    }
+    return p->data.ddl_seqno == LS_CHANGE_MARK ? ls_saved_state_ddl_files(p->data.saved).seqno
+                                               : p->data.ddl_seqno;
+}
+
 void ls_ddl_mark_disconnected(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);

@@ -19,6 +19,12 @@ void ls_ddl_mark_end(struct ls_provider *p);
 void ls_ddl_mark_hold(struct ls_provider *p, int64_t seqno);
 void ls_ddl_mark_release(struct ls_provider *p);
 
+/* Marks the file like the begin, but names no statement. */
+void ls_ddl_mark_doubt(struct ls_provider *p);
+
+/* The last statement that an interrupted database may have executed; 0: none. */
+int64_t ls_ddl_mark_interrupted(struct ls_provider *p);
+
 /* The connection has ended. Outcomes that are unconfirmed stay so: the statement then counts as
  * interrupted, as after a crash. */
 void ls_ddl_mark_disconnected(struct ls_provider *p);
