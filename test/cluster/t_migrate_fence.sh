@@ -22,10 +22,12 @@ expect "and says who has fenced it" ctl_said "node1.* is fenced by .*@.* for a m
 expect "doctor fails too" ctl_exits 1 1 doctor
 expect "and says the same" ctl_said "The node is fenced"
 must migrate 0 unfence --yes
+expect_same "the fence has restored the flush setting" 0 "$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")"
 must node_stop 3
 expect "a fence that was called off is gone after a restart" node_start 3
 
 # node1 is switched and takes writes. The other two crash, and are started as they are.
+for i in 2 3; do must sql "$i" "SET GLOBAL innodb_flush_log_at_timeout=300"; done # only the fence flushes
 load_start a 2 t.k
 must load_grows a
 must migrate 0 fence --to galera --yes --json

@@ -209,6 +209,20 @@ static enum ls_ctl_exit level_and_isolate(struct ls_ctl_cluster *c, bool *in_tur
     return code != LS_CTL_OK ? code : fail_wait(c, "stay at one position");
 }
 
+/* InnoDB syncs its log on request only with innodb_flush_log_at_trx_commit=1. */
+static bool flush_database(struct ls_ctl_node *n)
+{
+    long before = strtol(ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"), NULL, 10);
+
+    if (!ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") ||
+        !ls_ctl_exec(n, "SET GLOBAL innodb_flush_log_at_trx_commit = 1")) {
+        return false;
+    }
+    bool flushed = ls_ctl_exec(n, "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+    (void)ls_ctl_exec(n, "SET GLOBAL innodb_flush_log_at_trx_commit = %ld", before); /* 1 is safe */
+    return flushed;
+}
+
 /* isolated: the nodes stay at the plan's position. One whose database is on disk up to there can
  * then be switched after a crash too. */
 static void store_fence(struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan, bool isolated)
@@ -221,8 +235,7 @@ static void store_fence(struct ls_ctl_cluster *c, const struct ls_migrate_plan *
     for (size_t i = 0; i < c->count && plan->target == LS_CTL_GALERA; i++) {
         struct ls_ctl_node *n = c->nodes[i];
 
-        fence.flushed = isolated && ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") &&
-                        ls_ctl_exec(n, "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+        fence.flushed = isolated && flush_database(n);
         ls_fence_format_request(&fence, request);
         if (!ls_ctl_set_provider_option(n, LS_FENCE_OPTION, request) && plan->position.seqno >= 0) {
             ls_ctl_warn("%s cannot store the fence: its Lockstep is too old, or see its error log. "
