@@ -110,10 +110,26 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
         p->foreign_told = true;
         ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
                 "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
-                "its address there",
-                p->name, p->addr, LS_UUID_STR(&p->group));
+                "its address there%s",
+                p->name, p->addr, LS_UUID_STR(&p->group),
+                ls_uuid_equal(&p->group, &current_config(e)->group)
+                    ? ". If it runs on a copy of this cluster's data, stop it, and restart this "
+                      "node if it still waits"
+                    : "");
     }
     return false;
+}
+
+/* A bootstrapped copy has this cluster's state UUID and a later epoch. Its entries contradict the
+ * log, so the core would give up the database. Its epoch still counts (rule 17), because it may be
+ * the cluster that an operator has chosen. */
+static bool is_foreign_leader(struct ls_engine *e, const struct ls_uuid *id)
+{
+    struct engine_peer *p = engine_peers_find(e, id);
+
+    return p != NULL && !p->listed && !ls_uuid_is_zero(&p->epoch_id) &&
+           !ls_uuid_equal(&p->epoch_id, &e->identity.epoch_id) &&
+           ls_uuid_equal(&p->group, &current_config(e)->group) && !leads_to(e, p);
 }
 
 /* ---- rule 35 ---- */
@@ -162,6 +178,9 @@ bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
 {
     bool replaces = msg->type == LS_MSG_WELCOME;
 
+    if (msg->type == LS_MSG_APPEND && is_foreign_leader(e, from)) {
+        return false;
+    }
     if (is_at_home(e) && !replaces && msg->type != LS_MSG_EPOCH) {
         return true;
     }
