@@ -63,12 +63,13 @@ static bool remembers(const struct ls_start_evidence *ev)
  *
  * - A member that has left returns as a learner in any case.
  * - A member that is a quorum by itself would form a second primary component at once.
+ * - So does a bootstrap, and the original's cluster would follow a member into that later epoch.
  * - Any other voter needs other nodes for that, and after a crash its vote may protect commits. */
 static bool is_copy(const struct ls_start_evidence *ev)
 {
     struct changes c = changes_of(ev);
 
-    if (ev->files.alone && c.count >= 2) {
+    if ((ev->files.alone || ev->bootstrap) && c.count >= 2) {
         return true;
     }
     return ev->data.clean &&
@@ -436,10 +437,12 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
         start_plan_set(
             plan, LS_START_NEW_MEMBER, LS_WHY_COPY, LS_LOGGER_INFO,
             "This data directory was last used under another node %s, so it is taken for a copy. "
-            "This node keeps the data and the write-set log, and joins as a new member the "
-            "cluster that wsrep_cluster_address leads to. If no such cluster runs, bootstrap the "
-            "node that stopped last, with galera_new_cluster",
-            changes_of(ev).renamed ? "name" : "address");
+            "This node keeps the data and the write-set log, and %s",
+            changes_of(ev).renamed ? "name" : "address",
+            ev->bootstrap ? "takes a new member id"
+                          : "joins as a new member the cluster that wsrep_cluster_address leads "
+                            "to. If no such cluster runs, bootstrap the node that stopped last, "
+                            "with galera_new_cluster");
     }
 }
 
