@@ -32,7 +32,8 @@ static void test_statement_outlives_other_marks(void **state)
         assert_int_equal(ls_saved_state_ddl_files(s).hash, 0xabc);
         assert_int_equal(ls_saved_state_mark_ddl_files(s, &statement, 0xdef, NULL), LS_OK);
     }
-    assert_int_equal(ls_saved_state_set(s, &(struct ls_grastate){.position = statement}, NULL), LS_OK);
+    assert_int_equal(ls_saved_state_set(s, &(struct ls_grastate){.position = statement}, NULL),
+                     LS_OK);
     assert_int_equal(ls_saved_state_mark_safe(s, NULL), LS_OK);
     s = reopen(*state, s);
     assert_int_equal(ls_saved_state_ddl_files(s).seqno, 0);
