@@ -43,8 +43,6 @@ static bool needs_holding(const struct ls_provider *p, const struct ls_local_toi
     switch (t->command) {
     case LS_COMMAND_UNKNOWN:
         return false;
-    case LS_COMMAND_ROWS: /* may fail between any two rows, so a refusal would prove nothing */
-        return false;
     case LS_COMMAND_PLAIN:
     case LS_COMMAND_RENAME_TABLE:
         return locked;
@@ -63,7 +61,8 @@ void ls_held_examine(struct ls_provider *p, const wsrep_key_t *keys, size_t coun
 {
     unsigned format = ls_node_format(p);
 
-    *t = (struct ls_local_toi){.command = ls_session_command()};
+    *t =
+        (struct ls_local_toi){.command = ls_session_command(), .statement = ls_session_statement()};
     t->repeat = repeat_of(t->command);
     if (t->command != LS_COMMAND_UNKNOWN) {
         t->note = ls_note_make(keys, count, (uint8_t)t->repeat, &t->note_size);
@@ -117,6 +116,9 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
     struct ls_definitions now;
     char drop[LS_DROP_TEXT_SIZE];
 
+    if (t->command == LS_COMMAND_ROWS && ls_session_may_have_changed_rows(t->statement)) {
+        return LS_CHANGE_UNKNOWN;
+    }
     ls_definitions_read(p->server.data_dir, t->note, t->note_size, &now);
     if (!before->known || !now.known || before->others != now.others) {
         return LS_CHANGE_UNKNOWN;

@@ -12,6 +12,7 @@ struct ls_provider;
 
 struct ls_local_toi {
     enum ls_command command;
+    const void *statement; /* only to be compared */
     enum ls_ddl_repeat repeat;
     uint32_t flags; /* LS_WS_HELD and LS_WS_CLAIMS */
     void *note;     /* for free(); NULL: the server does not tell its command */

@@ -89,6 +89,22 @@ unsigned ls_session_error(void)
     return connection != NULL ? (unsigned)ls_symbols.status(connection) : 0;
 }
 
+const void *ls_session_statement(void)
+{
+    void *connection = ls_symbols.query != NULL ? ls_server_connection() : NULL;
+    const struct ls_server_text *text = connection != NULL ? ls_symbols.query(connection) : NULL;
+
+    return text != NULL ? text->str : NULL;
+}
+
+bool ls_session_may_have_changed_rows(const void *statement)
+{
+    void *connection = ls_symbols.changed_rows != NULL ? ls_server_connection() : NULL;
+
+    return connection == NULL || statement == NULL || statement != ls_session_statement() ||
+           ls_symbols.changed_rows(connection) != 0;
+}
+
 /* For the variables whose value is a name. */
 static const char *value_of(const void *variable)
 {

@@ -25,6 +25,11 @@ enum ls_command ls_session_command(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
 unsigned ls_session_error(void);
+/* Tells it from the statements of the triggers and functions that it calls. NULL: unknown. */
+const void *ls_session_statement(void);
+/* False only if that statement has ended, and has changed no row that a rollback cannot restore.
+ * The server ends a TOI statement as soon as one inside it ends, and has noted no change then. */
+bool ls_session_may_have_changed_rows(const void *statement);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
 /* NULL: this server does not tell. */

@@ -72,6 +72,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL, status, "thd_current_status", int, void *thd)                           \
     FN(LS_FOR_REFUSED_DDL, command_kind, "thd_sql_command", int, const void *thd)                  \
+    FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
     VAR(LS_FOR_REFUSED_DDL, counters, "com_status_vars", const struct ls_server_status)            \
     FN(LS_FOR_REFUSED_DDL, find_variable, "_Z19intern_find_sys_varPKcm", const void *,             \
        const char *name, size_t len)                                                               \
