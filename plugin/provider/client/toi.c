@@ -38,9 +38,11 @@ struct request {
 /* The server calls start and end on one thread, with no other TOI statement between them. */
 static _Thread_local struct ls_local_toi local;
 
-static enum ls_rc add_action(struct ls_trx *toi, const wsrep_buf_t *action)
+/* An applier keeps a statement's time zone until another one names its own. Older releases name
+ * none, so while they may be members, a session's zone would leak into their statements. */
+static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const wsrep_buf_t *action)
 {
-    const char *zone = ls_session_time_zone();
+    const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
     size_t size = 0;
 
     if (zone == NULL) {
@@ -57,7 +59,7 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
     ls_ws_set_max_size(toi->builder, atomic_load(&p->client->max_ws_size));
     enum ls_rc rc = ls_submit_add_keys(toi->builder, r->keys, r->key_count, LS_KEY_EXCLUSIVE);
     for (size_t i = 0; i < r->action_count && rc == LS_OK; i++) {
-        rc = add_action(toi, &r->action[i]);
+        rc = add_action(p, toi, &r->action[i]);
     }
     if (rc == LS_OK && local.note != NULL) {
         rc = ls_ws_add_data(toi->builder, local.note, local.note_size, false);

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define SCOPE_SESSION 1
+#define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone;
@@ -106,7 +107,7 @@ bool ls_session_may_have_changed_rows(const void *statement)
 }
 
 /* For the variables whose value is a name. */
-static const char *value_of(const void *variable)
+static const char *value_of(const void *variable, int scope)
 {
     static const struct ls_server_text no_base = {"", 0};
     void *connection = ls_server_connection();
@@ -114,19 +115,19 @@ static const char *value_of(const void *variable)
     if (variable == NULL || connection == NULL || ls_symbols.variable_value == NULL) {
         return NULL;
     }
-    return ls_symbols.variable_value(variable, connection, SCOPE_SESSION, &no_base);
+    return ls_symbols.variable_value(variable, connection, scope, &no_base);
 }
 
 bool ls_session_limits_alter(void)
 {
-    const char *value = value_of(alter_algorithm);
+    const char *value = value_of(alter_algorithm, SCOPE_SESSION);
 
     return value != NULL && strcmp(value, "DEFAULT") != 0;
 }
 
-const char *ls_session_time_zone(void)
+const char *ls_session_time_zone(bool own)
 {
-    const char *name = value_of(time_zone);
+    const char *name = value_of(time_zone, own ? SCOPE_SESSION : SCOPE_GLOBAL);
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
 }

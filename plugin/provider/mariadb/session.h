@@ -32,7 +32,7 @@ const void *ls_session_statement(void);
 bool ls_session_may_have_changed_rows(const void *statement);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
-/* NULL: this server does not tell. */
-const char *ls_session_time_zone(void);
+/* The session's, or else the server's default. NULL: this server does not tell. */
+const char *ls_session_time_zone(bool own);
 
 #endif
