@@ -199,9 +199,9 @@ static uint32_t count_present(const struct ls_rows *rows, unsigned which)
     return count;
 }
 
-bool ls_rows_are_full(const struct ls_rows *rows)
+bool ls_rows_have_column(const struct ls_rows *rows, uint32_t column)
 {
-    return count_present(rows, 0) == rows->count && count_present(rows, 1) == rows->count;
+    return has_bit(rows->present[0], column) && has_bit(rows->present[1], column);
 }
 
 bool ls_rows_next_image(struct ls_rows *rows, const struct ls_table_map *map, unsigned which,

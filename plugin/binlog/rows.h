@@ -77,8 +77,8 @@ struct ls_rows {
 bool ls_event_has_rows(uint8_t type);
 /* False for another type of event, and for a corrupt one. */
 bool ls_rows_read(const struct ls_event *e, struct ls_rows *out);
-/* Every image has every column. */
-bool ls_rows_are_full(const struct ls_rows *rows);
+/* Every image has it. */
+bool ls_rows_have_column(const struct ls_rows *rows, uint32_t column);
 
 struct ls_value {
     enum { LS_VALUE_ABSENT, LS_VALUE_NULL, LS_VALUE_SET } state;

@@ -54,6 +54,7 @@ commit 1 "CREATE DATABASE t; SET sql_mode='ALLOW_INVALID_DATES';
 inserted=$seqno
 expect "a DELETE of every column type is undone" undoes t.types "DELETE FROM t.types"
 expect "so is an UPDATE, which needs each value compared" undoes t.types "SET sql_mode='ALLOW_INVALID_DATES'; UPDATE t.types SET id = id + 10, hidden = 8"
+expect "the hash index has the restored rows" refused 1062 2 "INSERT INTO t.types (id, lb) VALUES (9, '')"
 expect "a second undo is refused" refuses t.types "id=12 was changed or deleted since" "$seqno"
 expect "log show prints the rows" ctl_exits 0 2 log show "$inserted" --json
 expect "with names and exact values" python3 -c '

@@ -71,7 +71,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                           &(struct ls_query_session){0});
         if (ls_rows_read(&(struct ls_event){data, size, 23 + data[0] % 10}, &rows)) {
             LS_ASSERT(rows.head <= size);
-            (void)ls_rows_are_full(&rows);
+            (void)ls_rows_have_column(&rows, rows.count - 1);
         }
     }
     if (size > SHAPE_BYTES) {

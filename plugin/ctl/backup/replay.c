@@ -198,9 +198,13 @@ static bool begin_session(struct ls_ctl_node *n, uint32_t flags, const struct ls
     return connected && ls_send_format(n) &&
            ls_ctl_exec(n, "SET innodb_strict_mode = %s", strict) &&
            (!s->has_defaults || set_default_collations(n, s)) &&
-           ls_ctl_exec(
-               n, "SET character_set_client = %u, collation_connection = %u, collation_server = %u",
-               s->client, s->connection, s->server);
+           /* A character set is given by any of its collations, which only a collation variable
+              takes. */
+           ls_ctl_exec(n, "SET collation_connection = %u", s->client) &&
+           ls_ctl_exec(n,
+                       "SET character_set_client = @@character_set_connection, "
+                       "collation_connection = %u, collation_server = %u",
+                       s->connection, s->server);
 }
 
 static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls_error *err)

@@ -4,6 +4,7 @@
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/text.h"
+#include "plugin/ctl/history/words.h"
 #include "plugin/provider/order/change_rule.h"
 #include "wsrep/writeset/format.h"
 
@@ -152,8 +153,9 @@ static enum ls_rc walk_record(struct walk *w, size_t size, struct ls_error *err)
     }
     ls_ctl_buf_bytes(&query, (uint8_t[QUERY_HEAD]){[LS_EVENT_TYPE_AT] = LS_EVENT_QUERY},
                      QUERY_HEAD);
-    ls_ctl_buf_add(&query, "-- lockstepctl alter %s, and may drop a constraint:",
-                   ls_change_is_end(record.kind) ? "ends" : "runs");
+    ls_ctl_buf_add(&query, "%s, and may drop a constraint:",
+                   ls_change_is_end(record.kind) ? LS_WORDS_ALTER_ENDS
+                                                 : "-- lockstepctl alter runs");
     for (size_t at = 0; ls_change_next_table(&record, &at, &db, &table);) {
         ls_ctl_buf_sql(&query, " `%s`.`%s`", db, table);
     }

@@ -83,7 +83,7 @@ bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char
             return false;
         }
     }
-    return may_name_table(s, db, table);
+    return ls_words_begin_with(s, LS_WORDS_ALTER_ENDS) || may_name_table(s, db, table);
 }
 
 void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)

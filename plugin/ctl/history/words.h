@@ -12,6 +12,9 @@ struct ls_sql_text {
     const char *db; /* the default database */
 };
 
+/* Stands for the end of a schema change (rule 39), whose record need not name its tables. */
+#define LS_WORDS_ALTER_ENDS "-- lockstepctl alter ends"
+
 /* In any case, and also inside quotes and comments. */
 bool ls_words_has(const struct ls_sql_text *s, const char *word);
 bool ls_words_begin_with(const struct ls_sql_text *s, const char *word);

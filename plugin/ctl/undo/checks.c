@@ -47,6 +47,18 @@ static bool has_key(const json_t *columns)
     return false;
 }
 
+/* MariaDB 11 leaves virtual columns out of a full image, the hidden one of a hash index too. */
+static bool lacks_stored_column(const struct ls_undo_table *t)
+{
+    for (size_t i = 0; i < json_array_size(t->columns) && i < t->column_count; i++) {
+        if (t->absent[i] &&
+            strstr(ls_ctl_json_get(json_array_get(t->columns, i), "extra"), "VIRTUAL") == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                               struct ls_schema *schema, struct ls_error *err)
 {
@@ -74,6 +86,11 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
         t->taken = false; /* as with a rollback, its numbers stay used */
     } else if (strcmp(kind, "BASE TABLE in InnoDB") != 0) {
         ls_undo_refuse(p, "%s.%s is no plain InnoDB table, but %s", t->db, t->name, kind);
+    } else if (lacks_stored_column(t)) {
+        ls_undo_refuse(p,
+                       "The log has only some columns of the rows of %s.%s, because "
+                       "binlog_row_image was not FULL",
+                       t->db, t->name);
     } else if (!has_key(columns)) {
         ls_undo_refuse(p,
                        "%s.%s has no primary key, so it is unknown which rows were changed since",

@@ -119,11 +119,9 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
                        "The rows of %s.%s cannot be decoded with certainty, as with dates in the "
                        "format of MariaDB 5",
                        t->db, t->name);
-    } else if (!ls_rows_are_full(&c->rows)) {
-        ls_undo_refuse(r->plan,
-                       "Seqno %" PRId64 " has only some columns of the rows of %s.%s, because "
-                       "binlog_row_image was not FULL",
-                       r->transaction->seqno, t->db, t->name);
+    }
+    for (uint32_t i = 0; i < c->rows.count; i++) {
+        t->absent[i] |= !ls_rows_have_column(&c->rows, i);
     }
     ls_ctl_buf_bytes(&r->record, c->map_event.bytes, c->map_event.size);
     ls_ctl_buf_bytes(&r->record, c->event.bytes, c->event.size);

@@ -14,7 +14,8 @@ struct ls_undo_table {
     int64_t rows[3]; /* by enum ls_row_kind */
     uint32_t column_count;
     bool updated[LS_COLUMNS_MAX];
-    json_t *columns; /* of ls_schema_columns(); set by the checks */
+    bool absent[LS_COLUMNS_MAX]; /* from some image */
+    json_t *columns;             /* of ls_schema_columns(); set by the checks */
 };
 
 struct ls_undo_plan {

@@ -44,7 +44,7 @@ static void load_values(struct reversal *r, const struct row *row)
     struct ls_rows rows = r->rows;
 
     rows.rest = ls_reader_init(row->after.data, row->after.len);
-    ls_rows_next_image(&rows, &r->map, 0, r->values);
+    ls_rows_next_image(&rows, &r->map, rows.kind == LS_ROW_UPDATE, r->values);
 }
 
 static void add_hex(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
@@ -196,6 +196,13 @@ static void apply_inverse(struct reversal *r, const struct row *rows, size_t cou
     stamp(r, event, events.size - r->map_event.size);
     event[LS_EVENT_TYPE_AT] += LS_ROW_DELETE - 2 * (int)r->rows.kind; /* swaps INSERT and DELETE */
     memcpy(event + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
+    if (r->rows.kind ==
+        LS_ROW_UPDATE) { /* the images have changed places, and so do their bitmaps */
+        size_t size = (r->rows.count + 7) / 8;
+
+        memcpy(event + r->rows.head - 2 * size, r->rows.present[1], size);
+        memcpy(event + r->rows.head - size, r->rows.present[0], size);
+    }
     if (!ls_send_events(r->node, &events)) {
         refuse_for_error(r);
     }
@@ -218,11 +225,12 @@ static void reverse_batch(struct reversal *r, const struct row *rows, size_t cou
     }
 }
 
-static struct ls_piece next_image(struct ls_rows *rows, const struct ls_table_map *map)
+static struct ls_piece next_image(struct ls_rows *rows, const struct ls_table_map *map,
+                                  unsigned which)
 {
     const uint8_t *start = rows->rest.pos;
 
-    ls_rows_next_image(rows, map, 0, NULL);
+    ls_rows_next_image(rows, map, which, NULL);
     return (struct ls_piece){start, (size_t)(rows->rest.pos - start)};
 }
 
@@ -242,9 +250,9 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
          count++) {
         rows =
             count % BATCH_ROWS == 0 ? ls_ctl_grow(rows, count + BATCH_ROWS, sizeof(*rows)) : rows;
-        rows[count].before = next_image(&rest, &r->map);
+        rows[count].before = next_image(&rest, &r->map, 0);
         rows[count].after =
-            rest.kind == LS_ROW_UPDATE ? next_image(&rest, &r->map) : rows[count].before;
+            rest.kind == LS_ROW_UPDATE ? next_image(&rest, &r->map, 1) : rows[count].before;
     }
     for (size_t left = count; left > 0 && !r->stopped;) {
         size_t size = left < BATCH_ROWS ? left : BATCH_ROWS;
