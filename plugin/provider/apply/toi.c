@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -82,8 +83,11 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     } else if (t->again && !repeats(p, view, t->seqno)) {
         text = LS_STATEMENT_NOTHING;
     }
-    if (text != NULL) {
-        t->rewritten = ls_rewrite_statement(data->ptr, data->len, text, &size);
+    const char *zone = ls_session_time_zone(true);
+    t->replaced = text != NULL;
+    if (t->replaced || zone != NULL) {
+        t->rewritten = t->replaced ? ls_rewrite_statement(data->ptr, data->len, text, &size)
+                                   : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
         *data = (wsrep_buf_t){t->rewritten, size};
     }
     return true;
@@ -104,7 +108,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 
     if (error != 0 && !t->again) {
         ls_outcome_failed(p, t->seqno, error, !voted);
-    } else if (voted || t->again || t->rewritten != NULL) {
+    } else if (voted || t->again || t->replaced) {
         ls_outcome_unknown(p, t->seqno);
     } else {
         ls_streams_statement_succeeded(&p->streams, t->seqno);

@@ -11,7 +11,8 @@ struct ls_provider;
 
 struct ls_remote_toi {
     int64_t seqno;
-    void *rewritten; /* what is applied in its place; NULL: it is applied as it is */
+    void *rewritten; /* the events that are applied; NULL: the write-set's own */
+    bool replaced;   /* by another statement */
     bool again;      /* the recovery source may have executed it before */
     bool marked;     /* grastate.dat names it */
     struct ls_error_watch watch;

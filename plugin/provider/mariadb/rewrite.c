@@ -1,4 +1,4 @@
-/* Copies binary log events, with another text or one more status variable in each query event. */
+/* Copies binary log events, with another text or another time zone in each query event. */
 #include "plugin/provider/mariadb/rewrite.h"
 
 #include "plugin/binlog/events.h"
@@ -43,6 +43,20 @@ static void put_time_zone(struct ls_writer *w, const struct ls_event *e, size_t 
     ls_put_u8(w, (uint8_t)len);
     ls_put_bytes(w, name, len);
     ls_put_bytes(w, e->bytes + VARIABLES_AT, body - VARIABLES_AT);
+}
+
+static void drop_time_zone(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
+                           const char *name)
+{
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, head - VARIABLES_SIZE_AT);
+    size_t variables = ls_get_u16(&r), len = strlen(name);
+    bool first = variables >= VARIABLE_HEAD + len && ls_get_u8(&r) == VARIABLE_TIME_ZONE &&
+                 ls_get_u8(&r) == len && memcmp(r.pos, name, len) == 0;
+    size_t dropped = first ? VARIABLE_HEAD + len : 0;
+
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    ls_put_u16(w, (uint16_t)(variables - dropped));
+    ls_put_bytes(w, e->bytes + VARIABLES_AT + dropped, body - VARIABLES_AT - dropped);
 }
 
 static void seal(struct ls_writer *w, uint8_t *event, bool checksum)
@@ -109,4 +123,9 @@ void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, si
 {
     LS_ASSERT(strlen(name) <= UINT8_MAX);
     return rewrite(events, size, put_time_zone, name, copy_size);
+}
+
+void *ls_rewrite_no_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
+{
+    return rewrite(events, size, drop_time_zone, name, copy_size);
 }

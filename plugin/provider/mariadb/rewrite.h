@@ -14,5 +14,8 @@ void *ls_rewrite_statement(const void *events, size_t size, const char *text, si
  * before it can have. Appliers would then convert TIMESTAMP values in another zone. name: at most
  * 255 bytes. */
 void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size);
+/* The reverse, for an applier that is in that zone already: what it dumps of a failed statement is
+ * then what the server has written. Another zone stays. */
+void *ls_rewrite_no_time_zone(const void *events, size_t size, const char *name, size_t *copy_size);
 
 #endif

@@ -229,6 +229,28 @@ static void test_a_refused_statement_does_nothing(void **state)
     assert_int_equal(size, LS_EVENT_HEADER);
 }
 
+static void test_a_time_zone_is_added_and_dropped(void **state)
+{
+    enum { HEAD = LS_EVENT_HEADER + 14, VARIABLES = LS_EVENT_HEADER + 11 };
+    const uint8_t event[HEAD + 1] = {
+        [LS_EVENT_TYPE_AT] = LS_EVENT_QUERY, [LS_EVENT_SIZE_AT] = HEAD + 1, [HEAD] = 'x'};
+    size_t zoned_size, size;
+
+    (void)state;
+    uint8_t *zoned = ls_rewrite_time_zone(event, sizeof(event), "UTC", &zoned_size);
+    assert_int_equal(zoned_size, sizeof(event) + 5);
+    assert_memory_equal(zoned + VARIABLES, "\5\0\5\3UTC\0x", 9);
+    uint8_t *copy = ls_rewrite_no_time_zone(zoned, zoned_size, "CET", &size);
+    assert_int_equal(size, zoned_size);
+    assert_memory_equal(copy, zoned, size);
+    free(copy);
+    copy = ls_rewrite_no_time_zone(zoned, zoned_size, "UTC", &size);
+    assert_int_equal(size, sizeof(event));
+    assert_memory_equal(copy, event, size);
+    free(copy);
+    free(zoned);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -241,6 +263,7 @@ int main(void)
         cmocka_unit_test(test_outcome_bytes),
         cmocka_unit_test(test_notes),
         cmocka_unit_test(test_errors),
+        cmocka_unit_test(test_a_time_zone_is_added_and_dropped),
         cmocka_unit_test(test_a_refused_statement_does_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
