@@ -13,7 +13,7 @@ for i in 2 3 4; do must put "$i" "$(data_of 1)"; done
 must node_start 1
 for i in 2 3; do node_launch "$i"; done
 for i in 2 3; do must node_wait "$i"; done
-must write 1 later 3
+must write 1 later 30 # so that the copy's entries contradict committed ones
 must tables_equal "1 2 3" t.k
 kill -STOP "$(node_pid 1)" "$(node_pid 2)" "$(node_pid 3)"
 for i in 1 2 3; do node_kill "$i"; done
@@ -22,13 +22,13 @@ must lists 4 3
 must sed -i "s/\([:=]\)$(node_group_port 4)/\1$(node_group_port 3)/g" "$(node_dir 4)/my.cnf"
 must node_start 4 --wsrep-new-cluster
 must sql 4 "DELETE FROM t.k"
-must write 4 staging 20
 
 # One at a time, so that each meets the copy while it has no quorum.
 for i in 1 2; do
     log_mark "$i"
     node_launch "$i"
-    expect "node$i says what to do" wait_until 60 log_adds "$i" "Not joining node4 .* If it runs on a copy"
+    must wait_until 60 log_adds "$i" "Not joining node4"
+    expect "node$i says what to do" log_adds "$i" "Not joining node4 .* If it runs on a copy"
     expect "node$i does not give up its data" eval "! log_adds $i 'has diverged'"
     node_kill "$i"
 done
@@ -37,4 +37,4 @@ must node_stop 4
 for i in 1 2; do node_launch "$i"; done
 for i in 1 2; do must node_wait "$i"; done
 expect "without the copy they need no SST" came_back_by_ist 1 2
-expect_same "and have their rows" "8 8" "$(rows 1) $(rows 2)"
+expect_same "and have their rows" "35 35" "$(rows 1) $(rows 2)"
