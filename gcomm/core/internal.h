@@ -58,7 +58,8 @@ struct peer_join {
     bool need_state;
     struct ls_log_pos pos;
     struct ls_member member;
-    struct ls_lineage lineage; /* count 0: it offered none */
+    struct ls_lineage lineage;     /* count 0: it offered none */
+    struct ls_log_pos last_commit; /* index 0: it named none */
     bool heard;
     bool heard_need_state;      /* it cannot be the origin of the data */
     bool heard_ddl_interrupted; /* unless nobody can */

@@ -11,6 +11,7 @@
 #include "gcomm/core/leader.h"
 
 #define LINEAGE_VERSION 3 /* of the wire and of the cluster format */
+#define COMMIT_VERSION 4  /* of the wire */
 #define VIEW_LEAP_MAX (INT64_C(1) << 32)
 
 static uint32_t member_tag(const struct ls_uuid *id)
@@ -193,7 +194,42 @@ void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welco
     core_leader_track(c, p, base.index);
 }
 
+/* Logs that differ only in views have lost nothing, so the write-set itself is compared. A log that
+ * starts after it cannot tell: its first database may have had that commit. */
+bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commit)
+{
+    struct ls_log_pos before;
+    struct ls_entry e;
+
+    if (commit->index == 0 || commit->seqno <= 0) {
+        return false;
+    }
+    return commit->seqno > c->last.seqno ||
+           (c->log.find_seqno(c->log.ctx, commit->seqno - 1, &before) &&
+            c->log.entry_get(c->log.ctx, before.index + 1, &e) && e.seqno == commit->seqno &&
+            !ls_hash128_equal(e.chain, commit->chain));
+}
+
 /* ---- the joiner ---- */
+
+/* Without a stored verdict, only the database shows that a write-set was committed. */
+void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join)
+{
+    struct ls_entry e;
+
+    if (c->me.no_data || p->format < COMMIT_VERSION) {
+        return;
+    }
+    for (uint64_t i = join->u.join.pos.index;
+         i > c->base.index && c->log.entry_get(c->log.ctx, i, &e); i--) {
+        if (e.type == LS_ENTRY_WRITESET &&
+            (e.verdict == LS_VERDICT_UNKNOWN ? i <= c->data : e.verdict != LS_VERDICT_FAIL)) {
+            join->flags |= LS_JOIN_COMMIT;
+            join->u.join.last_commit = ls_entry_pos(&e);
+            return;
+        }
+    }
+}
 
 void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join)
 {

@@ -203,6 +203,9 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     }
     m = welcome_to(c, p, from_log, &base, joined, config);
     m->flags = !from_log && has_parted(c, p) ? LS_WELCOME_PARTED : 0;
+    if (m->flags != 0 && core_lineage_lacks_commit(c, &p->join.last_commit)) {
+        m->flags |= LS_WELCOME_LACKS_COMMIT;
+    }
     if (!from_log && core_lineage_wanted(c, p) >= 0) {
         core_lineage_answer(c, p, m);
     }
@@ -424,6 +427,8 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     p->join.need_state = m->u.join.need_state != 0;
     p->join.lineage =
         (m->flags & LS_JOIN_LINEAGE) != 0 ? m->u.join.lineage : (struct ls_lineage){0};
+    p->join.last_commit =
+        (m->flags & LS_JOIN_COMMIT) != 0 ? m->u.join.last_commit : (struct ls_log_pos){0};
     p->join.wanted = true;
     core_reconfigure_propose(c);
 }
@@ -690,6 +695,7 @@ static void send_join(struct ls_core *c)
         m->u.join.need_state = c->need_state;
         m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_HALF : 0;
         core_lineage_offer(c, p, m);
+        core_lineage_name_commit(c, p, m);
         core_reach_join_sent(c, m);
     }
 }

@@ -38,13 +38,15 @@ enum ls_vote_flag {
 
 enum ls_join_flag {
     LS_JOIN_HALF = 1, /* died in the middle of a statement in total order, see ddl_recovery.c */
+    LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set; since version 4 */
     LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
 };
 
 enum ls_welcome_flag {
     LS_WELCOME_PARTED = 1, /* what the joiner knows for committed is not what the group committed */
     LS_WELCOME_VOTER = 2,  /* not let in yet: its log begins anew, so that its vote counts */
-    LS_WELCOME_LINEAGE = 0x80, /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
+    LS_WELCOME_LACKS_COMMIT = 0x40, /* the group has another entry in place of `last_commit` */
+    LS_WELCOME_LINEAGE = 0x80,      /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
 };
 
 /* What a database without a write-set log records of its history (rule 31). */
@@ -151,6 +153,7 @@ struct ls_msg {
             uint64_t epoch;        /* highest epoch seen */
             uint8_t need_state;    /* a snapshot whatever the log says */
             struct ls_lineage lineage;
+            struct ls_log_pos last_commit; /* my newest committed write-set */
         } join;
         struct {
             uint8_t from_log; /* 1: go on after your own position; 0: start a log behind `base` */

@@ -151,8 +151,9 @@ bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_p
 struct ls_start_answer {
     struct ls_gtid joined; /* the view that admits this node */
     struct ls_uuid epoch_id;
-    bool parted;     /* the cluster lacks entries that this node's log has as committed */
-    uint8_t lineage; /* enum ls_lineage_result; 0: the leader has not compared views */
+    bool parted;       /* the cluster lacks entries that this node's log has as committed */
+    uint8_t lineage;   /* enum ls_lineage_result; 0: the leader has not compared views */
+    bool lacks_commit; /* with `parted`: the last committed write-set is one of those entries */
 };
 
 /* Rule 35, before an admission replaces the log: LS_START_CONTINUE or LS_START_REFUSE. The plan's

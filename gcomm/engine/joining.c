@@ -145,6 +145,7 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
         .parted = (m->flags & LS_WELCOME_PARTED) != 0 &&
                   ls_uuid_equal(&config->group, &current_config(e)->group),
         .lineage = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0,
+        .lacks_commit = (m->flags & LS_WELCOME_LACKS_COMMIT) != 0,
     };
     struct ls_core_params params;
     struct ls_start_plan plan;

@@ -338,6 +338,9 @@ static void put_join(struct ls_writer *w, const struct ls_msg *m)
     if ((m->flags & LS_JOIN_LINEAGE) != 0) {
         put_lineage(w, &m->u.join.lineage);
     }
+    if ((m->flags & LS_JOIN_COMMIT) != 0) {
+        put_pos(w, &m->u.join.last_commit);
+    }
 }
 
 static void get_join(struct ls_reader *r, struct ls_msg *m)
@@ -350,6 +353,9 @@ static void get_join(struct ls_reader *r, struct ls_msg *m)
     }
     if ((m->flags & LS_JOIN_LINEAGE) != 0) {
         get_lineage(r, &m->u.join.lineage);
+    }
+    if ((m->flags & LS_JOIN_COMMIT) != 0) {
+        m->u.join.last_commit = get_pos(r);
     }
 }
 

@@ -42,3 +42,13 @@ clone_volume() {
 mark_safe() { sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(data_of "$1")/grastate.dat"; }
 
 waits() { log_adds "$1" "waiting for a primary component" || node_is_synced "$1"; }
+
+# joins_with_discard NODE: starts it, and again with log.discard if it asks for that.
+joins_with_discard() {
+    log_mark "$1"
+    node_launch "$1"
+    wait_until 120 node_is_up_or_dead "$1" || return 1
+    log_adds "$1" "These commits would be lost" || { node_wait "$1" 90 && return 0; }
+    node_kill "$1"
+    node_start "$1" "$(with_option "$1" "$(named_discard "$1")")"
+}

@@ -1,7 +1,7 @@
 # One of three servers stands still when the others commit their last write-set and lose their power. Then the one that was
 # behind is bootstrapped: what it has counts from there on. The others have a row in their databases whose commit their
-# logs do not know of, and may not keep it.
-. "$(dirname "$0")/lib.sh"
+# logs do not know of, and give it up once it is named.
+. "$(dirname "$0")/start.sh"
 test_begin
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 must cluster_start_on_disks 3 700
@@ -15,7 +15,7 @@ must power_cut 1 2 3
 must sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir 2)/data/grastate.dat"
 must node_start 2 --wsrep-new-cluster
 must sql 2 "INSERT INTO t.k VALUES ('instead')"
-for i in 1 3; do node_launch $i; done
-for i in 1 3; do must node_wait $i 90; done
+for i in 1 3; do must joins_with_discard "$i"; done
+expect "the row had to be named" log_says 1 "Discarding commits, as log.discard permits"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 expect_same "those of the one that was bootstrapped" "all have,instead" "$(sql 1 "SELECT GROUP_CONCAT(k ORDER BY k) FROM t.k")"

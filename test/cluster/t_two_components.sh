@@ -1,7 +1,7 @@
 # All servers die, two of three come back by themselves and go on. The third one is bootstrapped by hand
 # where it sees neither: the two keep what they have acknowledged when they meet it, and it becomes
-# one of them once it is started again, with their data in the place of its own.
-. "$(dirname "$0")/lib.sh"
+# one of them once it is started again and its commits are named, with their data in the place of its own.
+. "$(dirname "$0")/start.sh"
 test_begin
 must spaces_make 3
 must cluster_start 3
@@ -34,7 +34,8 @@ for n in 2 3; do
 done
 load_stop a
 must node_stop 1
-must node_start 1
+must joins_with_discard 1
+expect "its commits had to be named" log_says 1 "it has diverged.*These commits would be lost"
 expect "started again it joins them" cluster_wait_size 3 1 2 3
 expect "it says what becomes of its data" log_says 1 "committed transactions that the cluster did not.*will be lost"
 expect_same "they are gone" 0 "$(sql 1 "SELECT COUNT(*) FROM t.k WHERE k LIKE 'beside%'")"

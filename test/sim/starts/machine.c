@@ -273,6 +273,7 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
         .parted = (msg->flags & LS_WELCOME_PARTED) != 0 &&
                   ls_uuid_equal(&c->group, &process_config(m)->group),
         .lineage = (msg->flags & LS_WELCOME_LINEAGE) != 0 ? msg->u.welcome.lineage : 0,
+        .lacks_commit = (msg->flags & LS_WELCOME_LACKS_COMMIT) != 0,
     };
     struct ls_start_plan plan;
 

@@ -286,25 +286,27 @@ static void test_welcomed(void **state)
     static const struct {
         int64_t joined, refused;
         uint8_t lineage;
-        bool by_view, parted, refuses;
+        bool by_view, parted, lacks_commit, refuses;
     } rows[] = {
-        {POSITION + 9, 0, LS_LINEAGE_PROVEN, true, false, false},
-        {POSITION + 9, 0, LS_LINEAGE_PURGED, true, false, false},
-        {POSITION + 9, 0, LS_LINEAGE_BEHIND, true, false, false},
-        {POSITION + 9, 0, LS_LINEAGE_DIVERGED, true, false, true},
-        {POSITION + 9, POSITION, LS_LINEAGE_PURGED, true, false, true},
-        {POSITION, 0, LS_LINEAGE_AHEAD, true, false, true},
-        {POSITION, 0, 0, true, false, true},
-        {POSITION, 0, 0, false, true, true},
-        {POSITION + 9, POSITION, 0, false, true, true},
-        {POSITION + 9, POSITION, 0, false, false, false},
+        {POSITION + 9, 0, LS_LINEAGE_PROVEN, true, false, false, false},
+        {POSITION + 9, 0, LS_LINEAGE_PURGED, true, false, false, false},
+        {POSITION + 9, 0, LS_LINEAGE_BEHIND, true, false, false, false},
+        {POSITION + 9, 0, LS_LINEAGE_DIVERGED, true, false, false, true},
+        {POSITION + 9, POSITION, LS_LINEAGE_PURGED, true, false, false, true},
+        {POSITION, 0, LS_LINEAGE_AHEAD, true, false, false, true},
+        {POSITION, 0, 0, true, false, false, true},
+        {POSITION, 0, 0, false, true, false, true},
+        {POSITION + 9, POSITION, 0, false, true, false, true},
+        {POSITION + 9, POSITION, 0, false, false, false, false},
+        {POSITION + 9, 0, 0, false, true, false, false},
+        {POSITION + 9, 0, 0, false, true, true, true},
     };
     struct ls_start_plan plan;
 
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct ls_start_answer answer = {
-            {ours, rows[i].joined}, later, rows[i].parted, rows[i].lineage};
+            {ours, rows[i].joined}, later, rows[i].parted, rows[i].lineage, rows[i].lacks_commit};
         struct ls_start_evidence ev = {.position = {ours, POSITION},
                                        .files.refused_seqno = rows[i].refused};
         for (int64_t named = POSITION - 1; named <= POSITION; named++) {
