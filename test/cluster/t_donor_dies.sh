@@ -4,24 +4,8 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
-must with_plugin
-must tls_nodes 3
-must node_start 1 --wsrep-new-cluster
-must fill_table 1 32
-must keys_table 1 t.k
-must node_start 2
-must node_start 3
-
-# rebuild KEY: node3 is in the middle of an SST from node2, and that row was committed meanwhile.
-rebuild() {
-    node_stop 3 && log_forget 3 && node_wipe 3 && join_slowly 3 2 || return 1
-    sql 1 "INSERT INTO t.k VALUES ('$1')"
-}
-is_primary_of_two() { cluster_has_size 1 2 && [ "$(status 1 wsrep_cluster_status)" = Primary ]; }
-takes_write() { sql 1 "REPLACE INTO t.k VALUES ('$1')" 2>/dev/null; }
-has_row() { [ "$(sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT k FROM t.k WHERE k = '$2'")" = "$2" ]; }
+# shellcheck source=test/cluster/rebuild.sh
+. "$(dirname "$0")/rebuild.sh"
 
 say "over the replication port, the joiner asks the other donor"
 must rebuild before
@@ -35,27 +19,6 @@ load_stop a
 must node_wait 3 120
 expect "the joiner has had another donor" log_says 3 "SST failed: The donor left the cluster.* Asking another donor"
 expect "no acknowledged row is lost" nothing_lost a 3 t.k
-must node_start 2
-expect "all nodes are equal" tables_equal "1 2 3" t.big t.k
-
-say "the joiner is killed"
-must rebuild joiner
-node_kill 3
-must space_widen 3
-expect "the other nodes go on" wait_until 30 is_primary_of_two
-expect "and take writes" wait_until 30 takes_write two
-must node_start 3
-
-say "donor and joiner are killed, and only the joiner returns"
-must rebuild both
-must kill -STOP "$(node_pid 2)" "$(node_pid 3)"
-node_kill 2
-node_kill 3
-must space_widen 3
-must wait_until 30 not_primary 1
-node_launch 3
-expect "it has kept its vote" node_wait 3 120
-expect "and receives every row" has_row 3 both
 must node_start 2
 expect "all nodes are equal" tables_equal "1 2 3" t.big t.k
 
