@@ -102,8 +102,18 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool 
     char text[300];
 
     e->bootstrap.probe_until_us = 0;
+    if (is_arbitrator(e, peer) && !same_epoch) {
+        snprintf(text, sizeof(text),
+                 "the arbitrator %.26s has followed a later bootstrap, and this node cannot fetch "
+                 "its commits. Start a node of that cluster. If you stop the arbitrator and "
+                 "bootstrap here, the transactions after seqno %lld will be lost",
+                 p != NULL ? p->name : "?", (long long)e->position.seqno);
+        ls_error_log("Not bootstrapping the cluster: %s", text);
+        engine_finish(e, text);
+        return;
+    }
     if (is_arbitrator(e, peer)) {
-        bool fetch = same_epoch && e->plan.log_usable && !e->evidence.data.interrupted_ddl;
+        bool fetch = e->plan.log_usable && !e->evidence.data.interrupted_ddl;
         ls_info("%s has newer write-sets of this cluster. %s",
                 p != NULL ? p->name : "The arbitrator",
                 fetch ? "This node fetches them, and then forms the primary component"
