@@ -132,11 +132,12 @@ round_kills() {
 
 on() { "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --socket="$(node_dir "$1")/sock" --user=app "${@:2}" </dev/null; }
 
-# Once the first loss has made a view, the survivor holds every acknowledged commit.
+# Once the first loss has made a view, the survivor holds every acknowledged commit. A storm has few such rounds, so they
+# take turns between a running and a stopped survivor.
 round_loss() {
     lose_disk "$a" && wait_until 60 cluster_has_size "$c" 2 && lose_disk "$b" || return 1
-    pick running stopped
-    if [ "$picked" = running ]; then
+    losses=$((${losses:-0} + 1))
+    if ((losses % 2)); then
         wait_until 60 not_primary "$c" && tell "recover on the running node$c" && exits_with 0 on "$c" recover --yes
     else
         crash "$c" && tell "recover on the stopped node$c" && exits_with 0 on "$c" recover --yes --start-command= &&
