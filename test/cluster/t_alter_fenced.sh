@@ -29,6 +29,17 @@ expect "a default that differs between nodes is refused" ctl_exits 4 1 alter t.a
 expect "new times and numbers" ctl_exits 0 1 alter t.a "ADD at DATETIME(6) DEFAULT NOW(6), ADD k INT AUTO_INCREMENT UNIQUE"
 expect "are the same on all nodes" tables_equal "1 2 3" t.a
 
+must sql 1 "CREATE TABLE t.counted (id INT AUTO_INCREMENT PRIMARY KEY, n INT); INSERT INTO t.counted (n) VALUES (1), (2)"
+raise_counter() { sql 2 "SET wsrep_sync_wait = 15; BEGIN; INSERT INTO t.counted (id, n) SELECT seq + 100, 0 FROM t.seq_1_to_50; ROLLBACK"; }
+moved="MODIFY id INT NOT NULL, ADD k INT AUTO_INCREMENT UNIQUE"
+must raise_counter
+expect "numbers from each node's own counter are refused" ctl_exits 4 1 alter t.counted "$moved"
+expect "those from a given one are not" ctl_exits 0 1 alter t.counted "$moved, AUTO_INCREMENT = 7"
+expect_same "and begin there" "7 8" "$(ask 2 "SELECT k FROM t.counted ORDER BY id")"
+must raise_counter
+expect "a counter is dropped with its column" ctl_exits 0 1 alter t.counted "DROP k, ADD m INT AUTO_INCREMENT UNIQUE"
+expect_same "so the numbers begin at 1" "1 2" "$(ask 2 "SELECT m FROM t.counted ORDER BY id")"
+
 # hold_open CHANGE NODE...: the change is open, and cannot be made on these nodes until `let_go NODE...`.
 for i in 1 2 3; do session_open "reader$i" "$i"; done
 hold_open() {

@@ -125,6 +125,20 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
     return ok && check_cluster(r, p);
 }
 
+/* The server goes on from the table's counter, unless the column that had it is dropped. */
+static bool moves_counter(const struct ls_alter_plan *p)
+{
+    bool gives = false, takes = false;
+
+    for (size_t i = 0; i < p->changed.column_count; i++) {
+        const struct ls_alter_column *c = &p->changed.columns[i];
+        bool had = c->source != NULL && c->source->counter;
+        gives = gives || (had && !c->counter);
+        takes = takes || (!had && c->counter);
+    }
+    return gives && takes;
+}
+
 /* The statement must give every node the same rows. */
 static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
@@ -145,6 +159,10 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
                           "order",
                           c->name);
         }
+    }
+    if (moves_counter(p) && !r->change.sets_counter) {
+        return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
+                         "AUTO_INCREMENT=N to the change");
     }
     /* A later run tells by the definition whether a node has run the statement. */
     if (json_array_size(r->change.columns) > 0 &&
