@@ -58,6 +58,9 @@ expect "also where it is only locked" refused 1213 2 "INSERT INTO t.other VALUES
 expect "and in a cascade" refused 1213 1 "DELETE FROM t.top WHERE id = 2"
 expect "so is DDL on it" refused 1180 2 "TRUNCATE t.kid"
 expect "and on its database" refused 1180 2 "DROP DATABASE t"
+expect "a view, which each node would make from its own definition" refused 1180 2 "CREATE VIEW t.v AS SELECT * FROM t.a"
+expect "and a grant on columns" refused 1180 2 "GRANT SELECT (f) ON t.a TO app@'%'"
+expect "other grants go on" sql 2 "GRANT SELECT ON t.a TO app@'%'"
 must alter_signal KILL
 must alter_ends 137
 expect "status names the way out" ctl_exits 1 2 status

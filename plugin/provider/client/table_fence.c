@@ -4,6 +4,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
+#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
@@ -80,13 +81,15 @@ bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
     toi->fence_seen = atomic_load(&c->begun_at);
     ls_mutex_lock(&c->lock);
     for (size_t at = 0; reason[0] == '\0' && ls_change_next_table(&c->begin, &at, &db, &table);) {
-        for (size_t i = 0; i < count; i++) {
-            if (covers(&keys[i], db, table)) {
-                snprintf(reason, sizeof(reason),
-                         "lockstepctl alter is using the table '%.192s.%.192s'. Try again when it "
-                         "has ended; see lockstepctl status",
-                         db, table);
-            }
+        bool uses = ls_refuse_reads_definitions(); /* of any table, for all that its keys say */
+        for (size_t i = 0; !uses && i < count; i++) {
+            uses = covers(&keys[i], db, table);
+        }
+        if (uses) {
+            snprintf(reason, sizeof(reason),
+                     "lockstepctl alter is using the table '%.192s.%.192s'. Try again when it has "
+                     "ended; see lockstepctl status",
+                     db, table);
         }
     }
     ls_mutex_unlock(&c->lock);

@@ -211,3 +211,10 @@ bool ls_refuse_names_sequence(void)
 
     return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }
+
+bool ls_refuse_reads_definitions(void)
+{
+    const struct ls_server_text *text = statement();
+
+    return text == NULL || ls_statement_reads_definitions(text->str, text->length);
+}

@@ -14,9 +14,10 @@
  * refusal is ordered in time. */
 bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
 
-/* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence. Both err on
- * the side of yes. */
+/* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence; whether it
+ * defines a view or grants privileges on columns. All err on the side of yes. */
 bool ls_refuse_exchanges(void);
 bool ls_refuse_names_sequence(void);
+bool ls_refuse_reads_definitions(void);
 
 #endif

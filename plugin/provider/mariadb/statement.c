@@ -351,3 +351,16 @@ void ls_statement_subject(const char *text, size_t len, struct ls_statement_subj
         }
     }
 }
+
+bool ls_statement_reads_definitions(const char *text, size_t len)
+{
+    struct words w = {text, text + len, ""};
+
+    if (!first_word(&w)) {
+        return false;
+    }
+    if (is(&w, "GRANT")) {
+        return memchr(text, '(', len) != NULL;
+    }
+    return (is(&w, "CREATE") || is(&w, "ALTER")) && find_kind(&w) && is(&w, "VIEW");
+}

@@ -36,6 +36,10 @@ bool ls_statement_names_definer(const char *text, size_t len);
  * interrupt what all others execute as well. */
 bool ls_statement_exchanges(const char *text, size_t len);
 
+/* Whether it looks up columns of tables that its certification keys do not name: it defines a view,
+ * or grants privileges on columns. It errs on the side of yes. */
+bool ls_statement_reads_definitions(const char *text, size_t len);
+
 #define LS_STATEMENT_WORD_SIZE 16
 
 /* What may be shown of a statement: keywords from fixed lists, and the name of a schema object.
