@@ -26,15 +26,26 @@ struct writer {
     const struct ls_alter_run *run;
 };
 
+/* MariaDB 11 warns of sql_notes, and the handler would take that warning for the error. */
+static const char *without_notes(const struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->nodes[i]->mysql != NULL &&
+            json_object_get(c->nodes[i]->variables, "note_verbosity") == NULL) {
+            return "sql_notes = 0";
+        }
+    }
+    return "note_verbosity = ''";
+}
+
 /* Settings of the client's session that must not count. A note, as for a rounded number, would run
  * the handler. Snapshot isolation would refuse a row that was copied after the snapshot. */
 static void write_settings(struct writer *w)
 {
     const struct ls_ctl_node *n = w->run->node;
 
-    ls_ctl_buf_sql(&w->with,
-                   "SET STATEMENT sql_notes = 0, check_constraint_checks = 1, unique_checks = 1, "
-                   "time_zone = '%s'",
+    ls_ctl_buf_add(&w->with, "SET STATEMENT %s", without_notes(&w->run->cluster));
+    ls_ctl_buf_sql(&w->with, ", check_constraint_checks = 1, unique_checks = 1, time_zone = '%s'",
                    ls_ctl_variable(n, "time_zone"));
     if (strcmp(ls_ctl_variable(n, "innodb_snapshot_isolation"), "ON") == 0) {
         ls_ctl_buf_add(&w->with, ", innodb_snapshot_isolation = OFF");
