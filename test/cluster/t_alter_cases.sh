@@ -122,6 +122,8 @@ expect "is named" ctl_said "a row does not fit the changed table: .*Out of range
 expect "and nothing is left" nothing_left
 expect "a large value arrives" fails_on "MODIFY n SMALLINT" "UPDATE a SET n = 99999 WHERE id = 900" "Out of range"
 expect_same "and is kept" 99999 "$(ask 1 "SELECT n FROM t.a WHERE id = 900")"
+expect "or arrives from a session without diagnostics" fails_on "MODIFY n SMALLINT" \
+    "SET max_error_count = 0; UPDATE a SET n = 99999 WHERE id = 1" "written meanwhile does not fit"
 expect "a value arrives past a new CHECK" fails_on "ADD CHECK (n > 0)" \
     "SET check_constraint_checks = 0; INSERT INTO a VALUES (0, 0, 'x')" "CONSTRAINT .* failed"
 expect "a duplicate arrives" fails_on "ADD UNIQUE (n)" "UPDATE a SET n = 1 WHERE id = 900" "Duplicate entry"

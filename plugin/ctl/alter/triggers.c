@@ -69,8 +69,8 @@ static void write_fault_handler(struct writer *w)
                    "  %s SELECT COUNT(*) INTO lockstep_n FROM `%s` WHERE id = " LS_ALTER_FAULT_ROW
                    " AND phase <> 'swap' FOR UPDATE;\n"
                    "  IF lockstep_n = 0 THEN RESIGNAL; END IF;\n"
-                   "  UPDATE `%s` SET fault = IFNULL(fault, lockstep_text) WHERE id "
-                   "= " LS_ALTER_FAULT_ROW ";\n"
+                   "  UPDATE `%s` SET fault = COALESCE(fault, lockstep_text, 'its session keeps no "
+                   "error texts') WHERE id = " LS_ALTER_FAULT_ROW ";\n"
                    "END;\n",
                    w->with.text, job, job);
 }
