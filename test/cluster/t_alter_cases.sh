@@ -38,6 +38,9 @@ expect "generated and invisible columns, and a default that is computed" like_pl
     "INSERT INTO @ (id, a, h) SELECT seq, seq, -seq FROM seq_1_to_9" \
     "MODIFY p INT, ADD q INT AS (a * 3) STORED, MODIFY h BIGINT, ADD INDEX (q), ADD d INT DEFAULT (a + 7)" \
     "UPDATE @ SET a = 50 WHERE id IN (1, 5); DELETE FROM @ WHERE id = 6"
+expect "writes under LOCK TABLES" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_9" \
+    "MODIFY a BIGINT" "LOCK TABLES @ WRITE; UPDATE @ SET a = 2 WHERE id IN (1, 5); INSERT INTO @ VALUES (10, 3);
+     DELETE FROM @ WHERE id = 6; REPLACE INTO @ VALUES (1, 4); UNLOCK TABLES"
 expect "new NOT NULL columns without a default" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
     "ADD e ENUM('x', 'y') NOT NULL, ADD t TEXT NOT NULL, ADD d DATE NOT NULL, ADD y YEAR NOT NULL, ADD u UUID NOT NULL,
      ADD i INET6 NOT NULL, ADD z SET('x') NOT NULL, ADD m TIME NOT NULL, FORCE" "INSERT INTO @ VALUES (6, 1)"

@@ -75,6 +75,19 @@ static void write_fault_handler(struct writer *w)
                    w->with.text, job, job);
 }
 
+/* LOCK TABLES opens the shadow and the job table once for each trigger. The server takes an
+ * instance that the present statement has not opened for one in use, and fails with error 1442.
+ * These statements never run, but make every write open the tables of all three triggers. */
+static void write_all_events(struct writer *w)
+{
+    const char *table = w->run->table;
+
+    ls_ctl_buf_sql(&w->sql,
+                   "IF FALSE THEN REPLACE INTO `%s` () VALUES (); UPDATE `%s` SET `%s` = NULL "
+                   "WHERE FALSE; END IF;\n",
+                   table, table, w->plan->original.columns[0].name);
+}
+
 static void write_where(struct writer *w, const char *row)
 {
     ls_ctl_buf_add(&w->sql, " WHERE ");
@@ -261,6 +274,7 @@ bool ls_alter_triggers_create(struct ls_alter_run *r, const struct ls_alter_plan
     write_settings(&w);
     for (size_t i = 0; ok && i < LS_ALTER_TRIGGERS; i++) {
         write_fault_handler(&w);
+        write_all_events(&w);
         triggers[i].write(&w);
         ok = create_everywhere(r, i, w.sql.text);
         ls_ctl_buf_free(&w.sql);
