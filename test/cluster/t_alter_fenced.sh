@@ -61,6 +61,9 @@ expect "and on its database" refused 1180 2 "DROP DATABASE t"
 expect "a view, which each node would make from its own definition" refused 1180 2 "CREATE VIEW t.v AS SELECT * FROM t.a"
 expect "and a grant on columns" refused 1180 2 "GRANT SELECT (f) ON t.a TO app@'%'"
 expect "other grants go on" sql 2 "GRANT SELECT ON t.a TO app@'%'"
+expect "verify finds no difference" ctl_exits 3 2 verify t.a t.top --json
+expect "and names the table as being changed" ctl_json \
+    'j["tables"] == 1 and [n["name"] for n in j["not_compared"] if "alter is changing it" in n["reason"]] == ["a"]'
 must alter_signal KILL
 must alter_ends 137
 expect "status names the way out" ctl_exits 1 2 status

@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/verify/align.h"
 #include "plugin/ctl/verify/report.h"
+#include "plugin/ctl/verify/schema.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
@@ -294,6 +295,10 @@ static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
         if (result == LS_VERIFY_FAILED || (w->has_snapshots && !ls_verify_each(v, read_sum, r))) {
             return false;
         }
+    }
+    /* A change may have begun since the definitions were compared. */
+    if (!sums_agree(v) && !ls_verify_each(v, ls_verify_is_at_rest, &w->object)) {
+        return false;
     }
     int64_t rows = v->peers[0].sum.rows;
     if (!sums_agree(v) && !w->has_snapshots) {

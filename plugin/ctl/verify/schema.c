@@ -7,11 +7,13 @@
 #include "plugin/ctl/verify/report.h"
 
 #include <mysqld_error.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define BATCH 20 /* definitions that are read in one step, and so within one pause */
 #define TRIES 5
+#define BEING_ALTERED "lockstepctl alter is changing it. Compare it when that has ended"
 
 /* Objects that information_schema describes in one row. What a node sets for itself is left out:
  * times of creation, and an event's status and originator. Its texts are utf8mb3, with a '?' for
@@ -55,6 +57,39 @@ static bool each_again(struct ls_verify *v, ls_verify_step *step, void *ctx)
         }
     }
     return true;
+}
+
+/* ---- tables that `alter` changes on each node, at its own time ---- */
+
+/* wsrep_schema_change, which is empty unless a change is open; NULL after an error. */
+static json_t *read_open_change(struct ls_ctl_node *n)
+{
+    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'wsrep\\_schema\\_change'");
+
+    if (rows == NULL) {
+        return NULL;
+    }
+    json_t *change = json_loads(ls_ctl_json_get(json_array_get(rows, 0), "Value"), 0, NULL);
+    json_decref(rows);
+    return change != NULL ? change : json_object();
+}
+
+static bool is_changed_by(const json_t *change, const struct ls_verify_object *o)
+{
+    return strcmp(o->kind, "table") == 0 && strcmp(ls_ctl_json_get(change, "schema"), o->db) == 0 &&
+           strcmp(ls_ctl_json_get(change, "table"), o->name) == 0;
+}
+
+bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table)
+{
+    json_t *change = read_open_change(p->reader);
+    bool rests = change != NULL && !is_changed_by(change, table);
+
+    if (change != NULL && !rests) {
+        snprintf(p->reader->error, sizeof(p->reader->error), BEING_ALTERED);
+    }
+    json_decref(change);
+    return rests;
 }
 
 /* ---- definitions ---- */
@@ -169,16 +204,22 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
 static bool read_definitions(struct ls_verify_peer *p, void *ctx)
 {
     const json_t *objects = ctx;
+    json_t *change = read_open_change(p->reader);
 
+    if (change == NULL) {
+        return false;
+    }
     json_decref(p->found);
     p->found = json_array();
     for (size_t i = 0; i < json_array_size(objects); i++) {
         struct ls_verify_object o = object_of(json_array_get(objects, i));
-        json_t *definition = read_definition(p->reader, &o);
+        json_t *definition = is_changed_by(change, &o) ? json_pack("{s:s}", "error", BEING_ALTERED)
+                                                       : read_definition(p->reader, &o);
         unsigned error = p->reader->error_number;
         if (definition == NULL &&
             (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
              error == ER_QUERY_INTERRUPTED || error == ER_UNKNOWN_COM_ERROR)) {
+            json_decref(change);
             return false;
         }
         json_array_append_new(
@@ -186,6 +227,7 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
                           ? definition
                           : json_pack("{s:o}", "error", ls_ctl_json_text(p->reader->error)));
     }
+    json_decref(change);
     return true;
 }
 

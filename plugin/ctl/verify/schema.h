@@ -16,4 +16,7 @@ struct ls_verify_target {
  */
 json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count);
 
+/* A step that fails if the table (a struct ls_verify_object) is being altered on that node. */
+bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table);
+
 #endif
