@@ -290,8 +290,9 @@ bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p)
         return ls_alter_failed(r, "read the table's definition");
     }
     if (!p->layout.key_unique) {
-        return REFUSE(r, "its primary key has a column prefix or mixes ASC and DESC, so it cannot "
-                         "be read in small ranges");
+        return REFUSE(r,
+                      "its primary key has a column prefix or a CHAR with a NO PAD collation, or "
+                      "mixes ASC and DESC, so it cannot be read in small ranges");
     }
     return find_identity(r, p) && check_time_zone(r, p);
 }
