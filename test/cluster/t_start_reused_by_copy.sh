@@ -22,6 +22,8 @@ must lists 4 3
 must sed -i "s/\([:=]\)$(node_group_port 4)/\1$(node_group_port 3)/g" "$(node_dir 4)/my.cnf"
 must node_start 4 --wsrep-new-cluster
 must sql 4 "DELETE FROM t.k"
+# Restarts raise its term above that of the other nodes.
+for _ in 1 2; do must node_stop 4 && must node_start 4; done
 
 # One at a time, so that each meets the copy while it has no quorum.
 for i in 1 2; do
