@@ -104,7 +104,8 @@ static void receive(struct sites *w, const struct message *q)
 {
     struct machine *from = &w->machines[q->from];
     struct machine *to = &w->machines[q->to];
-    struct ls_event ev = {.type = LS_EV_MESSAGE, .u.message = {from->v.disk.id, &q->m}};
+    struct ls_event ev = {.type = LS_EV_MESSAGE,
+                          .u.message = {.from = from->v.disk.id, .msg = &q->m}};
 
     if (to->peers[q->from].up && !to->ends && from->v.disk.incarnation == q->sender &&
         to->v.disk.incarnation == q->receiver && machine_may_receive(to, from, &q->m)) {
