@@ -77,6 +77,9 @@ expect "a statement that fails everywhere" refused 1050 1 "CREATE TABLE t.z (id 
 must sql 1 "DROP TRIGGER IF EXISTS t.none; DROP TABLE IF EXISTS t.none; OPTIMIZE TABLE t.none;
     ANALYZE TABLE t.none; ALTER TABLE IF EXISTS t.none ADD x INT; DROP VIEW IF EXISTS t.none; DROP USER IF EXISTS nobody;
     CREATE TABLE IF NOT EXISTS t.z (id INT); DROP DATABASE IF EXISTS nothing; RENAME TABLE IF EXISTS t.none TO t.other" >/dev/null
+expect "a replacement whose source is missing" refused 1146 1 "CREATE OR REPLACE TABLE t.z SELECT * FROM t.none"
+expect "one that fails everywhere" refused 1060 1 "CREATE OR REPLACE TABLE t.twice (a INT, a INT)"
+must sql 1 "CREATE OR REPLACE TABLE t.copy SELECT * FROM t.z"
 must current 3 "SET wsrep_on = OFF; ALTER TABLE t.z ADD y INT"
 must sql 1 "ALTER TABLE t.z ADD y BIGINT"
 seqno=$(status 1 wsrep_last_committed)
@@ -93,6 +96,11 @@ on_page() { health_get 2 /health | tr -d ' \n' | grep -q '"ddl_mismatches":\[{';
 expect "and the page's data" wait_until 20 on_page
 must sql 2 "SET GLOBAL wsrep_provider_options = 'ddl.dismiss=$seqno'"
 expect "it is dismissed on all nodes" wait_until 20 shows 1 "[]"
+must sql 1 "CREATE TABLE t.kept (id INT PRIMARY KEY)"
+expect "a replacement with SELECT fails" refused 1062 1 \
+    "CREATE OR REPLACE TABLE t.kept (id INT PRIMARY KEY) SELECT 1 AS id UNION ALL SELECT 1"
+names_node1() { mismatches 2 | grep -q '"node":"node1"'; }
+expect "  and its node is named, which has lost the old table" wait_until 20 names_node1
 expect "no node has left" cluster_has_size 1 3
 
 # A statement that failed by consensus has dropped a table, and does so on a node that reads it later.

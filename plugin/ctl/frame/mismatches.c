@@ -32,8 +32,8 @@ json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
 
 char *ls_ctl_mismatch_text(const json_t *mismatch)
 {
-    return ls_ctl_format("DDL with seqno %" PRId64 " failed on %s with error %" PRId64
-                         ", and succeeded on another node. The nodes may differ.",
+    return ls_ctl_format("DDL at seqno %" PRId64 " failed on %s with error %" PRId64
+                         ", but not on every node. The nodes may differ.",
                          ls_ctl_json_number(mismatch, "seqno", 0),
                          ls_ctl_json_get(mismatch, "node"),
                          ls_ctl_json_number(mismatch, "error", 0));

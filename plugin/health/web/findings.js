@@ -171,7 +171,7 @@ export function findings(view) {
         ...ofWrites(report, view),
         ...ofNode(report, view),
         ...(report.ddl_mismatches || []).map((m) => finding("warning", `DDL failed on ${m.node} only`,
-            `The statement with seqno ${m.seqno} got error ${m.error} there, and succeeded on another node.`,
+            `The statement at seqno ${m.seqno} got error ${m.error} there, but not on every node.`,
             "The nodes may differ: compare them with lockstepctl verify.")),
         ...view.departures.map((d) => finding("warning", `${d.member.name} left the cluster at ${clock(d.time)}`)),
         ...members.flatMap((member) => ofMember(member, view)),

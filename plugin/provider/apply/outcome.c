@@ -21,13 +21,32 @@ void ls_outcome_start(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
+/* `lock` is held. */
+static struct ls_outcome own_outcome(const struct ls_provider *p, enum ls_outcome_kind kind,
+                                     int64_t seqno, unsigned error)
+{
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    struct ls_outcome o = {.kind = kind, .seqno = seqno, .error = error};
+
+    ls_text_copy(o.node, sizeof(o.node), me != NULL ? me->name : p->server.node_name);
+    return o;
+}
+
+void ls_outcome_local_change(struct ls_provider *p, unsigned error)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_outcome o = own_outcome(p, LS_OUTCOME_MISMATCH, atomic_load(&p->delivered_seqno),
+                                      error != 0 ? error : ER_UNKNOWN_ERROR);
+    if (p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+        ls_outcomes_say(&p->apply->outcomes, &o);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden)
 {
-    struct ls_outcome o = {.kind = LS_OUTCOME_FAILED, .seqno = seqno, .error = error};
-
     ls_mutex_lock(&p->lock);
-    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
-    ls_text_copy(o.node, sizeof(o.node), me != NULL ? me->name : p->server.node_name);
+    struct ls_outcome o = own_outcome(p, LS_OUTCOME_FAILED, seqno, error);
     ls_outcomes_note(&p->apply->outcomes, seqno, error);
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_say(&p->apply->outcomes, &o);
@@ -42,10 +61,10 @@ void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
 
 static void tell_mismatch(struct ls_provider *p, const struct ls_outcome *o)
 {
-    ls_info("The DDL statement with seqno %lld failed on node %s with error %u, and succeeded on "
-            "another node. wsrep_ignore_apply_errors has hidden that, and the nodes may differ. "
-            "Compare them with lockstepctl verify",
-            (long long)o->seqno, o->node, o->error);
+    ls_info(
+        "DDL at seqno %lld failed on node %s with error %u, but not on every node, so the nodes "
+        "may differ. Compare them with lockstepctl verify",
+        (long long)o->seqno, o->node, o->error);
     ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING,
                     "DDL with seqno %lld failed on %s only (error %u)", (long long)o->seqno,
                     o->node, o->error);

@@ -3,6 +3,7 @@
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/backoff.h"
@@ -14,7 +15,10 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/refusals.h"
+#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -438,6 +442,18 @@ static bool has_lost(const struct ls_trx *trx)
             trx->state == LS_TRX_DROPPED);
 }
 
+/* CREATE OR REPLACE TABLE ... SELECT is a transaction, and the server has dropped the old table
+ * before it calls the provider. Whether there was one cannot be known any more. */
+static void tell_failed_replace(struct ls_provider *p)
+{
+    if (ls_refuse_replaces_table()) {
+        ls_warn(
+            "CREATE OR REPLACE TABLE ... SELECT has not committed. If the table existed, the "
+            "server has dropped it on this node only: drop it on all nodes, or rebuild this one");
+        ls_outcome_local_change(p, ls_session_error());
+    }
+}
+
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -445,6 +461,9 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 
     if (trx == NULL) {
         ls_loser_record(p, handle->trx_id, NULL);
+        if (ls_refusal_may_follow_drop(ls_session_error())) {
+            tell_failed_replace(p);
+        }
         return WSREP_OK;
     }
     LS_ASSERT(trx->kind == LS_HANDLE_LOCAL);
@@ -474,6 +493,9 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     }
     if (streaming) {
         ls_fragment_end(p, trx, committed);
+    }
+    if (!committed) {
+        tell_failed_replace(p);
     }
     if (!may_commit) {
         ls_loser_record(p, trx->id, trx);

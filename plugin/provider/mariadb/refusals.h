@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_REFUSALS_H
 #define LS_PROVIDER_MARIADB_REFUSALS_H
 
+#include <stdbool.h>
+
 enum ls_refusal {
     LS_REFUSAL_NONE,    /* success, or an error that all equal nodes get */
     LS_REFUSAL_SESSION, /* by the session's locks or account: no applier gets this error */
@@ -10,5 +12,7 @@ enum ls_refusal {
 };
 
 enum ls_refusal ls_refusal_of(unsigned error);
+/* False for no error, and for those with which the server rejects a SELECT before it begins. */
+bool ls_refusal_may_follow_drop(unsigned error);
 
 #endif

@@ -218,3 +218,10 @@ bool ls_refuse_reads_definitions(void)
 
     return text == NULL || ls_statement_reads_definitions(text->str, text->length);
 }
+
+bool ls_refuse_replaces_table(void)
+{
+    const struct ls_server_text *text = statement();
+
+    return text != NULL && ls_statement_replaces_table(text->str, text->length);
+}

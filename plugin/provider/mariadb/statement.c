@@ -246,6 +246,14 @@ bool ls_statement_opens_others(const char *text, size_t len)
             mentions(text, len, sources));
 }
 
+bool ls_statement_replaces_table(const char *text, size_t len)
+{
+    struct words w = {text, text + len, ""};
+
+    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "OR") && next_word(&w) &&
+           is(&w, "REPLACE") && next_word(&w) && is(&w, "TABLE");
+}
+
 bool ls_statement_names_definer(const char *text, size_t len)
 {
     static const char *const kinds[] = {"VIEW", "TRIGGER", NULL};

@@ -28,6 +28,9 @@ bool ls_statement_opens_others(const char *text, size_t len);
 /* Whether it may use a sequence. It errs on the side of yes. */
 bool ls_statement_names_sequence(const char *text, size_t len);
 
+/* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
+bool ls_statement_replaces_table(const char *text, size_t len);
+
 /* Whether it makes a view or a trigger for a definer that it names. */
 bool ls_statement_names_definer(const char *text, size_t len);
 
