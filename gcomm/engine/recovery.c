@@ -246,7 +246,7 @@ static uint64_t hash_text(const char *text)
     return text != NULL ? ls_hash64(text, strlen(text)) : 0;
 }
 
-/* Without a position, a start that is asked to begin anew needs nothing of the files. */
+/* Without a position, a start that is asked to start over needs nothing of the files. */
 static bool starts_anew(const struct ls_start_evidence *ev)
 {
     return ev->position.seqno < 0 && (ev->bootstrap || ev->data.saved >= LS_SAVED_MISSING);

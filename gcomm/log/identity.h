@@ -1,4 +1,4 @@
-/* Who this node is, durably: lives beside the log as `lockstep-identity.sst` (rule 16).
+/* The durable identity of this node: lives beside the log as `lockstep-identity.sst` (rule 16).
  *
  * Two checksummed slots written in turn and synced; the newer intact one counts. Votes are always
  * synced before they are sent. A missing or damaged file means a new identity, a learner. */
@@ -46,7 +46,7 @@ enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_iden
 uint64_t ls_identity_file_id(const struct ls_identity_file *file);
 /* Another program has removed, replaced or shortened the open file, or its link. */
 bool ls_identity_is_disturbed(const struct ls_identity_file *file);
-/* Writes it anew. id->home.file follows. */
+/* Writes it again. id->home.file follows. */
 enum ls_rc ls_identity_restore(struct ls_identity_file *file, struct ls_identity *id,
                                struct ls_error *err);
 void ls_identity_close(struct ls_identity_file *file);

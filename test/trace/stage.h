@@ -34,7 +34,7 @@ struct node {
     struct ls_uuid keep; /* history of its database */
     bool up[NODES];
     bool cut[NODES]; /* what it says to this one is lost, over a connection that stays */
-    bool paused;     /* stands still; what comes in waits */
+    bool paused;     /* what comes in waits */
     bool arbitrator;
     bool old;                    /* tells its peers that it supports only the oldest format */
     bool slow[NODES];            /* big payloads to this one stay under way, */

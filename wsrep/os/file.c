@@ -489,7 +489,7 @@ enum ls_rc ls_file_replace(const char *path, const void *data, size_t size, stru
         !dir_of(path, dir, sizeof(dir))) {
         return ls_error_set(err, LS_E_INVAL, "path too long: %s", path);
     }
-    /* Created anew, so that no link of this name is followed. */
+    /* Always created, so that no link of this name is followed. */
     (void)unlink(tmp);
     rc = ls_file_open(tmp, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, err);
     if (rc != LS_OK) {
