@@ -266,7 +266,7 @@ static bool has_found_cluster(const struct ls_engine *e)
 }
 
 /* Deployment tools (puppet-galera) take an open port for a running cluster, and bootstrap only when
- * all are closed, as they are once Galera has given up. This node only needs to dial. */
+ * all are closed, as they are once Galera has timed out. This node only needs to dial. */
 static void update_port(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
