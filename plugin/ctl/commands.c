@@ -1,4 +1,5 @@
 /* The commands of lockstepctl, in the order of the help. */
+#include "plugin/ctl/admin/admin_login.h"
 #include "plugin/ctl/alter/alter.h"
 #include "plugin/ctl/backup/archive.h"
 #include "plugin/ctl/backup/backup.h"
@@ -38,6 +39,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_recovery_position_command,
     &ls_ctl_doctor_command,
     &ls_ctl_verify_command,
+    &ls_ctl_admin_login_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,
     &ls_ctl_tls_status_command,

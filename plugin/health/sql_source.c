@@ -6,6 +6,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
+#include "wsrep/service/sql_login.h"
 #include "wsrep/service/status_reader.h"
 
 #include <errmsg.h>
@@ -35,11 +36,13 @@ static const char events_question[] =
 /* A server outside the primary component or one that rejects queries answers a SELECT only so. */
 static const char dirty_reads[] = "SET SESSION wsrep_dirty_reads = ON";
 
+enum tls_use { TLS_DEFAULT, TLS_UNVERIFIED, TLS_BROKEN };
+
 struct ls_sql_source {
     const struct ls_health_command *command;
     struct ls_address server; /* with a host */
     MYSQL *mysql;             /* NULL: not connected */
-    bool relaxed_tls;         /* see log_in() */
+    enum tls_use tls;         /* see log_in() */
     bool not_listening;       /* the last login found no server */
     bool tidy_password;       /* which reading of the password file worked last */
     MYSQL_RES *events;        /* as of last_event; NULL: not read on this connection */
@@ -106,13 +109,33 @@ void ls_sql_source_destroy(struct ls_sql_source *s)
     }
 }
 
-static void choose_tls(const struct ls_sql_source *s)
+/* TLS is used if the server offers it, since the account may require it. A server over TCP chooses
+ * the authentication plugin, and must not get the password itself that way. */
+static void secure(const struct ls_sql_source *s)
 {
-    my_bool off = 0, if_offered = s->command->skip_tls ? 0 : 1;
+    my_bool off = 0, if_offered = !s->command->skip_tls && s->tls != TLS_BROKEN;
 
-    if (s->command->skip_tls || s->relaxed_tls) {
+    if (s->command->skip_tls || s->tls != TLS_DEFAULT) {
         mysql_options(s->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &off);
-        mysql_options(s->mysql, MYSQL_OPT_SSL_ENFORCE, &if_offered);
+    }
+    mysql_options(s->mysql, MYSQL_OPT_SSL_ENFORCE, &if_offered);
+    if (s->command->host != NULL) {
+        mysql_options(s->mysql, MARIADB_OPT_RESTRICTED_AUTH, LS_SQL_SAFE_PLUGINS);
+    }
+}
+
+static const char *advise(unsigned error)
+{
+    switch (error) {
+    case CR_SSL_CONNECTION_ERROR:
+        return ". Fix TLS on the server, or set skip-tls";
+    case CR_PLUGIN_NOT_ALLOWED:
+        return ". The server asks for the password itself, which is sent only to a socket. Use "
+               "the option socket, or another account";
+    case ER_ACCESS_DENIED_ERROR:
+        return ". Check the options user and password-file";
+    default:
+        return "";
     }
 }
 
@@ -133,17 +156,15 @@ static unsigned log_in_once(struct ls_sql_source *s, const char *password, char 
     mysql_options(s->mysql, MYSQL_OPT_WRITE_TIMEOUT, &seconds);
     mysql_options(s->mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     mysql_options(s->mysql, MYSQL_INIT_COMMAND, dirty_reads);
-    choose_tls(s);
+    secure(s);
     if (mysql_real_connect(s->mysql, c->host != NULL ? s->server.host : NULL, c->user, password,
                            NULL, s->server.port, c->host != NULL ? NULL : c->socket,
                            CLIENT_MULTI_STATEMENTS) != NULL) {
         return 0;
     }
-    error = mysql_errno(s->mysql);
-    snprintf(why, why_size, "cannot connect to the server: %s%s", mysql_error(s->mysql),
-             error == CR_SSL_CONNECTION_ERROR  ? ". Fix TLS on the server, or set skip-tls"
-             : error == ER_ACCESS_DENIED_ERROR ? ". Check the options user and password-file"
-                                               : "");
+    const char *text = mysql_error(s->mysql);
+    error = ls_sql_login_error(mysql_errno(s->mysql), &text);
+    snprintf(why, why_size, "cannot connect to the server: %s%s", text, advise(error));
     disconnect_server(s);
     return error != 0 ? error : CR_UNKNOWN_ERROR;
 }
@@ -151,7 +172,8 @@ static unsigned log_in_once(struct ls_sql_source *s, const char *password, char 
 /* Connector/C 3.4 by default refuses a server without TLS or with an expired certificate, even over
  * the socket. That protects nothing on this machine, and would take every node out of rotation at
  * once. So after such a refusal, a local connection checks no certificate, and uses TLS only if the
- * server offers it (the account may require it). A remote one keeps the default of the library.
+ * server offers it (the account may require it). If even that fails, it goes on without TLS. A
+ * remote one keeps the default of the library.
  *
  * The default depends on how the library was built (DEFAULT_SSL_VERIFY_SERVER_CERT), and
  * mysql_get_option() does not report it reliably. Hence the attempt. */
@@ -160,9 +182,12 @@ static unsigned log_in(struct ls_sql_source *s, const char *password, char *why,
     bool local = s->command->host == NULL || ls_address_is_loopback(s->server.host);
     unsigned error = log_in_once(s, password, why, why_size);
 
-    if (error == CR_SSL_CONNECTION_ERROR && local && !s->relaxed_tls) {
-        s->relaxed_tls = true;
+    while (error == CR_SSL_CONNECTION_ERROR && local && s->tls != TLS_BROKEN) {
+        s->tls = s->tls == TLS_DEFAULT ? TLS_UNVERIFIED : TLS_BROKEN;
         error = log_in_once(s, password, why, why_size);
+    }
+    if (s->tls == TLS_BROKEN) { /* it may be fixed by the next login */
+        s->tls = TLS_UNVERIFIED;
     }
     return error;
 }

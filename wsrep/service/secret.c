@@ -5,6 +5,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -36,4 +39,25 @@ enum ls_rc ls_secret_create(const char *path, unsigned mode, const char *text, s
         (void)unlink(path);
     }
     return rc;
+}
+
+enum ls_rc ls_secret_replace(const char *path, const char *text, struct ls_error *err)
+{
+    char tmp[PATH_MAX], copy[PATH_MAX];
+
+    if ((size_t)snprintf(tmp, sizeof(tmp), "%s.new", path) >= sizeof(tmp)) {
+        return ls_error_set(err, LS_E_INVAL, "path too long: %.200s", path);
+    }
+    const char *dir = dirname(memcpy(copy, tmp, strlen(tmp) + 1));
+    if (mkdir(dir, 0755) != 0 && errno != EEXIST) {
+        return ls_error_errno(err, errno, "cannot create the directory '%s'", dir);
+    }
+    struct stat st;
+    if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode)) {
+        return ls_error_set(err, LS_E_INVAL, "'%.300s' is not a regular file", path);
+    }
+    (void)unlink(tmp);
+    enum ls_rc rc = ls_secret_create(tmp, 0600, text, err);
+    rc = rc != LS_OK ? rc : ls_file_rename(tmp, path, err);
+    return rc != LS_OK ? rc : ls_file_sync_dir(dir, err);
 }

@@ -1,5 +1,4 @@
-/* Creates files and directories for secrets: never readable by others, never over an existing one.
- */
+/* Creates files and directories for secrets: never readable by others. */
 #ifndef LS_SERVICE_SECRET_H
 #define LS_SERVICE_SECRET_H
 
@@ -12,5 +11,9 @@ enum ls_rc ls_secret_make_dir(const char *path, struct ls_error *err);
  * symbolic link. After another failure the file is gone again. */
 enum ls_rc ls_secret_create(const char *path, unsigned mode, const char *text,
                             struct ls_error *err);
+
+/* Writes or replaces a file for its owner alone, atomically and durably. A missing directory is
+ * created for all to read, since it may get other files. */
+enum ls_rc ls_secret_replace(const char *path, const char *text, struct ls_error *err);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/frame/interrupt.h"
-#include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
@@ -110,9 +109,10 @@ static enum ls_rc run_mariabackup(const struct job *j, struct ls_error *err)
     char *target = ls_ctl_format("--target-dir=%s", j->data);
     char *datadir = ls_ctl_format("--datadir=%s", j->datadir);
     char *address = ls_ctl_format("--socket=%s", j->node->address);
-    char *user = ls_ctl_format("--user=%s", j->node->mysql->user);
-    char *password =
-        ls_ctl_login.password != NULL ? ls_ctl_format("MYSQL_PWD=%s", ls_ctl_login.password) : NULL;
+    /* The connection does not record the login name that it has used by default. */
+    char *user =
+        ls_ctl_value(j->node, "SELECT CONCAT('--user=', REGEXP_REPLACE(USER(), '@[^@]*$', ''))");
+    char *password = ls_ctl_format("MYSQL_PWD=%s", j->node->mysql->passwd);
     const char *copy[] = {"mariabackup", defaults, "--backup",         "--galera-info",
                           target,        datadir,  "--host=localhost", address,
                           user,          NULL};

@@ -108,6 +108,7 @@ static const char *store(const struct ls_ctl_option *o, const char *value)
 {
     if (o->flag != NULL) {
         ls_ctl_login.ssl_given |= o->flag == &ls_ctl_login.ssl;
+        ls_ctl_login.verify_given |= o->flag == &ls_ctl_login.verify;
         return ls_option_parse_bool(value != NULL ? value : "1", o->flag) ? NULL : "1 or 0";
     }
     if (is_password(o)) {
@@ -331,6 +332,17 @@ static enum ls_ctl_exit store_given(const struct parser *p, bool login)
     return LS_CTL_OK;
 }
 
+/* An account that was chosen for this run is never replaced with another. */
+static enum ls_ctl_accounts accounts_for(const struct ls_ctl_setting *s)
+{
+    const struct ls_ctl_file_choice *files = &ls_ctl_file_choice;
+
+    if (files->only != NULL || (files->extra != NULL && strcmp(s->path, files->extra) == 0)) {
+        return LS_CTL_OWN_ONLY;
+    }
+    return ls_ctl_group_is(s->group, "lockstepctl") ? LS_CTL_OWN_FIRST : LS_CTL_ANY_ACCOUNT;
+}
+
 /* Ignores what it does not know: the groups are shared with other programs. */
 static void store_setting(const struct ls_ctl_setting *s, void *ctx)
 {
@@ -343,6 +355,9 @@ static void store_setting(const struct ls_ctl_setting *s, void *ctx)
     for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
         if (o == NULL || *code != LS_CTL_OK || !ls_ctl_group_is(s->group, groups[i])) {
             continue;
+        }
+        if (is_password(o) || o->text == &ls_ctl_login.user) {
+            ls_ctl_login.accounts = accounts_for(s);
         }
         wanted = store(o, value != NULL ? ls_ctl_format("%s", value) : NULL);
         /* MariaDB's programs go on after "port=", which a template leaves for an unset variable. */
@@ -371,8 +386,12 @@ static enum ls_ctl_exit store_login(const struct parser *p)
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
 
+    ls_ctl_login.accounts = LS_CTL_ANY_ACCOUNT;
     if (ls_ctl_option_files_read(store_setting, &code, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    if (was_given(p, "user") || was_given(p, "password")) {
+        ls_ctl_login.accounts = LS_CTL_OWN_ONLY;
     }
     if (port || socket || host || was_given(p, "node")) {
         ls_ctl_login.nodes.count = 0;

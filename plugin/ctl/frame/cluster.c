@@ -292,6 +292,9 @@ static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *liste
     for (size_t i = 1; i < listed->count; i++) {
         append(c, ls_ctl_node_new(listed->items[i]));
     }
+    if (ls_ctl_is_local(c->nodes[0])) { /* its data directory has the admin login */
+        ls_ctl_connect(c->nodes[0]);
+    }
     in_parallel(c, false, connect_new, NULL);
     complete(c);
     return count_connected(c) > 0;

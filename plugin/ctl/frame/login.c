@@ -1,13 +1,17 @@
 /* Logs in to a server as the mariadb client does, with a limit on the whole attempt. */
 #include "plugin/ctl/frame/login.h"
 
+#include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/login_tls.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
+#include "wsrep/service/sql_login.h"
 #include "wsrep/service/terminal.h"
 
 #include <errmsg.h>
@@ -18,6 +22,8 @@
 #include <strings.h>
 
 #define INTERRUPT_CHECK_US 100000
+#define DEFAULT_DATADIR "/var/lib/mysql"
+#define MAX_ACCOUNTS 3
 
 struct ls_ctl_login ls_ctl_login;
 #define L ls_ctl_login
@@ -28,8 +34,8 @@ const struct ls_ctl_option ls_ctl_login_options[] = {
     {"port", "PORT", "Its TCP port. Default: 3306.", .number = &L.port, .letter = 'P'},
     {"socket", "FILE", "The socket of the local server.", .text = &L.socket, .letter = 'S'},
     {"protocol", "NAME", "`tcp` or `socket`.", .text = &L.protocol},
-    {"user", "NAME", "The account, on all nodes. Default: the login name.", .text = &L.user,
-     .letter = 'u'},
+    {"user", "NAME", "The account, on all nodes. Default: the login name, and the admin login.",
+     .text = &L.user, .letter = 'u'},
     {"password", "PASSWORD",
      "Its password. Without a value it is asked for, or read from standard input.",
      .text = &L.password, .letter = 'p'},
@@ -41,7 +47,10 @@ const struct ls_ctl_option ls_ctl_login_options[] = {
      .duration_us = &ls_ctl_common.timeout_us},
     {"ssl", NULL, "Use TLS, which is the default if the server offers it. `--skip-ssl`: do not.",
      .flag = &L.ssl},
-    {"ssl-verify-server-cert", NULL, "Require TLS, and check the server's certificate and name.",
+    {"ssl-verify-server-cert", NULL,
+     "Require TLS over TCP, and check the server's certificate and name, even with `--skip-ssl`. "
+     "With the client library of MariaDB 11.4 or later, this is the default for a password that "
+     "leaves the machine.",
      .flag = &L.verify},
     {"ssl-ca", "FILE", "The CA of the servers' certificates.", .text = &L.ssl_ca},
     {"ssl-capath", "DIR", "A directory of such CAs.", .text = &L.ssl_capath},
@@ -50,6 +59,11 @@ const struct ls_ctl_option ls_ctl_login_options[] = {
     {"ssl-cipher", "LIST", "The permitted ciphers.", .text = &L.ssl_cipher},
     {"ssl-crl", "FILE", "A list of revoked certificates.", .text = &L.ssl_crl},
     {"ssl-crlpath", "DIR", "A directory of such lists.", .text = &L.ssl_crlpath},
+    {"ssl-fp", "HASH", "Require a server certificate with this fingerprint.", .text = &L.ssl_fp},
+    {"ssl-fplist", "FILE", "The same for a file of fingerprints.", .text = &L.ssl_fplist},
+    {"enable-cleartext-plugin", NULL,
+     "Send the password itself, as PAM needs it, even to a server that is not verified.",
+     .flag = &L.cleartext},
     {"tls-version", "LIST", "The permitted TLS versions.", .text = &L.tls_version},
     {"plugin-dir", "DIR", "The directory of the client's plugins.", .text = &L.plugin_dir},
     {"default-auth", "NAME", "The authentication plugin to try first.", .text = &L.default_auth},
@@ -117,6 +131,13 @@ enum ls_ctl_exit ls_ctl_login_prepare(void)
         L.password = typed;
     }
     L.host = L.host != NULL ? L.host : getenv("MYSQL_HOST");
+    if (L.accounts != LS_CTL_OWN_ONLY && !ls_ctl_file_choice.none) {
+        char *datadir = ls_ctl_server_setting("datadir");
+
+        ls_ctl_admin_set_datadir(datadir != NULL ? datadir : DEFAULT_DATADIR);
+        free(datadir);
+    }
+    ls_ctl_login_tls_prepare();
     if (mysql_library_init(0, NULL, NULL) != 0) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot initialize the MariaDB client library");
     }
@@ -136,54 +157,71 @@ struct attempt {
 
 static ls_mutex attempts_lock = LS_MUTEX_STATIC;
 
-static void set_text(MYSQL *mysql, enum mysql_option option, const char *value)
+static bool has_text(const char *text)
 {
-    if (value != NULL && value[0] != '\0') {
-        mysql_options(mysql, option, value);
-    }
+    return text != NULL && text[0] != '\0';
 }
 
-/* As in the client of MariaDB 10.11, TLS is used if offered and checked only on request. Newer
- * libraries check by default, which fails on every server without a certificate. A socket has no
- * host name to check. */
-static void choose_tls(MYSQL *mysql, bool by_socket)
+static bool is_refusal_of_account(unsigned number)
 {
-    bool wanted = L.ssl_given ? L.ssl : !by_socket || L.ssl_cert != NULL || L.ssl_ca != NULL;
-    my_bool use = wanted, verify = wanted && !by_socket && L.verify;
-
-    if (use) {
-        set_text(mysql, MYSQL_OPT_SSL_CA, L.ssl_ca);
-        set_text(mysql, MYSQL_OPT_SSL_CAPATH, L.ssl_capath);
-        set_text(mysql, MYSQL_OPT_SSL_CERT, L.ssl_cert);
-        set_text(mysql, MYSQL_OPT_SSL_KEY, L.ssl_key);
-        set_text(mysql, MYSQL_OPT_SSL_CIPHER, L.ssl_cipher);
-        set_text(mysql, MYSQL_OPT_SSL_CRL, L.ssl_crl);
-        set_text(mysql, MYSQL_OPT_SSL_CRLPATH, L.ssl_crlpath);
-        set_text(mysql, MARIADB_OPT_TLS_VERSION, L.tls_version);
-    }
-    mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &use);
-    mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
+    return number == ER_ACCESS_DENIED_ERROR || number == ER_ACCESS_DENIED_NO_PASSWORD_ERROR ||
+           number == ER_ACCOUNT_HAS_BEEN_LOCKED || number == ER_MUST_CHANGE_PASSWORD_LOGIN ||
+           number == ER_MUST_CHANGE_PASSWORD || number == ER_USER_IS_BLOCKED ||
+           number == CR_PLUGIN_NOT_ALLOWED;
 }
 
-static void try_login(struct attempt *a)
+/* The options name a server over TCP, which need not belong to this machine's cluster. */
+static bool starts_over_tcp(void)
 {
-    bool by_socket = strchr(a->address, '/') != NULL;
-    unsigned protocol = by_socket ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP, off = 0;
+    char address[sizeof(((struct ls_ctl_node *)NULL)->address)];
+
+    ls_ctl_login_address(address, sizeof(address));
+    return strchr(L.nodes.count > 0 ? L.nodes.items[0] : address, '/') == NULL;
+}
+
+/* Lists the accounts to try, the likeliest first: the server logs each one that it refuses. An
+ * account for other programs may lack privileges, so the admin login goes before it. */
+static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
+                            struct ls_ctl_account out[MAX_ACCOUNTS])
+{
+    const char *password = L.password != NULL ? L.password : getenv("MYSQL_PWD");
+    struct ls_ctl_account own = {.user = L.user, .password = password};
+    bool has_admin = L.accounts != LS_CTL_OWN_ONLY && ls_ctl_admin_find(admin);
+    bool configured = has_text(L.user) || has_text(password);
+    bool admin_only = has_admin && !by_socket && L.accounts == LS_CTL_ADMIN_OVER_TCP;
+    bool own_first = !has_admin || L.accounts == LS_CTL_OWN_FIRST ||
+                     (by_socket ? !has_text(L.user) || strcmp(L.user, "root") == 0
+                                : configured && starts_over_tcp());
+    size_t count = 0;
+
+    if (own_first && !admin_only) {
+        out[count++] = own;
+    }
+    if (by_socket && configured && L.accounts != LS_CTL_OWN_ONLY) {
+        out[count++] = (struct ls_ctl_account){.password = ""}; /* the login name, by unix_socket */
+    }
+    if (has_admin) {
+        out[count++] = (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin};
+    }
+    if (!own_first && !admin_only && configured) {
+        out[count++] = own;
+    }
+    return count;
+}
+
+/* Sets a->mysql and returns 0, or returns the error's number and text. `to` is NULL for a socket.
+ */
+static unsigned connect_as(struct attempt *a, const struct ls_address *to,
+                           const struct ls_ctl_account *account, bool may_use_tls,
+                           char error[MYSQL_ERRMSG_SIZE])
+{
+    unsigned protocol = to == NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP, off = 0;
     unsigned seconds = (unsigned)(ls_ctl_common.timeout_us / 1000000 + 2);
-    struct ls_address to = {.host = "localhost"};
-    struct ls_error err;
-    MYSQL *mysql;
+    MYSQL *mysql = mysql_init(NULL);
 
-    a->error_number = CR_UNKNOWN_HOST;
-    if (!by_socket && ls_address_parse(a->address, ls_ctl_login_port(), &to, &err) != LS_OK) {
-        ls_text_copy(a->error, sizeof(a->error), err.text);
-        return;
-    }
-    mysql = mysql_init(NULL);
     if (mysql == NULL) {
-        a->error_number = CR_OUT_OF_MEMORY;
-        ls_text_copy(a->error, sizeof(a->error), "out of memory");
-        return;
+        ls_text_copy(error, MYSQL_ERRMSG_SIZE, "out of memory");
+        return CR_OUT_OF_MEMORY;
     }
     mysql_options(mysql, MYSQL_OPT_CONNECT_TIMEOUT, &seconds);
     mysql_options(mysql, MYSQL_OPT_PROTOCOL, &protocol);
@@ -191,17 +229,51 @@ static void try_login(struct attempt *a)
     mysql_options(mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     mysql_options(mysql, MYSQL_INIT_COMMAND, session);
     mysql_optionsv(mysql, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", "lockstepctl");
-    set_text(mysql, MYSQL_PLUGIN_DIR, L.plugin_dir);
-    set_text(mysql, MYSQL_DEFAULT_AUTH, L.default_auth);
-    choose_tls(mysql, by_socket);
-    if (mysql_real_connect(mysql, to.host, L.user, L.password, NULL, to.port,
-                           by_socket ? a->address : NULL, 0) != NULL) {
+    ls_ctl_login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
+    if (mysql_real_connect(mysql, to != NULL ? to->host : "localhost", account->user,
+                           account->password, NULL, to != NULL ? to->port : 0,
+                           to == NULL ? a->address : NULL, 0) != NULL) {
         a->mysql = mysql;
+        return 0;
+    }
+    const char *text = mysql_error(mysql);
+    unsigned number = ls_sql_login_error(mysql_errno(mysql), &text);
+    ls_text_copy(error, MYSQL_ERRMSG_SIZE, text);
+    mysql_close(mysql);
+    return number != 0 ? number : CR_UNKNOWN_ERROR;
+}
+
+/* Keeps the error of the first account. */
+static void try_login(struct attempt *a)
+{
+    bool by_socket = strchr(a->address, '/') != NULL;
+    struct ls_ctl_account accounts[MAX_ACCOUNTS];
+    char error[MYSQL_ERRMSG_SIZE] = "";
+    struct ls_ctl_admin admin;
+    struct ls_address to;
+    struct ls_error err;
+
+    if (!by_socket && ls_address_parse(a->address, ls_ctl_login_port(), &to, &err) != LS_OK) {
+        a->error_number = CR_UNKNOWN_HOST;
+        ls_text_copy(a->error, sizeof(a->error), err.text);
         return;
     }
-    a->error_number = mysql_errno(mysql);
-    ls_text_copy(a->error, sizeof(a->error), mysql_error(mysql));
-    mysql_close(mysql);
+    size_t count = list_accounts(by_socket, &admin, accounts);
+    for (size_t i = 0; i < count; i++) {
+        unsigned number = connect_as(a, by_socket ? NULL : &to, &accounts[i], true, error);
+
+        if (number == CR_SSL_CONNECTION_ERROR && by_socket) { /* TLS protects nothing there */
+            number = connect_as(a, NULL, &accounts[i], false, error);
+        }
+        if (i == 0) {
+            a->error_number = number;
+            ls_text_copy(a->error, sizeof(a->error), error);
+        }
+        /* A server that proves its certificate with the password fails so for a wrong one. */
+        if (!is_refusal_of_account(number) && number != CR_SSL_CONNECTION_ERROR) {
+            break;
+        }
+    }
 }
 
 static void free_attempt(struct attempt *a)
@@ -249,23 +321,33 @@ static bool await_attempt(struct attempt *a)
 bool ls_ctl_login_refused(const struct ls_ctl_node *n)
 {
     return n->mysql == NULL &&
-           (n->error_number == ER_ACCESS_DENIED_ERROR ||
-            n->error_number == ER_ACCESS_DENIED_NO_PASSWORD_ERROR ||
-            n->error_number == ER_HOST_NOT_PRIVILEGED || n->error_number == ER_HOST_IS_BLOCKED);
+           (is_refusal_of_account(n->error_number) || n->error_number == ER_HOST_NOT_PRIVILEGED ||
+            n->error_number == ER_HOST_IS_BLOCKED);
+}
+
+static const char *advise(const struct ls_ctl_node *n)
+{
+    if (n->error_number == CR_PLUGIN_NOT_ALLOWED) {
+        return ". The server asks for the password itself, and is not verified. Give --ssl-ca and "
+               "--ssl-verify-server-cert, or accept the risk with --enable-cleartext-plugin";
+    }
+    if (n->error_number == CR_SSL_CONNECTION_ERROR) {
+        return ls_ctl_login_verifies_by_default()
+                   ? ". Check the --ssl options, or give --skip-ssl-verify-server-cert"
+                   : ". Check the --ssl options";
+    }
+    if (!ls_ctl_login_refused(n)) {
+        return "";
+    }
+    if (ls_ctl_is_local(n)) {
+        return ". Check --user and --password";
+    }
+    return ". Give an account that may log in over TCP, with --user and --password, or run "
+           "'lockstepctl admin-login' once as root on a node";
 }
 
 static void explain(struct ls_ctl_node *n, const char *error)
 {
-    const char *advice = "";
-
-    if (ls_ctl_login_refused(n)) {
-        advice = strchr(n->address, '/') != NULL
-                     ? ". Check --user and --password"
-                     : ". Give an account that may log in over TCP, with --user and --password or "
-                       "in an option file";
-    } else if (n->error_number == CR_SSL_CONNECTION_ERROR) {
-        advice = ". Check the --ssl options";
-    }
     if (n->error_number == CR_CONNECTION_ERROR || n->error_number == CR_CONN_HOST_ERROR) {
         /* The library ends its text with "(errno)", which is EINPROGRESS for any TCP failure. */
         const char *number = strrchr(error, '(');
@@ -276,8 +358,8 @@ static void explain(struct ls_ctl_node *n, const char *error)
                                                               : "refused or unreachable");
         return;
     }
-    snprintf(n->error, sizeof(n->error), "cannot log in at %.200s: %.400s%s", n->address, error,
-             advice);
+    snprintf(n->error, sizeof(n->error), "cannot log in at %.200s: %.360s%s", n->address, error,
+             advise(n));
 }
 
 bool ls_ctl_log_in(struct ls_ctl_node *n)

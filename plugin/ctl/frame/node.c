@@ -1,6 +1,7 @@
 /* Queries on one server, each under a deadline, and its status and variables. */
 #include "plugin/ctl/frame/node.h"
 
+#include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/option_file.h"
@@ -272,6 +273,9 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
             read_without_sql(n);
         }
         return false;
+    }
+    if (ls_ctl_is_local(n)) {
+        ls_ctl_admin_set_datadir(ls_ctl_variable(n, "datadir"));
     }
     if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {
         ls_text_copy(n->name, sizeof(n->name), ls_ctl_variable(n, "wsrep_node_name"));
