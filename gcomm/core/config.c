@@ -15,6 +15,8 @@
 #define MEMBER_READER 4
 #define FORMAT_MEMBER_FLAGS 3 /* the first with the last two */
 #define MEMBER_EARLY_VOTE 8
+#define MEMBER_EXPECTED 16
+#define HAS_MISSING 0x40 /* since format 4: the missing nodes come last */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -29,6 +31,9 @@ struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
     if (format < LS_FORMAT_EARLY_VOTE) {
         known.early_vote = 0;
     }
+    if (format < LS_FORMAT_EXPECTED) {
+        known.expected = 0;
+    }
     return known;
 }
 
@@ -42,7 +47,8 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w, m->segment);
     ls_put_u8(w,
               (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0) |
-                        (m->reader ? MEMBER_READER : 0) | (m->early_vote ? MEMBER_EARLY_VOTE : 0)));
+                        (m->reader ? MEMBER_READER : 0) | (m->early_vote ? MEMBER_EARLY_VOTE : 0) |
+                        (m->expected ? MEMBER_EXPECTED : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
@@ -67,13 +73,15 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     out->stateless = (flags & MEMBER_STATELESS) != 0;
     out->reader = (flags & MEMBER_READER) != 0;
     out->early_vote = (flags & MEMBER_EARLY_VOTE) != 0;
+    out->expected = (flags & MEMBER_EXPECTED) != 0;
     out->proto_app = ls_get_u8(r);
     out->joined_index = ls_get_u64(r);
     ls_get_str(r, out->name, sizeof(out->name));
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
-        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER | MEMBER_EARLY_VOTE)) != 0 ||
+        (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER | MEMBER_EARLY_VOTE |
+                   MEMBER_EXPECTED)) != 0 ||
         ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }
@@ -107,6 +115,46 @@ static bool get_link(struct ls_reader *r, struct ls_config *c)
            link->count <= LS_MAX_MEMBERS && link->imported <= 1;
 }
 
+static void put_missing(const struct ls_config *c, struct ls_writer *w)
+{
+    ls_put_u32(w, c->missing_count);
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        const struct ls_missing *m = &c->missing[i];
+
+        ls_put_bytes(w, m->id.b, sizeof(m->id.b));
+        ls_put_u8(w, m->absence);
+        ls_put_u8(w, m->weight);
+        ls_put_u8(w, m->no_data);
+        ls_put_str(w, m->name);
+        ls_put_str(w, m->addr);
+    }
+}
+
+static bool get_missing(struct ls_reader *r, struct ls_config *c)
+{
+    uint32_t count = ls_get_u32(r);
+
+    if (c->format < LS_FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
+        return false;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        struct ls_missing *m = &c->missing[i];
+
+        ls_get_bytes(r, m->id.b, sizeof(m->id.b));
+        m->absence = ls_get_u8(r);
+        m->weight = ls_get_u8(r);
+        m->no_data = ls_get_u8(r);
+        ls_get_str(r, m->name, sizeof(m->name));
+        ls_get_str(r, m->addr, sizeof(m->addr));
+        if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > LS_ABSENCE_OUTAGE ||
+            m->no_data > 1 || ls_uuid_is_zero(&m->id)) {
+            return false;
+        }
+    }
+    c->missing_count = count;
+    return true;
+}
+
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
     ls_put_u8(w, CONFIG_VERSION);
@@ -116,7 +164,8 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
     ls_put_u8(w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->bare ? IS_BARE : 0) |
-                           (c->view_seqno != 0 ? HAS_LINK : 0)));
+                           (c->view_seqno != 0 ? HAS_LINK : 0) |
+                           (c->missing_count > 0 ? HAS_MISSING : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -126,6 +175,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (c->view_seqno != 0) {
         put_link(c, w);
+    }
+    if (c->missing_count > 0) {
+        put_missing(c, w);
     }
     return !w->failed;
 }
@@ -164,7 +216,7 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         out->count = 0;
         return newer(out->format, LS_RECORD_FORMAT, err);
     }
-    if (r.failed || (flags & ~(IS_BOOTSTRAP | IS_BARE | HAS_LINK)) != 0 ||
+    if (r.failed || (flags & ~(IS_BOOTSTRAP | IS_BARE | HAS_LINK | HAS_MISSING)) != 0 ||
         out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
         out->view > LS_COUNT_MAX) {
         out->count = 0;
@@ -182,6 +234,10 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     if ((flags & HAS_LINK) != 0 && !get_link(&r, out)) {
         return ls_error_set(err, LS_E_CORRUPT,
                             "configuration record: the link to the previous view is corrupt");
+    }
+    if ((flags & HAS_MISSING) != 0 && !get_missing(&r, out)) {
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "configuration record: the list of missing nodes is corrupt");
     }
     if (ls_reader_left(&r) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record has trailing bytes");

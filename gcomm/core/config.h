@@ -17,6 +17,7 @@
 #define LS_RECORD_FORMAT 4
 #define LS_RECORD_FORMAT_LOWEST 2
 #define LS_FORMAT_EARLY_VOTE 4 /* the first with ls_member.early_vote */
+#define LS_FORMAT_EXPECTED 4   /* the first with ls_member.expected and ls_config.missing */
 
 #define LS_MAX_MEMBERS 32
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
@@ -63,6 +64,7 @@ struct ls_member {
     uint8_t stateless;     /* 1: never a donor, gcs.stateless */
     uint8_t reader;        /* 1: may hold a read lease, read.mode=lease */
     uint8_t early_vote;    /* 1: a voter that is still receiving its SST (rule 36) */
+    uint8_t expected;      /* 1: it is missing when it is no member any more (rule 40) */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
@@ -88,6 +90,24 @@ struct ls_view_link {
     uint8_t imported; /* it is in no log: the bootstrap node's database had it */
 };
 
+enum ls_absence {
+    LS_ABSENCE_NONE = 0,    /* it is not missing: another member has taken its place */
+    LS_ABSENCE_STOPPED = 1, /* it asked to leave */
+    LS_ABSENCE_FAILED = 2,  /* it crashed, or became unreachable */
+    LS_ABSENCE_EVICTED = 3,
+    LS_ABSENCE_OUTAGE = 4, /* it has not returned since the cluster was restarted */
+};
+
+/* A node that the cluster expects, and that is no member (rule 40), as it was last. */
+struct ls_missing {
+    struct ls_uuid id;
+    uint8_t absence; /* enum ls_absence */
+    uint8_t weight;
+    uint8_t no_data;
+    char name[LS_NAME_SIZE];
+    char addr[LS_ADDR_SIZE];
+};
+
 /* Who is in the group, from the log entry that holds it on. */
 struct ls_config {
     struct ls_uuid group; /* uuid of the history, the server's cluster state uuid */
@@ -101,7 +121,9 @@ struct ls_config {
     int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
     struct ls_view_link previous; /* the view before that; only with view_seqno */
     uint32_t count;
-    struct ls_member members[LS_MAX_MEMBERS]; /* sorted by id */
+    struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
+    uint32_t missing_count;                    /* with count, at most LS_MAX_MEMBERS */
+    struct ls_missing missing[LS_MAX_MEMBERS]; /* the oldest first */
 };
 
 struct ls_member_state {
@@ -112,7 +134,7 @@ struct ls_member_state {
     int64_t seqno;    /* position the member reports */
 };
 
-/* Largest encoding of a configuration. */
+/* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
     (128 + LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE))
 

@@ -14,6 +14,7 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/members.h"
+#include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
 #include "gcomm/core/quorum.h"
@@ -383,6 +384,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_EVICT:
         core_member_requests_evict(c, &event->u.id);
+        break;
+    case LS_EV_FORGET:
+        core_missing_request_forget(c, &event->u.id);
         break;
     case LS_EV_FLUSH:
         if (c->role == LS_ROLE_LEADER) {

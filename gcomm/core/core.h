@@ -147,6 +147,7 @@ enum ls_event_type {
     LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
     LS_EV_LOG_WRITTEN,  /* up to index; after an entry above background_bytes, until it covers the
                            last */
+    LS_EV_FORGET,       /* stop expecting this missing node (rule 40) */
 };
 
 struct ls_event {
@@ -204,7 +205,7 @@ struct ls_event {
         struct ls_core_params params;
         uint8_t weight;    /* WEIGHT */
         uint16_t format;   /* RAISE_FORMAT */
-        struct ls_uuid id; /* EVICT, RESENT */
+        struct ls_uuid id; /* EVICT, FORGET, RESENT */
     } u;
 };
 

@@ -20,6 +20,7 @@
 #include "gcomm/core/internal.h"
 #include "gcomm/core/lineage.h"
 #include "gcomm/core/members.h"
+#include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reconfigure.h"
@@ -264,6 +265,8 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
     me.state = LS_NODE_JOINED;
+    ls_config_add(&first, &me);
+    core_missing_record(c, &first); /* before the log is reset */
 
     core_lineage_link(c, &first);
     if (c->last.seqno != seqno) {
@@ -275,8 +278,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
         core_store_reset_log(c, &base, seqno, &none, base.index);
         core_lineage_link_database(c, &first, seqno);
     }
-    me.joined_index = c->last.index + 1;
-    ls_config_add(&first, &me);
+    first.members[0].joined_index = c->last.index + 1;
 
     c->term = (c->term > c->last.term ? c->term : c->last.term) + 1;
     c->vote = c->me.id;
@@ -595,6 +597,7 @@ void core_epoch_reform_lead(struct ls_core *c)
     next.epoch = (next.epoch > c->epoch.overridden ? next.epoch : c->epoch.overridden) + 1;
     next.epoch_id = ls_uuid_generate(&c->prng);
     core_lineage_link(c, &next);
+    core_missing_record(c, &next);
     core_store_adopt_config(c, &next,
                             c->config_index); /* nothing that was pending counts any more */
     core_log(c, LS_LOGGER_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,

@@ -147,8 +147,9 @@ struct peer {
     bool wants_leave;
     int64_t leave_us; /* since when */
     uint64_t leave_incarnation;
-    uint16_t format;   /* the newest that it supports; 0: not told */
-    bool wants_weight; /* another quorum weight */
+    int64_t newcomer_us; /* when it was admitted in no missing node's place; 0: it was not */
+    uint16_t format;     /* the newest that it supports; 0: not told */
+    bool wants_weight;   /* another quorum weight */
     uint8_t weight;
 
     /* what it last said of its epoch (rule 17) */
@@ -483,6 +484,8 @@ struct ls_core {
     int64_t change_asked_us;
     uint16_t raise_to; /* leader: the format that was asked for, until raise_until_us */
     int64_t raise_until_us;
+    struct ls_uuid forget; /* leader: the missing node to forget, until forget_until_us */
+    int64_t forget_until_us;
     struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not let in again */
     bool evicted_gone[LS_CORE_MAX_EVICTED];      /* and they have been out of the group since */
     uint32_t evicted_count;

@@ -10,6 +10,7 @@
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
+#include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/reconfigure.h"
 
@@ -126,6 +127,10 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
     } else if (m->u.change.kind == LS_CHANGE_FORMAT) {
         if (c->role == LS_ROLE_LEADER && m->u.change.value <= LS_RECORD_FORMAT) {
             core_format_request(c, (uint16_t)m->u.change.value);
+        }
+    } else if (m->u.change.kind == LS_CHANGE_FORGET) {
+        if (c->role == LS_ROLE_LEADER) {
+            core_missing_request_forget(c, &m->u.change.id);
         }
     } else if (m->u.change.kind == LS_CHANGE_EVICT) {
         take_eviction(c, &m->u.change.id);

@@ -82,6 +82,7 @@ enum ls_change_kind {
     LS_CHANGE_WEIGHT = 1, /* `value` is the weight of `id` from now on */
     LS_CHANGE_EVICT = 2,  /* remove `id` and do not let it in again; zero: forget all such */
     LS_CHANGE_FORMAT = 3, /* raise the cluster to the format `value`; since version 3 */
+    LS_CHANGE_FORGET = 4, /* stop expecting the missing node `id`; at cluster format 4 */
 };
 
 enum ls_append_flag {

@@ -11,6 +11,7 @@
 #include "gcomm/core/lineage.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/members.h"
+#include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
@@ -489,6 +490,7 @@ void core_reconfigure_propose(struct ls_core *c)
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
     changed |= core_early_vote_review(c, &next);
+    changed |= core_missing_has_request(c);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }
@@ -501,6 +503,7 @@ void core_reconfigure_propose(struct ls_core *c)
         core_lineage_link(c, &next);
     }
     log_removals(c, &next);
+    core_missing_record(c, &next);
     core_members_propose_config(c, &next, is_view, false);
     core_quorum_advance_commit(c);
 }

@@ -45,6 +45,11 @@ enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct
     return put(e, &(struct admin_request){.event = LS_EV_EVICT, .id = *id}, err);
 }
 
+enum ls_rc ls_engine_forget(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_FORGET, .id = *id}, err);
+}
+
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err)
 {
@@ -73,7 +78,7 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
         ev.u.weight = w->weight;
     } else if (w->event == LS_EV_RAISE_FORMAT) {
         ev.u.format = w->format;
-    } else if (w->event == LS_EV_EVICT) {
+    } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {
         ev.u.id = w->id;
     }
     engine_step(e, &ev);

@@ -157,6 +157,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 4)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
+    {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},

@@ -6,6 +6,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/fence.h"
+#include "plugin/provider/forget.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
@@ -112,6 +113,9 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     }
     if (strcmp(name, "cluster.raise_format") == 0) {
         return ls_raise_format(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.forget") == 0) {
+        return ls_forget_node(p, e, value, err);
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);

@@ -5,6 +5,7 @@
 #include "test/sim/world.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define CALM_US 3000000
 #define JUST_US 1000000 /* it may have heard of the new term first */
@@ -57,6 +58,37 @@ static bool majority_hears(const struct ls_world *w, const struct ls_node *leade
     return 2 * heard > all;
 }
 
+static bool is_known(const struct ls_config *c, const char *name)
+{
+    bool known = false;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        known = known || strcmp(c->members[i].name, name) == 0;
+    }
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        known = known || strcmp(c->missing[i].name, name) == 0;
+    }
+    return known;
+}
+
+/* Rule 40: no voter and no missing node is forgotten. Each machine has a name of its own. */
+static void check_expected(struct ls_world *w, const struct ls_config *before,
+                           const struct ls_config *after)
+{
+    for (uint32_t i = 0; after->format >= LS_FORMAT_EXPECTED && i < before->count; i++) {
+        const struct ls_member *m = &before->members[i];
+
+        if (m->role == LS_MEMBER_VOTER && !m->early_vote && !is_known(after, m->name)) {
+            ls_oracle_fail(&w->oracle, "expected: the voter %s is forgotten", m->name);
+        }
+    }
+    for (uint32_t i = 0; i < before->missing_count; i++) {
+        if (!is_known(after, before->missing[i].name)) {
+            ls_oracle_fail(&w->oracle, "expected: %s is forgotten", before->missing[i].name);
+        }
+    }
+}
+
 /* A leader removes nobody who is well and connected to it. It does what its predecessor proposed,
  * in better days or worse: so what counts is the configuration before its own. */
 void ls_oracle_proposed(struct ls_world *w, const struct ls_node *leader, const struct ls_entry *e)
@@ -65,13 +97,16 @@ void ls_oracle_proposed(struct ls_world *w, const struct ls_node *leader, const 
     struct ls_core_status st;
     struct ls_config after;
 
-    if (leader->role != LS_ROLE_LEADER || !is_well(w, leader) || w->profile.spike > 0 ||
-        w->profile.latency_max_us > NEAR_US ||
+    if (leader->role != LS_ROLE_LEADER ||
         ls_config_decode(e->payload, e->size, &after, NULL) != LS_OK) {
         return;
     }
     ls_core_get_status(leader->core, &st);
     before = st.old;
+    check_expected(w, before, &after);
+    if (!is_well(w, leader) || w->profile.spike > 0 || w->profile.latency_max_us > NEAR_US) {
+        return;
+    }
     for (uint32_t i = 0; i < before->count; i++) {
         const struct ls_member *m = &before->members[i];
         const struct ls_node *n = &w->nodes[m->id.b[15]];

@@ -3,6 +3,8 @@
 
 #include "plugin/provider/node/node.h"
 
+#include "gcomm/core/expected.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -13,6 +15,24 @@ static void add_change(char *text, size_t size, const struct ls_member *m, const
     snprintf(text + used, size - used, "; %s %s", m->name, change);
 }
 
+static const char *departure(const struct ls_config *view, const struct ls_member *m)
+{
+    const struct ls_missing *missing = ls_expected_find(view, &m->id);
+
+    switch (missing != NULL ? missing->absence : LS_ABSENCE_NONE) {
+    case LS_ABSENCE_STOPPED:
+        return "left cleanly";
+    case LS_ABSENCE_FAILED:
+        return "crashed or became unreachable";
+    case LS_ABSENCE_EVICTED:
+        return "was evicted";
+    case LS_ABSENCE_OUTAGE:
+        return "has not returned";
+    default:
+        return "left";
+    }
+}
+
 void ls_member_events_view(struct ls_provider *p, const struct ls_config *view, uint64_t index)
 {
     const struct ls_config *before = &p->cluster.config;
@@ -20,7 +40,8 @@ void ls_member_events_view(struct ls_provider *p, const struct ls_config *view, 
 
     for (uint32_t i = 0; i < before->count; i++) {
         if (ls_config_find(view, &before->members[i].id) == NULL) {
-            add_change(changes, sizeof(changes), &before->members[i], "left");
+            add_change(changes, sizeof(changes), &before->members[i],
+                       departure(view, &before->members[i]));
         }
     }
     enum ls_timeline_level level = changes[0] != '\0' ? LS_TIMELINE_WARNING : LS_TIMELINE_INFO;

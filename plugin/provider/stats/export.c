@@ -455,6 +455,10 @@ static void fill_more(struct ls_provider *p, struct text *t)
     }
     add_format(t, all);
     add_reads(p, t, all);
+    begin(t, "expected_size");
+    if (all->config.format >= LS_FORMAT_EXPECTED) {
+        more(t, "%u", all->config.count + all->config.missing_count);
+    }
     begin(t, "members_stale");
     more(t, "%s", all->stale ? "ON" : "OFF");
     begin(t, "log_sync_ms");
@@ -507,6 +511,9 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
         all = ls_members_read(p);
         if (all != NULL) {
             ls_members_add_rows(all, rows);
+            rows->prefix = "missing_row";
+            rows->count = 0;
+            ls_members_add_missing_rows(all, rows);
         }
         free(all);
         break;

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/node/node.h"
 
+#include "gcomm/core/expected.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
@@ -203,5 +204,21 @@ void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows)
     }
     if (ls_config_find(&all->config, &all->self.id) == NULL) {
         ls_rows_add(rows, row_of(all, &all->self, false));
+    }
+}
+
+void ls_members_add_missing_rows(const struct ls_members *all, struct ls_rows *rows)
+{
+    for (uint32_t i = 0; i < all->config.missing_count; i++) {
+        const struct ls_missing *m = &all->config.missing[i];
+        json_t *row = json_object();
+
+        json_object_set_new(row, "name", ls_rows_string(m->name));
+        ls_rows_set_text(row, "uuid", LS_UUID_STR(&m->id));
+        ls_rows_set_text(row, "reason", ls_absence_name(m->absence));
+        json_object_set_new(row, "arbitrator", json_boolean(m->no_data));
+        ls_rows_set_number(row, "weight", m->weight);
+        ls_rows_set_text(row, "group_address", m->addr);
+        ls_rows_add(rows, row);
     }
 }

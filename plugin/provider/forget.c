@@ -1,0 +1,63 @@
+/* Asks the cluster to forget a missing node, and waits for that. */
+#include "plugin/provider/forget.h"
+
+#include "plugin/provider/node/node.h"
+
+#include "gcomm/core/expected.h"
+#include "wsrep/os/clock.h"
+
+#include <string.h>
+
+#define PATIENCE_US 5000000
+#define REPEAT_US 500000
+
+enum standing { UNKNOWN, MISSING, MEMBER };
+
+/* Waits until the deadline while the node is missing. */
+static enum standing await_change(struct ls_provider *p, const struct ls_uuid *id,
+                                  int64_t deadline_us)
+{
+    const struct ls_config *c = &p->cluster.config;
+
+    ls_mutex_lock(&p->lock);
+    while (ls_expected_find(c, id) != NULL &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    }
+    enum standing standing = ls_config_find(c, id) != NULL     ? MEMBER
+                             : ls_expected_find(c, id) != NULL ? MISSING
+                                                               : UNKNOWN;
+    ls_mutex_unlock(&p->lock);
+    return standing;
+}
+
+/* A request is lost with its leader, so it is repeated. */
+enum ls_rc ls_forget_node(struct ls_provider *p, struct ls_engine *e, const char *value,
+                          struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + PATIENCE_US;
+    struct ls_uuid id;
+
+    if (strlen(value) != 36 || !ls_uuid_parse(value, &id) || await_change(p, &id, 0) != MISSING) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "cluster.forget: '%.100s' is not the UUID of a missing node. See "
+                            "'lockstepctl status --json'",
+                            value);
+    }
+    enum standing standing = MISSING;
+    while (standing == MISSING && ls_clock_us() < deadline_us) {
+        enum ls_rc rc = ls_engine_forget(e, &id, err);
+
+        if (rc != LS_OK) {
+            return rc;
+        }
+        standing = await_change(p, &id, ls_clock_us() + REPEAT_US);
+    }
+    if (standing == MEMBER) {
+        return ls_error_set(err, LS_E_INVAL, "cluster.forget: node %s has returned", value);
+    }
+    return standing == UNKNOWN
+               ? LS_OK
+               : ls_error_set(err, LS_E_TIMEOUT,
+                              "cluster.forget: the cluster has not confirmed it in time. Check "
+                              "that this node has quorum, and try again");
+}
