@@ -17,6 +17,9 @@ void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const s
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
+    if (r->drained != p->known.report.drained) {
+        engine_reports_changed(e);
+    }
     p->known.report = *r;
     p->known.reported_us = ls_clock_us();
     /* Compared now: later, everything ordered since would count as lag. */

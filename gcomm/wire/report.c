@@ -5,6 +5,32 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
 
+static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t)
+{
+    ls_put_u8(w, t->phase);
+    ls_put_u8(w, t->sends);
+    ls_put_u64(w, t->done);
+    ls_put_u64(w, t->total);
+    ls_put_u64(w, t->rate);
+    ls_put_u32(w, t->elapsed_s);
+    ls_put_str(w, t->peer);
+}
+
+/* What is no transfer is left out, as any later field is. */
+static struct ls_report_transfer get_transfer(struct ls_reader r)
+{
+    struct ls_report_transfer t = {.phase = ls_get_u8(&r)};
+
+    t.sends = ls_get_u8(&r) != 0;
+    t.done = ls_get_u64(&r);
+    t.total = ls_get_u64(&r);
+    t.rate = ls_get_u64(&r);
+    t.elapsed_s = ls_get_u32(&r);
+    ls_get_str(&r, t.peer, sizeof(t.peer));
+    bool valid = !r.failed && t.phase != 0 && (t.done | t.total | t.rate) < (UINT64_C(1) << 56);
+    return valid ? t : (struct ls_report_transfer){0};
+}
+
 size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX])
 {
     struct ls_writer w =
@@ -17,6 +43,9 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u16(&w, r->format);
     ls_put_u8(&w, r->drained);
     ls_put_str(&w, r->version);
+    if (r->transfer.phase != 0) {
+        put_transfer(&w, &r->transfer);
+    }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
     ls_frame_seal(out, LS_FRAME_VERSION, LS_FRAME_REPORT, (uint32_t)(size - LS_FRAME_HEADER_SIZE),
@@ -36,6 +65,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->format = ls_get_u16(&r);
     out->drained = ls_get_u8(&r) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
+    out->transfer = get_transfer(r);
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -10,15 +10,28 @@
  *       18    1  1 if it is drained
  *       19       its version, a string
  *
+ * During an SST or IST there follow, unknown to 0a71a58: its phase (1 byte, not 0), 1 if the node
+ * sends (1), the amounts done and in all and the rate a second (8 each), the seconds since it began
+ * (4), and the other node's name.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
 
+#include "gcomm/core/config.h"
 #include "gcomm/wire/frame.h"
 
 #define LS_REPORT_WIRE_VERSION 3
 #define LS_REPORT_VERSION_SIZE 48
-#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 21 + LS_REPORT_VERSION_SIZE)
+#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 21 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE)
+
+struct ls_report_transfer {
+    uint8_t phase; /* enum ls_meter_phase; 0: there is none */
+    bool sends;
+    uint64_t done, total, rate;
+    uint32_t elapsed_s;
+    char peer[LS_NAME_SIZE];
+};
 
 struct ls_report {
     int64_t applied;
@@ -27,6 +40,7 @@ struct ls_report {
     uint16_t format;
     bool drained;
     char version[LS_REPORT_VERSION_SIZE];
+    struct ls_report_transfer transfer;
 };
 
 /* Writes the whole frame, and returns its size. */

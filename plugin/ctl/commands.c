@@ -17,6 +17,7 @@
 #include "plugin/ctl/recover/recover.h"
 #include "plugin/ctl/recover/reported.h"
 #include "plugin/ctl/restart/drain.h"
+#include "plugin/ctl/restart/remove.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/status/conflicts.h"
@@ -33,6 +34,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_drain_command,
     &ls_ctl_undrain_command,
     &ls_ctl_wait_command,
+    &ls_ctl_remove_command,
     &ls_ctl_upgrade_format_command,
     &ls_ctl_position_command,
     &ls_ctl_recover_command,

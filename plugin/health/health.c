@@ -2,7 +2,9 @@
 #include "plugin/health/health.h"
 
 #include "plugin/health/internal.h"
+#include "wsrep/base/disabled.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +12,15 @@
 bool ls_health_is_disabled(const struct ls_health *h)
 {
     return h->disabled_file[0] != '\0' && ls_file_exists(h->disabled_file);
+}
+
+/* For free(). An IPv6 address may stand in brackets, as everywhere else. */
+static char *host_of(const char *listen)
+{
+    size_t size = strlen(listen);
+
+    return size > 2 && listen[0] == '[' && listen[size - 1] == ']' ? strndup(listen + 1, size - 2)
+                                                                   : strdup(listen);
 }
 
 enum ls_rc ls_health_start(const struct ls_health_options *options,
@@ -20,7 +31,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
     enum ls_rc rc;
 
     *out = NULL;
-    if (h == NULL || (h->listen = strdup(options->listen)) == NULL ||
+    if (h == NULL || (h->listen = host_of(options->listen)) == NULL ||
         (h->disabled_file = strdup(options->disabled_file)) == NULL) {
         if (h != NULL) {
             free(h->listen);
@@ -29,6 +40,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
         return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     h->opt = *options;
+    h->claim_fd = ls_listen_claim(LS_DISABLED_CLAIM, h->disabled_file);
     ls_mutex_init(&h->lock);
     rc = ls_health_sampler_start(source, options->timeout_us, &h->sampler, err);
     if (rc == LS_OK) {
@@ -55,6 +67,7 @@ void ls_health_stop(struct ls_health *h)
     ls_health_http_stop(h);
     ls_health_sampler_destroy(h->sampler);
     ls_mutex_destroy(&h->lock);
+    ls_listen_close(h->claim_fd);
     free(h->listen);
     free(h->disabled_file);
     free(h);

@@ -15,7 +15,9 @@
 #include <string.h>
 
 #define BACKLOG 4096
-#define HEADER_MAX 8192
+/* Browsers send the cookies of every other service on the host, and libmicrohttpd keeps a second
+ * copy of those in the same memory. */
+#define HEADER_MAX 65536
 #define IDLE_SECONDS 5
 #define CONNECTION_LIMIT_US 8000000
 #define PLAIN "text/plain; charset=utf-8"

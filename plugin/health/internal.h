@@ -15,6 +15,7 @@ struct ls_health {
     struct ls_health_sampler *sampler;
     struct MHD_Daemon *http;
     int http_fd, agent_fd;
+    int claim_fd; /* LS_DISABLED_CLAIM */
     atomic_bool stop;
     ls_thread keeper; /* agent.c */
     bool keeping;

@@ -1,6 +1,8 @@
 /* Renders a sample in Prometheus' text format. */
 #include "plugin/health/metrics.h"
 
+#include "plugin/problems/missing.h"
+
 #include <jansson.h>
 #include <math.h>
 #include <stdio.h>
@@ -273,6 +275,21 @@ static void put_members(FILE *f, const struct ls_health_sample *s)
     json_decref(members);
 }
 
+static void put_missing(FILE *f, const struct ls_health_sample *s)
+{
+    struct ls_facts facts = ls_health_facts(s);
+    json_t *members = ls_health_sample_rows(s, "lockstep_member_row");
+    json_t *missing = ls_missing_nodes(&facts, members);
+
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        json_object_set_new(json_array_get(missing, i), "missing", json_true());
+    }
+    member_series(f, missing, "lockstep_member_missing", "missing", 1,
+                  "1 for each node that the cluster expects, and that is no member.");
+    json_decref(missing);
+    json_decref(members);
+}
+
 static void put_flow_culprit(FILE *f, const struct ls_health_sample *s)
 {
     json_t *culprits = json_of(s, "lockstep_flow_control_table");
@@ -438,6 +455,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
             put_row(f, &rows[i], s);
         }
         put_members(f, s);
+        put_missing(f, s);
         put_flow_culprit(f, s);
         put_conflicts(f, s);
         put_histogram(f, s, "lockstep_commit_histogram", "lockstep_commit_order_seconds",

@@ -165,8 +165,9 @@ static json_t *reasons_of(const struct ls_health_verdict *v)
     return list;
 }
 
-static void report_page(const struct ls_health_sample *s, const struct ls_health_verdict *v,
-                        bool disabled, struct ls_health_reply *out)
+static void report_page(const struct ls_health *h, const struct ls_health_sample *s,
+                        const struct ls_health_verdict *v, bool disabled,
+                        struct ls_health_reply *out)
 {
     json_t *o = json_object();
 
@@ -177,6 +178,7 @@ static void report_page(const struct ls_health_sample *s, const struct ls_health
     json_object_set_new(o, "disabled", json_boolean(disabled));
     json_object_set_new(o, "answers", json_boolean(v->answers));
     json_object_set_new(o, "reasons", reasons_of(v));
+    ls_health_add_problems(o, s, &h->opt.policy, disabled);
     json_object_set_new(o, "time_ms", json_integer(ls_clock_wall_ms()));
     if (v->answers) {
         set_text(o, "node", s, "wsrep_node_name");
@@ -222,7 +224,7 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page, bool 
         check_page(&v, "a replica", good, out);
         break;
     case LS_HEALTH_REPORT:
-        report_page(s, &v, disabled, out);
+        report_page(h, s, &v, disabled, out);
         break;
     case LS_HEALTH_METRICS:
         out->type = LS_METRICS_TYPE;

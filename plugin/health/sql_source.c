@@ -25,6 +25,8 @@ static const char question[] =
     "SHOW STATUS WHERE Variable_name LIKE 'wsrep\\_%' OR Variable_name LIKE 'lockstep\\_%'; "
     "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.wsrep_node_name AS wsrep_node_name, "
     "@@GLOBAL.wsrep_cluster_name AS wsrep_cluster_name, "
+    "@@GLOBAL.wsrep_cluster_address AS wsrep_cluster_address, "
+    "@@GLOBAL.wsrep_dbug_option AS wsrep_dbug_option, "
     "@@GLOBAL.wsrep_reject_queries AS wsrep_reject_queries, "
     "@@GLOBAL.wsrep_sst_donor_rejects_queries AS wsrep_sst_donor_rejects_queries";
 

@@ -1,48 +1,28 @@
-/* Decides from a sample whether a node is up, the writer or a replica, and gives the reasons. */
+/* Decides from a sample whether a node is up, the writer or a replica, by its problems. */
 #include "plugin/health/verdict.h"
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
-#include "wsrep/base/status_socket.h"
+#include "plugin/problems/members.h"
+#include "plugin/problems/missing.h"
+#include "plugin/problems/node.h"
 
 #include <inttypes.h>
-#include <jansson.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#define STATE_DONOR 2
-#define STATE_SYNCED 4
-#define BEHIND_S 5 /* what it reads is as old */
-
-static void reason(struct ls_health_verdict *v, const char *fmt, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void reason(struct ls_health_verdict *v, const char *fmt, ...)
-{
-    va_list args;
-
-    if (v->count < LS_HEALTH_REASONS) {
-        va_start(args, fmt);
-        vsnprintf(v->reasons[v->count], LS_HEALTH_REASON_SIZE, fmt, args);
-        va_end(args);
-        ls_health_text_tidy(v->reasons[v->count++]); /* the end may be cut */
-    }
-}
+#define BIT(code) LS_PROBLEM_BIT(LS_PROBLEM_##code)
+/* The problems that take a node out of rotation under any policy. */
+#define DOWN                                                                                       \
+    (BIT(NO_ANSWER) | BIT(NO_PROVIDER) | BIT(INCONSISTENT) | BIT(STARTING) | BIT(DISCONNECTED) |   \
+     BIT(FENCED) | BIT(NO_QUORUM) | BIT(NOT_SYNCED) | BIT(NOT_READY) | BIT(STALLED) |              \
+     BIT(BEHIND) | BIT(REJECTS_QUERIES) | BIT(DISABLED) | BIT(MAX_LAG))
 
 static const char *text(const struct ls_health_sample *s, const char *name)
 {
     const char *value = ls_health_sample_find(s, name);
 
     return value != NULL ? value : "";
-}
-
-/* Why the node itself has not moved, when it has not. */
-static const char *stuck_or(const struct ls_health_sample *s, const char *otherwise)
-{
-    const char *why = text(s, "lockstep_stuck");
-
-    return why[0] != '\0' ? why : otherwise;
 }
 
 struct able {
@@ -63,8 +43,8 @@ static struct able find_able(const struct ls_health_sample *s,
         const json_t *m = json_array_get(members, i);
         json_int_t state = json_integer_value(json_object_get(m, "state"));
         if (json_integer_value(json_object_get(m, "no_data")) == 0) {
-            synced += state == STATE_SYNCED;
-            donors += state == STATE_DONOR;
+            synced += state == LS_STATE_SYNCED;
+            donors += state == LS_STATE_DONOR;
         }
     }
     json_decref(members);
@@ -72,144 +52,114 @@ static struct able find_able(const struct ls_health_sample *s,
     return (struct able){.servers = synced + (serve ? donors : 0), .donors = serve};
 }
 
-/* Part of a primary component, synced or giving, and ready for statements. */
-static bool takes_part(const struct ls_health_sample *s, const struct ls_health_policy *policy,
-                       struct ls_health_verdict *v)
+static const char *get(const void *sample, const char *name)
 {
-    const char *status = text(s, "wsrep_cluster_status");
-    int64_t state = ls_health_sample_number(s, "wsrep_local_state", -1);
-    bool ok = true;
-
-    if (state < 0) {
-        reason(v, "the server has no wsrep provider: check wsrep_provider and wsrep_on");
-        return false;
-    }
-    if (strcmp(status, "Primary") != 0) {
-        const char *waiting = stuck_or(s, text(s, "lockstep_waiting_for"));
-        reason(v, "the node has no quorum (wsrep_cluster_status is %s)%s%s", status,
-               waiting[0] != '\0' ? "; " : "", waiting);
-        ok = false;
-    } else if (text(s, "lockstep_majority_heard")[0] != '\0' &&
-               !ls_health_sample_is_on(s, "lockstep_majority_heard")) {
-        reason(v, "the node gets no answer from a quorum of the cluster: %s",
-               stuck_or(s, "writes are blocked"));
-        ok = false;
-    }
-    v->donor = state == STATE_DONOR;
-    if (v->donor) {
-        reason(v, "the node is a donor, or is desynced (wsrep_desync)");
-        ok = ok && find_able(s, policy).donors;
-    } else if (ls_health_sample_is_on(s, "lockstep_flow_control_left")) {
-        struct ls_health_policy strict = {0};
-        reason(v, "the node applies too slowly: it no longer triggers flow control (fc.time_limit) "
-                  "and is catching up");
-        ok = ok &&
-             find_able(s, &strict).donors; /* nobody is synced, and the group shows it as one */
-    } else if (state != STATE_SYNCED) {
-        reason(v, "the node is %s, not Synced", text(s, "wsrep_local_state_comment"));
-        ok = false;
-    }
-    int64_t behind_s = ls_health_sample_number(s, "lockstep_behind_seconds", 0);
-    if (behind_s >= BEHIND_S) {
-        reason(v,
-               "the node has not yet received write-sets that the cluster committed %" PRId64
-               " s ago: check its network link and the disk of its write-set log",
-               behind_s);
-        ok = false;
-    }
-    if (ls_health_sample_is_on(s, LS_STATUS_STARTING)) {
-        reason(v, "the server is starting and takes no SQL yet");
-        ok = false;
-    } else if (!ls_health_sample_is_on(s, "wsrep_ready")) {
-        reason(v, "wsrep_ready is not ON: statements get error 1047");
-        ok = false;
-    }
-    return ok;
+    return ls_health_sample_find(sample, name);
 }
 
-static bool serves(const struct ls_health_sample *s, const struct ls_health_policy *policy,
-                   struct ls_health_verdict *v)
+struct ls_facts ls_health_facts(const struct ls_health_sample *s)
 {
-    const char *reject = text(s, "wsrep_reject_queries");
+    const char *name = text(s, "wsrep_node_name");
+
+    return (struct ls_facts){.get = get, .ctx = s, .node = name[0] != '\0' ? name : "This node"};
+}
+
+/* The node's own problems, and those that only the endpoint knows of. */
+static void find_problems(struct ls_problems *p, const struct ls_health_sample *s,
+                          const struct ls_health_policy *policy, bool disabled)
+{
+    struct ls_facts f = ls_health_facts(s);
     int64_t queue = ls_health_sample_number(s, "wsrep_local_recv_queue", 0);
-    bool ok = true;
 
-    if (reject[0] != '\0' && strcmp(reject, "NONE") != 0) {
-        reason(v, "the node rejects queries (wsrep_reject_queries is %s)", reject);
-        ok = false;
+    if (disabled) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_DISABLED, f.node, "takes no traffic");
+        ls_problems_detail(p, "it is disabled by the operator. Run 'lockstepctl undrain', or "
+                              "remove the disabled-file");
     }
-    if (v->donor && ls_health_sample_is_on(s, "wsrep_sst_donor_rejects_queries")) {
-        reason(v, "the node rejects queries while it is a donor (wsrep_sst_donor_rejects_queries)");
-        ok = false;
+    if (ls_health_sample_failure(s) != NULL) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_ANSWER, NULL, "%s",
+                        ls_health_sample_failure(s));
+        return;
     }
-    if (ls_health_sample_is_on(s, "lockstep_apply_stalled")) {
-        reason(v, "the node is stalled: %s", text(s, "lockstep_apply_wait"));
-        ok = false;
-    } else if (text(s, "lockstep_apply_wait")[0] != '\0') {
-        reason(v, "commits wait: %s", text(s, "lockstep_apply_wait"));
-    }
+    ls_problems_of_node(p, &f);
     if (policy->max_lag > 0 && queue > policy->max_lag) {
-        reason(v,
-               "%" PRId64 " write-sets wait in the receive queue, more than the limit of %" PRId64
-               " (max-lag)",
-               queue, policy->max_lag);
-        ok = false;
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_MAX_LAG, f.node, "lags behind");
+        ls_problems_detail(p,
+                           "%" PRId64 " write-sets wait in the receive queue, more than the limit "
+                           "of %" PRId64 " (max-lag)",
+                           queue, policy->max_lag);
     }
-    return ok;
+    if (ls_health_sample_is_on(s, "lockstep_writer") && ls_health_sample_is_on(s, LS_HEALTH_LATE)) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_LATE_ANSWER, f.node,
+                        "took more than %d ms to answer", LS_HEALTH_FRESH_US / 1000);
+        ls_problems_detail(p, "another node may be the writer by now");
+    }
 }
 
-/* Nothing is wrong by these, but somebody who looks wants to know. */
-static void note_more(const struct ls_health_sample *s, struct ls_health_verdict *v)
+static void add_reasons(struct ls_health_verdict *v, const json_t *problems)
 {
-    const char *by = text(s, "lockstep_flow_control_by");
+    const char *past = ls_problem_code_name(LS_PROBLEM_FLOW_CONTROL_RECENT);
 
-    if (text(s, "lockstep_transfer")[0] != '\0') {
-        reason(v, "%s", text(s, "lockstep_transfer"));
-    }
-    if (by[0] != '\0') {
-        reason(v, "flow control pauses writes: %s", by);
-    }
-    if (ls_health_sample_is_on(s, "lockstep_other_component")) {
-        reason(v, "split brain: another primary component has the same cluster name. The writes of "
-                  "one of the two will be lost; see the error log");
-    }
-    if (ls_health_sample_is_on(s, "lockstep_log_disk_full")) {
-        reason(v, "the disk of the write-set log is nearly full: free some space");
+    for (size_t i = 0; i < json_array_size(problems) && v->count < LS_HEALTH_REASONS; i++) {
+        const json_t *problem = json_array_get(problems, i);
+
+        if (strcmp(ls_problems_field(problem, "code"), past) != 0) {
+            snprintf(v->reasons[v->count], LS_HEALTH_REASON_SIZE, "%s%s",
+                     json_object_get(problem, "node") != NULL ? "the node " : "",
+                     ls_problems_field(problem, "text"));
+            ls_health_text_tidy(v->reasons[v->count++]); /* the end may be cut */
+        }
     }
 }
 
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
                      bool disabled, struct ls_health_verdict *out)
 {
-    const char *failure = ls_health_sample_failure(s);
-    bool well, read_only;
+    static const struct ls_health_policy strict = {0};
+    struct ls_problems p = {0};
 
     memset(out, 0, offsetof(struct ls_health_verdict, reasons));
-    if (disabled) {
-        reason(out, "the node is disabled by the operator: remove the disabled-file to put it back "
-                    "into rotation");
-    }
-    if (failure != NULL) {
-        reason(out, "%s", failure);
-        return;
-    }
-    out->answers = true;
-    well = takes_part(s, policy, out);
-    well = serves(s, policy, out) && well && !disabled;
-    read_only = ls_health_sample_is_on(s, "read_only");
-    if (read_only) {
-        reason(out, "read_only is set");
-    }
-    bool leads = ls_health_sample_is_on(s, "lockstep_writer");
-    bool late = ls_health_sample_is_on(s, LS_HEALTH_LATE);
-    if (leads && late) {
-        reason(out,
-               "the server took more than %d ms to answer: another node may be the writer by now",
-               LS_HEALTH_FRESH_US / 1000);
-    }
-    note_more(s, out);
+    find_problems(&p, s, policy, disabled);
+    add_reasons(out, p.list);
+    json_decref(p.list);
+    out->answers = !ls_problems_has(&p, LS_PROBLEM_NO_ANSWER);
+    out->donor = ls_health_sample_number(s, "wsrep_local_state", -1) == LS_STATE_DONOR;
+
+    /* The cluster shows a slow node as a donor, so it serves too if no node is Synced. */
+    bool well = (p.found & DOWN) == 0 && ((p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
+                                          find_able(s, out->donor ? policy : &strict).donors);
+    bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
+
     out->up = well && (!read_only || policy->available_when_read_only);
-    out->writer = well && !read_only && leads && !late;
+    out->writer = well && !read_only && ls_health_sample_is_on(s, "lockstep_writer") &&
+                  !ls_problems_has(&p, LS_PROBLEM_LATE_ANSWER);
     /* The writer takes the reads, too, where no other server could. */
     out->replica = well && (!out->writer || find_able(s, policy).servers == 1);
+}
+
+void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
+                            const struct ls_health_policy *policy, bool disabled)
+{
+    struct ls_facts f = ls_health_facts(s);
+    json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
+    json_t *missing = ls_missing_nodes(&f, rows);
+    struct ls_problems p = {0};
+
+    ls_problems_of_long_ddl(&p, &f);
+    find_problems(&p, s, policy, disabled);
+    ls_problems_of_missing(&p, &f, missing);
+    ls_problems_of_mismatches(&p, &f);
+    ls_problems_of_members(&p, &f, rows);
+    ls_problems_of_setup(&p, &f);
+    json_object_set_new(o, "healthy", json_boolean(!p.faulty));
+    json_object_set_new(o, "problems", ls_problems_finish(&p));
+    if (p.found == 0) {
+        json_object_set_new(o, "summary", ls_problems_all_well(&f, rows));
+    }
+    if (ls_health_sample_failure(s) == NULL) {
+        json_object_set_new(o, "missing", json_incref(missing));
+        json_object_set_new(o, "expected_from", json_string(ls_missing_source(&f)));
+    }
+    json_decref(missing);
+    json_decref(rows);
 }

@@ -3,6 +3,7 @@
 #define LS_HEALTH_VERDICT_H
 
 #include "plugin/health/sample.h"
+#include "plugin/problems/facts.h"
 
 struct ls_health_policy {
     bool available_when_donor;     /* a donor, or desynced, still counts as up */
@@ -26,5 +27,10 @@ struct ls_health_verdict {
 /* disabled: the file that takes this server out of rotation is there. */
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
                      bool disabled, struct ls_health_verdict *out);
+/* Adds the fields of /health that say what is wrong with the node and with its cluster. */
+void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
+                            const struct ls_health_policy *policy, bool disabled);
+/* Valid as long as the sample. */
+struct ls_facts ls_health_facts(const struct ls_health_sample *s);
 
 #endif

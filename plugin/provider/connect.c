@@ -31,6 +31,7 @@
 #include "gcomm/options/engine_options.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
@@ -344,6 +345,10 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
     }
     if (rc == LS_OK) {
         bootstrap = bootstrap || url->count == 0;
+        ls_mutex_lock(&p->lock);
+        ls_text_copy(p->cluster.address, sizeof(p->cluster.address),
+                     strlen(address) < sizeof(p->cluster.address) ? address : "");
+        ls_mutex_unlock(&p->lock);
         ls_set_option_take_settings(p);
         ls_provider_options_get(p->options, &s);
         const struct ls_engine_state state = engine_state(p, &s, address, bootstrap);

@@ -60,6 +60,7 @@ static void watch_flow(struct ls_provider *p, struct ls_engine_events *w,
                         (double)(s->fc_paused_ns - w->paused_begin_ns) / 1e9);
     }
     w->paused_ns = s->fc_paused_ns;
+    atomic_store(&p->cluster.flow_recent, w->in_episode);
 }
 
 void ls_engine_events_watch(struct ls_provider *p, struct ls_engine_events *w)

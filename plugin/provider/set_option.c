@@ -14,7 +14,9 @@
 #include "plugin/provider/raise_format.h"
 
 #include "gcomm/options/engine_options.h"
+#include "sst/state/fence.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -180,6 +182,16 @@ void ls_set_option_watch_willing(struct ls_provider *p)
     }
 }
 
+static void note_fence(struct ls_provider *p, const char *value)
+{
+    struct ls_fence fence;
+    bool holds = ls_fence_parse_request(value, &fence);
+
+    ls_mutex_lock(&p->lock);
+    ls_text_copy(p->cluster.fenced_by, sizeof(p->cluster.fenced_by), holds ? fence.owner : "");
+    ls_mutex_unlock(&p->lock);
+}
+
 enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, struct ls_error *err)
 {
     struct ls_provider *p = ctx;
@@ -188,6 +200,9 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
 
     if (rc != LS_OK) {
         return rc;
+    }
+    if (strcmp(name, LS_FENCE_OPTION) == 0) {
+        note_fence(p, value);
     }
     ls_set_option_take_settings(p);
     ls_state_update_flow(p);

@@ -14,6 +14,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/export.h"
+#include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/ist_sender.h"
@@ -155,6 +156,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     out->drained = p->root->disabled || ls_server_rejects_queries();
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
+    out->transfer = ls_transfer_report(p);
 }
 
 void ls_timers_tick(void *ctx, bool minority)

@@ -38,7 +38,7 @@ must session_open lock 1
 must session_open ddl 2
 session lock "LOCK TABLES t.big READ"
 session_send ddl "ALTER TABLE t.big COMMENT 'slow'"
-long_ddl() { ctl_exits 1 1 status && ctl_said "^warning +ALTER TABLE t.big from o'h.* has blocked writes for .*lockstepctl alter"; }
+long_ddl() { ctl_exits 1 1 status && ctl_said "^warning +ALTER TABLE t.big from o'h.* blocks writes: it has run for .*lockstepctl alter"; }
 expect "status shows DDL that holds the cluster" wait_until 60 eval "long_ddl >/dev/null"
 session lock "UNLOCK TABLES"
 expect_silent "which then ends" session_answer ddl

@@ -71,7 +71,7 @@ expect "once the client has left, it succeeds" ctl_exits 0 1 drain --timeout=60
 expect_same "and the node is not the writer" OFF "$(status 1 lockstep_writer)"
 expect "the other nodes show it as drained" eventually shows 0 2 '[n["drained"] for n in j["nodes"]] == [True, False, False]'
 must node_stop 1
-expect "a stopped node is missed" eventually shows 1 2 "any('2 of the 3 nodes' in p['text'] and ':$(node_group_port 1)' in p['text'] for p in j['problems'])"
+expect "a stopped node is missed" eventually shows 1 2 "[(m['name'], m['group_address']) for m in j['missing']] == [('node1', '127.0.0.1:$(node_group_port 1)')]"
 must ctl 2 drain --timeout=0 >/dev/null
 must eventually shows 1 3 '[n["drained"] for n in j["nodes"]] == [True, False]'
 expect "the last node in rotation is not drained unasked" eval "ctl_exits 4 3 drain && [ ! -e '$LS_WORK/disabled3' ]"

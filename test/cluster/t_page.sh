@@ -48,6 +48,12 @@ expect "the summary says so" all_well
 expect "and so does the title" browser_true 'document.title.includes("All 3 nodes are synced")'
 expect "the picture has three nodes, one of them the leader" browser_true \
     'document.querySelectorAll(".node.good").length === 3 && document.querySelectorAll(".node.leader").length === 1'
+expect "all three are connected to its middle" browser_true '((lines) => lines.length === 3 &&
+    new Set(lines.map((l) => [l.x1, l.y1].map((c) => c.baseVal.value).join())).size === 1)([...document.querySelectorAll(".link.up")])'
+expect "the page loads with the cookies of other services" browser_true \
+    '[1, 2, 3, 4].map((i) => document.cookie = "c" + i + "=" + "x".repeat(3800) + "; path=/") && document.cookie.length > 15000'
+must browser_open "$(health_url 1 /ui)"
+expect "and works" all_well
 trickle 1
 expect "commits are counted" shows '#commits dl' '^cluster [1-9][0-9.]* this node [1-9]'
 expect "their latency is shown" shows '#latency dl' '^mean [0-9.]+ m?s p99 [0-9.]+ m?s$'
@@ -91,7 +97,7 @@ must browser_screen 1280 900 light
 say "  writes are held up"
 must make_slow 3 t.k
 load_start heavy 2 t.k
-expect "flow control is reported, with the node that causes it" shows '#summary' "Flow control slows writes.*$MARKUP"
+expect "flow control is reported, with the node that causes it" shows '#summary' "Flow control (pauses|has recently paused) writes.*$MARKUP"
 picture flow-control
 load_stop heavy
 kill "$holder"
@@ -104,7 +110,7 @@ done
 sql 2 "ALTER TABLE $TABLE COMMENT 'slow'" &
 statement=$!
 expect "long DDL is shown with its table and duration" shows '#work' '^ALTER TABLE on t\.<i>"x"<i> running for [0-9]+ s'
-expect "and leads the summary" has '#headline' '^ALTER TABLE on .* blocks writes$'
+expect "and leads the summary" has '#headline' '^ALTER TABLE t.* blocks writes$'
 picture ddl
 for i in 1 2 3; do session_close lock$i; done
 must wait $statement
@@ -115,9 +121,12 @@ must rm "$LS_WORK/disabled1"
 say "  another node fails"
 must fill_table 1 16
 node_wipe 3
-expect "the summary names it" shows '#headline' "^$MARKUP (is unreachable|left the cluster)"
+expect "the summary names it" shows '#headline' "^$MARKUP is (unreachable|missing)"
 picture unreachable
-expect "it stays in the list after it has left" shows '#members tbody' "$MARKUP Left at"
+expect "it stays in the list after it has left" shows '#members tbody' "$MARKUP Crashed or unreachable"
+must browser_open "$(health_url 1 /ui)"
+expect "a newly opened page names it too" shows '#summary' "^. ?$MARKUP is missing It crashed"
+expect "as a fault" level_is bad
 expect "no further node may fail" shows '#summary' 'One failure can stop the cluster'
 picture left
 must configure_node3
@@ -126,6 +135,9 @@ node_launch 3
 expect "its SST shows progress" shows '#work' "^SST to $MARKUP [0-9]+% · [1-9].* of about .*/s"
 expect "and the paused donor is no fault" level_is warning
 picture sst
+must browser_open "$(health_url 2 /ui)"
+expect "a third node shows the progress too" shows '#work' "^SST from node1 to $MARKUP [0-9]+% · [1-9].* of about "
+must browser_open "$(health_url 1 /ui)"
 must space_widen 3
 must node_wait 3
 expect "then all is well again" all_well
@@ -135,7 +147,7 @@ for other in 2 3; do
     must space_deafen 1 $other
     must space_deafen $other 1
 done
-expect "the summary says so" shows '#headline' '^node1 is cut off from the cluster$'
+expect "the summary says so" shows '#headline' '^node1 has no quorum'
 expect "as a fault" level_is bad
 expect "no figure is shown as current" no_figures
 picture cut-off
@@ -159,6 +171,10 @@ expect "it links to a member's own page" browser_true 'document.querySelector("#
 must arbitrator_launch 4
 expect "an arbitrator has its role" shows '#members tbody' 'Synced arbitrator'
 picture arbitrator
+must node_stop 4
+expect "a clean stop is no crash" shows '#members tbody' 'arbitrator4 Left cleanly'
+expect "but a warning" eval "shows '#headline' '^arbitrator4 is missing$' && level_is warning"
+picture stopped
 node_kill 2
 expect "a dead server is reported" shows '#headline' '^The server on node2 does not answer$'
 expect "no figure is shown as current" no_figures

@@ -5,5 +5,8 @@
 #define LS_BASE_DISABLED_H
 
 #define LS_DISABLED_FILE "/var/tmp/clustercheck.disabled"
+/* A health endpoint claims this and its file's path (ls_listen_claim()), so that `lockstepctl
+ * drain` can tell whether the file has any effect. */
+#define LS_DISABLED_CLAIM "lockstep-health"
 
 #endif

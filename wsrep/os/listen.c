@@ -1,5 +1,7 @@
 #include "wsrep/os/listen.h"
 
+#include "wsrep/base/hash.h"
+
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -8,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 union address {
@@ -134,6 +137,36 @@ bool ls_listen_is_unused(const char *host, uint16_t port)
     ls_listen_close(fd);
     freeaddrinfo(list);
     return unused;
+}
+
+/* A datagram socket in the abstract namespace, which leaves no file behind. */
+static int open_claim(const char *kind, const char *name, bool own)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const struct sockaddr *any = (const void *)&address;
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+    snprintf(address.sun_path + 1, sizeof(address.sun_path) - 1, "%s-%016llx", kind,
+             (unsigned long long)ls_hash64(name, strlen(name)));
+    if (fd >= 0 && (own ? bind(fd, any, sizeof(address)) != 0 || shutdown(fd, SHUT_RD) != 0
+                        : connect(fd, any, sizeof(address)) != 0)) {
+        close(fd);
+        return -1;
+    }
+    return fd;
+}
+
+int ls_listen_claim(const char *kind, const char *name)
+{
+    return open_claim(kind, name, true);
+}
+
+bool ls_listen_is_claimed(const char *kind, const char *name)
+{
+    int fd = open_claim(kind, name, false);
+
+    ls_listen_close(fd);
+    return fd >= 0;
 }
 
 void ls_listen_close(int fd)

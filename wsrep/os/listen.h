@@ -19,6 +19,11 @@ enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_er
 /* host is an address of this machine, and no process listens at that port of it. Nothing is sent.
  */
 bool ls_listen_is_unused(const char *host, uint16_t port);
+/* Shows the other processes of this network namespace that the caller runs, until the descriptor is
+ * closed. It takes no data. -1: the name is claimed already, or there is no descriptor. */
+int ls_listen_claim(const char *kind, const char *name);
+bool ls_listen_is_claimed(const char *kind, const char *name);
+
 void ls_listen_close(int fd); /* -1 is allowed */
 
 /* A connection, non-blocking, or -1: none within timeout_ms (or it went away). */

@@ -1,7 +1,10 @@
 /* Checks of the nodes' state, quorum and software, and of the differences between them. */
 #include "plugin/ctl/doctor/nodes.h"
 
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/fenced.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/problems/missing.h"
 #include "wsrep/base/options.h"
 
 #include "plugin/ctl/frame/mismatches.h"
@@ -29,10 +32,13 @@ static void check_state(struct ls_doctor *d)
                              "This cluster has a second primary component. The writes of one side "
                              "will be lost.");
         } else if (ls_ctl_is_fenced(n)) {
+            struct ls_facts f = ls_ctl_facts(n);
+            const char *owner = ls_facts_fenced_by(&f);
             ls_doctor_report(d, n, LS_DOCTOR_ERROR,
                              "Finish the migration, or call it off with `lockstepctl migrate "
                              "unfence`.",
-                             "The node is fenced, and rejects all queries.");
+                             "The node is fenced%s%s, and rejects all queries.",
+                             owner[0] != '\0' ? " by " : "", owner);
         } else if (!ls_ctl_is_synced(n)) {
             bool primary = ls_ctl_status_is(n, "wsrep_cluster_status", "Primary");
             ls_doctor_report(d, n, primary ? LS_DOCTOR_WARNING : LS_DOCTOR_ERROR,
@@ -41,6 +47,52 @@ static void check_state(struct ls_doctor *d)
                              ls_ctl_status(n, "wsrep_cluster_status"),
                              ls_ctl_status(n, "wsrep_local_state_comment"));
         }
+    }
+}
+
+/* check_state() reports a data node that does not answer, but connects to no arbitrator. */
+static void check_arbitrators(struct ls_doctor *d, const struct ls_ctl_node *witness)
+{
+    json_t *members = ls_ctl_members(witness), *m;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        if (ls_ctl_member_is_arbitrator(m) && json_is_false(json_object_get(m, "reachable"))) {
+            ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, "Check that it runs, and its network.",
+                             "The arbitrator %s is unreachable.", ls_ctl_json_get(m, "name"));
+        }
+    }
+    json_decref(members);
+}
+
+static void check_missing(struct ls_doctor *d)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(d->cluster);
+
+    if (witness == NULL) {
+        return;
+    }
+    struct ls_facts f = ls_ctl_facts(witness);
+    json_t *missing = ls_ctl_missing_explained(d->cluster), *row;
+    size_t i;
+
+    json_array_foreach(missing, i, row)
+    {
+        bool error = strcmp(ls_ctl_json_get(row, "level"), "error") == 0;
+
+        ls_doctor_report(d, NULL, error ? LS_DOCTOR_ERROR : LS_DOCTOR_WARNING,
+                         "Read its error log before you start it. It was not checked.",
+                         "%s is missing: %s.", ls_ctl_json_get(row, "name"),
+                         ls_ctl_json_get(row, "detail"));
+    }
+    json_decref(missing);
+    if (!ls_facts_is_fenced(&f)) {
+        check_arbitrators(d, witness);
+    }
+    if (ls_missing_limit(&f) != NULL) {
+        ls_doctor_report(d, NULL, LS_DOCTOR_NOTE, "List every node there, and no other.",
+                         LS_MISSING_BY_ADDRESS ", because %s.", ls_missing_limit(&f));
     }
 }
 
@@ -271,6 +323,7 @@ static void check_differences(struct ls_doctor *d)
 
 const struct ls_doctor_check ls_doctor_nodes_checks[] = {
     {"node-state", .cluster = check_state},
+    {"missing-nodes", .cluster = check_missing},
     {"quorum", .cluster = check_quorum},
     {"node-names", .node = check_names},
     {"status-plugin", .node = check_status_plugin},

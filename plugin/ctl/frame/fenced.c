@@ -1,6 +1,8 @@
 /* Reads a fence from a node's variables. */
 #include "plugin/ctl/frame/fenced.h"
 
+#include "plugin/ctl/frame/facts.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,8 +24,33 @@ bool ls_ctl_rejects_queries(const struct ls_ctl_node *n)
 
 bool ls_ctl_is_fenced(const struct ls_ctl_node *n)
 {
-    struct ls_fence fence;
+    struct ls_facts f = ls_ctl_facts(n);
 
-    return ls_ctl_stored_fence(n, &fence) ||
-           (ls_ctl_rejects_queries(n) && (n->provider == LS_CTL_GALERA || !ls_ctl_has_quorum(n)));
+    return ls_facts_is_fenced(&f);
+}
+
+bool ls_ctl_mark_fence(struct ls_ctl_node *n, bool fenced)
+{
+    if (fenced) {
+        return ls_ctl_exec(n, "SET GLOBAL " LS_FENCE_VARIABLE " = CONCAT('%s', USER())",
+                           LS_FENCE_PREFIX);
+    }
+    return strncmp(ls_ctl_variable(n, LS_FENCE_VARIABLE), LS_FENCE_PREFIX,
+                   strlen(LS_FENCE_PREFIX)) != 0 ||
+           ls_ctl_exec(n, "SET GLOBAL " LS_FENCE_VARIABLE " = ''");
+}
+
+void ls_ctl_refresh_fence(struct ls_ctl_node *n, size_t index, void *ctx)
+{
+    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', "
+                                  "'wsrep_reject_queries', 'wsrep_provider_options', "
+                                  "'wsrep_cluster_address', '" LS_FENCE_VARIABLE "')");
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        json_object_set(n->variables, ls_ctl_json_get(row, "Variable_name"),
+                        json_object_get(row, "Value"));
+    }
+    json_decref(rows);
 }

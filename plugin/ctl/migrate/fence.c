@@ -132,7 +132,7 @@ static void set_reject(struct ls_ctl_node *n, size_t index, void *ctx)
 {
     struct change *change = ctx;
     bool on = strcmp(change->value, "NONE") != 0;
-    bool ok = ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") &&
+    bool ok = ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") && ls_ctl_mark_fence(n, on) &&
               ls_ctl_exec(n, "SET GLOBAL wsrep_reject_queries = %s", change->value);
 
     if (ok && on && ls_migrate_open_fragments(n) > 0) {

@@ -3,6 +3,8 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/options/option_table.h"
+#include "plugin/ctl/frame/facts.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/plan.h"
 #include "sst/state/fence.h"
@@ -329,6 +331,22 @@ static int64_t count_data_members(const struct ls_ctl_node *n)
     return count;
 }
 
+/* With --node, the operator has said which nodes take part. */
+static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
+{
+    json_t *missing = ls_ctl_missing_explained(c), *row;
+    size_t i;
+
+    json_array_foreach(missing, i, row)
+    {
+        add(r, c->listed || ls_ctl_member_is(row, "arbitrator") ? WARNING : BLOCKER,
+            "%s is missing, and would not be switched: %s%s", ls_ctl_json_get(row, "name"),
+            ls_ctl_json_get(row, "detail"),
+            c->listed ? "" : ". To go on without it, name the other nodes with --node");
+    }
+    json_decref(missing);
+}
+
 static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,
                           enum ls_ctl_provider target)
 {
@@ -384,6 +402,7 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
     }
     r.node = NULL;
     if (ls_ctl_is_synced(c->nodes[0])) {
+        check_missing(&r, c);
         check_cluster(&r, c, target);
     }
     for (int level = WARNING; level < LEVELS; level++) {

@@ -2,6 +2,7 @@
 #include "plugin/ctl/restart/drain.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
@@ -10,6 +11,7 @@
 #include "wsrep/base/disabled.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
 #include "wsrep/os/process.h"
 
 #include <inttypes.h>
@@ -18,6 +20,7 @@
 #include <string.h>
 
 #define POLL_US 200000
+#define HEALTH_PORT 9200
 #define REPORT_US 3000000 /* members report once a second whether they are drained */
 
 static int64_t timeout_us = 30000000;
@@ -255,6 +258,47 @@ static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool dra
                      "dry_run", ls_ctl_common.dry_run, "files", paths);
 }
 
+/* An older daemon, or clustercheck, is recognized by its usual port. */
+static bool has_endpoint(const struct ls_ctl_node *n, const json_t *files)
+{
+    bool found = ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
+                 !ls_listen_is_unused("0.0.0.0", HEALTH_PORT);
+
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM,
+                                              json_string_value(json_array_get(files, i)));
+    }
+    return found;
+}
+
+static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
+{
+    json_t *members = ls_ctl_members(n), *m;
+    bool otherwise = false;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        const json_t *shown = json_object_get(m, "drained");
+
+        otherwise = otherwise || (ls_ctl_member_is(m, "self") && shown != NULL &&
+                                  json_is_true(shown) != drained);
+    }
+    json_decref(members);
+    return otherwise;
+}
+
+/* The provider checks the file five times a second. Waiting for that makes the next command see the
+ * change. */
+static void await_provider(struct ls_ctl_node *n, bool drained)
+{
+    int64_t deadline = ls_clock_us() + REPORT_US;
+
+    while (n->mysql != NULL && !ls_ctl_common.dry_run && shows_otherwise(n, drained) &&
+           ls_clock_us() < deadline && ls_ctl_sleep(POLL_US / 4) && ls_ctl_refresh(n)) {
+    }
+}
+
 static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 {
     bool drained = ls_file_exists(json_string_value(json_array_get(files, 0)));
@@ -273,7 +317,18 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
     if (code != LS_CTL_OK) {
         return code;
     }
+    await_provider(n, true);
     o = result(n, files, drained || !ls_ctl_common.dry_run);
+    /* The plugin's endpoint starts with the server. */
+    bool unheeded = n->mysql != NULL && !has_endpoint(n, files);
+    if (n->mysql != NULL) {
+        json_object_set_new(o, "health_endpoint", json_boolean(!unheeded));
+    }
+    if (unheeded) {
+        ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "
+                    "Take the node out of them yourself, or set lockstep_health_port",
+                    n->name);
+    }
     if (n->mysql != NULL && timeout_us > 0 && !ls_ctl_common.dry_run) {
         code = await_clients(n, last, &left);
         if (code != LS_CTL_FAILED) {
@@ -281,7 +336,9 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
             json_object_set_new(o, "busy_clients", json_integer(left.busy));
         }
     }
-    if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
+    if (code == LS_CTL_OK && !ls_ctl_common.dry_run && unheeded) {
+        ls_ctl_say(LS_CTL_WARN, "%s is marked as drained, but may still get clients.", n->name);
+    } else if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_GOOD, "%s is drained.", n->mysql != NULL ? n->name : "The node");
     }
     ls_ctl_print_json(o);
@@ -291,14 +348,15 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 
 static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
 {
-    const char *reject = ls_ctl_variable(n, "wsrep_reject_queries");
     enum ls_ctl_exit code = change_files(files, false);
 
     if (code != LS_CTL_OK) {
         return code;
     }
-    if (reject[0] != '\0' && strcmp(reject, "NONE") != 0) {
-        ls_ctl_warn("%s stays out of rotation while wsrep_reject_queries is %s", n->name, reject);
+    await_provider(n, ls_ctl_rejects_queries(n));
+    if (ls_ctl_rejects_queries(n)) {
+        ls_ctl_warn("%s stays out of rotation while wsrep_reject_queries is %s", n->name,
+                    ls_ctl_variable(n, "wsrep_reject_queries"));
     } else if (!ls_ctl_common.dry_run && ls_ctl_is_synced(n)) {
         ls_ctl_say(LS_CTL_GOOD, "%s is back in rotation.", n->name);
     } else if (!ls_ctl_common.dry_run) {
@@ -337,7 +395,8 @@ const struct ls_ctl_command ls_ctl_drain_command = {
         "Creates the node's disabled file, so it runs on the node's machine. Health checks then "
         "fail "
         "and the writer moves to another node; the node keeps replicating and voting, and stays "
-        "drained across a restart. It asks first only if no other node is in rotation.\n\n"
+        "drained across a restart. It asks first only if no other node is in rotation, and warns "
+        "if no health endpoint runs.\n\n"
         "It then waits until no client is connected over TCP, which needs the `PROCESS` privilege. "
         "The exit code is 1 if, at the time-out, a client still runs a statement or has an open "
         "transaction. A rolling restart is, on one node after the other:\n\n"

@@ -1,9 +1,11 @@
 /* Joins one node's list of members with what each node says of itself. */
 #include "plugin/ctl/status/overview.h"
 
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/mismatches.h"
 #include "plugin/ctl/status/problems.h"
+#include "plugin/problems/missing.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -75,6 +77,20 @@ static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t 
     return strcmp(n->address, ls_ctl_json_get(member, "address")) == 0;
 }
 
+static void copy_drained(json_t *row, const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        if (ls_ctl_member_is(member, "self")) {
+            json_object_set(row, "drained", json_object_get(member, "drained"));
+        }
+    }
+    json_decref(members);
+}
+
 /* What a node says of itself overrides what the witness knows of it. */
 static void add_own_word(json_t *row, const struct ls_ctl_node *n)
 {
@@ -100,6 +116,7 @@ static void add_own_word(json_t *row, const struct ls_ctl_node *n)
     json_object_set_new(row, "state", json_stringn(state, strcspn(state, ":")));
     copy_text(row, "version", n,
               n->provider == LS_CTL_GALERA ? "wsrep_provider_version" : "lockstep_version");
+    copy_drained(row, n);
     copy_number(row, "seqno", n, "wsrep_last_committed");
     copy_number(row, "receive_queue", n, "wsrep_local_recv_queue");
     copy_number(row, "log_bytes", n, "lockstep_log_bytes");
@@ -192,6 +209,38 @@ static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
     }
 }
 
+static void add_missing(json_t *o, const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    json_object_set_new(o, "missing", ls_ctl_missing(c));
+    if (witness != NULL) {
+        struct ls_facts f = ls_ctl_facts(witness);
+
+        json_object_set_new(o, "expected_from", json_string(ls_missing_source(&f)));
+    }
+}
+
+/* The cluster is fenced if every node that answers is. */
+static void add_fence(json_t *o, const struct ls_ctl_cluster *c)
+{
+    size_t answering = 0, fenced = 0;
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_facts f = ls_ctl_facts(c->nodes[i]);
+
+        if (!ls_ctl_has_status(c->nodes[i])) {
+            continue;
+        }
+        answering++;
+        fenced += ls_facts_is_fenced(&f);
+        if (ls_facts_fenced_by(&f)[0] != '\0') {
+            json_object_set_new(o, "fenced_by", ls_ctl_json_text(ls_facts_fenced_by(&f)));
+        }
+    }
+    json_object_set_new(o, "fenced", json_boolean(fenced > 0 && fenced == answering));
+}
+
 json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *witness = ls_ctl_witness(c);
@@ -211,6 +260,8 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
             copy_object(o, "long_ddl", c->nodes[i], "lockstep_long_ddl");
         }
     }
+    add_missing(o, c);
+    add_fence(o, c);
     json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);

@@ -4,9 +4,8 @@
 
 #include "plugin/ctl/frame/cluster.h"
 
-/* An array of {"level", "node", "text"} for json_decref(): first "error", then "warning", then
- * "note". "node" is missing where the whole cluster is meant. rows are the overview's nodes, and
- * row_of[i] is that of c->nodes[i]. witness may be NULL. */
+/* An array of problems (plugin/problems/list.h) for json_decref(). rows are the overview's nodes,
+ * and row_of[i] is that of c->nodes[i]. witness may be NULL. */
 json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
                         const json_t *rows, json_t *const *row_of);
 

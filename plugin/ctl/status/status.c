@@ -1,6 +1,7 @@
 /* lockstepctl status: draws the overview of the cluster, once or again and again. */
 #include "plugin/ctl/status/status.h"
 
+#include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
@@ -34,16 +35,17 @@ static void print_headline(const json_t *o)
 {
     bool healthy = ls_ctl_member_is(o, "healthy"), quorum = ls_ctl_member_is(o, "quorum");
     int64_t size = ls_ctl_json_number(o, "size", 0);
+    const char *owner = ls_ctl_json_get(o, "fenced_by");
 
     ls_ctl_put(LS_CTL_BOLD, "Cluster %s: ", text_or(o, "cluster", "unknown"));
-    ls_ctl_put(healthy  ? LS_CTL_GOOD
-               : quorum ? LS_CTL_WARN
-                        : LS_CTL_BAD,
-               "%s",
-               healthy                                   ? "healthy"
-               : quorum                                  ? "degraded"
-               : json_object_get(o, "seen_from") != NULL ? "no quorum"
-                                                         : "no node answers");
+    if (ls_ctl_member_is(o, "fenced")) {
+        ls_ctl_put(LS_CTL_BAD, "fenced%s%s", owner[0] != '\0' ? " by " : "", owner);
+    } else if (quorum) {
+        ls_ctl_put(healthy ? LS_CTL_GOOD : LS_CTL_WARN, "%s", healthy ? "healthy" : "degraded");
+    } else {
+        ls_ctl_put(LS_CTL_BAD, "%s",
+                   json_object_get(o, "seen_from") != NULL ? "no quorum" : "no node answers");
+    }
     if (quorum) {
         ls_ctl_put(LS_CTL_PLAIN, ", %" PRId64 " member%s", size, size == 1 ? "" : "s");
     }
@@ -108,7 +110,31 @@ static void add_number(struct ls_ctl_table *t, int64_t number)
     }
 }
 
-static void print_nodes(const json_t *rows)
+/* One that was named with --node, or is the local server, has a row already. */
+static void add_missing(struct ls_ctl_table *t, const json_t *rows, const json_t *missing)
+{
+    const char *name = ls_ctl_json_get(missing, "name");
+    const char *reason = ls_ctl_json_get(missing, "reason");
+    bool known = strcmp(reason, "unknown") != 0;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (!ls_ctl_member_is(row, "member") && strcmp(ls_ctl_json_get(row, "name"), name) == 0) {
+            return;
+        }
+    }
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s", known ? name : "-");
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                ls_ctl_member_is(missing, "arbitrator") ? "arbitrator" : "-");
+    ls_ctl_cell(t, LS_CTL_BAD, "missing%s%s", known ? ", " : "", known ? reason : "");
+    add_number(t, -1);
+    add_number(t, -1);
+    ls_ctl_cell(t, LS_CTL_PLAIN, "-");
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(missing, "group_address", "-"));
+}
+
+static void print_nodes(const json_t *rows, const json_t *missing)
 {
     struct ls_ctl_table *t = ls_ctl_table_new("NODE|ROLE|STATE|>SEQNO|>LAG|VERSION|ADDRESS");
     const json_t *row;
@@ -130,6 +156,10 @@ static void print_nodes(const json_t *rows)
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
                     text_or(row, "address", text_or(row, "group_address", "-")));
     }
+    json_array_foreach(missing, i, row)
+    {
+        add_missing(t, rows, row);
+    }
     ls_ctl_blank_line();
     ls_ctl_table_print(t);
 }
@@ -140,7 +170,7 @@ static void print_overview(const json_t *o)
 
     print_headline(o);
     print_problems(json_object_get(o, "problems"));
-    print_nodes(json_object_get(o, "nodes"));
+    print_nodes(json_object_get(o, "nodes"), json_object_get(o, "missing"));
     if (window >= 0) {
         ls_ctl_blank_line();
         ls_ctl_say(LS_CTL_PLAIN,
@@ -180,6 +210,7 @@ static enum ls_ctl_exit keep_watching(struct ls_ctl_cluster *c)
         }
         if (ls_ctl_sleep(interval_us > SHORTEST_INTERVAL_US ? interval_us : SHORTEST_INTERVAL_US)) {
             ls_ctl_cluster_refresh(c);
+            ls_ctl_cluster_each(c, ls_ctl_refresh_fence, NULL);
         }
     }
     return LS_CTL_STOPPED;
@@ -215,8 +246,10 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "then reads its status socket, as root or as the server's user. If the local server names "
         "no "
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
-        "The JSON has `healthy`, `quorum`, `problems` (each with `level`, `node` and `text`) and "
-        "`nodes`. In a node with `stale`, the role and lag are the last known ones, and so is the "
+        "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
+        "and `text`), "
+        "`missing` and `nodes`. In a node with `stale`, the role and lag are the last known ones, "
+        "and so is the "
         "state unless `quorum` is present. An unknown value is left out.",
     .options = options,
     .flags = LS_CTL_CONNECTS,

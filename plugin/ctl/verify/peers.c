@@ -1,7 +1,9 @@
 /* Opens two connections to each node, runs steps on them, and leaves out nodes that fail. */
 #include "plugin/ctl/verify/peers.h"
 
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/thread.h"
 
@@ -223,12 +225,33 @@ static char *label_of(const struct ls_ctl_cluster *c, const struct ls_ctl_node *
     return ls_ctl_format("%s", n->name);
 }
 
+/* With --node, the operator has said which nodes to compare. */
+static void leave_out_missing(struct ls_verify *v)
+{
+    json_t *missing = v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster), *row;
+    size_t i;
+
+    json_array_foreach(missing, i, row)
+    {
+        struct ls_ctl_node n = {0};
+        char *reason = ls_ctl_format("it is missing: %s", ls_ctl_json_get(row, "detail"));
+
+        snprintf(n.name, sizeof(n.name), "%s", ls_ctl_json_get(row, "name"));
+        if (!ls_ctl_member_is(row, "arbitrator")) {
+            report_left_out(v, &n, n.name, reason);
+        }
+        free(reason);
+    }
+    json_decref(missing);
+}
+
 void ls_verify_open(struct ls_verify *v)
 {
     v->differences = json_array();
     v->not_compared = json_array();
     v->left_out = json_array();
     ls_ctl_cluster_open(&v->cluster);
+    leave_out_missing(v);
     v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
     for (size_t i = 0; i < v->cluster.count; i++) {
         struct ls_ctl_node *n = v->cluster.nodes[i];

@@ -1,7 +1,7 @@
-// Keeps what the reports of /health have said: rates between one report and the next, and members that have left.
+// Keeps what the reports of /health have said: rates between one report and the next.
 // It decides how much is still current. It uses neither the document nor a clock.
 
-/** Seconds that points and departures are kept. */
+/** Seconds that points are kept. */
 const KEPT = 900;
 /** Seconds after which a report no longer counts as current. */
 const CURRENT_FOR = 3.5;
@@ -124,15 +124,8 @@ export class History {
         /** @type {Report | null} */
         this.known = null;
         this.knownTime = 0;
-        /**
-         * The members in the last report that had a current list.
-         * @type {MemberRow[]}
-         */
-        this.members = [];
         /** @type {Point[]} */
         this.points = [];
-        /** @type {Departure[]} */
-        this.departures = [];
     }
 
     /**
@@ -146,9 +139,6 @@ export class History {
             this.report = null;
         }
         this.addPoint(report, time);
-        if (report !== null && contactOf(report) === "live" && !report.members_stale) {
-            this.followMembers(report.member_rows || [], time);
-        }
         if (report !== null && report.answers) {
             this.known = report;
             this.knownTime = time;
@@ -174,32 +164,13 @@ export class History {
     }
 
     /**
-     * A node may return with a new UUID, so a departure ends when its name is back.
-     * @param {MemberRow[]} members
-     * @param {number} time
-     */
-    followMembers(members, time) {
-        /**
-         * @param {MemberRow[]} list
-         * @param {string} name
-         */
-        const named = (list, name) => list.filter((m) => m.name === name).length;
-        const gone = this.members.filter((m) => !members.some((other) => other.uuid === m.uuid) &&
-            named(members, m.name) < named(this.members, m.name));
-        this.departures = this.departures
-            .filter((d) => d.time > time - KEPT && named(members, d.member.name) <= named(this.members, d.member.name))
-            .concat(gone.map((member) => ({ member, time })));
-        this.members = members;
-    }
-
-    /**
      * @param {number} now
      * @returns {View}
      */
     view(now) {
         const report = Math.abs(now - this.reportTime) <= CURRENT_FOR ? this.report : null;
-        const { known, knownTime, points, departures } = this;
-        return { contact: contactOf(report), report, known, knownTime, now, points, departures };
+        const { known, knownTime, points } = this;
+        return { contact: contactOf(report), report, known, knownTime, now, points };
     }
 }
 

@@ -32,7 +32,7 @@ async function request() {
     const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
     try {
         const body = await (await fetch("health", { cache: "no-store", signal: abort.signal })).json();
-        return typeof body.answers === "boolean" && Array.isArray(body.reasons) ? body : null;
+        return typeof body.answers === "boolean" && Array.isArray(body.problems) ? body : null;
     } catch (error) {
         return null;
     } finally {

@@ -1,7 +1,7 @@
 // Draws the members as a picture and as a table. A value that is not current is left out, or marked as last known.
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
-import { UNKNOWN, clock, count, duration, milliseconds } from "./format.js";
+import { UNKNOWN, count, duration, milliseconds } from "./format.js";
 
 /**
  * @typedef {object} Shown
@@ -9,12 +9,15 @@ import { UNKNOWN, clock, count, duration, milliseconds } from "./format.js";
  * @property {Level} level
  * @property {string} state
  * @property {boolean} current its role and figures are
- * @property {"up" | "down" | "none"} link the connection from this page's node
+ * @property {"up" | "down" | "none"} link its connection to the cluster, as this page's node sees it
  */
 
 const WIDTH = 360;
 const HEIGHT = 230;
 const NAME_LENGTH = 16;
+/** By the reason of a missing node. */
+const ABSENCES = new Map([["failed", "Crashed or unreachable"], ["stopped", "Left cleanly"], ["evicted", "Evicted"],
+    ["outage", "Not returned"]]);
 
 /**
  * @param {MemberRow} member
@@ -24,7 +27,8 @@ const NAME_LENGTH = 16;
 function describe(member, view) {
     const answers = view.contact === "live" || view.contact === "cut-off";
     if (member.self && view.contact !== "live") {
-        return { member, level: "bad", state: answers ? "Cut off" : "No answer", current: false, link: "none" };
+        return { member, level: "bad", state: answers ? "Cut off" : "No answer", current: false,
+            link: answers ? "down" : "none" };
     }
     if (!answers) {
         return { member, level: "unknown", state: "Unknown", current: false, link: "none" };
@@ -47,15 +51,28 @@ function describe(member, view) {
 }
 
 /**
+ * @param {MissingRow} missing
+ * @param {View} view
+ * @returns {Shown}
+ */
+function describeMissing({ name, reason, arbitrator }, view) {
+    const member = { name, uuid: "", role: arbitrator ? "arbitrator" : "", state: "", reachable: false, stale: true,
+        weight: 0 };
+    if (view.contact !== "live") {
+        return { member, level: "unknown", state: "Unknown", current: false, link: "none" };
+    }
+    return { member, level: reason === "failed" ? "bad" : "warning", state: ABSENCES.get(reason) || "Missing",
+        current: false, link: "none" };
+}
+
+/**
  * @param {View} view
  * @returns {Shown[]}
  */
 function describeAll(view) {
     const rows = (view.known && view.known.member_rows) || [];
-    /** @type {Shown[]} */
-    const departed = view.departures.filter((d) => !rows.some((m) => m.uuid === d.member.uuid)).map((d) => (
-        { member: d.member, level: "unknown", state: `Left at ${clock(d.time)}`, current: false, link: "none" }));
-    return [...rows.map((member) => describe(member, view)), ...departed]
+    const missing = (view.known && view.known.missing) || [];
+    return [...rows.map((member) => describe(member, view)), ...missing.map((m) => describeMissing(m, view))]
         .sort((a, b) => a.member.name.localeCompare(b.member.name, "en", { numeric: true }));
 }
 
@@ -92,7 +109,7 @@ function places(n) {
  */
 function drawNode({ member, level, state, current }, [x, y], radius, labelAbove) {
     const role = (current && member.role) || "";
-    const briefState = state.replace(/( for | at |\/).*/, "").replace(/.*, /, "").toLowerCase();
+    const briefState = state.replace(/( for | or |\/).*/, "").replace(/.*, /, "").toLowerCase();
     const caption = [level === "good" ? role : briefState, member.self ? "this node" : ""];
     const labelY = labelAbove ? -radius - 25 : radius + 21;
     return svg("g", { class: `node ${level} ${role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
@@ -114,12 +131,14 @@ function drawNode({ member, level, state, current }, [x, y], radius, labelAbove)
 function picture(all, view) {
     const at = places(all.length);
     const radius = all.length <= 4 ? 21 : all.length <= 6 ? 16 : 11;
-    const self = at[all.findIndex((shown) => shown.member.self)];
-    const links = all.map(({ link, member }, i) => (self === undefined || member.self || link === "none" ? null :
-        svg("line", { class: `link ${link}`, x1: self[0], y1: self[1], x2: at[i][0], y2: at[i][1] })));
-    const label = `The members and their connections to ${nodeName(view)}. The table has the same facts.`;
+    // A node knows only its own connections. Lines from it alone would make the other nodes look disconnected.
+    const [x, y] = [0, 1].map((axis) => (at.reduce((sum, place) => sum + place[axis], 0) / at.length).toFixed(1));
+    const links = all.map(({ link }, i) => (link === "none" ? null :
+        svg("line", { class: `link ${link}`, x1: x, y1: y, x2: at[i][0], y2: at[i][1] })));
+    const hub = links.some(Boolean) ? svg("circle", { class: "hub", cx: x, cy: y, r: 5 }) : null;
+    const label = `The cluster as ${nodeName(view)} sees it. The table has the same facts.`;
     return svg("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": label },
-        ...links, ...all.map((shown, i) => drawNode(shown, at[i], radius, at[i][1] < 95)));
+        ...links, hub, ...all.map((shown, i) => drawNode(shown, at[i], radius, at[i][1] < 95)));
 }
 
 /**
@@ -166,14 +185,14 @@ function note(all, view) {
     if (view.contact !== "live" || (view.report !== null && view.report.members_stale)) {
         return "last known list";
     }
-    return all.length > 1 ? `and their connections to ${nodeName(view)}` : "";
+    return all.length > 1 ? `as ${nodeName(view)} sees them` : "";
 }
 
 /** @param {View} view */
 export function showMembers(view) {
     const all = describeAll(view);
     update(byId("members-note"), note(all, view));
-    if (all.length > 0) {
+    if (view.known && view.known.member_rows) {
         update(byId("members"), picture(all, view), table(all));
     } else if (view.contact === "live") {
         update(byId("members"), html("p", { class: "empty" },

@@ -1,6 +1,6 @@
 // Draws the header, the summary, work in progress, conflicts and events.
 import { SYMBOLS, byId, html, printable, update } from "./dom.js";
-import { ddlName, findings, nodeName } from "./findings.js";
+import { findings, nodeName } from "./findings.js";
 import { bytes, clock, count, duration, moment, percent } from "./format.js";
 import { recent } from "./history.js";
 
@@ -52,13 +52,18 @@ function task(title, figures, share) {
 
 /** @param {LongDdl} ddl */
 function ddlTask(ddl) {
-    return task(ddlName(ddl), `running for ${duration(ddl.seconds)}${ddl.node ? ` · from ${ddl.node}` : ""}`, null);
+    const name = `${ddl.statement || "DDL"}${ddl.table ? ` on ${ddl.table}` : ""}`;
+    return task(name, `running for ${duration(ddl.seconds)}${ddl.node ? ` · from ${ddl.node}` : ""}`, null);
 }
 
-/** @param {Transfer} transfer */
-function transferTask(transfer) {
+/**
+ * @param {Transfer} transfer
+ * @param {string=} joiner if it is not this node's transfer
+ */
+function transferTask(transfer, joiner) {
     const { kind, peer, phase, done, total, rate } = transfer;
-    const title = peer ? `${kind} ${transfer.role === "donor" ? "to" : "from"} ${peer}` : kind;
+    const title = [kind, peer && `${transfer.role === "donor" ? "to" : "from"} ${peer}`, joiner && `to ${joiner}`]
+        .filter(Boolean).join(" ");
     /** @param {number} n */
     const amount = (n) => (transfer.unit === "bytes" ? bytes(n) : `${count(n)} write-sets`);
     if (phase === "waiting") {
@@ -78,9 +83,13 @@ function transferTask(transfer) {
 
 /** @param {View} view */
 export function showWork(view) {
-    const { transfer, long_ddl: ddl } = answered(view) || { transfer: null, long_ddl: null };
-    byId("running").hidden = !transfer && !ddl;
-    update(byId("work"), ddl ? ddlTask(ddl) : null, transfer ? transferTask(transfer) : null);
+    /** @type {Partial<Report>} */
+    const { transfer, long_ddl: ddl, member_rows: members = [] } = answered(view) || {};
+    const others = members.flatMap((m) => (
+        m.transfer && m.transfer.role === "joiner" && !(transfer && transfer.peer === m.name) ?
+            [transferTask(m.transfer, m.name)] : []));
+    byId("running").hidden = !transfer && !ddl && others.length === 0;
+    update(byId("work"), ddl ? ddlTask(ddl) : null, transfer ? transferTask(transfer) : null, ...others);
 }
 
 /**

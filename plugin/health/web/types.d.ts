@@ -18,6 +18,20 @@ interface MemberRow {
     sql_address?: string;
     health_port?: number;
     rtt_ms?: number;
+    transfer?: Transfer;
+}
+
+interface MissingRow {
+    name: string;
+    reason: string;
+    arbitrator?: boolean;
+}
+
+interface Problem {
+    code: string;
+    level: "error" | "warning" | "note";
+    title: string;
+    detail?: string;
 }
 
 interface Transfer {
@@ -59,6 +73,9 @@ interface Report {
     donor: boolean;
     disabled: boolean;
     reasons: string[];
+    problems: Problem[];
+    summary?: { title: string; detail: string };
+    missing?: MissingRow[];
     time_ms?: number;
     node?: string;
     state?: string;
@@ -76,14 +93,10 @@ interface Report {
     local_commits?: number;
     commit_latency?: Histogram | null;
     flow_control_paused_ns?: number;
-    flow_control_by?: string;
-    flow_control_last?: string;
     conflicts?: Record<string, number> | null;
     events?: ClusterEvent[];
     transfer?: Transfer | null;
     long_ddl?: LongDdl | null;
-    ddl_mismatches?: { seqno: number; node: string; error: number }[] | null;
-    server_missing?: string;
 }
 
 /** How much of the page is current: all; only what the node knows of itself; or nothing, for one of two causes. */
@@ -104,11 +117,6 @@ interface Point {
     conflicts: Map<string, number>;
 }
 
-interface Departure {
-    member: MemberRow;
-    time: number;
-}
-
 /** All that the page is drawn from. */
 interface View {
     contact: Contact;
@@ -119,7 +127,6 @@ interface View {
     knownTime: number;
     now: number;
     points: Point[];
-    departures: Departure[];
 }
 
 interface Finding {

@@ -118,6 +118,10 @@ struct ls_cluster {
     size_t transfer_count;
     /* A view since which the format is LS_FORMAT_EXACT_KEYS or above; 0: it is below. No lock. */
     _Atomic int64_t exact_keys_seqno;
+    /* Only shown, and written by any thread. */
+    char address[2048];       /* wsrep_cluster_address of this connection; "" if it is longer */
+    char fenced_by[128];      /* the owner of a fence that this process has stored */
+    _Atomic bool flow_recent; /* flow control has recently paused commits; no lock */
 };
 
 /* This node's state in the cluster. Written under `lock`, except the two flags at the end. */

@@ -346,7 +346,9 @@ static void add_format(struct text *t, const struct ls_members *all)
         more(t, "streaming replication, read leases, ");
     }
     more(t, "%s",
-         format > 0 && format < LS_RECORD_FORMAT ? "online ALTER, exact keys, checks of DDL" : "");
+         format > 0 && format < LS_RECORD_FORMAT
+             ? "online ALTER, exact keys, checks of DDL, missing nodes"
+             : "");
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
 }
@@ -446,6 +448,18 @@ static void add_retention(struct ls_provider *p, struct text *t)
     free(stats);
 }
 
+static void add_cluster(struct ls_provider *p, struct text *t)
+{
+    ls_mutex_lock(&p->lock);
+    begin(t, "cluster_address");
+    more(t, "%s", p->cluster.address);
+    begin(t, "fenced_by");
+    more(t, "%s", p->cluster.fenced_by);
+    ls_mutex_unlock(&p->lock);
+    begin(t, "flow_control_recent");
+    more(t, "%s", atomic_load(&p->cluster.flow_recent) ? "ON" : "OFF");
+}
+
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -466,6 +480,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
         more(t, "%.3f", all->reports.own.sync_us / 1000.0);
     }
     free(all);
+    add_cluster(p, t);
     add_disk(p, t);
     add_transfer(p, t);
     add_events(p, t);

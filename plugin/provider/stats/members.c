@@ -2,6 +2,7 @@
 #include "plugin/provider/stats/members.h"
 
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/stats/transfer.h"
 
 #include "gcomm/core/expected.h"
 #include "wsrep/base/text.h"
@@ -153,6 +154,9 @@ static void set_other(json_t *row, const struct ls_members *all, const struct ls
     } else if (!reachable || all->now_us - k->reported_us < SILENT_US) {
         /* Otherwise its reports wait behind write-sets, and the last one is not marked as stale. */
         set_position(row, k->report.applied, k->report.applied + k->lag);
+    }
+    if (reachable && all->now_us - k->reported_us < SILENT_US) {
+        json_object_set_new(row, "transfer", ls_transfer_reported(&k->report.transfer));
     }
     if (reachable && k->round_trip_us >= 0) {
         set_ms(row, "rtt_ms", k->round_trip_us);

@@ -1,4 +1,4 @@
-// What the live page concludes from a series of reports: rates, their age, departures and the summary. Run by Node.js.
+// What the live page concludes from a series of reports: rates, their age and the summary. Run by Node.js.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { findings } from "../../../plugin/health/web/findings.js";
@@ -11,7 +11,7 @@ function member(name, more = {}) {
 const SELF = member("a", { self: true, role: "leader" });
 
 function report(more = {}) {
-    return { up: true, answers: true, reasons: [], node: "a", state: "Synced", cluster_status: "Primary",
+    return { up: true, answers: true, reasons: [], problems: [], node: "a", state: "Synced", cluster_status: "Primary",
         majority_heard: true, member_rows: [SELF, member("b"), member("c")], ...more };
 }
 
@@ -24,7 +24,6 @@ function viewAfter(reports, later = 0) {
 
 const titles = (...reports) => findings(viewAfter(reports)).map((found) => `${found.level}: ${found.title}`);
 const lastPoint = (...reports) => viewAfter(reports).points[reports.length - 1];
-const withMembers = (...others) => report({ member_rows: [SELF, ...others] });
 
 test("rates use the server's clock", () => {
     const point = lastPoint(report({ time_ms: 0, ordered_seqno: 10, local_commits: 1, flow_control_paused_ns: 0 }),
@@ -58,39 +57,19 @@ test("a report is current for a few seconds, also if the clock is set back", () 
 });
 
 test("a node without quorum is cut off, and a paused donor is not", () => {
-    assert.deepEqual(titles(report({ up: false, majority_heard: false })), ["bad: a is cut off from the cluster"]);
-    const stale = report().member_rows.map((row) => ({ ...row, stale: true }));
-    assert.equal(titles(report({ up: false, donor: true, members_stale: true, member_rows: stale }))[0],
-        "warning: a takes no traffic");
-    assert.match(titles(report({ members_stale: true, member_rows: stale }))[0], /^warning: a does not know/);
+    assert.equal(viewAfter([report({ up: false, majority_heard: false })]).contact, "cut-off");
+    assert.equal(viewAfter([report({ up: false, donor: true, members_stale: true })]).contact, "live");
 });
 
-test("a fault comes before a warning", () => {
-    assert.deepEqual(titles(withMembers(member("b", { drained: true }), member("c", { reachable: false }))),
-        ["bad: c is unreachable", "warning: b is drained", "warning: One failure can stop the cluster"]);
+test("the summary is the node's, in its order", () => {
+    assert.deepEqual(titles(report({ summary: { title: "All is well", detail: "" } })), ["good: All is well"]);
+    const problems = ["error", "warning", "note"].map((level) => ({ level, code: "new", title: level }));
+    assert.deepEqual(titles(report({ problems })), ["bad: error", "warning: warning", "warning: note"]);
 });
 
-test("weights and learners count as they do for quorum", () => {
-    const others = ["b", "c", "d", "e"].map((name) => member(name));
-    assert.match(findings(viewAfter([withMembers(...others)]))[0].details[0], /any 2 nodes fail/);
-    for (const third of [{ weight: 2 }, { role: "learner" }]) {
-        assert.deepEqual(titles(withMembers(member("b"), member("c", third))),
-            ["warning: One failure can stop the cluster"]);
-    }
-});
-
-test("a member that left is reported until its name is back", () => {
-    const four = withMembers(member("b"), member("c"), member("d"));
-    assert.match(titles(four, report(), report())[0], /^warning: d left the cluster/);
-    assert.deepEqual(titles(four, report(), withMembers(member("b"), member("c"), member("d", { uuid: "new" }))),
-        ["good: All 4 nodes are synced"]);
-});
-
-test("of two members with one name, one can leave", () => {
-    const twins = withMembers(member("b"), member("c"), member("c", { uuid: "twin" }));
-    assert.deepEqual(viewAfter([twins, report(), report()]).departures.map((d) => d.member.uuid), ["twin"]);
-});
-
-test("without the status plugin the page claims nothing about other nodes", () => {
-    assert.deepEqual(titles(report({ member_rows: undefined, majority_heard: undefined })), ["good: a is synced"]);
+test("an old summary is not shown", () => {
+    const well = report({ summary: { title: "All is well", detail: "" } });
+    assert.deepEqual(titles(well, null), ["bad: No answer from a"]);
+    assert.deepEqual(titles(well, { answers: false, reasons: [], problems: [] }),
+        ["bad: The server on a does not answer"]);
 });

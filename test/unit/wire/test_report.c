@@ -63,9 +63,26 @@ static void test_longest_version(void **state)
     assert_string_equal(got.version, r.version);
 }
 
+static void test_transfer(void **state)
+{
+    struct ls_report r = sent, got;
+    uint8_t frame[LS_REPORT_FRAME_MAX];
+
+    r.transfer = (struct ls_report_transfer){.phase = 2, .done = 5, .total = 9, .rate = 3};
+    memset(r.version, 'v', sizeof(r.version) - 1);
+    memset(r.transfer.peer, 'p', sizeof(r.transfer.peer) - 1);
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
+    assert_int_equal(got.transfer.done * 100 + got.transfer.total * 10 + got.transfer.rate, 593);
+    assert_string_equal(got.transfer.peer, r.transfer.peer);
+    assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size - 1, &got));
+    assert_int_equal(got.transfer.phase, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_transfer),
         cmocka_unit_test(test_round_trip_with_later_fields),
         cmocka_unit_test(test_invalid),
         cmocka_unit_test(test_longest_version),

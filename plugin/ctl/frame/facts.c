@@ -1,0 +1,120 @@
+/* Passes a node's variables to the rules of plugin/problems. */
+#include "plugin/ctl/frame/facts.h"
+
+#include "plugin/ctl/frame/fenced.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/problems/missing.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/address.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *get(const void *ctx, const char *name)
+{
+    const struct ls_ctl_node *n = ctx;
+
+    if (n->provider == LS_CTL_NO_PROVIDER) {
+        return NULL;
+    }
+    if (n->mysql == NULL && strcmp(name, "wsrep_ready") == 0) {
+        return "ON"; /* only SQL shows it */
+    }
+    return ls_ctl_status(n, name)[0] != '\0' ? ls_ctl_status(n, name) : ls_ctl_variable(n, name);
+}
+
+struct ls_facts ls_ctl_facts(const struct ls_ctl_node *n)
+{
+    struct ls_facts f = {.get = get, .ctx = n, .node = n->name};
+    struct ls_fence fence;
+
+    if (ls_ctl_stored_fence(n, &fence)) {
+        ls_text_copy(f.fenced_by, sizeof(f.fenced_by),
+                     fence.owner[0] != '\0' ? fence.owner : "an unknown account");
+    }
+    return f;
+}
+
+const struct ls_ctl_node *ls_ctl_missing_witness(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *best = NULL;
+    int best_rank = -1;
+
+    for (size_t i = 0; i < c->count; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+        int rank = 4 * ls_ctl_has_quorum(n) +
+                   2 * (ls_ctl_status(n, "lockstep_expected_size")[0] != '\0') +
+                   !ls_ctl_status_is(n, "lockstep_members_stale", "ON");
+
+        if (ls_ctl_has_status(n) && n->provider != LS_CTL_NO_PROVIDER && rank > best_rank) {
+            best = n;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+/* Galera's list has neither names nor replication addresses, but each node knows its own. */
+static void add_own_address(json_t *member, const struct ls_ctl_node *n)
+{
+    char *host = ls_ctl_provider_option(n, "base_host");
+    char *listen = ls_ctl_provider_option(n, "gmcast.listen_addr");
+    const char *port = listen != NULL ? strrchr(listen, ':') : NULL;
+    char address[sizeof(n->address)];
+    struct ls_address a;
+
+    if (member != NULL && json_object_get(member, "group_address") == NULL) {
+        json_object_set_new(member, "name", ls_ctl_json_text(n->name));
+        if (host != NULL && port != NULL && ls_address_parse(host, 0, &a, NULL) == LS_OK &&
+            ls_address_format(a.host, (uint16_t)strtol(port + 1, NULL, 10), address,
+                              sizeof(address))) {
+            json_object_set_new(member, "group_address", ls_ctl_json_text(address));
+        }
+    }
+    free(listen);
+    free(host);
+}
+
+json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    if (witness == NULL) {
+        return json_array();
+    }
+    struct ls_facts f = ls_ctl_facts(witness);
+    json_t *members = ls_ctl_members(witness);
+
+    for (size_t i = 0; i < c->count; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+
+        if (n->mysql != NULL && ls_ctl_has_quorum(n)) {
+            add_own_address(
+                json_array_get(members, (size_t)ls_ctl_status_number(n, "wsrep_local_index", -1)),
+                n);
+        }
+    }
+    json_t *missing = ls_missing_nodes(&f, members);
+    json_decref(members);
+    return missing;
+}
+
+json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c)
+{
+    json_t *missing = ls_ctl_missing(c);
+
+    if (json_array_size(missing) > 0) {
+        struct ls_facts f = ls_ctl_facts(ls_ctl_missing_witness(c));
+        struct ls_problems p = {0};
+
+        ls_problems_of_missing(&p, &f, missing);
+        for (size_t i = 0; i < json_array_size(missing); i++) {
+            json_t *row = json_array_get(missing, i), *problem = json_array_get(p.list, i);
+
+            json_object_set(row, "level", json_object_get(problem, "level"));
+            json_object_set(row, "detail", json_object_get(problem, "detail"));
+        }
+        json_decref(p.list);
+    }
+    return missing;
+}

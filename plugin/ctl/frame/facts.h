@@ -1,0 +1,19 @@
+/* A node as plugin/problems reads it, and the nodes that its cluster lacks. */
+#ifndef LS_CTL_FACTS_H
+#define LS_CTL_FACTS_H
+
+#include "plugin/ctl/frame/cluster.h"
+#include "plugin/problems/facts.h"
+#include "plugin/problems/list.h"
+
+/* Valid as long as the node. */
+struct ls_facts ls_ctl_facts(const struct ls_ctl_node *n);
+
+/* The node that knows best which nodes are missing; NULL if none has a provider. */
+const struct ls_ctl_node *ls_ctl_missing_witness(const struct ls_ctl_cluster *c);
+/* As ls_missing_nodes(), for json_decref(). */
+json_t *ls_ctl_missing(const struct ls_ctl_cluster *c);
+/* The same, each with the "level" and the "detail" of its problem. */
+json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c);
+
+#endif

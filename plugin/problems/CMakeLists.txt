@@ -1,0 +1,2 @@
+pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
+ls_library(problems LINK ls_options ls_os ls_base PkgConfig::JANSSON)

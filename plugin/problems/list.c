@@ -1,0 +1,174 @@
+/* Builds and orders a list of problems. */
+#include "plugin/problems/list.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+_Static_assert(LS_PROBLEM_CODES <= 64, "ls_problems.found");
+
+static const char *const level_names[] = {"error", "warning", "note"};
+
+static const char *const code_names[LS_PROBLEM_CODES] = {
+    [LS_PROBLEM_NO_ANSWER] = "no-answer",
+    [LS_PROBLEM_NO_PROVIDER] = "no-provider",
+    [LS_PROBLEM_INCONSISTENT] = "inconsistent",
+    [LS_PROBLEM_STARTING] = "starting",
+    [LS_PROBLEM_DISCONNECTED] = "disconnected",
+    [LS_PROBLEM_FENCED] = "fenced",
+    [LS_PROBLEM_NO_QUORUM] = "no-quorum",
+    [LS_PROBLEM_SLOW] = "slow",
+    [LS_PROBLEM_DONOR] = "donor",
+    [LS_PROBLEM_NOT_SYNCED] = "not-synced",
+    [LS_PROBLEM_NOT_READY] = "not-ready",
+    [LS_PROBLEM_TRANSFER] = "transfer",
+    [LS_PROBLEM_STUCK] = "stuck",
+    [LS_PROBLEM_STALLED] = "stalled",
+    [LS_PROBLEM_COMMITS_WAIT] = "commits-wait",
+    [LS_PROBLEM_BEHIND] = "behind",
+    [LS_PROBLEM_FLOW_CONTROL] = "flow-control",
+    [LS_PROBLEM_FLOW_CONTROL_RECENT] = "flow-control-recent",
+    [LS_PROBLEM_SPLIT_BRAIN] = "split-brain",
+    [LS_PROBLEM_LOG_DISK_FULL] = "log-disk-full",
+    [LS_PROBLEM_REJECTS_QUERIES] = "rejects-queries",
+    [LS_PROBLEM_READ_ONLY] = "read-only",
+    [LS_PROBLEM_CERTIFICATE] = "certificate",
+    [LS_PROBLEM_SERVER_INTERNALS] = "server-internals",
+    [LS_PROBLEM_LONG_DDL] = "long-ddl",
+    [LS_PROBLEM_DDL_MISMATCH] = "ddl-mismatch",
+    [LS_PROBLEM_UNREACHABLE] = "unreachable",
+    [LS_PROBLEM_MEMBER_NOT_SYNCED] = "member-not-synced",
+    [LS_PROBLEM_LAGGING] = "lagging",
+    [LS_PROBLEM_DRAINED] = "drained",
+    [LS_PROBLEM_SAME_NAME] = "same-name",
+    [LS_PROBLEM_MEMBERS_STALE] = "members-stale",
+    [LS_PROBLEM_SINGLE_FAILURE] = "single-failure",
+    [LS_PROBLEM_MISSING] = "missing",
+    [LS_PROBLEM_UNUSED_ADDRESS] = "unused-address",
+    [LS_PROBLEM_EXPECTED_UNKNOWN] = "expected-unknown",
+    [LS_PROBLEM_DISABLED] = "disabled",
+    [LS_PROBLEM_MAX_LAG] = "max-lag",
+    [LS_PROBLEM_LATE_ANSWER] = "late-answer",
+    [LS_PROBLEM_NO_SQL] = "no-sql",
+    [LS_PROBLEM_NO_PLUGIN] = "no-plugin",
+    [LS_PROBLEM_OTHER_CLUSTER] = "other-cluster",
+    [LS_PROBLEM_RECOVER] = "recover",
+    [LS_PROBLEM_ARCHIVE] = "archive",
+    [LS_PROBLEM_OLD_FORMAT] = "old-format",
+    [LS_PROBLEM_OPEN_ALTER] = "open-alter",
+};
+
+const char *ls_problem_code_name(enum ls_problem_code code)
+{
+    return code_names[code];
+}
+
+const char *ls_problems_field(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+
+    return text != NULL ? text : "";
+}
+
+/* A text that is not UTF-8 keeps its ASCII. */
+static __attribute__((format(printf, 1, 0))) json_t *format(const char *fmt, va_list args)
+{
+    char *text;
+
+    if (vasprintf(&text, fmt, args) < 0) {
+        return NULL;
+    }
+    json_t *value = json_string(text);
+    if (value == NULL) {
+        for (char *c = text; *c != '\0'; c++) {
+            if ((unsigned char)*c >= 0x80) {
+                *c = '?';
+            }
+        }
+        value = json_string(text);
+    }
+    free(text);
+    return value;
+}
+
+static __attribute__((format(printf, 3, 4))) void set(json_t *o, const char *key, const char *fmt,
+                                                      ...)
+{
+    va_list args;
+
+    va_start(args, fmt);
+    json_object_set_new(o, key, format(fmt, args));
+    va_end(args);
+}
+
+void ls_problems_add(struct ls_problems *p, enum ls_problem_level level, enum ls_problem_code code,
+                     const char *node, const char *fmt, ...)
+{
+    json_t *entry = json_pack("{s:s, s:s}", "level", level_names[level], "code", code_names[code]);
+    va_list args;
+
+    p->found |= LS_PROBLEM_BIT(code);
+    p->faulty = p->faulty || level != LS_LEVEL_NOTE;
+    if (node != NULL) {
+        set(entry, "node", "%s", node);
+    }
+    va_start(args, fmt);
+    json_object_set_new(entry, "text", format(fmt, args));
+    va_end(args);
+    set(entry, "title", "%s%s%s", node != NULL ? node : "", node != NULL ? " " : "",
+        ls_problems_field(entry, "text"));
+    p->list = p->list != NULL ? p->list : json_array();
+    json_array_append_new(p->list, entry);
+}
+
+void ls_problems_detail(struct ls_problems *p, const char *fmt, ...)
+{
+    json_t *entry = json_array_get(p->list, json_array_size(p->list) - 1);
+    va_list args;
+
+    va_start(args, fmt);
+    json_t *detail = format(fmt, args);
+    va_end(args);
+    if (json_string_length(detail) > 0) {
+        json_object_set(entry, "detail", detail);
+        set(entry, "text", "%s: %s", ls_problems_field(entry, "text"), json_string_value(detail));
+    }
+    json_decref(detail);
+}
+
+bool ls_problems_has(const struct ls_problems *p, enum ls_problem_code code)
+{
+    return (p->found & LS_PROBLEM_BIT(code)) != 0;
+}
+
+/* Several nodes may report the same about the cluster, and long DDL makes commits wait on all. */
+static bool is_repetition(const struct ls_problems *p, const json_t *listed, const json_t *entry)
+{
+    for (size_t i = 0; i < json_array_size(listed); i++) {
+        if (json_equal(json_array_get(listed, i), entry)) {
+            return true;
+        }
+    }
+    return ls_problems_has(p, LS_PROBLEM_LONG_DDL) &&
+           strcmp(ls_problems_field(entry, "code"), code_names[LS_PROBLEM_COMMITS_WAIT]) == 0;
+}
+
+json_t *ls_problems_finish(struct ls_problems *p)
+{
+    json_t *sorted = json_array();
+
+    for (enum ls_problem_level level = LS_LEVEL_ERROR; level <= LS_LEVEL_NOTE; level++) {
+        for (size_t i = 0; i < json_array_size(p->list); i++) {
+            json_t *entry = json_array_get(p->list, i);
+
+            if (strcmp(ls_problems_field(entry, "level"), level_names[level]) == 0 &&
+                !is_repetition(p, sorted, entry)) {
+                json_array_append(sorted, entry);
+            }
+        }
+    }
+    json_decref(p->list);
+    p->list = NULL;
+    return sorted;
+}

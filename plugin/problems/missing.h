@@ -1,0 +1,26 @@
+/* The nodes that a cluster lacks. */
+#ifndef LS_PROBLEMS_MISSING_H
+#define LS_PROBLEMS_MISSING_H
+
+#include "plugin/problems/facts.h"
+#include "plugin/problems/list.h"
+
+#define LS_MISSING_BY_ADDRESS "Only nodes in wsrep_cluster_address are missed"
+
+/* NULL if the node shows what the cluster remembers (rule 40). Otherwise why it does not. */
+const char *ls_missing_limit(const struct ls_facts *f);
+/* "cluster" or "wsrep_cluster_address". */
+const char *ls_missing_source(const struct ls_facts *f);
+
+/* An array for json_decref(): the node's lockstep_missing_row_NN. Without those, it has "name" and
+ * the "reason" "unknown" for each entry of wsrep_cluster_address that is no member. rows are the
+ * members, with what is known of "name", "group_address", "sql_address" and "self"; if there are
+ * none, wsrep_incoming_addresses serves. */
+json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows);
+
+/* A problem for each of those. */
+void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing);
+/* Notes on what the list cannot show. */
+void ls_problems_of_expected(struct ls_problems *p, const struct ls_facts *f);
+
+#endif

@@ -1,0 +1,246 @@
+/* The rules for one node. */
+#include "plugin/problems/node.h"
+
+#include "wsrep/base/status_socket.h"
+
+#include <inttypes.h>
+
+#define BEHIND_S 5 /* what it reads is as old */
+#define CERTIFICATE_DAYS 30
+
+static const char *first_of(const struct ls_facts *f, const char *name, const char *otherwise)
+{
+    return ls_facts_has(f, name) ? ls_facts_text(f, name) : otherwise;
+}
+
+static void add_fence(struct ls_problems *p, const struct ls_facts *f)
+{
+    const char *owner = ls_facts_fenced_by(f);
+
+    if (owner[0] != '\0') {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_FENCED, f->node,
+                        "is fenced by %s for a migration to %s", owner,
+                        ls_facts_is(f, "wsrep_provider_name", "Galera") ? "Lockstep" : "Galera");
+        ls_problems_detail(p, "go on with 'lockstepctl migrate switch', or call it off with "
+                              "'lockstepctl migrate unfence'");
+    } else {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_FENCED, f->node, "is fenced%s",
+                        ls_facts_has_quorum(f) ? "" : ", and has no quorum");
+        ls_problems_detail(p,
+                           "it rejects queries (wsrep_reject_queries). After 'lockstepctl migrate "
+                           "fence', go on with 'migrate switch', or call it off with 'migrate "
+                           "unfence'");
+    }
+}
+
+static void add_no_quorum(struct ls_problems *p, const struct ls_facts *f)
+{
+    const char *why = first_of(f, "lockstep_stuck", ls_facts_text(f, "lockstep_waiting_for"));
+
+    ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node,
+                    "has no quorum, and commits nothing");
+    if (ls_facts_is(f, "wsrep_cluster_status", "Primary")) {
+        ls_problems_detail(p, "it gets no answer from a quorum of the cluster%s%s",
+                           why[0] != '\0' ? ": " : "", why);
+    } else {
+        ls_problems_detail(p, "wsrep_cluster_status is %s%s%s",
+                           ls_facts_text(f, "wsrep_cluster_status"), why[0] != '\0' ? "; " : "",
+                           why);
+    }
+}
+
+/* The first of these that holds explains the later ones. False: none holds. */
+static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
+{
+    if (ls_facts_is(f, "wsrep_local_state_comment", "Inconsistent")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_INCONSISTENT, f->node,
+                        "is inconsistent and has left the cluster");
+        ls_problems_detail(p, "restart it, and it gets an SST");
+    } else if (ls_facts_is_on(f, LS_STATUS_STARTING)) {
+        ls_problems_add(p, ls_facts_has_quorum(f) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
+                        LS_PROBLEM_STARTING, f->node, "is starting and takes no SQL yet");
+        ls_problems_detail(
+            p, "%s", first_of(f, "lockstep_transfer", ls_facts_text(f, "lockstep_waiting_for")));
+    } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
+                        "is disconnected from the cluster");
+        ls_problems_detail(p, "wsrep_cluster_status is Disconnected. See its error log");
+    } else if (ls_facts_is_fenced(f)) {
+        add_fence(p, f);
+    } else if (!ls_facts_has_quorum(f)) {
+        add_no_quorum(p, f);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static void check_state(struct ls_problems *p, const struct ls_facts *f, int64_t state)
+{
+    const char *transfer = ls_facts_text(f, "lockstep_transfer");
+
+    if (ls_facts_is_on(f, "lockstep_flow_control_left")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SLOW, f->node, "applies too slowly");
+        ls_problems_detail(p, "it has left flow control (fc.time_limit) and is catching up");
+    } else if (state == LS_STATE_DONOR) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_DONOR, f->node, "is a donor%s",
+                        transfer[0] != '\0' ? "" : ", or is desynced (wsrep_desync)");
+        ls_problems_detail(p, "%s", transfer);
+    } else if (state != LS_STATE_SYNCED) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_NOT_SYNCED, f->node, "is %s, not Synced",
+                        ls_facts_text(f, "wsrep_local_state_comment"));
+        ls_problems_detail(p, "%s", transfer);
+        return;
+    } else if (transfer[0] != '\0') {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_TRANSFER, f->node, "serves a joiner");
+        ls_problems_detail(p, "%s", transfer);
+    }
+    bool rejects = ls_facts_is_on(f, "wsrep_reject_queries");
+    if (rejects ||
+        (state == LS_STATE_DONOR && ls_facts_is_on(f, "wsrep_sst_donor_rejects_queries"))) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_REJECTS_QUERIES, f->node, "rejects queries %s",
+                        rejects ? "(wsrep_reject_queries)"
+                                : "while it is a donor (wsrep_sst_donor_rejects_queries)");
+    }
+    if (!ls_facts_is_on(f, "wsrep_ready")) {
+        ls_problems_add(p, state == LS_STATE_SYNCED ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
+                        LS_PROBLEM_NOT_READY, f->node, "is not ready");
+        ls_problems_detail(p, "statements get error 1047");
+    }
+}
+
+static void check_progress(struct ls_problems *p, const struct ls_facts *f)
+{
+    int64_t behind_s = ls_facts_number(f, "lockstep_behind_seconds", 0);
+
+    if (ls_facts_has(f, "lockstep_stuck")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STUCK, f->node, "is stalled");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_stuck"));
+    }
+    if (ls_facts_is_on(f, "lockstep_apply_stalled")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STALLED, f->node, "is stalled");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_apply_wait"));
+    } else if (ls_facts_has(f, "lockstep_apply_wait")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_COMMITS_WAIT, f->node,
+                        "makes commits wait");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_apply_wait"));
+    }
+    if (behind_s >= BEHIND_S) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BEHIND, f->node, "receives commits late");
+        ls_problems_detail(p,
+                           "it lacks write-sets that the cluster committed %" PRId64
+                           " s ago. Check its network link and the disk of its write-set log",
+                           behind_s);
+    }
+}
+
+static void check_flow_control(struct ls_problems *p, const struct ls_facts *f)
+{
+    if (ls_facts_has(f, "lockstep_flow_control_by")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_FLOW_CONTROL, NULL,
+                        "Flow control pauses writes");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_flow_control_by"));
+    } else if (ls_facts_is_on(f, "lockstep_flow_control_recent")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_FLOW_CONTROL_RECENT, NULL,
+                        "Flow control has recently paused writes");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_flow_control_last"));
+    } else if (!ls_facts_has(f, "lockstep_version") &&
+               ls_facts_is_on(f, "wsrep_flow_control_requested")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_FLOW_CONTROL, f->node,
+                        "triggers flow control, which pauses writes on all nodes");
+    }
+}
+
+void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
+{
+    int64_t state = ls_facts_number(f, "wsrep_local_state", -1);
+
+    if (state < 0) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_PROVIDER, f->node,
+                        "has no wsrep provider");
+        ls_problems_detail(p, "check wsrep_provider and wsrep_on");
+        return;
+    }
+    if (ls_facts_is_on(f, "lockstep_other_component")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_SPLIT_BRAIN, f->node,
+                        "sees another primary component (split brain)");
+        ls_problems_detail(p, "the writes of one side will be lost. Stop one side now");
+    }
+    if (!check_membership(p, f)) {
+        check_state(p, f, state);
+    }
+    check_progress(p, f);
+    check_flow_control(p, f);
+    if (ls_facts_is_on(f, "lockstep_log_disk_full")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_LOG_DISK_FULL, f->node,
+                        "is low on disk space");
+        ls_problems_detail(p, "the disk of the write-set log is nearly full. Free some space");
+    }
+    if (ls_facts_is_on(f, "read_only")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_READ_ONLY, f->node, "has read_only set");
+    }
+}
+
+void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
+{
+    int64_t days = ls_facts_number(f, "lockstep_certificate_days", CERTIFICATE_DAYS);
+
+    if (ls_facts_text(f, "lockstep_certificate_days")[0] == '-') {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_CERTIFICATE, f->node,
+                        "needs a new certificate");
+        ls_problems_detail(p, "its certificate has expired, so new connections fail");
+    } else if (days < CERTIFICATE_DAYS) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_CERTIFICATE, f->node,
+                        "needs a new certificate");
+        ls_problems_detail(p, "its certificate expires in %" PRId64 " days", days);
+    }
+    if (ls_facts_has(f, "lockstep_server_missing")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
+                        "has a server that lacks internals that Lockstep needs");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_server_missing"));
+    }
+}
+
+static long long number_in(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
+{
+    json_t *ddl = ls_facts_json(f, "lockstep_long_ddl");
+    const char *statement = ls_problems_field(ddl, "statement");
+    const char *table = ls_problems_field(ddl, "table"), *node = ls_problems_field(ddl, "node");
+    const char *advice = ls_problems_field(ddl, "advice");
+
+    if (json_is_object(ddl) && !ls_problems_has(p, LS_PROBLEM_LONG_DDL)) {
+        /* It is the likely cause of a stall, and then comes before it. */
+        ls_problems_add(
+            p, ls_facts_is_on(f, "lockstep_apply_stalled") ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
+            LS_PROBLEM_LONG_DDL, NULL, "%s%s%s%s%s blocks writes",
+            statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "", table,
+            node[0] != '\0' ? " from " : "", node);
+        ls_problems_detail(p, "it has run for %lld s%s%s", number_in(ddl, "seconds"),
+                           advice[0] != '\0' ? ". " : "", advice);
+    }
+    json_decref(ddl);
+}
+
+void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f)
+{
+    json_t *all = ls_facts_json(f, "lockstep_ddl_mismatches");
+
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *m = json_array_get(all, i);
+
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_DDL_MISMATCH, NULL,
+                        "DDL at seqno %lld failed on %s with error %lld, but not on every node",
+                        number_in(m, "seqno"), ls_problems_field(m, "node"), number_in(m, "error"));
+        ls_problems_detail(
+            p,
+            "the nodes may differ. Compare them with 'lockstepctl verify'. Once they "
+            "are equal, run SET GLOBAL wsrep_provider_options='ddl.dismiss=%lld'",
+            number_in(m, "seqno"));
+    }
+    json_decref(all);
+}

@@ -1,0 +1,20 @@
+/* The problems that one node's variables show. */
+#ifndef LS_PROBLEMS_NODE_H
+#define LS_PROBLEMS_NODE_H
+
+#include "plugin/problems/facts.h"
+#include "plugin/problems/list.h"
+
+#define LS_STATE_DONOR 2 /* of wsrep_local_state */
+#define LS_STATE_SYNCED 4
+
+/* Whether and how well it serves now. */
+void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f);
+/* Its certificate and its server. */
+void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f);
+/* DDL that blocks writes. Every node shows it, so it is added once. */
+void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f);
+/* DDL that failed on some nodes only. */
+void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f);
+
+#endif

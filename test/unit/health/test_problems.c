@@ -1,0 +1,134 @@
+/* The rules of plugin/problems, through the report of the health endpoint. */
+#include "plugin/health/verdict.h"
+#include "plugin/problems/list.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define ROW(n, name, more)                                                                         \
+    " lockstep_member_row_0" #n "={\"name\":\"" name "\",\"role\":\"voter\",\"state\":\"Synced\"," \
+    "\"reachable\":true,\"weight\":1,\"group_address\":\"" name ".lan:4567\"" more "}"
+#define THREE ROW(0, "a", ",\"self\":true") ROW(1, "b", "") ROW(2, "c", "")
+#define GALERA "wsrep_provider_name=Galera wsrep_local_index=0 wsrep_cluster_size=2 "
+
+/* changes: "name=value name=value" over a node that is well. wanted: its problems, or its summary.
+ */
+static void check(const char *changes, const char *wanted)
+{
+    static const struct ls_health_policy policy = {0};
+    struct ls_health_sample *s = ls_health_sample_create();
+    json_t *report = json_object(), *problem;
+    char text[4000], got[1000] = "";
+    size_t i;
+
+    snprintf(text, sizeof(text),
+             "%s wsrep_node_name=a wsrep_local_state=4 wsrep_cluster_status=Primary wsrep_ready=ON "
+             "wsrep_cluster_size=3",
+             changes);
+    for (char *save, *p = strtok_r(text, " ", &save); p != NULL; p = strtok_r(NULL, " ", &save)) {
+        char *equals = strchr(p, '=');
+        *equals = '\0';
+        ls_health_sample_add(s, p, equals + 1); /* of two alike the first counts */
+    }
+    ls_health_add_problems(report, s, &policy, false);
+    json_array_foreach(json_object_get(report, "problems"), i, problem)
+    {
+        snprintf(got + strlen(got), sizeof(got) - strlen(got), "%s%s %s: %s", i > 0 ? "; " : "",
+                 ls_problems_field(problem, "level"), ls_problems_field(problem, "code"),
+                 ls_problems_field(problem, "title"));
+    }
+    const json_t *summary = json_object_get(report, "summary");
+    if (summary != NULL) {
+        snprintf(got, sizeof(got), "%s. %s", ls_problems_field(summary, "title"),
+                 ls_problems_field(summary, "detail"));
+    }
+    assert_string_equal(got, wanted);
+    assert_int_equal(json_is_true(json_object_get(report, "healthy")),
+                     strstr(got, "error ") == NULL && strstr(got, "warning ") == NULL);
+    json_decref(report);
+    ls_health_sample_unref(s);
+}
+
+static void test_members(void **state)
+{
+    check("", "a is synced. The state of the other nodes is not known");
+    check("lockstep_expected_size=5" THREE ROW(3, "d", "") ROW(4, "e", ""),
+          "All 5 nodes are synced. The cluster keeps quorum if any 2 nodes fail");
+    check("lockstep_version=1" THREE,
+          "All 3 nodes are synced. The cluster keeps quorum if any one node fails. Only nodes in "
+          "wsrep_cluster_address are missed, because the cluster remembers its members only from "
+          "format 4 on");
+    check(ROW(1, "b", ",\"drained\":true") ROW(2, "c", ",\"reachable\":false") THREE,
+          "error unreachable: c is unreachable; note drained: b is drained; note single-failure: "
+          "One failure can stop the cluster");
+    check(ROW(2, "c", ",\"weight\":2") THREE,
+          "note single-failure: One failure can stop the cluster");
+    check(ROW(2, "c", ",\"role\":\"learner\"") THREE,
+          "note single-failure: One failure can stop the cluster");
+    check(ROW(2, "b", "") THREE, "warning same-name: b is the name of several nodes");
+    check(ROW(2, "c", ",\"lag\":9000") THREE, "note lagging: c lags behind");
+    check("lockstep_members_stale=ON" THREE,
+          "note members-stale: a does not know the state of every member");
+}
+
+static void test_remembered(void **state)
+{
+    check(
+        "lockstep_expected_size=5 lockstep_missing_row_00={\"name\":\"d\",\"reason\":\"stopped\"} "
+        "lockstep_missing_row_01={\"name\":\"e\",\"reason\":\"failed\"}" THREE,
+        "error missing: e is missing; warning missing: d is missing");
+    check("lockstep_expected_size=3 wsrep_cluster_address=gcomm://a,b,c,removed" THREE,
+          "All 3 nodes are synced. The cluster keeps quorum if any one node fails");
+}
+
+static void test_by_address(void **state)
+{
+    static const char well[] = "a is synced. The state of the other nodes is not known";
+
+    check("lockstep_cluster_address=gcomm://a,b.lan,c,d" THREE,
+          "warning missing: d:4567 is missing");
+    check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://x,y,z",
+          "warning missing: y:4567 is missing");
+    check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://y,z",
+          "warning missing: y:4567 is missing");
+    check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://p,q,r",
+          "warning missing: 1 of p:4567, q:4567, r:4567 is missing");
+    check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://p,q", well);
+    check(GALERA "wsrep_incoming_addresses=x:3306, wsrep_cluster_address=gcomm://x,garb", well);
+    check(GALERA "wsrep_cluster_address=junk", well);
+}
+
+static void test_fence(void **state)
+{
+    check("lockstep_fenced_by=root@db wsrep_cluster_status=non-Primary" ROW(
+              1, "b", ",\"reachable\":false") THREE,
+          "error fenced: a is fenced by root@db for a migration to Galera");
+    check(GALERA "wsrep_reject_queries=ALL", "error fenced: a is fenced");
+    check("wsrep_reject_queries=ALL",
+          "note rejects-queries: a rejects queries (wsrep_reject_queries)");
+}
+
+static void test_every_code_has_a_name(void **state)
+{
+    for (enum ls_problem_code code = 0; code < LS_PROBLEM_CODES; code++) {
+        assert_non_null(ls_problem_code_name(code));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_members),
+        cmocka_unit_test(test_remembered),
+        cmocka_unit_test(test_by_address),
+        cmocka_unit_test(test_fence),
+        cmocka_unit_test(test_every_code_has_a_name),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
