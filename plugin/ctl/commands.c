@@ -20,6 +20,10 @@
 #include "plugin/ctl/restart/remove.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
+#include "plugin/ctl/setup/init.h"
+#include "plugin/ctl/setup/invite.h"
+#include "plugin/ctl/setup/join.h"
+#include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/status/conflicts.h"
 #include "plugin/ctl/status/status.h"
 #include "plugin/ctl/tls/issue.h"
@@ -29,6 +33,9 @@
 
 /* clang-format off */
 const struct ls_ctl_command *const ls_ctl_commands[] = {
+    &ls_ctl_init_command,
+    &ls_ctl_invite_command,
+    &ls_ctl_join_command,
     &ls_ctl_status_command,
     &ls_ctl_conflicts_command,
     &ls_ctl_drain_command,
@@ -44,6 +51,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_admin_login_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,
+    &ls_ctl_tls_renew_command,
     &ls_ctl_tls_status_command,
     &ls_ctl_alter_command,
     &ls_ctl_log_command,

@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/rand.h>
 #include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -112,7 +113,32 @@ enum ls_rc ls_x509_new_key(char **key, struct ls_error *err)
     return take_text(bio, written, key, err);
 }
 
+enum ls_rc ls_x509_public_key(const char *key, char **public_key, struct ls_error *err)
+{
+    EVP_PKEY *pair;
+    enum ls_rc rc = read_key(key, NULL, &pair, err);
+
+    *public_key = NULL;
+    if (rc == LS_OK) {
+        BIO *bio = BIO_new(BIO_s_mem());
+        rc = take_text(bio, bio != NULL && PEM_write_bio_PUBKEY(bio, pair) == 1, public_key, err);
+    }
+    EVP_PKEY_free(pair);
+    return rc;
+}
+
 /* ---- signing ---- */
+
+static enum ls_rc read_public_key(const char *pem, EVP_PKEY **key, struct ls_error *err)
+{
+    struct password none = {0};
+    BIO *bio = BIO_new_mem_buf(pem, -1);
+
+    *key = bio != NULL ? PEM_read_bio_PUBKEY(bio, NULL, give_password, &none) : NULL;
+    BIO_free(bio);
+    ERR_clear_error();
+    return *key != NULL ? LS_OK : ls_error_set(err, LS_E_INVAL, "the key is no public key in PEM");
+}
 
 static bool add_extension(X509 *cert, X509 *issuer, int nid, const char *value)
 {
@@ -144,11 +170,15 @@ static bool add_hosts(X509 *cert, const char *hosts)
     return ok;
 }
 
-static bool add_purposes(X509 *cert, X509 *issuer)
+/* A CA has no limit on its path length, since each node that joins gets a CA below its inviter's.
+ */
+static bool add_purposes(X509 *cert, X509 *issuer, bool is_ca)
 {
-    if (issuer == cert) {
-        return add_extension(cert, issuer, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") &&
-               add_extension(cert, issuer, NID_key_usage, "critical,keyCertSign,cRLSign");
+    if (is_ca) {
+        return add_extension(cert, issuer, NID_basic_constraints, "critical,CA:TRUE") &&
+               add_extension(cert, issuer, NID_key_usage, "critical,keyCertSign,cRLSign") &&
+               (issuer == cert ||
+                add_extension(cert, issuer, NID_authority_key_identifier, "keyid,issuer"));
     }
     return add_extension(cert, issuer, NID_basic_constraints, "critical,CA:FALSE") &&
            add_extension(cert, issuer, NID_key_usage, "critical,digitalSignature") &&
@@ -194,7 +224,8 @@ static enum ls_rc sign(const struct ls_x509_request *r, EVP_PKEY *key, X509 *iss
         X509_set_issuer_name(cert, X509_get_subject_name(issuer)) == 1 && set_serial(cert) &&
         set_dates(cert, issuer, r->days) && X509_set_pubkey(cert, key) == 1 &&
         add_extension(cert, issuer, NID_subject_key_identifier, "hash") &&
-        add_purposes(cert, issuer) && add_hosts(cert, r->hosts) &&
+        add_purposes(cert, issuer, issuer == cert || r->ca_for != NULL) &&
+        add_hosts(cert, r->hosts) &&
         X509_sign(cert, issuer_key, has_own_digest ? NULL : EVP_sha256()) > 0 &&
         PEM_write_bio_X509(bio, cert) == 1;
     X509_free(cert);
@@ -233,7 +264,8 @@ enum ls_rc ls_x509_sign(const struct ls_x509_request *r, char **cert, struct ls_
     EVP_PKEY *key;
     EVP_PKEY *ca_key = NULL;
     X509 *issuer = NULL;
-    enum ls_rc rc = read_key(r->key, NULL, &key, err);
+    enum ls_rc rc = r->ca_for != NULL ? read_public_key(r->ca_for, &key, err)
+                                      : read_key(r->key, NULL, &key, err);
 
     *cert = NULL;
     if (rc == LS_OK && r->ca != NULL) {
@@ -351,4 +383,40 @@ enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_a
     sk_X509_pop_free(certs, X509_free);
     sk_X509_pop_free(trusted, X509_free);
     return rc;
+}
+
+/* ---- for invitations ---- */
+
+enum ls_rc ls_x509_root(const char *chain, char **root, uint8_t fingerprint[LS_X509_DIGEST_SIZE],
+                        struct ls_error *err)
+{
+    STACK_OF(X509) *certs = read_certs(chain);
+
+    if (certs == NULL) {
+        return no_certificate(err, "CA");
+    }
+    const X509 *last = sk_X509_value(certs, sk_X509_num(certs) - 1);
+    enum ls_rc rc = X509_digest(last, EVP_sha256(), fingerprint, NULL) == 1
+                        ? LS_OK
+                        : failed(err, "OpenSSL cannot hash a certificate");
+    if (rc == LS_OK && root != NULL) {
+        BIO *bio = BIO_new(BIO_s_mem());
+        rc = take_text(bio, bio != NULL && PEM_write_bio_X509(bio, last) == 1, root, err);
+    }
+    sk_X509_pop_free(certs, X509_free);
+    return rc;
+}
+
+/* It fails only without memory, and no digest may then stand in for the right one. */
+void ls_x509_digest(const void *data, size_t size, uint8_t out[LS_X509_DIGEST_SIZE])
+{
+    if (EVP_Digest(data, size, out, NULL, EVP_sha256(), NULL) != 1) {
+        abort();
+    }
+}
+
+enum ls_rc ls_x509_random(uint8_t *out, size_t size, struct ls_error *err)
+{
+    return RAND_priv_bytes(out, (int)size) == 1 ? LS_OK
+                                                : failed(err, "OpenSSL has no random numbers");
 }

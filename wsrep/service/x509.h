@@ -6,12 +6,15 @@
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #define LS_X509_NAME_MAX 64 /* characters of a common name (RFC 5280) */
 
 /* An unencrypted ECDSA key on P-256. */
 enum ls_rc ls_x509_new_key(char **key, struct ls_error *err);
+
+enum ls_rc ls_x509_public_key(const char *key, char **public_key, struct ls_error *err);
 
 struct ls_x509_request {
     const char *name;  /* the common name, in UTF-8 */
@@ -22,6 +25,8 @@ struct ls_x509_request {
      * that of ca_key signs. */
     const char *ca, *ca_key;
     const char *ca_password; /* may be NULL */
+    /* Not NULL: the result is an intermediate CA for this public key, and key is not used. */
+    const char *ca_for;
 };
 /* A node's certificate is valid for both ends of a connection. */
 enum ls_rc ls_x509_sign(const struct ls_x509_request *request, char **cert, struct ls_error *err);
@@ -40,5 +45,17 @@ enum ls_rc ls_x509_check_key(const char *cert, const char *key, struct ls_error 
  * of the issuer that expires first. */
 enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
                                 struct ls_error *err);
+
+/* ---- for invitations ---- */
+
+#define LS_X509_DIGEST_SIZE 32
+
+/* The last certificate of a chain, and the SHA-256 of its DER encoding. root may be NULL. */
+enum ls_rc ls_x509_root(const char *chain, char **root, uint8_t fingerprint[LS_X509_DIGEST_SIZE],
+                        struct ls_error *err);
+/* SHA-256. */
+void ls_x509_digest(const void *data, size_t size, uint8_t out[LS_X509_DIGEST_SIZE]);
+/* Bytes that are fit for a secret. */
+enum ls_rc ls_x509_random(uint8_t *out, size_t size, struct ls_error *err);
 
 #endif

@@ -253,7 +253,7 @@ static enum ls_ctl_exit sign_node(const struct batch *b, struct node *n)
     enum ls_rc rc = renew ? LS_OK : ls_x509_new_key(&n->key, &err);
     if (rc == LS_OK) {
         rc = ls_x509_sign(&(struct ls_x509_request){n->name, ls_ctl_buf_text(&n->hosts), days,
-                                                    n->key, b->ca, b->ca_key, b->password},
+                                                    n->key, b->ca, b->ca_key, b->password, NULL},
                           &n->cert, &err);
     }
     if (rc != LS_OK) {

@@ -1,0 +1,248 @@
+/* Writes the settings of garb.service, last of all its files, and starts it. */
+#include "plugin/ctl/setup/arbitrator.h"
+
+#include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/enrol.h"
+#include "plugin/ctl/setup/service.h"
+#include "plugin/ctl/tls/files.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/service/host.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MARK "# Written by lockstepctl join."
+#define DROP_IN_DIR "/etc/systemd/system/garb.service.d"
+#define DROP_IN DROP_IN_DIR "/lockstep-tls.conf"
+#define POLL_US 300000
+#define JOIN_US 120000000
+
+static const char drop_in[] =
+    "# The service runs as a dynamic user, which cannot read the key.\n"
+    "[Service]\nLoadCredential=key.pem:" LS_SETUP_GARB_TLS_DIR "/key.pem\n";
+
+bool ls_setup_is_arbitrator(void)
+{
+    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
+    bool ours = text != NULL && strstr(text, MARK) != NULL;
+
+    free(text);
+    return ours;
+}
+
+static char *settings_text(const struct ls_setup_member *m, const char *peers)
+{
+    return ls_ctl_format(MARK " Keep this line. See garb-systemd(8).\n"
+                              "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
+                              "GALERA_OPTIONS=\"base_host=%s;base_port=%u;"
+                              "socket.ssl_key=${CREDENTIALS_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR
+                              "}/key.pem;"
+                              "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"
+                              "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem\"\n",
+                         peers, m->cluster, m->name, m->address.host, m->address.port);
+}
+
+static void take(const char *text, const char *before, char *out, size_t size)
+{
+    const char *at = strstr(text, before);
+
+    at = at != NULL ? at + strlen(before) : "";
+    snprintf(out, size, "%.*s", (int)strcspn(at, "\";\r\n"), at);
+}
+
+static enum ls_ctl_exit read_settings(struct ls_setup_member *m)
+{
+    struct ls_error err;
+    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err), port[8];
+
+    if (text == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    take(text, "\nGALERA_GROUP=\"", m->cluster, sizeof(m->cluster));
+    take(text, "\nGALERA_NAME=\"", m->name, sizeof(m->name));
+    take(text, "base_host=", m->address.host, sizeof(m->address.host));
+    take(text, "base_port=", port, sizeof(port));
+    m->address.port = port[0] != '\0' ? (uint16_t)strtol(port, NULL, 10) : LS_SETUP_PORT;
+    free(text);
+    return ls_setup_check_same(m, LS_SETUP_GARB_FILE);
+}
+
+/* The package's example has only comments. */
+static enum ls_ctl_exit check_unused(void)
+{
+    struct ls_error err;
+    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
+    bool set = false;
+
+    if (text == NULL && err.code != LS_E_NOTFOUND) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    for (const char *at = text; at != NULL && *at != '\0'; at += strcspn(at, "\n")) {
+        at += strspn(at, " \t\r\n");
+        set = set || (*at != '#' && *at != '\0');
+    }
+    free(text);
+    return !set ? LS_CTL_OK
+                : ls_ctl_fail(LS_CTL_REFUSED, LS_SETUP_GARB_FILE
+                              " has the settings of an arbitrator, and nothing was changed. To "
+                              "replace that one, stop it and remove the file");
+}
+
+static bool listens(const struct ls_setup_member *m)
+{
+    return !ls_listen_is_unused("0.0.0.0", m->address.port);
+}
+
+/* The arbitrator has no status of its own, so the inviter is asked. *confirmed stays false if the
+ * invitation is no longer valid. */
+static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                               struct ls_setup_member *m, struct ls_setup_start *s, bool *confirmed,
+                               struct ls_error *err)
+{
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    int64_t deadline = ls_clock_us() + JOIN_US;
+    enum ls_rc rc;
+
+    /* A start also fails if that of an interrupted command has come first. */
+    while ((rc = ls_setup_start_check(s, err)) == LS_OK || listens(m)) {
+        rc = LS_OK;
+        if (listens(m)) {
+            bool answered =
+                in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK;
+
+            *confirmed = answered && answer->synced;
+            if (*confirmed || !answered) {
+                break;
+            }
+        }
+        if (!ls_ctl_sleep(POLL_US)) {
+            rc = ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+            break;
+        }
+        if (ls_clock_us() > deadline) {
+            char *advice = ls_setup_log_advice("garb");
+            rc = ls_error_set(err, LS_E_TIMEOUT,
+                              "The arbitrator has not become a member. %s, and fix the cause",
+                              advice);
+            free(advice);
+            break;
+        }
+    }
+    free(answer);
+    return rc;
+}
+
+static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                               struct ls_setup_member *m)
+{
+    const char *argv[] = {"garb-systemd", NULL};
+    struct ls_setup_start s = {0};
+    struct ls_error err;
+    bool confirmed = false, runs = listens(m);
+    enum ls_rc rc = LS_OK;
+
+    if (!runs) {
+        ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
+        rc = ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, &err) : LS_OK;
+        rc = rc != LS_OK ? rc : ls_setup_start(&s, "garb", argv, "/", &err);
+    }
+    rc = rc != LS_OK ? rc : await_member(in, ca, m, &s, &confirmed, &err);
+    free(s.log);
+    if (rc != LS_OK) {
+        return ls_setup_failed(&err);
+    }
+    if (confirmed) {
+        ls_ctl_say(LS_CTL_GOOD, "%s has joined cluster %s as an arbitrator.", m->name, m->cluster);
+    } else {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The arbitrator %s is running. Whether it is a member of cluster %s shows in "
+                   "'lockstepctl status' on a data node.",
+                   m->name, m->cluster);
+    }
+    ls_setup_print_result(m, LS_SETUP_GARB_FILE, !runs);
+    return LS_CTL_OK;
+}
+
+static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
+                              const char *peers, struct ls_error *err)
+{
+    char *settings = settings_text(m, peers);
+    enum ls_rc rc =
+        ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
+
+    if (rc == LS_OK && ls_file_exists("/etc/systemd/system")) {
+        rc = ls_host_make_dir(DROP_IN_DIR, 0755, NULL, err);
+        rc = rc != LS_OK ? rc : ls_host_put_file(DROP_IN, 0644, NULL, drop_in, err);
+    }
+    rc = rc != LS_OK ? rc : ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, settings, err);
+    free(settings);
+    return rc;
+}
+
+static void show_plan(const struct ls_setup_member *m, const char *peers)
+{
+    char *settings = settings_text(m, peers);
+
+    ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as the arbitrator %s at %s:", m->cluster, m->name,
+               ls_setup_address(&m->address).text);
+    ls_ctl_say(LS_CTL_PLAIN, "  - Create keys and certificates in " LS_SETUP_CA_DIR
+                             " and " LS_SETUP_GARB_TLS_DIR);
+    if (ls_file_exists("/etc/systemd/system")) {
+        ls_ctl_say(LS_CTL_PLAIN, "  - Write " DROP_IN);
+        ls_setup_show_file(drop_in);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "  - Write " LS_SETUP_GARB_FILE);
+    ls_setup_show_file(settings);
+    ls_ctl_say(LS_CTL_PLAIN, "  - Start the arbitrator");
+    if (ls_ctl_common.dry_run) {
+        ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
+    }
+    free(settings);
+}
+
+static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca *ca)
+{
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    struct ls_setup_member m = {0};
+    struct ls_error err;
+    enum ls_ctl_exit code = ls_setup_choose(&m);
+
+    code = code != LS_CTL_OK ? code : check_unused();
+    if (code == LS_CTL_OK) {
+        code = ls_setup_check_port(m.address.port, "Give --address with another port");
+    }
+    code = code != LS_CTL_OK ? code : ls_setup_enrol_check(in, ca, &m, answer);
+    if (code == LS_CTL_OK) {
+        show_plan(&m, answer->peers);
+    }
+    if (code == LS_CTL_OK && ls_setup_go_ahead(&code)) {
+        enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
+
+        rc = rc != LS_OK ? rc : write_files(ca, &m, answer->peers, &err);
+        code = rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, &m);
+    }
+    free(answer);
+    return code;
+}
+
+enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca)
+{
+    struct ls_setup_member m = {0};
+
+    if (!ls_setup_is_arbitrator()) {
+        return begin(in, ca);
+    }
+    enum ls_ctl_exit code = read_settings(&m);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "%s is set up as an arbitrator of cluster %s.", m.name, m.cluster);
+    if (ls_ctl_common.dry_run) {
+        ls_setup_print_result(&m, LS_SETUP_GARB_FILE, !listens(&m));
+    }
+    return ls_setup_go_ahead(&code) ? finish(in, ca, &m) : code;
+}

@@ -1,0 +1,182 @@
+/* See enrol.h. */
+#include "plugin/ctl/setup/enrol.h"
+
+#include "plugin/ctl/frame/output.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/service/pinned.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CONNECTION_US 30000000
+#define PROBE_US 5000000
+#define GET_ANOTHER "Get a new one with 'lockstepctl invite'"
+
+static enum ls_rc expired(const struct ls_invitation *in, struct ls_error *err)
+{
+    int64_t ago_s = ls_clock_wall_ms() / 1000 - in->expires_s;
+
+    if (ago_s < 1 || ago_s > INT32_MAX) {
+        return ls_error_set(err, LS_E_INVAL, "The invitation has expired. " GET_ANOTHER);
+    }
+    return ls_error_set(err, LS_E_INVAL, "The invitation has expired, %s ago. " GET_ANOTHER,
+                        ls_ctl_duration(ago_s * 1000000).text);
+}
+
+/* The inviter's clock decides. Ours only explains why the inviter does not know it any more. */
+static bool seems_expired(const struct ls_invitation *in)
+{
+    return ls_clock_wall_ms() / 1000 >= in->expires_s;
+}
+
+static enum ls_rc explain_dial(const struct ls_invitation *in, const struct ls_error *cause,
+                               struct ls_error *err)
+{
+    struct ls_setup_address_text at = ls_setup_address(&in->inviter);
+
+    if (cause->code == LS_E_NOTFOUND) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "The invitation is another cluster's: the node at %s has a different "
+                            "CA, and was sent nothing. " GET_ANOTHER,
+                            at.text);
+    }
+    if (cause->code == LS_E_INVAL) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "The certificate of the inviter at %s is invalid (%.100s), and it was "
+                            "sent nothing. Compare the clocks of both machines",
+                            at.text, cause->text);
+    }
+    if (seems_expired(in)) {
+        return expired(in, err);
+    }
+    return ls_error_set(err, LS_E_IO,
+                        "Cannot reach the inviter at %s (%.100s). Open that port in the firewall. "
+                        "If the invitation was cancelled, or that machine has rebooted, get a new "
+                        "one",
+                        at.text, cause->text);
+}
+
+static enum ls_rc explain_answer(const struct ls_invitation *in, const struct ls_enrol_answer *a,
+                                 struct ls_error *err)
+{
+    if (a->result == LS_ENROL_EXPIRED || (a->result == LS_ENROL_UNKNOWN && seems_expired(in))) {
+        return expired(in, err);
+    }
+    if (a->result == LS_ENROL_UNKNOWN) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "The invitation was cancelled, or its node has rebooted. " GET_ANOTHER);
+    }
+    if (a->result == LS_ENROL_USED) {
+        return ls_error_set(err, LS_E_INVAL, "The invitation has been used, by %.64s. " GET_ANOTHER,
+                            a->reason);
+    }
+    return a->result == LS_ENROL_OK
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL, "The inviter refuses: %.400s", a->reason);
+}
+
+static enum ls_rc fill_request(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                               const struct ls_setup_member *m, struct ls_enrol_request *r,
+                               struct ls_error *err)
+{
+    char *public_key = NULL;
+    enum ls_rc rc = r->redeem ? ls_x509_public_key(ca->key, &public_key, err) : LS_OK;
+
+    if (ca->key != NULL) {
+        char *claim = ls_ctl_format("claim of an invitation\n%s", ca->key);
+
+        ls_x509_digest(claim, strlen(claim), r->claim);
+        free(claim);
+    }
+    memcpy(r->secret, in->secret, sizeof(r->secret));
+    memcpy(r->name, m->name, sizeof(r->name));
+    r->address = m->address;
+    ls_text_copy(r->public_key, sizeof(r->public_key), public_key != NULL ? public_key : "");
+    free(public_key);
+    return rc;
+}
+
+static enum ls_rc exchange(struct ls_pinned *c, const struct ls_enrol_request *r,
+                           struct ls_enrol_answer *answer, struct ls_error *err)
+{
+    uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    size_t size;
+    enum ls_rc rc = ls_pinned_send(c, bytes, ls_enrol_request_encode(r, bytes), err);
+
+    rc = rc != LS_OK ? rc : ls_pinned_receive(c, bytes, LS_SETUP_ANSWER_MAX, &size, err);
+    rc = rc != LS_OK ? rc : ls_enrol_answer_decode(bytes, size, answer, err);
+    free(bytes);
+    return rc == LS_OK ? rc : ls_error_wrap(err, rc, "The request to the inviter has failed");
+}
+
+enum ls_rc ls_setup_enrol(const struct ls_invitation *in, enum ls_enrol_step step,
+                          const struct ls_setup_ca *ca, struct ls_setup_member *m,
+                          struct ls_enrol_answer *answer, struct ls_error *err)
+{
+    struct ls_enrol_request request = {.redeem = step == LS_ENROL_REDEEM,
+                                       .probe = step == LS_ENROL_ASK_AND_PROBE};
+    struct ls_pinned *c;
+    struct ls_error cause;
+    int listener = -1;
+    uint16_t port;
+
+    if (ls_pinned_dial(&in->inviter, in->fingerprint, CONNECTION_US, &c, &cause) != LS_OK) {
+        return explain_dial(in, &cause, err);
+    }
+    if (m->address.host[0] == '\0') {
+        ls_pinned_own_host(c, m->address.host);
+    }
+    enum ls_rc rc = ls_setup_is_host(m->address.host)
+                        ? fill_request(in, ca, m, &request, err)
+                        : ls_error_set(err, LS_E_INVAL, "Give --address for this machine");
+    if (rc == LS_OK && request.probe) {
+        rc = ls_listen_open("", m->address.port, 1, &listener, &port, err);
+    }
+    rc = rc != LS_OK ? rc : exchange(c, &request, answer, err);
+    ls_listen_close(listener);
+    ls_pinned_close(c);
+    return rc != LS_OK ? rc : explain_answer(in, answer, err);
+}
+
+enum ls_ctl_exit ls_setup_enrol_check(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                                      struct ls_setup_member *m, struct ls_enrol_answer *answer)
+{
+    struct ls_address inviter = in->inviter;
+    struct ls_error err;
+    enum ls_rc rc = ls_setup_enrol(in, LS_ENROL_ASK_AND_PROBE, ca, m, answer, &err);
+
+    if (rc != LS_OK) {
+        return ls_ctl_fail(rc == LS_E_INVAL ? LS_CTL_REFUSED : LS_CTL_FAILED, "%s", err.text);
+    }
+    if (!answer->reached) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The inviter cannot reach this machine at %s, and nothing was changed. "
+                           "Open that port in the firewall, or give --address",
+                           ls_setup_address(&m->address).text);
+    }
+    inviter.port = answer->port;
+    if (ls_pinned_probe(&inviter, PROBE_US, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "Cannot reach the inviter's replication port at %s (%s), and nothing "
+                           "was changed. Open that port in the firewall",
+                           ls_setup_address(&inviter).text, err.text);
+    }
+    memcpy(m->cluster, answer->cluster, sizeof(m->cluster));
+    return LS_CTL_OK;
+}
+
+/* The key is on disk before it is sent, because it alone can claim the used invitation again. */
+enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                                 struct ls_setup_member *m, struct ls_enrol_answer *answer,
+                                 struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (ca->key == NULL || (ca->chain != NULL && !ls_setup_ca_has_root(ca, in->fingerprint))) {
+        rc = ls_setup_ca_new_key(ca, err);
+    }
+    rc = rc != LS_OK ? rc : ls_setup_enrol(in, LS_ENROL_REDEEM, ca, m, answer, err);
+    return rc != LS_OK ? rc : ls_setup_ca_adopt(ca, answer->chain, in->fingerprint, err);
+}

@@ -1,0 +1,374 @@
+/* See settings.h. */
+#include "plugin/ctl/setup/settings.h"
+
+#include "gcomm/options/cluster_url.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/option_file.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/identity.h"
+#include "wsrep/base/options.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+#include "wsrep/service/edit.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define FILE_NAME "62-lockstep-node.cnf"
+#define DEBIAN_DIR "/etc/mysql/mariadb.conf.d"
+#define OTHER_DIR "/etc/my.cnf.d"
+#define FILE_MAX_BYTES (1 << 20)
+#define LINE "%-32s = %s\n"
+
+const char *ls_setup_settings_path(void)
+{
+    return !ls_file_exists(DEBIAN_DIR) && ls_file_exists(OTHER_DIR) ? OTHER_DIR "/" FILE_NAME
+                                                                    : DEBIAN_DIR "/" FILE_NAME;
+}
+
+/* ---- reading ---- */
+
+struct found {
+    struct ls_setup_settings settings;
+    char *cluster_address;
+    int address_line, bootstrap_line;
+};
+
+static void note(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct found *f = ctx;
+    struct ls_setup_member *m = &f->settings.member;
+    const char *value = s->value != NULL ? s->value : "";
+
+    if (strcmp(s->path, ls_setup_settings_path()) != 0 || !ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (strcmp(s->name, "wsrep-cluster-name") == 0) {
+        ls_text_copy(m->cluster, sizeof(m->cluster), value);
+    } else if (strcmp(s->name, "wsrep-node-name") == 0) {
+        ls_text_copy(m->name, sizeof(m->name), value);
+    } else if (strcmp(s->name, "wsrep-node-address") == 0) {
+        (void)ls_address_parse_setting(value, LS_SETUP_PORT, &m->address, NULL);
+    } else if (strcmp(s->name, "wsrep-cluster-address") == 0) {
+        free(f->cluster_address);
+        f->cluster_address = ls_ctl_format("%s", value);
+        f->address_line = s->line;
+    } else if (strcmp(s->name, "wsrep-new-cluster") == 0) {
+        f->settings.bootstraps = true;
+        f->bootstrap_line = s->line;
+    }
+}
+
+/* The caller frees cluster_address, also after an error. */
+static enum ls_rc find(struct found *f, struct ls_error *err)
+{
+    const char *path = ls_setup_settings_path();
+    const struct ls_setup_member *m = &f->settings.member;
+
+    *f = (struct found){.settings.exists = true};
+    enum ls_rc rc = ls_ctl_option_file_read(path, note, f, err);
+    if (rc == LS_OK && (m->cluster[0] == '\0' || m->name[0] == '\0' || m->address.host[0] == '\0' ||
+                        f->cluster_address == NULL)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "%s must set wsrep_cluster_name, wsrep_cluster_address, "
+                            "wsrep_node_name and wsrep_node_address",
+                            path);
+    }
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err)
+{
+    struct found f = {0};
+    enum ls_rc rc = ls_file_exists(ls_setup_settings_path()) ? find(&f, err) : LS_OK;
+
+    *out = f.settings;
+    free(f.cluster_address);
+    return rc;
+}
+
+/* ---- a new file ---- */
+
+static char *provider_options(void)
+{
+    char *others = ls_ctl_server_setting("wsrep-provider-options");
+    struct ls_ctl_buf all = {0};
+    struct ls_option_pair pair;
+
+    ls_ctl_buf_add(&all, "\"");
+    for (const char *at = others, *from = at;
+         at != NULL && ls_options_next_pair(&at, &pair, NULL) == LS_OK; from = at) {
+        if (strncmp(pair.name, "socket.ssl", strlen("socket.ssl")) == 0 ||
+            strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0) {
+            continue;
+        }
+        for (from += strspn(from, "; "); from < at; from++) {
+            ls_ctl_buf_add(&all, "%s%c", strchr("\\\"", *from) != NULL ? "\\" : "", *from);
+        }
+        ls_ctl_buf_add(&all, "%s", all.text[all.size - 1] != ';' ? ";" : "");
+    }
+    ls_ctl_buf_add(&all, "socket.ssl_key=" LS_SETUP_NODE_TLS_DIR "/key.pem;"
+                         "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
+                         "socket.ssl_ca=" LS_SETUP_NODE_TLS_DIR "/ca.pem;sst.transport=group\"");
+    free(others);
+    return all.text;
+}
+
+static void add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m, const char *peers)
+{
+    struct ls_setup_address_text own = ls_setup_address(&m->address);
+    char *url = ls_ctl_format("gcomm://%s", peers), *options = provider_options();
+
+    if (m->address.port == LS_SETUP_PORT) {
+        *strrchr(own.text, ':') = '\0';
+    }
+    ls_ctl_buf_add(b, LINE LINE LINE LINE, "wsrep_cluster_name", m->cluster,
+                   "wsrep_cluster_address", url, "wsrep_node_name", m->name, "wsrep_node_address",
+                   own.text);
+    ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE LINE LINE LINE LINE,
+                   "wsrep_on", "ON", "wsrep_provider", ls_setup_options.provider,
+                   "wsrep_provider_options", options, "wsrep_sst_method", "mariabackup",
+                   "wsrep_sst_auth", "mysql:");
+    free(url);
+    free(options);
+}
+
+char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
+{
+    char *bound = ls_ctl_server_setting("bind-address");
+    struct ls_ctl_buf b = {0};
+
+    ls_ctl_buf_add(&b, "# Makes this server a node of a Lockstep cluster. Written by lockstepctl, "
+                       "which keeps your changes.\n"
+                       "# The settings are explained in "
+                       "/usr/share/doc/lockstep/docs/operating/install.md.\n[mysqld]\n");
+    if (bootstraps) {
+        ls_ctl_buf_add(&b, "wsrep_new_cluster # until 'lockstepctl init' has finished\n");
+    }
+    add_cluster(&b, m, peers);
+    ls_ctl_buf_add(&b, "\n" LINE LINE LINE LINE, "binlog_format", "ROW", "default_storage_engine",
+                   "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
+    ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
+                   "innodb_flush_log_at_trx_commit", "0");
+    char *appliers = ls_ctl_server_setting("wsrep-slave-threads");
+    if (appliers == NULL) {
+        ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");
+    }
+    if (bound != NULL && ls_address_is_loopback(bound)) {
+        ls_ctl_buf_add(&b, "\n# For clients, and for lockstepctl on the other nodes.\n" LINE,
+                       "bind_address", strchr(m->address.host, ':') != NULL ? "*" : "0.0.0.0");
+    }
+    ls_ctl_buf_add(&b, "\n# Status variables, health checks and the live page.\n" LINE,
+                   "plugin_load_add", "lockstep_status");
+    if (ls_setup_options.health_port > 0) {
+        ls_ctl_buf_add(&b, "%-32s = %d\n%-32s = %d\n", "loose_lockstep_health_port",
+                       (int)ls_setup_options.health_port, "loose_lockstep_health_agent_port",
+                       (int)ls_setup_options.health_port + 1);
+    }
+    free(appliers);
+    free(bound);
+    return b.text;
+}
+
+struct conflicts {
+    const char *text;
+    bool in_dir; /* the server reads our directory, and has got there */
+    char *node, *override, *no_network;
+};
+
+static bool is_on(const char *value)
+{
+    bool on = true;
+
+    return value == NULL || !ls_option_parse_bool(value, &on) || on;
+}
+
+/* The new file has this setting with another value. A later file may choose for itself where the
+ * cluster does not depend on it. */
+static bool overrides(const char *text, const struct ls_ctl_setting *s)
+{
+    static const char *const free_to_differ[] = {"plugin-load-add", "wsrep-slave-threads",
+                                                 "innodb-flush-log-at-trx-commit"};
+    const char *value = s->value != NULL ? s->value : "";
+    bool may = strcmp(s->name, "bind-address") == 0 && !ls_address_is_loopback(value);
+
+    for (size_t i = 0; i < sizeof(free_to_differ) / sizeof(free_to_differ[0]); i++) {
+        may = may || strcmp(s->name, free_to_differ[i]) == 0;
+    }
+    char *start = ls_ctl_format("\n%-32s = ", s->name);
+    for (char *dash = start; (dash = strchr(dash, '-')) != NULL;) {
+        *dash = '_';
+    }
+    const char *ours = strstr(text, start);
+    ours = ours != NULL ? ours + strlen(start) : NULL;
+    free(start);
+    return !may && ours != NULL &&
+           (strncasecmp(ours, value, strlen(value)) != 0 || ours[strlen(value)] != '\n');
+}
+
+static void set_place(char **place, bool applies, const struct ls_ctl_setting *s)
+{
+    free(*place);
+    *place = applies ? ls_ctl_format("%s in %s, line %d", s->name, s->path, s->line) : NULL;
+}
+
+static void look_for_conflict(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct conflicts *c = ctx;
+    const char *ours = ls_setup_settings_path();
+    bool beside = strncmp(s->path, ours, strlen(ours) - strlen(FILE_NAME)) == 0;
+    bool later = beside ? strcmp(strrchr(s->path, '/') + 1, FILE_NAME) > 0 : c->in_dir;
+
+    c->in_dir = c->in_dir || beside;
+    if (!ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (strcmp(s->name, "wsrep-on") == 0) {
+        set_place(&c->node, is_on(s->value), s);
+    } else if (strcmp(s->name, "skip-networking") == 0) {
+        set_place(&c->no_network, is_on(s->value), s);
+    }
+    if (later && overrides(c->text, s)) {
+        set_place(&c->override, true, s);
+    }
+}
+
+enum ls_ctl_exit ls_setup_settings_check(const char *text)
+{
+    struct conflicts c = {.text = text};
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+
+    if (ls_ctl_file_choice.none || ls_ctl_file_choice.only != NULL) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "This command sets up the server of the default option "
+                                         "files. Omit --defaults-file and --no-defaults");
+    } else if (ls_ctl_option_files_read(look_for_conflict, &c, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    } else if (c.node != NULL) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "This server is a cluster node already (%s), and nothing was changed. "
+                           "For a Galera cluster, see 'lockstepctl migrate --help'",
+                           c.node);
+    } else if (c.override != NULL || c.no_network != NULL) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s conflicts with the cluster's settings, and nothing was changed. "
+                           "Remove that line",
+                           c.override != NULL ? c.override : c.no_network);
+    }
+    free(c.node);
+    free(c.override);
+    free(c.no_network);
+    return code;
+}
+
+/* ---- edits ---- */
+
+/* replacement has its own line end. */
+static enum ls_rc replace_line(int number, const char *replacement, struct ls_error *err)
+{
+    struct ls_ctl_buf edited = {0};
+    char *text = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(ls_setup_settings_path(), FILE_MAX_BYTES, &text, &size, err);
+    char *cursor = text, *line;
+
+    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
+        ls_ctl_buf_add(&edited, "%s%s", i == number ? replacement : line, i == number ? "" : "\n");
+    }
+    if (rc == LS_OK) {
+        rc = ls_service_edit_file(ls_setup_settings_path(), true, edited.text, edited.size, err);
+    }
+    ls_ctl_buf_free(&edited);
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err)
+{
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    free(f.cluster_address);
+    return rc == LS_OK && f.settings.bootstraps ? replace_line(f.bootstrap_line, "", err) : rc;
+}
+
+void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address)
+{
+    struct ls_address a;
+    size_t count = 0;
+
+    if (ls_address_parse_setting(address, LS_SETUP_PORT, &a, NULL) != LS_OK ||
+        !ls_setup_is_host(a.host)) {
+        return;
+    }
+    char *list = ls_ctl_format(",%s,", ls_ctl_buf_text(peers));
+    char *entry = ls_ctl_format(",%s,", ls_setup_address(&a).text);
+    for (const char *at = list + 1; (at = strchr(at, ',')) != NULL; at++) {
+        count++;
+    }
+    if (strstr(list, entry) == NULL && count < LS_URL_MAX_PEERS) {
+        ls_ctl_buf_add(peers, "%s%s", peers->size > 0 ? "," : "", ls_setup_address(&a).text);
+    }
+    free(list);
+    free(entry);
+}
+
+void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        if (!ls_ctl_member_is_arbitrator(member)) {
+            ls_setup_peers_add(peers, ls_ctl_json_get(member, "group_address"));
+        }
+    }
+    json_decref(members);
+}
+
+static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_error *err)
+{
+    struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    enum ls_rc rc = ls_cluster_url_parse(text, url, err);
+
+    for (size_t i = 0; rc == LS_OK && i < url->count; i++) {
+        ls_setup_peers_add(peers, url->peers[i]);
+    }
+    free(url);
+    return rc;
+}
+
+enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err)
+{
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
+    free(f.cluster_address);
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)
+{
+    char *more = ls_ctl_format("gcomm://%s", peers);
+    struct ls_ctl_buf all = {0};
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : add_url(&all, f.cluster_address, err);
+    size_t before = all.size;
+    rc = rc != LS_OK ? rc : add_url(&all, more, err);
+    *changed = rc == LS_OK && all.size != before;
+    if (*changed && !ls_ctl_common.dry_run) {
+        char *line = ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", all.text,
+                                   f.cluster_address + strcspn(f.cluster_address, "?"));
+        rc = replace_line(f.address_line, line, err);
+        free(line);
+    }
+    ls_ctl_buf_free(&all);
+    free(f.cluster_address);
+    free(more);
+    return rc;
+}

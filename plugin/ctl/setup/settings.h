@@ -1,0 +1,33 @@
+/* The option file that `init` and `join` write. It is also their record of progress: a machine is a
+ * node once the file exists, and `init` is unfinished while the file has wsrep_new_cluster. */
+#ifndef LS_CTL_SETUP_SETTINGS_H
+#define LS_CTL_SETUP_SETTINGS_H
+
+#include "plugin/ctl/frame/node.h"
+#include "plugin/ctl/setup/machine.h"
+
+struct ls_setup_settings {
+    bool exists, bootstraps;
+    struct ls_setup_member member;
+};
+
+const char *ls_setup_settings_path(void);
+enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err);
+
+/* The text of a new file, for free(). It keeps the provider options of the other files. */
+char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps);
+/* Refuses if the other option files make the server a node, or would override that text. */
+enum ls_ctl_exit ls_setup_settings_check(const char *text);
+/* Removes wsrep_new_cluster. */
+enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err);
+
+/* Adds "host:port" to a list with commas, unless that has it or is full. */
+void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address);
+/* Adds the data nodes among the node's members. */
+void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_node *n);
+/* Adds those of the file's wsrep_cluster_address. */
+enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err);
+/* Adds peers to the file's wsrep_cluster_address; with --dry-run it only sets *changed. */
+enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err);
+
+#endif

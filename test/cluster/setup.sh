@@ -1,0 +1,194 @@
+# shellcheck shell=bash
+# lockstepctl init, invite and join on four hosts db1 to db4, with or without systemd. MariaDB runs on each, and Lockstep
+# is installed. The caller has sourced ctl.sh, and provides `on I COMMAND...`, `machine_kill I`, `host_boot I`, and
+# `server_up I` and `server_down I`, which start and stop MariaDB as an operator would.
+
+NODE_FILE=/etc/mysql/mariadb.conf.d/62-lockstep-node.cnf
+STOPS='signal|spawn .*stop mariadb'
+STARTS='spawn .*(start mariadb|mariadbd --user)'
+CERTIFICATES=('rename .*/ca/ca-key.pem' 'rename .*/ca/ca.pem' 'rename .*tls/key.pem' 'rename .*tls/cert.pem' 'rename .*tls/ca.pem')
+
+runs() { exits_with "$1" on "$2" lockstepctl "${@:3}" </dev/null; }
+query() { on "$1" mariadb -Ne "$2"; }
+has_rows() { [ "$(query "$1" "SET wsrep_sync_wait=1; SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.item" 2>&1)" = "$2" ]; }
+status_of() { query "$1" "SHOW STATUS LIKE '$2'" | cut -f 2; }
+invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n 's/^lockstepctl join //p'; }
+listening() { [ -n "$(in_space "$1" ss -Hltn "sport = :$2")" ]; }
+block() { in_space "$1" nft "add table ip t$2; add chain ip t$2 c { type filter hook input priority 0; }; add rule ip t$2 c iifname eth0 tcp dport $2 reject"; }
+unblock() { in_space "$1" nft "delete table ip t$2"; }
+
+# What the commands could change: the settings, the databases, and which process the server is.
+state_of() { on "$1" sh -c 'find /etc/mysql /etc/lockstep /etc/default/garb -printf "%p %s %T@\n"; ls -d /var/lib/mysql/*/; cat /run/mysqld/*.pid' | cksum; }
+
+# unchanged CODE I REGEX ARG...: lockstepctl exits so, prints that and changes nothing.
+unchanged() {
+    local before
+    before=$(state_of "$2")
+    runs "$1" "$2" "${@:4}" && ctl_said "$3" && [ "$before" = "$(state_of "$2")" ]
+}
+
+# refuses CODE I REGEX ARG...: the same, in one line.
+refuses() { unchanged "$@" && [ "$(cat "$LS_WORK/ctl.out" "$LS_WORK/ctl.err" | wc -l)" = 1 ]; }
+
+# killed_at I STEP ARG...: see kill_at.c.
+killed_at() {
+    exits_with 137 on "$1" sh -c '"$@"; exit $?' sh env LD_PRELOAD=/root/kill_at.so "KILL_AT=$2" lockstepctl "${@:3}" </dev/null
+}
+
+power_cut() { machine_kill "$1" && host_boot "$1"; }
+
+setup_first_node() {
+    local step uuid
+    say "  init"
+    must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT PRIMARY KEY); INSERT INTO shop.item VALUES (1)"
+    expect "a name that is more than a word is refused" refuses 2 1 "invalid as a cluster's name" init $'a\nwsrep_on=OFF'
+    expect "so is an invitation without a cluster" refuses 4 1 "Only a data node" invite
+    must on 1 sh -c "printf '[mariadb]\nbinlog-format=STATEMENT\n' >/etc/mysql/mariadb.conf.d/99-own.cnf"
+    expect "a later file that would override a setting is named" refuses 4 1 "binlog-format in .*99-own.cnf, line 2" init production
+    must on 1 sh -c "printf '[galera]\nwsrep_on=ON\n' >/etc/mysql/mariadb.conf.d/99-own.cnf"
+    expect "a node that was configured by hand is left alone" refuses 4 1 "cluster node already" init production
+    must on 1 sh -c "rm /etc/mysql/mariadb.conf.d/99-own.cnf
+        printf '[mysqld]\nwsrep_provider_options=\"log.retention=P2D\"\n' >/etc/mysql/mariadb.conf.d/55-own.cnf"
+    must in_space 1 ip address add 192.0.2.1/32 dev eth0
+    expect "of two addresses none is guessed" refuses 2 1 "several addresses.*--address" init production
+    must in_space 1 ip address del 192.0.2.1/32 dev eth0
+    expect "a dry run shows the file" unchanged 0 1 "wsrep_node_address += ${LS_HOST[1]}\$" init production --dry-run
+
+    for step in "${CERTIFICATES[@]}" "$STOPS" "rename $NODE_FILE" "$STARTS" 'query CREATE.* VIEW' 'query GRANT ALL'; do
+        expect "killed at: $step" killed_at 1 "$step" init production
+    done
+    expect "an unfinished cluster invites no node" runs 4 1 invite
+    must power_cut 1
+    expect "after a power cut, killed at its last step" killed_at 1 "rename $NODE_FILE" init production
+    must runs 0 1 init production
+    expect "the repeated command finishes" ctl_said "is running, with .* as its first node"
+    expect "the data is kept" has_rows 1 1
+    expect "and so are the provider options" eval "query 1 'SELECT @@wsrep_provider_options' | grep -qE 'log.retention = P(2D|T48H)'"
+    expect "once more, it changes nothing" unchanged 0 1 "already" init production
+    expect "another name is refused" refuses 4 1 "node of cluster production" init staging
+    uuid=$(status_of 1 wsrep_cluster_state_uuid)
+    must server_down 1
+    expect "init does not bootstrap a stopped node" runs 1 1 init production
+    must server_up 1
+    expect_same "which starts as usual, as the same cluster" "$uuid" "$(status_of 1 wsrep_cluster_state_uuid)"
+}
+
+setup_bad_invitations() {
+    local word cancelled
+    say "  bad invitations"
+    word=$(invitation 1 --valid 1)
+    expect "the port closes when the last invitation expires" wait_until 30 eval '! listening 1 4568'
+    expect "expired" refuses 4 2 "invitation has expired" join --yes "$word"
+    cancelled=$(invitation 1)
+    must runs 0 1 invite --cancel
+    WORD=$(invitation 1)
+    expect "expired, while another is open" refuses 4 2 "invitation has expired" join --yes "$word"
+    expect "cancelled" refuses 4 2 "invitation was cancelled" join --yes "$cancelled"
+    expect "cut short" refuses 2 2 "cut short or mistyped" join --yes "${WORD%???}"
+    expect "none at all" refuses 2 2 "not an invitation" join --yes production
+    expect "a member's name" refuses 4 2 "has a member db1 .* --name" join --yes --name db1 "$WORD"
+    must block 2 4567
+    expect "a firewall at the joiner" refuses 3 2 "cannot reach this machine" join --yes "$WORD"
+    must unblock 2 4567
+    must block 1 4567
+    expect "a firewall at the inviter" refuses 3 2 "inviter's replication port" join --yes "$WORD"
+    must unblock 1 4567
+
+    must runs 0 3 init staging
+    word=$(invitation 3)
+    expect "another cluster's, on a node" refuses 4 1 "another cluster's" join --yes "$word"
+    must server_down 3
+    must on 3 rm $NODE_FILE
+    must runs 0 3 init staging
+    must runs 0 3 invite
+    expect "one whose address another cluster has taken" refuses 4 2 "another cluster's.*sent nothing" join --yes "$word"
+}
+
+setup_second_node() {
+    local step
+    say "  join"
+    must query 2 "CREATE DATABASE mine; CREATE TABLE mine.t (id INT PRIMARY KEY)"
+    expect "own databases are named, and stay without --yes" unchanged 4 2 "will be lost: .*mine" join "$WORD"
+    expect "a dry run, with a wrapped line" unchanged 0 2 "gcomm://${LS_HOST[1]}:4567,${LS_HOST[2]}:4567" \
+        join --dry-run "${WORD:0:40}" "${WORD:40}"$'\r'
+    must block 2 4444
+    for step in "${CERTIFICATES[@]}" "$STOPS" "rename $NODE_FILE"; do
+        expect "killed at: $step" killed_at 2 "$step" join --yes "$WORD"
+    done
+    expect "up to here its databases are untouched" on 2 test -e /var/lib/mysql/mine/t.frm
+    expect "the invitation works for no other host" refuses 4 4 "has been used, by db2" join --yes "$WORD"
+    expect "killed at: $STARTS" killed_at 2 "$STARTS" join --yes "$WORD"
+    must wait_until 120 on 2 test -e /var/lib/mysql/sst_in_progress
+    must power_cut 2
+    must runs 0 1 invite --cancel
+    expect "after a power cut in the SST it finishes, without a valid invitation" runs 0 2 join "$WORD"
+    must ctl_said "has joined cluster|already"
+    expect "it has the cluster's data, though the script's port is closed" has_rows 2 1
+    expect "and not its own" on 2 test ! -e /var/lib/mysql/mine
+    expect "once more, it changes nothing" unchanged 0 2 "already" join "$WORD"
+    expect "the inviter lists it" on 1 grep -q "gcomm://.*${LS_HOST[2]}:4567" $NODE_FILE
+}
+
+setup_arbitrator() {
+    local word step
+    say "  an arbitrator"
+    must server_down 4
+    word=$(invitation 2 --arbitrator)
+    expect "a dry run" runs 0 4 join --dry-run "$word"
+    expect "writes nothing" on 4 test ! -e /etc/lockstep/ca
+    for step in "${CERTIFICATES[@]}" 'rename /etc/default/garb' 'spawn .*(start garb|garb-systemd)'; do
+        expect "killed at: $step" killed_at 4 "$step" join "$word"
+    done
+    must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join $word"
+    expect "it joins, with the line on standard input" ctl_said "has joined cluster .* as an arbitrator"
+    expect "under its name" eval "status_of 1 lockstep_members | grep -q 'db4: Synced'"
+}
+
+setup_without_first_node() {
+    local before i
+    say "  the first node is lost"
+    must machine_kill 1
+    must wait_until 60 query 2 "INSERT IGNORE INTO shop.item VALUES (2)" 2>/dev/null
+    must query 3 "CREATE DATABASE old"
+    must server_down 3
+    must on 3 rm $NODE_FILE
+    expect "another node invites, and a former node of another cluster joins" runs 0 3 join --yes "$(invitation 2)"
+    expect "with all rows" has_rows 3 1,2
+    must host_boot 1
+    must server_up 1
+    expect "the first node returns, and accepts it" eventually has_rows 1 1,2
+    expect "join without an invitation lists newer members" runs 0 1 join
+    expect "in the file" on 1 grep -q "gcomm://.*${LS_HOST[3]}:4567" $NODE_FILE
+
+    say "  the result"
+    before=$(on 3 cksum /etc/mysql/lockstep-tls/cert.pem)
+    expect "a node renews its certificate" runs 0 3 tls renew
+    expect_different "which is new" "$before" "$(on 3 cksum /etc/mysql/lockstep-tls/cert.pem)"
+    must server_down 3
+    expect "and rejoins with it" runs 0 3 join
+    expect "the arbitrator renews too" runs 0 4 tls renew
+    expect "its files are valid" runs 0 3 tls status --dir /etc/mysql/lockstep-tls
+    expect_same "no two machines share a key" 8 \
+        "$(for i in 1 2 3 4; do on $i find /etc/lockstep /etc/mysql -name '*key.pem' -perm -400 ! -perm /077 -exec sha256sum {} +; done | cut -c 1-64 | sort -u | wc -l)"
+    for i in status 'tls status' verify; do
+        # shellcheck disable=SC2086 # a command of two words
+        expect "$i needs no options" eventually runs 0 3 $i
+    done
+    runs 0 2 doctor --json >/dev/null
+    expect "doctor finds only what depends on this machine" ctl_json \
+        "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control')]"
+    for i in 1 2 3; do
+        expect "db$i serves the page" in_space 4 curl -sf -m 20 -o /dev/null "http://${LS_HOST[$i]}:9200/ui"
+    done
+}
+
+setup_scenario() {
+    local i
+    must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+    for i in 1 2 4; do must on $i sh -c 'cat >/root/kill_at.so' <"$LS_WORK/kill_at.so"; done
+    setup_first_node
+    setup_bad_invitations
+    setup_second_node
+    setup_arbitrator
+    setup_without_first_node
+}
