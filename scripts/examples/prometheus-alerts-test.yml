@@ -50,12 +50,26 @@ tests:
       - {series: 'lockstep_member_votes{instance="p1:9200",member="p3"}', values: '1x30 stale'}
       - {series: 'lockstep_member_votes{instance="p3:9200",member="p1"}', values: '1x90'}
       - {series: 'lockstep_member_votes{instance="p3:9200",member="p3"}', values: '1x90'}
+      # a cluster that remembers its members: r2 is missing, and r3 was removed
+      - {series: 'lockstep_primary{instance="r1:9200"}', values: '1x90'}
+      - {series: 'lockstep_info{instance="r1:9200",cluster="remembers",leader="r1"}', values: '1x90'}
+      - {series: 'lockstep_expected_size{instance="r1:9200"}', values: '3x30 2x60'}
+      - {series: 'lockstep_member_votes{instance="r1:9200",member="r1"}', values: '1x90'}
+      - {series: 'lockstep_member_votes{instance="r1:9200",member="r3"}', values: '1x30 stale'}
+      - {series: 'lockstep_member_missing{instance="r1:9200",member="r2"}', values: '1x90'}
       # a full outage is LockstepNoPrimary
       - {series: 'lockstep_primary{instance="o1:9200"}', values: '1x30 0x60'}
       - {series: 'lockstep_info{instance="o1:9200",cluster="out",leader="o1"}', values: '1x90'}
       - {series: 'lockstep_member_votes{instance="o1:9200",member="o1"}', values: '1x90'}
       - {series: 'lockstep_member_votes{instance="o1:9200",member="o2"}', values: '1x90'}
     alert_rule_test:
+      - eval_time: 12m
+        alertname: LockstepNodeMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: remembers, member: r2}
+            exp_annotations:
+              summary: "r2 is missing from cluster remembers"
+              description: "Start it, or take it out with lockstepctl remove."
       - {eval_time: 5m, alertname: LockstepMemberMissing, exp_alerts: []}
       - eval_time: 12m
         alertname: LockstepMemberMissing

@@ -51,8 +51,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "At most two nodes are serving: one more failure may cost the cluster its quorum"
-      - alert: LockstepMemberMissing # covers arbitrators, which have no endpoint; garbd --sst never votes and is not reported
-        expr: max by (cluster, member) (max_over_time(lockstep_member_votes[1d]) * on (instance) group_left (cluster) lockstep:cluster) == 1 unless on (cluster, member) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) and on (cluster) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster)
+      - alert: LockstepNodeMissing # from cluster format 4 on; covers arbitrators, which have no endpoint
+        expr: max by (cluster, member) ((lockstep_member_missing and on (instance) lockstep_expected_size and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} is missing from cluster {{ $labels.cluster }}"
+          description: "Start it, or take it out with lockstepctl remove."
+      - alert: LockstepMemberMissing # the same below format 4; garbd --sst never votes and is not reported
+        expr: max by (cluster, member) (max_over_time(lockstep_member_votes[1d]) * on (instance) group_left (cluster) lockstep:cluster) == 1 unless on (cluster, member) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) and on (cluster) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) unless on (cluster) (lockstep_expected_size * on (instance) group_left (cluster) lockstep:cluster)
         for: 5m
         labels: {severity: warning}
         annotations:
