@@ -87,7 +87,9 @@ done
 for i in 2 3; do must node_wait "$i"; done
 must cluster_wait_size 2 2 3
 must sql 2 "INSERT INTO t.k VALUES ('past the fence')"
-must ctl_exits 0 2 migrate fence --to galera --yes --json --state="$LS_WORK/second.json"
+expect "a fence without node1 is refused" ctl_exits 4 2 migrate fence --to galera --yes --state="$LS_WORK/second.json"
+must ctl_exits 0 2 migrate fence --to galera --yes --json --state="$LS_WORK/second.json" \
+    --node "$(node_dir 2)/sock" --node "127.0.0.1:$(node_port 3)"
 at=$(position)
 for i in 2 3; do must node_stop "$i"; done
 for i in 2 3; do
