@@ -91,7 +91,7 @@ static void count_start(struct ls_provider *p, const struct ls_item *item, bool 
 static void *rewrite_ctas(struct ls_provider *p, const struct ls_item *item, wsrep_buf_t *data)
 {
     size_t size = 0;
-    void *copy = item->seqno <= p->apply->reapply_upto
+    void *copy = item->seqno <= atomic_load(&p->apply->tables_upto)
                      ? ls_ctas_replacing(data->ptr, data->len, &size)
                      : NULL;
 

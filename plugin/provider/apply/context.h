@@ -51,9 +51,12 @@ struct ls_apply_context {
     struct ls_outcomes outcomes;
     /* Shows the server a non-primary view ahead of its place in the queue (clearance.h). */
     void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);
-    /* Write-sets up to it may have been partly applied before a crash (ctas.h). Written by the
-     * applier that holds the barrier item. */
+    /* Write-sets up to it may have been applied before a crash. Written by the applier that holds
+     * the barrier item. */
     int64_t reapply_upto;
+    /* The same for the table of a CREATE TABLE ... SELECT, also in a copy (ctas.h). INT64_MAX from
+     * an SST until the log has this node's word that it has ended. */
+    _Atomic int64_t tables_upto;
     _Atomic int exits_owed; /* appliers that the server has told to exit */
 };
 

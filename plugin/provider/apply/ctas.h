@@ -1,9 +1,9 @@
-/* Makes CREATE TABLE ... SELECT safe to re-apply after a crash.
+/* Makes CREATE TABLE ... SELECT safe to re-apply after a crash, or on a copy of a database.
  *
  * The statement is ordered like a transaction: the CREATE TABLE, then the rows. InnoDB persists
- * the table at once but the rows and the position later, so a crash can leave an empty table on
- * which the re-applied statement fails. No table of that name existed when the write-set was
- * ordered, so we rewrite the statement to CREATE OR REPLACE. */
+ * the table at once, the rows and the position later, and on the origin no position at all. So a
+ * database can have the table and an earlier position. No table of that name existed when the
+ * write-set was ordered, so we rewrite the statement to CREATE OR REPLACE. */
 #ifndef LS_PROVIDER_APPLY_CTAS_H
 #define LS_PROVIDER_APPLY_CTAS_H
 

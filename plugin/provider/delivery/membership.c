@@ -3,6 +3,7 @@
 #include "plugin/provider/delivery/membership.h"
 
 #include "plugin/provider/apply/clearance.h"
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
@@ -114,6 +115,9 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
     case LS_NODE_JOINED:
         if (p->recv->losses_met != p->delivery->losses) {
             return false; /* a word of a resync; what came while we were out is not applied yet */
+        }
+        if (atomic_load(&p->apply->tables_upto) == INT64_MAX) {
+            atomic_store(&p->apply->tables_upto, atomic_load(&p->delivered_seqno));
         }
         p->state.sync_asked = false;
         p->state.lag.out = false;

@@ -307,6 +307,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         int64_t had = p->data.given_upto > position ? p->data.given_upto : position;
         had = had < join->joined.seqno ? had : join->joined.seqno;
         p->apply->reapply_upto = p->data.ended_clean ? LS_SEQNO_UNDEFINED : had;
+        atomic_store(&p->apply->tables_upto, p->data.ended_clean && join->from_log
+                                                 ? LS_SEQNO_UNDEFINED
+                                                 : join->joined.seqno);
     }
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
@@ -329,6 +332,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
             p->recv->no_state = true;
             return;
         }
+        atomic_store(&p->apply->tables_upto, INT64_MAX);
         set_position(p, position);
         ls_node_storage_up(p);
         ls_node_settle_ddl(p);
