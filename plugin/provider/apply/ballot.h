@@ -8,7 +8,8 @@
 
 #include "gcomm/core/config.h"
 
-#define LS_VOTE_SUCCESS 0 /* else the hash of an error */
+#define LS_VOTE_LATE_US 3000000 /* the wait for a node that donates or catches up */
+#define LS_VOTE_SUCCESS 0       /* else the hash of an error */
 
 /* Payload of LS_ENTRY_VOTE, unless that is a clearance or an outcome (order/). */
 struct ls_vote {
@@ -55,5 +56,16 @@ uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
  * nobody is waited for who donates or catches up, and of the others those of a majority will do. */
 bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
                       bool late, uint64_t *value);
+
+/* What a node with an error knows of its own fate. */
+struct ls_ballot_standing {
+    int64_t asked_us; /* when the vote began, or this node was last admitted if that is later */
+    bool unjudged;    /* another seqno has a result that this node has not been compared with */
+    bool unproven;    /* it has yet to pass another node's RECOVERED entry (order/outcomes.h) */
+};
+
+/* Whether its error may win without the nodes that have not answered. Those leave then, so this
+ * node must be one that stays. */
+bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us);
 
 #endif

@@ -39,9 +39,10 @@ struct ls_votes {
     int64_t before;
     struct ls_uuid by;
     uint64_t known_upto;
-    int64_t excused_upto;   /* no result up to it counts against the recovery source */
-    int64_t forgotten_upto; /* what came of some of them here is not known any more */
-    struct ls_voting *held; /* in no order */
+    int64_t excused_upto;    /* no result up to it counts against the recovery source */
+    uint64_t recovery_index; /* of another node's RECOVERED entry that is still queued; 0: none */
+    int64_t forgotten_upto;  /* what came of some of them here is not known any more */
+    struct ls_voting *held;  /* in no order */
     size_t count, room;
 };
 

@@ -76,6 +76,9 @@ static void queue_recovery(struct ls_provider *p, const struct ls_entry *e)
 {
     ls_mutex_lock(&p->lock);
     bool known = e->index <= p->apply->votes.known_upto;
+    if (!known && !ls_uuid_equal(&p->apply->votes.by, &e->sub.origin)) {
+        p->apply->votes.recovery_index = e->index;
+    }
     ls_mutex_unlock(&p->lock);
     if (!known) {
         ls_ddl_mark_doubt(p);
@@ -201,6 +204,11 @@ void ls_outcome_recovered(struct ls_provider *p, const struct ls_item *item, int
     } else if (announces) {
         ls_node_settle_ddl(p);
     }
+    ls_mutex_lock(&p->lock);
+    if (p->apply->votes.recovery_index <= item->index) {
+        p->apply->votes.recovery_index = 0;
+    }
+    ls_mutex_unlock(&p->lock);
     if (item->marked) {
         ls_ddl_mark_end(p);
     }

@@ -20,8 +20,7 @@
 #include <string.h>
 
 #define KEPT 32                /* write-sets whose votes are kept when they are over */
-#define LATE_US 3000000        /* so long one is waited for whose appliers stand still */
-#define LOST_LIMIT_US 10000000 /* and a component that was lost in the middle of a vote */
+#define LOST_LIMIT_US 10000000 /* the wait for a primary component that was lost in a vote */
 #define LOOK_US 500000
 #define ASKED_AT_ONCE 8
 #define LOOKS_TO_ASK 5 /* one in so many asks again */
@@ -33,6 +32,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
     p->apply->votes.by = p->cluster.self;
     p->apply->votes.known_upto = known_upto;
     p->apply->votes.forgotten_upto = 0;
+    p->apply->votes.recovery_index = 0;
     p->apply->votes.excused_upto = ls_ddl_mark_interrupted(p);
     p->apply->votes.count = 0; /* what still matters is in the log, and comes again */
     atomic_store(&p->apply->votes.next, INT64_MAX);
@@ -132,7 +132,8 @@ static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
     return !known && v->ballot.seqno > p->apply->votes.excused_upto && own_value(p, v) != v->result;
 }
 
-/* Two nodes that answered each other's open questions could both be voted out. */
+/* A node asks and answers in the order of seqnos, and not behind a question of its own. Otherwise
+ * two nodes could vote each other out. */
 static bool follows_own_question(const struct ls_provider *p, const struct ls_voting *v)
 {
     for (size_t i = 0; i < p->apply->votes.count; i++) {
@@ -274,6 +275,18 @@ static bool writer_is_awaited(const struct ls_provider *p, const struct ls_votin
     return m != NULL && m->state == LS_NODE_SYNCED && !ls_ballot_get(&v->ballot, &v->writer, NULL);
 }
 
+/* `lock` is held. */
+static bool may_overrule(const struct ls_provider *p, const struct ls_voting *own)
+{
+    const struct ls_votes *all = &p->apply->votes;
+    struct ls_ballot_standing s = {.asked_us = own->since_us, .unproven = all->recovery_index != 0};
+
+    for (size_t i = 0; i < all->count; i++) {
+        s.unjudged = s.unjudged || (all->held[i].decided && !all->held[i].judged);
+    }
+    return !atomic_load(&p->state.inconsistent) && ls_ballot_may_overrule(&s, ls_clock_us());
+}
+
 /* A vote is in the log. Whether the result is certain with it, which every member then has ordered;
  * who asks again has missed it. `lock` is held. */
 static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls_voting *v,
@@ -295,7 +308,7 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     if (past || v->decided) {
         return !past && again && !ls_uuid_equal(&e->sub.origin, &p->cluster.self);
     }
-    bool late = ls_clock_us() - v->since_us > LATE_US;
+    bool late = ls_clock_us() - v->since_us > LS_VOTE_LATE_US;
     if (late) {
         count_silent_writer(p, v);
     }
@@ -304,7 +317,7 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     return ls_ballot_decide(&v->ballot, &p->cluster.config, p->settings.vote_policy, late,
                             &result->value) &&
            (!late || result->value == LS_VOTE_SUCCESS ||
-            (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v)));
+            (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v) && may_overrule(p, v)));
 }
 
 void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
@@ -400,9 +413,10 @@ void ls_votes_ask_again(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     bool in = atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY;
-    for (size_t i = 0; in && count < ASKED_AT_ONCE && i < p->apply->votes.count; i++) {
+    for (size_t i = 0; count < ASKED_AT_ONCE && i < p->apply->votes.count; i++) {
         struct ls_voting *v = &p->apply->votes.held[i];
-        if (!needs_result(p, v)) {
+        v->since_us = in ? v->since_us : ls_clock_us(); /* no node can answer meanwhile */
+        if (!in || !needs_result(p, v) || follows_own_question(p, v)) {
             continue;
         }
         bool gone = !ls_uuid_is_zero(&v->writer) && !ls_engine_sees(e, &v->writer);
@@ -481,8 +495,11 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     struct ls_voting *v = find(p, f->seqno);
     struct ls_vote own = {.seqno = f->seqno, .value = v->own};
     v->asks = v->awaited = true;
+    bool its_turn = !follows_own_question(p, v); /* else ls_votes_ask_again() asks */
     ls_mutex_unlock(&p->lock);
-    submit(p, &own);
+    if (its_turn) {
+        submit(p, &own);
+    }
     ls_mutex_lock(&p->lock);
     *decided = await_result(p, f->seqno);
     v = find(p, f->seqno);

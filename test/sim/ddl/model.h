@@ -45,7 +45,23 @@ enum behaviour {
 /* What a database has of a statement, or of a stream's commit. */
 enum effect { ABSENT, HALF, DROPPED, WHOLE, TWICE };
 
-enum entry_type { E_STATEMENT, E_CLEARANCE, E_OUTCOME, E_VOTE, E_RESULT, E_VIEW, E_COMMIT };
+enum entry_type {
+    E_STATEMENT,
+    E_CLEARANCE,
+    E_OUTCOME,
+    E_VOTE,
+    E_RESULT,
+    E_VIEW,
+    E_COMMIT,
+    E_TABLE
+};
+
+/* The one table that CREATE OR REPLACE TABLE ... SELECT works on is the seqno that has made it, or:
+ */
+#define TABLE_ABSENT (-1)
+
+/* Where a local replacement is. */
+enum replacing { NOT_REPLACING, SELECTING, ORDERING, ABANDONED };
 
 struct entry {
     enum entry_type type;
@@ -88,7 +104,7 @@ enum step { IDLE, CLAIMING, AWAITING, MARKING, RUNNING, REPORTED, VOTING, UNMARK
 /* What a crash takes. */
 struct process {
     bool up, left, needs_sst, interrupted, synced;
-    int64_t started_us, view, delivered, passed, inherited, known, excused;
+    int64_t started_us, admitted_us, view, delivered, passed, inherited, known, excused;
     int by; /* this node, or its donor */
     int unconfirmed;
     enum step step;

@@ -187,6 +187,33 @@ static uint64_t own_vote(const struct node *n, const struct entry *e, int64_t se
     return said;
 }
 
+static struct ls_ballot_standing standing(const struct world *w, const struct node *n, int64_t own)
+{
+    struct ls_ballot_standing s = {.asked_us = w->log[own].asked_us > n->p.admitted_us
+                                                   ? w->log[own].asked_us
+                                                   : n->p.admitted_us};
+
+    for (int64_t seqno = 1; seqno <= n->p.delivered; seqno++) {
+        const struct entry *e = &w->log[seqno];
+        s.unjudged |= e->result != 0 && e->result <= n->p.delivered && !n->p.judged[seqno];
+        s.unproven |= n->p.recovery[seqno] && seqno > n->p.passed && e->origin != n->p.by;
+    }
+    return s;
+}
+
+static void overrule(struct world *w, struct node *n, int64_t seqno)
+{
+    const struct entry *e = &w->log[seqno];
+    const struct ls_ballot_standing s = standing(w, n, seqno);
+    struct entry result = {.type = E_RESULT, .about = seqno};
+
+    if (e->ballot.count > 0 && n->p.delivered >= e->asked_at &&
+        ls_ballot_may_overrule(&s, w->now_us) &&
+        ls_ballot_decide(&e->ballot, &w->members, 0, true, &result.value)) {
+        submit(w, n, result);
+    }
+}
+
 static void follow_vote(struct world *w, struct node *n, int64_t seqno, bool answers)
 {
     const struct entry *e = &w->log[seqno];
@@ -195,9 +222,12 @@ static void follow_vote(struct world *w, struct node *n, int64_t seqno, bool ans
     if (e->result == 0 || e->result > p->delivered) {
         uint64_t value = own_vote(n, e, seqno);
         bool asks = value != LS_VOTE_SUCCESS && (p->voting[seqno] || p->by == n->index);
-        if (e->result == 0 && (asks || (answers && e->asked_at >= p->view)) && draw(w, 4) == 0) {
+        if (e->result == 0 && answers && (asks || e->asked_at >= p->view) && draw(w, 4) == 0) {
             submit(w, n,
                    (struct entry){.type = E_VOTE, .about = seqno, .value = value, .asks = asks});
+            if (asks) {
+                overrule(w, n, seqno);
+            }
         }
         return;
     }

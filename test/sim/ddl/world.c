@@ -7,7 +7,6 @@
 #define END_US INT64_C(120000000)
 #define REMOVAL_US 3000000
 #define SOURCE_US 4000000 /* the wait for a node without the mark */
-#define VOTE_LATE_US 3000000
 #define STATEMENTS 8
 
 uint32_t draw(struct world *w, uint32_t below)
@@ -74,8 +73,18 @@ static void append(struct world *w, const struct entry *e)
     }
 }
 
-/* Any node would find the result as soon. Without all answers, only one with the error finds that.
- */
+static void order_result(struct world *w, const struct entry *result)
+{
+    struct entry *s = &w->log[result->about];
+
+    if (s->result == 0) {
+        append(w, result);
+        s->result = w->last;
+    }
+}
+
+/* Any node would find this result as soon. Without all answers, an error is for the node that has
+ * it to find. */
 static void order_vote(struct world *w, const struct entry *vote)
 {
     struct entry *s = &w->log[vote->about];
@@ -85,11 +94,10 @@ static void order_vote(struct world *w, const struct entry *vote)
     s->asked_us = s->ballot.count == 0 ? w->now_us : s->asked_us;
     s->asked_at = vote->asks ? w->last : s->asked_at;
     ls_ballot_add(&s->ballot, &voter, vote->value);
-    bool late = w->now_us - s->asked_us > VOTE_LATE_US;
-    if (s->result == 0 && ls_ballot_decide(&s->ballot, &w->members, 0, late, &result.value) &&
-        (!late || result.value == LS_VOTE_SUCCESS || vote->asks)) {
-        append(w, &result);
-        s->result = w->last;
+    bool late = w->now_us - s->asked_us > LS_VOTE_LATE_US;
+    if (ls_ballot_decide(&s->ballot, &w->members, 0, late, &result.value) &&
+        (!late || result.value == LS_VOTE_SUCCESS)) {
+        order_result(w, &result);
     }
 }
 
@@ -107,6 +115,8 @@ static void order(struct world *w)
             w->flying[kept++] = *e;
         } else if (e->type == E_VOTE) {
             order_vote(w, e);
+        } else if (e->type == E_RESULT) {
+            order_result(w, e);
         } else {
             append(w, e);
         }
@@ -157,6 +167,7 @@ static void admit(struct world *w, struct node *n)
     member_of(w, n)->incarnation = n->incarnation;
     append(w, &(struct entry){.type = E_VIEW, .origin = n->index});
     n->p.view = w->last;
+    n->p.admitted_us = w->now_us;
     n->admitted = true;
 }
 
