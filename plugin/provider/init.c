@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/replace.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
@@ -81,6 +82,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_recv_context_destroy(p->recv);
     ls_transfer_context_destroy(p->transfer);
     ls_apply_context_destroy(p->apply);
+    ls_client_replace_destroy(p);
     ls_change_destroy(p);
     ls_node_destroy(p);
 }
@@ -112,6 +114,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_symbols_load();
     ls_innodb_find(&p->innodb);
     ls_session_find();
+    ls_client_replace_init(p);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);

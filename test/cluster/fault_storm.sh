@@ -53,8 +53,8 @@ write_ddl() {
         case $((i % 5)) in
         0) acknowledged "$node" "CREATE TABLE IF NOT EXISTS t.w$((i / 500)) (id INT PRIMARY KEY);
             ALTER TABLE t.w$((i / 500)) ADD c$i TINYINT" && echo "column c$i" ;;
-        # Not OR REPLACE: the server drops the old table before it calls the provider, so a failure leaves the nodes different.
-        1) acknowledged "$node" "DROP TABLE IF EXISTS t.s$((i % 7)); CREATE TABLE t.s$((i % 7)) (PRIMARY KEY (id)) SELECT $i AS id" ;;
+        1) acknowledged "$node" "DROP TABLE IF EXISTS t.s$((i % 7)); CREATE TABLE t.s$((i % 7)) (PRIMARY KEY (id)) SELECT $i AS id;
+            CREATE OR REPLACE TABLE t.r$((i % 7)) (PRIMARY KEY (id)) SELECT $i AS id UNION ALL SELECT $((i - i % 4))" ;;
         2) acknowledged "$node" "ALTER TABLE t.a FORCE, ALGORITHM=COPY" ;;
         3) acknowledged "$node" "CREATE DATABASE d$((i % 4))" || acknowledged "$node" "DROP DATABASE d$((i % 4))" ;;
         4) [ $((i % 20)) = 4 ] && acknowledged "$node" "CREATE TABLE t.n$i (id INT PRIMARY KEY)" && echo "table n$i" ;;

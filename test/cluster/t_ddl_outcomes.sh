@@ -64,9 +64,14 @@ sql 1 "TRUNCATE t.full" &
 truncate=$!
 sql 1 "CREATE VIEW t.late AS SELECT 1" &
 view=$!
-expect "ordinary DDL starts on the other nodes at once" wait_until 4 counts 0 "2 3" "t.early, t.full"
-expect "  a TRUNCATE too" wait_until 4 counts 0 "2 3" t.full
-expect "  and they commit while its origin is stalled" sql 2 "INSERT INTO t.full VALUES (1)"
+# A causal read would wait for as long as the nodes do. Format 3 makes them wait 5 s for each statement.
+is_empty() { [ "$(sql "$1" "SET wsrep_sync_wait = 0; SELECT COUNT(*) FROM $2" 2>&1)" = 0 ]; }
+expect "ordinary DDL starts on the other nodes at once" wait_until 4 is_empty 2 t.early
+expect "  a TRUNCATE too" wait_until 4 is_empty 3 t.full
+sql 2 "INSERT INTO t.full VALUES (1)" &
+insert=$!
+expect "  and they commit while its origin is stalled" wait_until 4 eval "! pid_alive $insert"
+expect "  a former key" wait "$insert"
 must answers blocker "UNLOCK TABLES"
 for pid in $create $truncate $view; do expect "  the origin's statement ends" wait "$pid"; done
 expect_same "  also the one that had to wait for its origin" "1 1 1" "$(count_of t.late)"
@@ -96,11 +101,6 @@ on_page() { health_get 2 /health | tr -d ' \n' | grep -q '"ddl_mismatches":\[{';
 expect "and the page's data" wait_until 20 on_page
 must sql 2 "SET GLOBAL wsrep_provider_options = 'ddl.dismiss=$seqno'"
 expect "it is dismissed on all nodes" wait_until 20 shows 1 "[]"
-must sql 1 "CREATE TABLE t.kept (id INT PRIMARY KEY)"
-expect "a replacement with SELECT fails" refused 1062 1 \
-    "CREATE OR REPLACE TABLE t.kept (id INT PRIMARY KEY) SELECT 1 AS id UNION ALL SELECT 1"
-names_node1() { mismatches 2 | grep -q '"node":"node1"'; }
-expect "  and its node is named, which has lost the old table" wait_until 20 names_node1
 expect "no node has left" cluster_has_size 1 3
 
 # A statement that failed by consensus has dropped a table, and does so on a node that reads it later.

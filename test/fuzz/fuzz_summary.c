@@ -14,6 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const char *text = (const char *)data;
     struct ls_statement_subject subject;
+    struct ls_table_name name;
     char summary[LS_SUMMARY_SIZE];
 
     memset(summary, 'x', sizeof(summary));
@@ -28,6 +29,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     (void)ls_statement_names_definer(text, size);
     (void)ls_statement_opens_others(text, size);
     (void)ls_statement_exchanges(text, size);
+    if (ls_statement_replaced_name(text, size, &name)) {
+        LS_ASSERT(name.table[0] != '\0' && memchr(name.table, '\0', sizeof(name.table)) != NULL);
+    }
     ls_statement_subject(text, size, &subject);
     LS_ASSERT(subject.name_len == 0 ||
               (subject.name >= text && subject.name + subject.name_len <= text + size));

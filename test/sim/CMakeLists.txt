@@ -19,7 +19,7 @@ target_link_libraries(ls-starts PRIVATE ls_simkit)
 add_test(NAME sim_starts COMMAND ls-starts 1 60)
 add_test(NAME sim_starts_plants COMMAND ls-starts plants)
 # TOI statements above the log.
-add_executable(ls-sim-ddl ddl/main.c ddl/node.c ddl/oracle.c ddl/server.c ddl/world.c)
+add_executable(ls-sim-ddl ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
 target_link_libraries(ls-sim-ddl PRIVATE ls_provider)
 add_test(NAME sim_ddl COMMAND ls-sim-ddl 1 3000)
 add_test(NAME sim_ddl_plants COMMAND ls-sim-ddl --plants)

@@ -5,6 +5,7 @@
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replacements.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -30,17 +31,6 @@ static struct ls_outcome own_outcome(const struct ls_provider *p, enum ls_outcom
 
     ls_text_copy(o.node, sizeof(o.node), me != NULL ? me->name : p->server.node_name);
     return o;
-}
-
-void ls_outcome_local_change(struct ls_provider *p, unsigned error)
-{
-    ls_mutex_lock(&p->lock);
-    struct ls_outcome o = own_outcome(p, LS_OUTCOME_MISMATCH, atomic_load(&p->delivered_seqno),
-                                      error != 0 ? error : ER_UNKNOWN_ERROR);
-    if (p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
-        ls_outcomes_say(&p->apply->outcomes, &o);
-    }
-    ls_mutex_unlock(&p->lock);
 }
 
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden)
@@ -165,8 +155,36 @@ enum ls_rc ls_outcome_dismiss(struct ls_provider *p, const char *value, struct l
                                "this node is in the primary component");
 }
 
+/* A table that only this node has dropped is like interrupted DDL (rule 42). With no other database
+ * to copy, this one becomes the recovery source. */
+static void settle_replacements(struct ls_provider *p)
+{
+    if (!ls_replacements_take_abandoned(p)) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    bool alone = true;
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+        alone = alone && (m->no_data || ls_uuid_equal(&m->id, &p->cluster.self));
+    }
+    p->apply->votes.by = alone ? p->cluster.self : p->apply->votes.by;
+    ls_mutex_unlock(&p->lock);
+    if (!alone) {
+        ls_fatal_diverge(p, "CREATE OR REPLACE TABLE ... SELECT has failed while this node was cut "
+                            "off, and has dropped its table on this node only");
+    }
+    if (!alone || atomic_load(&p->data.ddl_interrupted)) {
+        ls_ddl_mark_end(p);
+    } else {
+        p->data.ddl_seqno = 0;
+        atomic_store(&p->data.ddl_interrupted, true);
+    }
+}
+
 void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
 {
+    settle_replacements(p);
     bool source = atomic_load(&p->data.ddl_interrupted);
 
     if (source && ls_node_format(p) < LS_FORMAT_OUTCOMES) {

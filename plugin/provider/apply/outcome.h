@@ -17,9 +17,6 @@ void ls_outcome_start(struct ls_provider *p);
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden);
 /* The same if it was skipped, or this node cannot say that it has succeeded. */
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno);
-/* A statement that was never ordered may have changed this node all the same. It is reported as a
- * mismatch at the last seqno. */
-void ls_outcome_local_change(struct ls_provider *p, unsigned error);
 /* [D] For an LS_ENTRY_VOTE; false: it is no outcome. */
 bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e);
 /* Five times a second, [loop]. */

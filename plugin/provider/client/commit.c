@@ -3,7 +3,6 @@
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/backoff.h"
@@ -11,14 +10,12 @@
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
+#include "plugin/provider/client/replace.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/refusals.h"
-#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -442,18 +439,6 @@ static bool has_lost(const struct ls_trx *trx)
             trx->state == LS_TRX_DROPPED);
 }
 
-/* CREATE OR REPLACE TABLE ... SELECT is a transaction, and the server has dropped the old table
- * before it calls the provider. Whether there was one cannot be known any more. */
-static void tell_failed_replace(struct ls_provider *p)
-{
-    if (ls_refuse_replaces_table()) {
-        ls_warn(
-            "CREATE OR REPLACE TABLE ... SELECT has not committed. If the table existed, the "
-            "server has dropped it on this node only: drop it on all nodes, or rebuild this one");
-        ls_outcome_local_change(p, ls_session_error());
-    }
-}
-
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -461,9 +446,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 
     if (trx == NULL) {
         ls_loser_record(p, handle->trx_id, NULL);
-        if (ls_refusal_may_follow_drop(ls_session_error())) {
-            tell_failed_replace(p);
-        }
+        ls_client_replace_end(p, false, false);
         return WSREP_OK;
     }
     LS_ASSERT(trx->kind == LS_HANDLE_LOCAL);
@@ -494,15 +477,13 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     if (streaming) {
         ls_fragment_end(p, trx, committed);
     }
-    if (!committed) {
-        tell_failed_replace(p);
-    }
     if (!may_commit) {
         ls_loser_record(p, trx->id, trx);
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }
     ls_trx_remove(&p->client->trxs, trx);
+    ls_client_replace_end(p, committed, lost || may_commit);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */
         ls_server_wait_begin();
         ls_thread_sleep(wait_us);

@@ -105,6 +105,36 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
     return ok;
 }
 
+int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
+                                  const wsrep_buf_t *event, const wsrep_buf_t *note)
+{
+    const wsrep_conn_id_t conn = ls_server_connection_id();
+    struct ls_trx *toi = ls_state_accepts_commits(p) ? ls_trx_create(&p->client->tois, conn) : NULL;
+    int64_t seqno = LS_SEQNO_UNDEFINED;
+
+    if (toi == NULL) {
+        return seqno;
+    }
+    toi->conn = conn;
+    enum ls_rc rc = ls_submit_add_keys(toi->builder, key, 1, LS_KEY_EXCLUSIVE);
+    rc = rc == LS_OK ? ls_ws_add_data(toi->builder, event->ptr, event->len, true) : rc;
+    rc = rc == LS_OK ? ls_ws_add_data(toi->builder, note->ptr, note->len, false) : rc;
+    if (rc == LS_OK) {
+        rc = ls_submit_and_wait(p, toi, LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION,
+                                WSREP_UNDEFINED_TRX_ID, false);
+    }
+    if (rc != LS_OK || toi->state != LS_TRX_CERTIFIED) {
+        (void)give_up(p, toi, rc);
+    } else if (hand_over(p, toi)) {
+        seqno = toi->seqno;
+    } else { /* the connection has ended */
+        ls_monitor_pass(&p->commit_order, toi->seqno);
+        ls_monitor_pass(&p->apply_order, toi->seqno);
+    }
+    ls_trx_remove(&p->client->tois, toi);
+    return seqno;
+}
+
 static bool is_held(void)
 {
     return (local.flags & LS_WS_HELD) != 0;

@@ -6,7 +6,7 @@
 
 struct ls_innodb;
 
-#define LS_COMPAT_TEXT_SIZE 4096
+#define LS_COMPAT_TEXT_SIZE 8192
 
 /* All empty in a process that is no server. */
 struct ls_compat {

@@ -1,6 +1,8 @@
-/* Hooks the server's error handler to notice a killed purge thread, and revives it. */
+/* Hooks the server's error handler to notice a killed purge thread, and revives it. The
+ * hook also serves replace.h. */
 #include "plugin/provider/mariadb/innodb_purge.h"
 
+#include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 
@@ -50,6 +52,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
 
     if (!is_background(connection)) {
         usual_handler(code, text, flags);
+        ls_replace_note_error();
     } else if (!atomic_exchange(&reviving, true)) {
         if (ls_thread_start(&thread, "ls-revive", revive, connection)) {
             ls_thread_detach(thread);

@@ -4,12 +4,10 @@
 enum {
     ER_DBACCESS_DENIED_ERROR = 1044,
     ER_ACCESS_DENIED_ERROR = 1045,
-    ER_BAD_FIELD_ERROR = 1054,
     ER_TABLE_NOT_LOCKED_FOR_WRITE = 1099,
     ER_TABLE_NOT_LOCKED = 1100,
     ER_TABLEACCESS_DENIED_ERROR = 1142,
     ER_COLUMNACCESS_DENIED_ERROR = 1143,
-    ER_NO_SUCH_TABLE = 1146,
     ER_LOCK_OR_ACTIVE_TRANSACTION = 1192,
     ER_CANT_UPDATE_WITH_READLOCK = 1223,
     ER_SPECIFIC_ACCESS_DENIED_ERROR = 1227,
@@ -42,10 +40,4 @@ enum ls_refusal ls_refusal_of(unsigned error)
     default:
         return LS_REFUSAL_NONE;
     }
-}
-
-bool ls_refusal_may_follow_drop(unsigned error)
-{
-    return error != 0 && error != ER_BAD_FIELD_ERROR && error != ER_NO_SUCH_TABLE &&
-           ls_refusal_of(error) == LS_REFUSAL_NONE;
 }

@@ -12,7 +12,5 @@ enum ls_refusal {
 };
 
 enum ls_refusal ls_refusal_of(unsigned error);
-/* False for no error, and for those with which the server rejects a SELECT before it begins. */
-bool ls_refusal_may_follow_drop(unsigned error);
 
 #endif

@@ -13,14 +13,9 @@
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 193 /* 64 characters of three bytes */
 #define REASON_SIZE 512
 #define ER_TABLE_NOT_LOCKED_FOR_WRITE 1099
 #define ALIAS_WITHIN 64 /* words from the start of the server's TABLE, which is twice as long */
-
-struct name {
-    char db[NAME_SIZE], table[NAME_SIZE];
-};
 
 /* How the session has locked a table. */
 enum lock {
@@ -56,7 +51,7 @@ static bool find_alias(const struct server_table *table, struct server_string *a
     return false;
 }
 
-static enum lock lock_of(const struct name *n)
+static enum lock lock_of(const struct ls_table_name *n)
 {
     const struct ls_symbols *s = &ls_symbols;
     size_t instances = 0;
@@ -86,20 +81,20 @@ static enum lock lock_of(const struct name *n)
 }
 
 /* False for the key of a whole database. */
-static bool name_of(const wsrep_key_t *key, struct name *out)
+static bool name_of(const wsrep_key_t *key, struct ls_table_name *out)
 {
     const wsrep_buf_t *part = key->key_parts;
 
     if (key->key_parts_num < 2 || part[0].len == 0 || part[1].len == 0) {
         return false;
     }
-    snprintf(out->db, NAME_SIZE, "%.*s", (int)part[0].len, (const char *)part[0].ptr);
-    snprintf(out->table, NAME_SIZE, "%.*s", (int)part[1].len, (const char *)part[1].ptr);
+    snprintf(out->db, LS_TABLE_NAME_SIZE, "%.*s", (int)part[0].len, (const char *)part[0].ptr);
+    snprintf(out->table, LS_TABLE_NAME_SIZE, "%.*s", (int)part[1].len, (const char *)part[1].ptr);
     return out->table[0] != '\0';
 }
 
 /* enough: a set of enum lock. */
-static bool lacks_lock(const struct name *n, unsigned enough, char reason[REASON_SIZE])
+static bool lacks_lock(const struct ls_table_name *n, unsigned enough, char reason[REASON_SIZE])
 {
     if ((lock_of(n) & enough) != 0) {
         return false;
@@ -115,7 +110,7 @@ static bool lacks_lock(const struct name *n, unsigned enough, char reason[REASON
 static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, unsigned enough,
                         char reason[REASON_SIZE])
 {
-    struct name n;
+    struct ls_table_name n;
 
     for (size_t i = 0; i < count && tables > 0; i++) {
         if (name_of(&keys[i], &n)) {
@@ -150,9 +145,9 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     case LS_LOCKS_NONE_FOR_READ:
         return lacks_locks(keys, count, count, ~(unsigned)READ, reason);
     case LS_LOCKS_SERVERS:
-        return lacks_lock(&(struct name){"mysql", "servers"}, WRITE, reason);
+        return lacks_lock(&(struct ls_table_name){"mysql", "servers"}, WRITE, reason);
     case LS_LOCKS_PLUGINS:
-        return lacks_lock(&(struct name){"mysql", "plugin"}, WRITE, reason);
+        return lacks_lock(&(struct ls_table_name){"mysql", "plugin"}, WRITE, reason);
     case LS_LOCKS_FORBIDDEN:
         break;
     }
@@ -217,11 +212,4 @@ bool ls_refuse_reads_definitions(void)
     const struct ls_server_text *text = statement();
 
     return text == NULL || ls_statement_reads_definitions(text->str, text->length);
-}
-
-bool ls_refuse_replaces_table(void)
-{
-    const struct ls_server_text *text = statement();
-
-    return text != NULL && ls_statement_replaces_table(text->str, text->length);
 }

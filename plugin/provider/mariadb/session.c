@@ -12,6 +12,7 @@
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone;
+static uintptr_t create_table; /* its command; 0: not known */
 
 static const struct {
     const char *name;
@@ -48,12 +49,6 @@ static const void *find_variable(const char *name)
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
 }
 
-void ls_session_find(void)
-{
-    alter_algorithm = find_variable("alter_algorithm");
-    time_zone = find_variable("time_zone");
-}
-
 /* 0: there is none of that name. */
 static uintptr_t counter_offset(const char *name)
 {
@@ -63,6 +58,22 @@ static uintptr_t counter_offset(const char *name)
         s++;
     }
     return s->name != NULL ? s->offset : 0;
+}
+
+void ls_session_find(void)
+{
+    alter_algorithm = find_variable("alter_algorithm");
+    time_zone = find_variable("time_zone");
+    if (ls_symbols.counters != NULL && ls_symbols.command_kind != NULL) {
+        create_table = (counter_offset("create_table") - counter_offset("select")) / COUNTER_SIZE;
+    }
+}
+
+bool ls_session_creates_table(void)
+{
+    void *connection = create_table != 0 ? ls_server_connection() : NULL;
+
+    return connection != NULL && (uintptr_t)ls_symbols.command_kind(connection) == create_table;
 }
 
 enum ls_command ls_session_command(void)

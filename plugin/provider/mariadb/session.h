@@ -22,6 +22,8 @@ void ls_session_find(void);
 
 /* As the server has parsed it, whatever its text looks like. */
 enum ls_command ls_session_command(void);
+/* The same for CREATE TABLE, and cheap. False if this server does not tell. */
+bool ls_session_creates_table(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
 unsigned ls_session_error(void);

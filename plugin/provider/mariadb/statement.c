@@ -99,8 +99,8 @@ static bool first_word(struct words *w)
 /* One name, bare or in quotes; the next one begins behind it. A quote inside is doubled. */
 static bool next_name(struct words *w, const char **name, size_t *len)
 {
-    while (w->at < w->end &&
-           (isspace((unsigned char)*w->at) || begins(w, "*/") || begins(w, "/*"))) {
+    while (w->at < w->end && (isspace((unsigned char)*w->at) || begins(w, "*/") ||
+                              begins(w, "/*") || begins(w, "#") || begins(w, "-- "))) {
         if (!skip_comment(w)) {
             w->at += begins(w, "*/") ? 2 : 1;
         }
@@ -246,12 +246,49 @@ bool ls_statement_opens_others(const char *text, size_t len)
             mentions(text, len, sources));
 }
 
+static bool skip_replace(struct words *w)
+{
+    return first_word(w) && is(w, "CREATE") && next_word(w) && is(w, "OR") && next_word(w) &&
+           is(w, "REPLACE") && next_word(w) && is(w, "TABLE");
+}
+
 bool ls_statement_replaces_table(const char *text, size_t len)
 {
     struct words w = {text, text + len, ""};
 
-    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "OR") && next_word(&w) &&
-           is(&w, "REPLACE") && next_word(&w) && is(&w, "TABLE");
+    return skip_replace(&w);
+}
+
+static bool copy_name(struct words *w, char out[LS_TABLE_NAME_SIZE])
+{
+    const char *name;
+    size_t len, used = 0;
+
+    if (!next_name(w, &name, &len)) {
+        return false;
+    }
+    const size_t quoted = name[0] == '`' || name[0] == '"';
+    for (size_t i = quoted; i + quoted < len && used < LS_TABLE_NAME_SIZE; i++) {
+        out[used++] = name[i];
+        i += quoted && name[i] == name[0];
+    }
+    out[used < LS_TABLE_NAME_SIZE ? used : 0] = '\0';
+    return out[0] != '\0';
+}
+
+bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_name *out)
+{
+    struct words w = {text, text + len, ""};
+
+    memset(out, 0, sizeof(*out));
+    if (!skip_replace(&w) || !copy_name(&w, out->table)) {
+        return false;
+    }
+    if (!skip_mark(&w, ".")) {
+        return true;
+    }
+    memcpy(out->db, out->table, sizeof(out->db));
+    return copy_name(&w, out->table);
 }
 
 bool ls_statement_names_definer(const char *text, size_t len)

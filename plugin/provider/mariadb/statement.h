@@ -31,6 +31,16 @@ bool ls_statement_names_sequence(const char *text, size_t len);
 /* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
 bool ls_statement_replaces_table(const char *text, size_t len);
 
+#define LS_TABLE_NAME_SIZE 193 /* 64 characters of three bytes */
+
+struct ls_table_name {
+    char db[LS_TABLE_NAME_SIZE], table[LS_TABLE_NAME_SIZE];
+};
+
+/* The table of such a statement, without quotes; db is empty if the text has none. False for any
+ * other text. */
+bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_name *out);
+
 /* Whether it makes a view or a trigger for a definer that it names. */
 bool ls_statement_names_definer(const char *text, size_t len);
 

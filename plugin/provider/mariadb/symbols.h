@@ -22,13 +22,14 @@ enum ls_guarantee {
     LS_FOR_GTID = 1 << 9,
     LS_FOR_READ_ONLY = 1 << 10,
     LS_FOR_WAITS = 1 << 11,
+    LS_FOR_REPLACE = 1 << 12,
     LS_FOR_BACKUP = 1 << 14,
     LS_FOR_KEYS = 1 << 16,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
-     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP)
+     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
 
 struct ls_server_text {
@@ -70,10 +71,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
        void *thd, bool all, void *engine, unsigned long long id)                                   \
     /* DDL that this server refuses changes no node */                                             \
-    FN(LS_FOR_REFUSED_DDL, status, "thd_current_status", int, void *thd)                           \
-    FN(LS_FOR_REFUSED_DDL, command_kind, "thd_sql_command", int, const void *thd)                  \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, status, "thd_current_status", int, void *thd)          \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, command_kind, "thd_sql_command", int, const void *thd) \
     FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
-    VAR(LS_FOR_REFUSED_DDL, counters, "com_status_vars", const struct ls_server_status)            \
+    VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
+        const struct ls_server_status)                                                             \
     FN(LS_FOR_REFUSED_DDL, find_variable, "_Z19intern_find_sys_varPKcm", const void *,             \
        const char *name, size_t len)                                                               \
     FN(LS_FOR_REFUSED_DDL, variable_value,                                                         \
@@ -82,18 +84,35 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
        "_ZN3THD21push_internal_handlerEP22Internal_error_handler", void, void *thd, void *handler) \
     FN(LS_FOR_REFUSED_DDL, pop_handler, "_ZN3THD20pop_internal_handlerEv", void *, void *thd)      \
-    FN(LS_FOR_REFUSED_DDL, query, "thd_query_string", const struct ls_server_text *, void *thd)    \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, query, "thd_query_string",                             \
+       const struct ls_server_text *, void *thd)                                                   \
     FN(LS_FOR_REFUSED_DDL, refuses_definer, "_Z18sp_process_definerP3THD", bool, void *thd)        \
     FN(LS_FOR_REFUSED_DDL, find_write_locked, "_Z26find_table_for_mdl_upgradeP3THDPKcS2_Pi",       \
        void *, void *thd, const char *db, const char *table, int *error)                           \
     FN(LS_FOR_REFUSED_DDL, find_locked, "_Z17find_locked_tableP5TABLEPKcS2_", void *, void *list,  \
        const char *db, const char *table)                                                          \
     VAR(LS_FOR_REFUSED_DDL, alias_charset, "table_alias_charset", const void *const)               \
+    /* CREATE OR REPLACE TABLE ... SELECT is noticed before it drops the old table */              \
+    FN(LS_FOR_REPLACE, watch_syncs, "thr_set_sync_wait_callback", void, void (*before)(void),      \
+       void (*after)(void))                                                                        \
+    FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
+    VAR(LS_FOR_REPLACE, lower_case_names, "lower_case_table_names", const unsigned)                \
+    FN(LS_FOR_REPLACE, owns_lock,                                                                  \
+       "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
+       bool, void *context, int space, const char *db, const char *name, int type)                 \
+    FN(LS_FOR_REPLACE, is_applying, "wsrep_thd_is_applying", bool, const void *thd)                \
+    FN(LS_FOR_REPLACE, replicates, "wsrep_on", bool, const void *thd)                              \
+    FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
+    FN(LS_FOR_REPLACE, is_local, "wsrep_thd_is_local", bool, const void *thd)                      \
+    FN(LS_FOR_REPLACE, transaction_id, "wsrep_thd_transaction_id", unsigned long long,             \
+       const void *thd)                                                                            \
+    VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
-    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP, lock_context, "thd_mdl_context", void *, void *thd)        \
+    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP | LS_FOR_REPLACE, lock_context, "thd_mdl_context", void *,  \
+       void *thd)                                                                                  \
     FN(LS_FOR_DEADLOCK, visit_waits,                                                               \
        "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor", bool, void *context,      \
        void *visitor)                                                                              \
@@ -141,7 +160,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_RECOVERY, base_dir, "mysql_home", const char)                                       \
     VAR(LS_FOR_RECOVERY, plugin_dir, "opt_plugin_dir", const char)                                 \
     /* InnoDB's purge */                                                                           \
-    VAR(LS_FOR_PURGE, error_handler, "error_handler_hook", ls_server_error_handler *)              \
+    VAR(LS_FOR_PURGE | LS_FOR_REPLACE, error_handler, "error_handler_hook",                        \
+        ls_server_error_handler *)                                                                 \
     FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
     /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \
     FN(LS_FOR_EARLY_REFUSAL, is_ready, "_Z15wsrep_ready_getv", bool, void)                         \
@@ -159,18 +179,18 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
     VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
     /* a waiting client does not hold up other connections */                                      \
-    FN(LS_FOR_WAITS, wait_begin, "thd_wait_begin", void, void *thd, int what)                      \
-    FN(LS_FOR_WAITS, wait_end, "thd_wait_end", void, void *thd)                                    \
-    FN(LS_FOR_WAITS, transaction_state, "wsrep_thd_transaction_state_str", const char *,           \
-       const void *thd)                                                                            \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_begin, "thd_wait_begin", void, void *thd, int what)     \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE, transaction_state, "wsrep_thd_transaction_state_str",        \
+       const char *, const void *thd)                                                              \
     FN(LS_FOR_WAITS, lock, "wsrep_thd_LOCK", void, const void *thd)                                \
     FN(LS_FOR_WAITS, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                            \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
     /* the definitions of indexes */                                                               \
-    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL, file_name, "_Z21tablename_to_filenamePKcPcm", unsigned,   \
-       const char *name, char *out, size_t size)                                                   \
+    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, file_name,                               \
+       "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \
     VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
     VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
     /* the texts of keys in conflict reports */                                                    \

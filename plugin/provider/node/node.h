@@ -163,6 +163,7 @@ struct ls_data {
      * Guarded by `lock`. */
     unsigned unconfirmed;
     int64_t unconfirmed_seqno;
+    struct ls_replacement *replacements; /* replacements.h; guarded by `lock` */
     /* The database has commits that the cluster has not. grastate.dat shows no position until an
      * SST has replaced it. */
     atomic_bool diverged;

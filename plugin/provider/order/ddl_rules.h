@@ -1,5 +1,5 @@
 /* The decisions about a TOI statement on which data depend, as functions of the evidence (rules 22,
- * 29 and 33). test/sim/ddl runs them. */
+ * 29, 33 and 42). test/sim/ddl runs them. */
 #ifndef LS_PROVIDER_ORDER_DDL_RULES_H
 #define LS_PROVIDER_ORDER_DDL_RULES_H
 
@@ -42,5 +42,23 @@ enum ls_ddl_repeat {
 /* Whether the recovery source executes the statement that it crashed in. The fingerprints are those
  * of the definition files before the first execution, and now. */
 bool ls_ddl_repeats(enum ls_ddl_repeat repeat, uint64_t before, uint64_t now);
+
+/* How a local CREATE OR REPLACE TABLE ... SELECT has ended without a commit, whose table existed.
+ */
+struct ls_replace_ending {
+    bool failed;          /* else the server has chosen not to replicate it */
+    bool superseded;      /* a later statement replaces the table */
+    bool locked;          /* the session has held the table's lock all the time */
+    bool absent;          /* the table is known to be gone */
+    uint64_t before, now; /* fingerprints of its definition */
+};
+
+enum ls_replace_action {
+    LS_REPLACE_EQUAL, /* nothing is left to do */
+    LS_REPLACE_DROP,  /* the node is equal once it has ordered a drop of the table */
+    LS_REPLACE_LEAVE, /* it cannot prove what its table is, and needs an SST */
+};
+
+enum ls_replace_action ls_ddl_after_replace(const struct ls_replace_ending *e);
 
 #endif

@@ -13,6 +13,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replacements.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
@@ -336,6 +337,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         set_position(p, position);
         ls_node_storage_up(p);
         ls_node_settle_ddl(p);
+        if (ls_replacements_take_abandoned(p)) {
+            ls_ddl_mark_end(p);
+        }
         ls_change_forget(p);
     }
     if (!known) {

@@ -21,6 +21,8 @@ static const struct {
     [PLANT_IMPATIENT] = {"impatient", "refused"},
     [PLANT_NO_VOTE] = {"no-vote", "equal"},
     [PLANT_NO_REPORT] = {"no-report", "mismatch"},
+    [PLANT_UNMARKED_DROP] = {"unmarked-drop", "table"},
+    [PLANT_LOCAL_DROP] = {"local-drop", "table"},
 };
 
 static struct world world;

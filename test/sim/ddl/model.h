@@ -27,6 +27,8 @@ enum plant {
     PLANT_IMPATIENT,     /* a wait ends by executing, in spite of claims */
     PLANT_NO_VOTE,       /* the origin's error is hidden like any other */
     PLANT_NO_REPORT,     /* a hidden error is not ordered */
+    PLANT_UNMARKED_DROP, /* a replacement drops its table without the mark */
+    PLANT_LOCAL_DROP,    /* a failed replacement orders nothing */
     PLANTS,
 };
 
@@ -71,6 +73,7 @@ struct entry {
     struct ls_outcome outcome;
     int64_t about;  /* VOTE, RESULT, COMMIT: a statement */
     uint64_t value; /* VOTE, RESULT */
+    bool drops;     /* TABLE: else it replaces */
     bool asks;      /* VOTE: its node has the error, and needs a result */
     /* STATEMENT */
     enum behaviour behaviour;
@@ -92,6 +95,7 @@ struct disk {
     bool stream_gone[ENTRIES_MAX]; /* by the statement's seqno */
     int64_t position, synced;      /* a power cut takes the position back to `synced` */
     int64_t known;                 /* delivered by some process */
+    int64_t table;
     int marks;
     int64_t marked;
     uint64_t fingerprint;
@@ -112,6 +116,9 @@ struct process {
     bool own; /* the statement is its client's */
     enum ls_clearance_state state;
     struct ls_ddl_report report;
+    enum replacing replacing;
+    int64_t replaced; /* the table before */
+    bool superseded;
     uint64_t vote[ENTRIES_MAX];
     bool voting[ENTRIES_MAX], judged[ENTRIES_MAX], recovery[ENTRIES_MAX];
     struct ls_clearances clearances;
@@ -155,6 +162,14 @@ void node_start(struct world *w, struct node *n);
 void node_crash(struct node *n, bool power);
 void node_take_sst(struct world *w, struct node *n, const struct node *donor);
 void node_tick(struct world *w, struct node *n);
+
+void node_leave(struct world *w, struct node *n, int64_t seqno);
+
+/* replace.c */
+void replace_begin(struct world *w, struct node *n);
+void replace_tick(struct world *w, struct node *n);
+void replace_apply(struct world *w, struct node *n, int64_t seqno);
+void replace_admitted(struct world *w, struct node *n);
 
 /* server.c */
 void server_half_way(struct node *n, const struct entry *e, int64_t seqno);

@@ -38,7 +38,7 @@ static void release(struct node *n)
     n->p.unconfirmed--;
 }
 
-static void diverge(struct world *w, struct node *n, int64_t seqno)
+void node_leave(struct world *w, struct node *n, int64_t seqno)
 {
     if (w->verbose) {
         printf("n%d leaves over %lld\n", n->index, (long long)seqno);
@@ -161,7 +161,7 @@ static void deliver(struct world *w, struct node *n, int64_t seqno)
         enum ls_clearance_effect effect =
             ls_clearances_take(&p->clearances, &e->clearance, w->now_us);
         if (effect == LS_EFFECT_CONTRADICTS) {
-            diverge(w, n, e->clearance.seqno);
+            node_leave(w, n, e->clearance.seqno);
         }
         if (effect != LS_EFFECT_NONE) {
             release(n);
@@ -233,7 +233,7 @@ static void follow_vote(struct world *w, struct node *n, int64_t seqno, bool ans
     }
     bool known = seqno <= p->inherited && e->result <= p->known;
     if (!known && seqno > p->excused && own_vote(n, e, seqno) != w->log[e->result].value) {
-        diverge(w, n, seqno);
+        node_leave(w, n, seqno);
     }
     if (p->voting[seqno]) {
         release(n);
@@ -355,7 +355,7 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
     }
     if (ls_clearance_is_final(state)) {
         if (state != n->p.report.matches) {
-            diverge(w, n, seqno);
+            node_leave(w, n, seqno);
         }
         e->acknowledged = error == 0 && !n->p.left;
         release(n);
@@ -449,6 +449,7 @@ static bool take_own_view(struct world *w, struct node *n, int64_t seqno)
 {
     struct process *p = &n->p;
 
+    replace_admitted(w, n);
     if (p->interrupted && !w->claims) {
         settle(w, n);
     }
@@ -467,7 +468,7 @@ static void take_recovery(struct world *w, struct node *n, int64_t seqno)
                                                 .checked_before = seqno <= n->p.known};
 
     if (!ls_outcomes_survives_recovery(&witness) && w->plant != PLANT_SILENT_SOURCE) {
-        diverge(w, n, seqno);
+        node_leave(w, n, seqno);
     } else if (witness.is_source && n->p.interrupted && seqno > n->p.view) {
         settle(w, n);
     }
@@ -491,6 +492,9 @@ static void take_next(struct world *w, struct node *n, int64_t seqno)
     }
     if (seqno == n->p.view && !take_own_view(w, n, seqno)) {
         return;
+    }
+    if (e->type == E_TABLE) {
+        replace_apply(w, n, seqno);
     }
     if (e->type == E_COMMIT && !n->disk.stream_gone[e->about]) {
         n->disk.effect[seqno] = WHOLE;
@@ -555,6 +559,7 @@ void node_tick(struct world *w, struct node *n)
     }
     follow_votes(w, n);
     if (w->now_us >= n->stalled_until_us && !p->left) {
+        replace_tick(w, n);
         step(w, n);
     }
     if (draw(w, 20) == 0) {

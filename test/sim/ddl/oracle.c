@@ -65,6 +65,10 @@ void oracle_step(struct world *w)
         const struct node *a = &w->nodes[i], *b = &w->nodes[(i + 1) % w->count];
         bool comparable = is_settled(a) && is_settled(b) && a->p.passed == b->p.passed;
 
+        if (comparable && a->p.replacing == NOT_REPLACING && b->p.replacing == NOT_REPLACING &&
+            a->disk.table != b->disk.table && (w->claims || !w->recovered)) {
+            oracle_fail(w, "table", "two Synced nodes differ after a replacement", a->p.passed);
+        }
         for (int64_t seqno = 1; seqno <= w->last; seqno++) {
             if (a->disk.effect[seqno] == TWICE) {
                 oracle_fail(w, "once", "a statement has taken effect twice", seqno);

@@ -259,7 +259,8 @@ static bool is_quiet(const struct world *w)
     for (int i = 0; i < w->count; i++) {
         const struct process *p = &w->nodes[i].p;
         if (!p->synced || p->step != IDLE || p->passed != w->last || p->unconfirmed > 0 ||
-            p->outcomes.unsent.count > 0 || p->outcomes.unchecked.count > 0) {
+            p->replacing != NOT_REPLACING || p->outcomes.unsent.count > 0 ||
+            p->outcomes.unchecked.count > 0) {
             return false;
         }
     }
@@ -282,10 +283,13 @@ void world_run(struct world *w)
     for (; w->failed == NULL && w->now_us < END_US && (w->now_us < FAULTS_US || !is_quiet(w));
          w->now_us += TICK_US) {
         bool faults = w->now_us < FAULTS_US;
-        const struct node *client = &w->nodes[draw(w, (uint32_t)w->count)];
+        struct node *client = &w->nodes[draw(w, (uint32_t)w->count)];
         if (faults && statements < STATEMENTS && client->p.synced && draw(w, 20) == 0) {
             send_statement(w, client);
             statements++;
+        }
+        if (faults && client->p.synced && draw(w, 150) == 0) {
+            replace_begin(w, client);
         }
         if (faults && fault_one_in > 0 && draw(w, fault_one_in) == 0) {
             strike(w);

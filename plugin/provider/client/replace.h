@@ -1,0 +1,18 @@
+/* Keeps the nodes equal when CREATE OR REPLACE TABLE ... SELECT fails (rule 42). The server has
+ * dropped the old table by then, and replicates nothing. */
+#ifndef LS_PROVIDER_CLIENT_REPLACE_H
+#define LS_PROVIDER_CLIENT_REPLACE_H
+
+#include <stdbool.h>
+
+struct ls_provider;
+
+void ls_client_replace_init(struct ls_provider *p);
+void ls_client_replace_destroy(struct ls_provider *p);
+
+/* At the release of each local transaction, on its thread. If the transaction was such a statement,
+ * this returns only when the drop is ordered, or this node cannot order it. So the drop takes
+ * effect before the client has its error. failed: the provider knows that it has. */
+void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed);
+
+#endif

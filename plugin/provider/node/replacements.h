@@ -1,0 +1,38 @@
+/* The tables that local CREATE OR REPLACE TABLE ... SELECT statements have dropped on this node
+ * only (rule 42). Each keeps grastate.dat marked until the log has a statement that replaces or
+ * drops the table on all nodes. */
+#ifndef LS_PROVIDER_NODE_REPLACEMENTS_H
+#define LS_PROVIDER_NODE_REPLACEMENTS_H
+
+#include "plugin/provider/mariadb/statement.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* Guarded by the provider's `lock`. */
+struct ls_replacement {
+    struct ls_replacement *next;
+    struct ls_table_name name; /* empty: not known */
+    uint64_t fingerprint;      /* of the old table's definition; 0: not known */
+    bool superseded;           /* a later statement replaces the table */
+    bool abandoned;            /* its client has gone on */
+};
+
+/* The server is about to drop this table, if `exists`. NULL: it has none to drop, and no earlier
+ * replacement has dropped one. name may be NULL. */
+struct ls_replacement *ls_replacements_open(struct ls_provider *p, const struct ls_table_name *name,
+                                            bool exists, uint64_t fingerprint);
+/* An ordered statement replaces this table. */
+void ls_replacements_supersede(struct ls_provider *p, const struct ls_table_name *name);
+/* The table is, or will be, what the log says. Frees r. */
+void ls_replacements_close(struct ls_provider *p, struct ls_replacement *r);
+/* This node was cut off before it could drop the table on all nodes. False: it is primary again,
+ * and r is still the caller's. */
+bool ls_replacements_abandon(struct ls_provider *p, struct ls_replacement *r);
+/* Closes the abandoned ones. Returns whether one of them was not superseded; the caller then has
+ * one mark to end. */
+bool ls_replacements_take_abandoned(struct ls_provider *p);
+
+#endif

@@ -1,0 +1,124 @@
+# shellcheck shell=bash
+# CREATE OR REPLACE TABLE ... SELECT drops the old table before the server calls the provider. However it ends, Synced
+# nodes are equal.
+# shellcheck source=test/cluster/streams.sh
+. "$(dirname "$0")/streams.sh"
+. "$(dirname "$0")/ctl.sh"
+test_begin
+NODE_OPTIONS="evs.suspect_timeout=PT3S;"
+must with_plugin
+must spaces_make 3
+must cluster_start 3
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.source (id INT PRIMARY KEY); INSERT INTO t.source VALUES (1)"
+
+twice="(id INT PRIMARY KEY) SELECT 1 AS id UNION ALL SELECT 1"
+slow="(id INT PRIMARY KEY) SELECT 7 + GET_LOCK('go', 300) AS id FROM t.source"
+old() { must sql 1 "SET NAMES utf8; CREATE OR REPLACE TABLE t.$1 (id INT PRIMARY KEY); INSERT INTO t.$1 VALUES (5)"; }
+# ids TABLE NODE...: its row on each node, or the error.
+ids() {
+    local node
+    for node in "${@:2}"; do
+        sql "$node" "SET NAMES utf8, wsrep_sync_wait = 15; SELECT id FROM t.$1" 2>&1 | sed -n 's/^\(ERROR \)\?\([0-9]\+\).*/\2/p'
+    done | paste -sd ' '
+}
+gone="1146 1146 1146"
+is_waiting() { [ "$(sql "$1" "SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'User lock'")" = 1 ]; }
+is_out() { [ "$(status "$1" wsrep_cluster_status)" = Disconnected ]; }
+is_marked() { grep -q '^ddl:' "$(node_dir "$1")/data/grastate.dat"; }
+# begin NODE: its client has dropped t.r, and waits in the SELECT until `proceed`.
+begin() {
+    old r
+    must wait_until 20 counts 1 "$1" t.r
+    session_open gate "$1"
+    must session gate "DO GET_LOCK('go', 0)"
+    session_open client "$1"
+    session_send client "SET wsrep_retry_autocommit = 0; CREATE OR REPLACE TABLE t.r $slow"
+    must wait_until 20 is_waiting "$1"
+}
+proceed() { session_close gate; }
+gets() { timeout 60 grep -qm 1 "^ERROR $1" <&"${LS_SESSION_OUT[client]}"; }
+
+# dropped_by TEXT ERROR TABLE STATEMENT
+dropped_by() {
+    old "$3"
+    expect "$1 fails" refused "$2" 1 "SET NAMES utf8; USE t; $4"
+    expect_same "  and the table is gone on all nodes" "$gone" "$(ids "$3" 1 2 3)"
+}
+dropped_by "a replacement with a duplicate key" 1062 r "CREATE OR REPLACE TABLE r $twice"
+dropped_by "one without a row" 1060 r "CREATE OR REPLACE TABLE t . r SELECT 1 AS a, 2 AS a"
+# shellcheck disable=SC2016 # SQL's quotes
+dropped_by "one with an odd name" 1062 '`é ``x`' 'CREATE /* a */ OR REPLACE TABLE `é ``x`'" $twice"
+dropped_by "a prepared one" 1062 r "EXECUTE IMMEDIATE 'CREATE OR REPLACE TABLE r $twice'"
+must sql 1 "CREATE PROCEDURE t.p() CREATE OR REPLACE TABLE r $twice"
+dropped_by "one in a procedure" 1062 r "CALL p()"
+dropped_by "one under LOCK TABLES" 1062 r "LOCK TABLES r WRITE; CREATE OR REPLACE TABLE r $twice"
+dropped_by "one without a binary log" 1062 r "SET sql_log_bin = 0; CREATE OR REPLACE TABLE r $twice"
+dropped_by "one of a parent table" 1062 r "CREATE TABLE child (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES r (id));
+    SET foreign_key_checks = 0; CREATE OR REPLACE TABLE r $twice"
+must sql 1 "DROP TABLE t.child"
+
+old r
+must sql 1 "CREATE TABLE t.child (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES r (id))"
+expect "one that may not drop a parent fails" refused 1451 1 "CREATE OR REPLACE TABLE t.r $twice"
+must sql 1 "DROP TABLE t.child"
+expect "one whose source is missing fails" refused 1146 1 "CREATE OR REPLACE TABLE t.r SELECT * FROM t.none"
+expect "so does one of a new table" refused 1062 1 "CREATE OR REPLACE TABLE t.new $twice"
+expect "and one of a temporary table" refused 1062 1 "CREATE OR REPLACE TEMPORARY TABLE t.r $twice"
+expect_same "  and no node drops anything" "5 5 5" "$(ids r 1 2 3)"
+expect "one that is not replicated fails" refused 1062 1 "SET wsrep_on = OFF; CREATE OR REPLACE TABLE t.r $twice"
+expect_same "  on its node only" "1146 5 5" "$(ids r 1 2 3)"
+must sql 2 "CREATE OR REPLACE TABLE t.r (PRIMARY KEY (id)) SELECT id FROM t.source"
+must sql 1 "SET wsrep_sync_wait = 15; SET sql_log_bin = 0; CREATE OR REPLACE TABLE t.r (PRIMARY KEY (id)) SELECT 2 AS id"
+expect_same "one that succeeds replaces the table" "2 2 2" "$(ids r 1 2 3)"
+
+begin 1
+must sql 2 "CREATE OR REPLACE TABLE t.r (PRIMARY KEY (id)) SELECT 9 AS id"
+expect "of two replacements one loses" gets 1213
+proceed
+session_close client
+expect_same "  and the winner's table stays" "9 9 9" "$(ids r 1 2 3)"
+
+begin 1
+must sql 1 "KILL QUERY $(sql 1 "SELECT id FROM information_schema.processlist WHERE state = 'User lock'")"
+proceed
+expect "a killed one fails" gets "1[03]"
+session_close client
+expect_same "  and the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
+expect "no node has left" cluster_has_size 1 3
+expect_same "  or reports a mismatch" "[]" "$(status 2 lockstep_ddl_mismatches)"
+expect "  or needs an SST after a crash" eval "! is_marked 1"
+
+begin 1
+must node_kill 1
+session_close client
+proceed
+must node_start 1
+expect_same "its node crashes: all nodes have the old table" "5 5 5" "$(ids r 1 2 3)"
+
+cut_off() {
+    begin 1
+    must space_cut 1
+    must wait_until 30 not_primary 1
+    proceed
+    expect "$1" gets "1[012]"
+    session_close client
+}
+cut_off "its node is cut off: the client gets an error"
+must space_mend 1
+expect "  the node leaves when it is back" wait_until 60 is_out 1
+must node_stop 1
+must node_start 1
+expect_same "  and all nodes have the old table" "5 5 5" "$(ids r 1 2 3)"
+
+must node_stop 3
+cut_off "its node is cut off, and is the last one: the client gets an error"
+must node_kill 2
+must space_mend 1
+must sql 1 "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'"
+must node_wait 1 60
+expect "  it goes on alone" wait_until 20 eval "! is_marked 1"
+must node_launch 3
+expect "  a node that returns leaves" wait_until 60 log_says 3 "has recovered from interrupted DDL without this node"
+must node_stop 3
+must node_start 3
+expect_same "  and its SST takes the table" "1146 1146" "$(ids r 1 3)"
