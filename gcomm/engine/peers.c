@@ -264,7 +264,7 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
         if (missing->len > 0 && !e->opt.no_data) {
             ls_info(
                 "This node rejoins automatically when the missing nodes return. Only if they are "
-                "permanently down, run SET GLOBAL wsrep_provider_options='pc.bootstrap=yes' on one "
+                "permanently down, run 'lockstepctl recover', or set pc.bootstrap=yes, on one "
                 "remaining node; transactions that only the missing nodes have will be lost");
         }
     } else if (!e->plan.log_usable && !e->opt.no_data) {

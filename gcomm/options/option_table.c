@@ -171,6 +171,16 @@ _Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 4, "the optio
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);
 
+const struct ls_option_def *ls_provider_option_find(const char *name)
+{
+    for (size_t i = 0; i < ls_provider_option_count; i++) {
+        if (strcmp(ls_provider_option_defs[i].name, name) == 0) {
+            return &ls_provider_option_defs[i];
+        }
+    }
+    return NULL;
+}
+
 /* Our own rows are the last ones, from log.sync on. */
 bool ls_provider_option_is_own(const char *name)
 {

@@ -18,6 +18,7 @@
 #include "plugin/ctl/recover/reported.h"
 #include "plugin/ctl/restart/drain.h"
 #include "plugin/ctl/restart/remove.h"
+#include "plugin/ctl/restart/set.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/setup/init.h"
@@ -42,6 +43,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_undrain_command,
     &ls_ctl_wait_command,
     &ls_ctl_remove_command,
+    &ls_ctl_set_command,
     &ls_ctl_upgrade_format_command,
     &ls_ctl_position_command,
     &ls_ctl_recover_command,

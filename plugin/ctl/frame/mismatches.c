@@ -42,7 +42,7 @@ char *ls_ctl_mismatch_text(const json_t *mismatch)
 char *ls_ctl_mismatch_fix(const json_t *mismatch)
 {
     return ls_ctl_format(
-        "Compare them with 'lockstepctl verify'. Once they are equal, run SET GLOBAL "
-        "wsrep_provider_options='ddl.dismiss=%" PRId64 "'",
+        "Compare them with 'lockstepctl verify'. Once they are equal, run 'lockstepctl set "
+        "ddl.dismiss=%" PRId64 "'",
         ls_ctl_json_number(mismatch, "seqno", 0));
 }

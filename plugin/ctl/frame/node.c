@@ -1,6 +1,7 @@
 /* Queries on one server, each under a deadline, and its status and variables. */
 #include "plugin/ctl/frame/node.h"
 
+#include "gcomm/options/option_table.h"
 #include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
@@ -10,6 +11,7 @@
 
 #include <ctype.h>
 #include <errmsg.h>
+#include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -328,18 +330,43 @@ char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name)
     return NULL;
 }
 
+/* The variables of MariaDB 11 are typed: sizes are bytes, and periods seconds. False: the option
+ * is text, or the value is invalid. */
+static bool format_as_number(const char *name, const char *value, char *out, size_t size)
+{
+    const struct ls_option_def *def = ls_provider_option_find(name);
+    int64_t whole;
+    double real;
+    bool on;
+
+    switch (def != NULL ? def->type : LS_OPT_STRING) {
+    case LS_OPT_BOOL:
+        return ls_option_parse_bool(value, &on) && snprintf(out, size, "%d", on) > 0;
+    case LS_OPT_INT:
+    case LS_OPT_SIZE:
+        return ls_option_parse_int(value, &whole) && snprintf(out, size, "%" PRId64, whole) > 0;
+    case LS_OPT_PERIOD:
+        return ls_option_parse_period_us(value, &whole) &&
+               snprintf(out, size, "%" PRId64 "e-6", whole) > 0;
+    case LS_OPT_DOUBLE:
+        return ls_option_parse_double(value, &real) && snprintf(out, size, "%.17g", real) > 0;
+    default:
+        return false;
+    }
+}
+
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value)
 {
-    char *variable = ls_ctl_format("wsrep_provider_%s", name);
-    bool number = value[0] != '\0' && value[strspn(value, "0123456789")] == '\0', ok;
+    char *variable = ls_ctl_format("wsrep_provider_%s", name), number[32];
+    bool ok;
 
     for (char *dot = variable; (dot = strchr(dot, '.')) != NULL;) {
         *dot = '_';
     }
     if (json_object_get(n->variables, variable) == NULL) {
         ok = ls_ctl_exec(n, "SET GLOBAL wsrep_provider_options = '%s=%s'", name, value);
-    } else if (number) {
-        ok = ls_ctl_exec(n, "SET GLOBAL `%s` = %s", variable, value);
+    } else if (format_as_number(name, value, number, sizeof(number))) {
+        ok = ls_ctl_exec(n, "SET GLOBAL `%s` = %s", variable, number);
     } else {
         ok = ls_ctl_exec(n, "SET GLOBAL `%s` = '%s'", variable, value);
     }
