@@ -87,6 +87,7 @@ health_get 2 /health >"$LS_WORK/ctl.out"
 expect "a killed server does not answer, although its socket is left" ctl_json 'not j["answers"]'
 
 expect "recover bootstraps the survivor" recover_and_start 2
+expect "and says what becomes of the missing nodes" ctl_said "^Rebuild .*node1.*: move the data directory aside"
 must node_wait 2
 expect_same "in the same cluster" "$uuid" "$(status 2 wsrep_cluster_state_uuid)"
 expect_same "with every acknowledged row" 6 "$(sql 2 "SELECT COUNT(*) FROM t.k")"

@@ -339,6 +339,27 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
                               datadir);
 }
 
+/* Missing nodes that start with their old data may have a quorum among themselves. */
+static void print_advice(const struct recovery *r)
+{
+    const json_t *missing = json_object_get(r->plan, "missing"), *item;
+    size_t i;
+
+    if (json_array_size(r->survivors) > 1) {
+        ls_ctl_say(LS_CTL_PLAIN, "Start the other survivors normally. Those that are running or "
+                                 "waiting join by themselves.");
+    }
+    json_array_foreach(missing, i, item)
+    {
+        ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Rebuild ", json_string_value(item));
+    }
+    if (json_array_size(missing) > 0) {
+        ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
+                                "With their old data, missing nodes can form a second primary "
+                                "component.");
+    }
+}
+
 static enum ls_ctl_exit carry_out(struct recovery *r)
 {
     const char *name = ls_ctl_json_get(r->source, "node");
@@ -365,7 +386,8 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
         json_object_set_new(r->plan, "done", json_true());
         ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
-                             : "in a primary component. Start the other nodes normally");
+                             : "in a primary component");
+        print_advice(r);
     }
     return code;
 }
@@ -406,7 +428,7 @@ const struct ls_ctl_command ls_ctl_recover_command = {
         "every "
         "member that it reaches by SQL, and the stopped survivors whose `position --json` is given "
         "as a file:\n\n"
-        "    lockstepctl recover <(ssh db2 lockstepctl position --json)\n\n"
+        "    lockstepctl recover <(ssh -n db2 lockstepctl position --json)\n\n"
         "If this node takes SQL, it sets `pc.bootstrap` on the running survivor with the newest "
         "data, "
         "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
