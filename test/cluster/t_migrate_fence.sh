@@ -61,8 +61,11 @@ expect_same "Galera flushes at each commit" 1 "$(sql 2 "SELECT @@innodb_flush_lo
 
 expect "check predicts the steps" ctl_exits 0 1 migrate check --json
 in_turn=$(grep -c 'stopped one after the other' "$LS_WORK/ctl.out")
+cp "$LS_WORK/ctl.out" "$LS_WORK/check.out"
 must migrate 0 fence --to lockstep --yes --json
 expect "the fence follows them" ctl_json "j['isolated'] != $in_turn"
+expect "command by command" ctl_json \
+    "json.dumps(j['steps']).replace(j['position'], 'UUID:SEQNO') == json.dumps(json.load(open('$LS_WORK/check.out'))['steps'])"
 expect_silent "and prints no error" cat "$LS_WORK/ctl.err"
 cp "$LS_WORK/ctl.out" "$LS_WORK/fence.out"
 expect "status fails on a fenced Galera cluster" ctl_exits 1 1 status

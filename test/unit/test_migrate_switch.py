@@ -101,7 +101,7 @@ class Switch(unittest.TestCase):
         self.assertTrue(stale[1].exists())
 
     def test_removes_only_the_providers_files(self):
-        names = ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat")
+        names = ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat", "changed.dat", "recovery.sock")
         ours = [self.data / f"lockstep-{name}" for name in names]
         foreign = [self.data / f"lockstep-{name}" for name in ("1.log", "1-slow.log", "1.err", "db.sst")]
         for path in ours + foreign:
@@ -160,6 +160,13 @@ class Switch(unittest.TestCase):
         lines = self.cnf.read_text().splitlines()
         self.assertNotIn("plugin-load-add=lockstep_status", lines)
         self.assertEqual(lines[-1], "innodb_flush_log_at_trx_commit = 1")
+
+    def test_the_plugins_settings_go_with_it(self):
+        self.configure("lockstep",
+                       "plugin-load-add=lockstep_status\nlockstep_health_port=9200\nlock_wait_timeout=9000\n")
+        self.switch("galera")
+        active = [line for line in self.cnf.read_text().splitlines() if not line.startswith("#")]
+        self.assertEqual(active[3:], ["lock_wait_timeout=9000"])
 
     def test_keeps_escaped_quotes(self):
         self.configure("lockstep", 'wsrep_provider_options="log.sync=none;socket.ssl_cipher=a\\"b"\n')

@@ -4,6 +4,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/findings.h"
 #include "plugin/ctl/migrate/plan.h"
+#include "plugin/ctl/migrate/steps.h"
 
 static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
@@ -14,10 +15,13 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
 {
     json_t *findings = ls_migrate_findings(c, target);
     bool ready = ls_migrate_count(findings, "blocker") == 0;
+    bool in_turn =
+        ls_migrate_stops_in_turn(c, ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0));
 
     ls_ctl_say(LS_CTL_BOLD, "Switching %zu node%s to %s:", c->count, c->count == 1 ? "" : "s",
                ls_migrate_name(target));
     ls_migrate_print(findings, true);
+    json_t *steps = ready ? ls_migrate_predict_steps(c, target, in_turn) : json_array();
     if (ready) {
         ls_ctl_say(LS_CTL_GOOD,
                    "Ready. Install %s on every node, then run: lockstepctl migrate "
@@ -26,8 +30,8 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
     } else {
         ls_ctl_say(LS_CTL_BAD, "Not ready: fix the blockers, and check again.");
     }
-    ls_ctl_print_json(json_pack("{s:s, s:b, s:o}", "to", ls_migrate_word(target), "ready", ready,
-                                "findings", findings));
+    ls_ctl_print_json(json_pack("{s:s, s:b, s:o, s:o}", "to", ls_migrate_word(target), "ready",
+                                ready, "findings", findings, "steps", steps));
     return ready ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
@@ -40,7 +44,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (target == LS_CTL_NO_PROVIDER) {
         return LS_CTL_USAGE;
     }
-    if (ls_ctl_cluster_open(&c)) {
+    if (ls_migrate_cluster_open(&c)) {
         bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
 
         code = report(&c, back ? LS_CTL_GALERA : target);
@@ -56,7 +60,8 @@ const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .summary = "Show what a switch between Galera and Lockstep would change",
     .description =
         "Reads the settings of every node, and lists what prevents the switch, what "
-        "needs attention, and what will behave differently. It changes nothing. The exit "
+        "needs attention, and what will behave differently. Then it lists the steps that "
+        "`migrate fence` will print. It changes nothing. The exit "
         "code is 1 if there is a blocker.\n\n"
         "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
     .options = options,

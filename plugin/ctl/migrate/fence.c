@@ -256,8 +256,7 @@ static void note_stamps(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
 
 static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
 {
-    bool in_turn =
-        plan->members == 1 || ls_migrate_survives_isolation(c) || !ls_migrate_can_isolate(c);
+    bool in_turn = ls_migrate_stops_in_turn(c, plan->members);
 
     plan->position.seqno = LS_SEQNO_UNDEFINED;
     if (!ls_migrate_plan_save(plan)) {
@@ -364,7 +363,7 @@ static enum ls_ctl_exit run_fence(const struct ls_ctl_list *arguments)
     if (rc != LS_OK && rc != LS_E_NOTFOUND) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
-    if (!ls_ctl_cluster_open(&c)) {
+    if (!ls_migrate_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
         code = LS_CTL_FAILED;
     } else if (rc == LS_OK && plan.target == target && is_fenced_by(c.nodes[0], &plan)) {

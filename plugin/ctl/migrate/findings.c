@@ -82,7 +82,8 @@ static bool option_has_text(const struct ls_ctl_node *n, const char *name)
     return has;
 }
 
-bool ls_migrate_survives_isolation(const struct ls_ctl_cluster *c)
+/* An isolated node of this cluster would stay primary, and take a seqno for its view. */
+static bool survives_isolation(const struct ls_ctl_cluster *c)
 {
     bool survives = false;
 
@@ -110,6 +111,11 @@ bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c)
                       ls_ctl_variable(n, "wsrep_provider_gmcast_isolate")[0] != '\0');
     }
     return can;
+}
+
+bool ls_migrate_stops_in_turn(const struct ls_ctl_cluster *c, int64_t members)
+{
+    return members == 1 || survives_isolation(c) || !ls_migrate_can_isolate(c);
 }
 
 int64_t ls_migrate_open_fragments(struct ls_ctl_node *n)
@@ -367,12 +373,12 @@ static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,
     if (size > LS_MAX_MEMBERS) {
         add(r, BLOCKER, "Lockstep supports at most %d members", LS_MAX_MEMBERS);
     }
-    if (ls_migrate_survives_isolation(c)) {
+    if (survives_isolation(c)) {
         add(r, target == LS_CTL_GALERA ? WARNING : NOTE,
             "A node has quorum by itself (pc.weight, pc.ignore_sb or pc.ignore_quorum), so the "
             "nodes must be stopped one after the other%s",
             target == LS_CTL_GALERA ? ", and all but one receive an SST. To avoid that, reset "
-                                      "those options with SET GLOBAL first"
+                                      "those options with `lockstepctl set` first"
                                     : "");
     } else if (size > 1 && !ls_migrate_can_isolate(c)) {
         add(r, NOTE,

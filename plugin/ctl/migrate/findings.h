@@ -10,8 +10,9 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
 size_t ls_migrate_count(const json_t *findings, const char *level);
 void ls_migrate_print(const json_t *findings, bool with_notes);
 
-/* An isolated node of this cluster would stay primary, and take a seqno for its view. */
-bool ls_migrate_survives_isolation(const struct ls_ctl_cluster *c);
+/* The fence will not isolate the nodes, so they stop one after the other. members: with
+ * arbitrators. */
+bool ls_migrate_stops_in_turn(const struct ls_ctl_cluster *c, int64_t members);
 /* gmcast.isolate can be set on all nodes. */
 bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c);
 /* Rows in mysql.wsrep_streaming_log; -1 if the query fails. */

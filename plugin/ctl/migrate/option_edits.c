@@ -15,6 +15,7 @@
 #define STATUS_PLUGIN "lockstep_status"
 #define DEFAULT_PLUGIN_DIR "/usr/lib/mysql/plugin"
 #define VARIABLE_PREFIX "wsrep-provider-"
+#define PLUGIN_PREFIX "lockstep-"
 
 struct search {
     struct ls_migrate_edits *edits;
@@ -48,10 +49,11 @@ char *ls_migrate_strip_own_options(const char *options)
     return kept.text;
 }
 
-/* MariaDB 11 has a variable for each option: wsrep_provider_log_sync. */
+/* The status plugin has variables, such as lockstep_health_port, and MariaDB 11 has one for each
+ * option: wsrep_provider_log_sync. A server does not start with a variable that it lacks. */
 static bool is_own_variable(const char *name)
 {
-    bool own = false;
+    bool own = strncmp(name, PLUGIN_PREFIX, strlen(PLUGIN_PREFIX)) == 0;
 
     for (size_t i = 0; i < ls_provider_option_count && !own; i++) {
         const char *option = ls_provider_option_defs[i].name;

@@ -136,6 +136,21 @@ void ls_migrate_plan_free(struct ls_migrate_plan *plan)
     plan->addresses = plan->stamps = NULL;
 }
 
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp((*(struct ls_ctl_node *const *)a)->name, (*(struct ls_ctl_node *const *)b)->name);
+}
+
+bool ls_migrate_cluster_open(struct ls_ctl_cluster *c)
+{
+    bool opened = ls_ctl_cluster_open(c);
+
+    if (c->count > 2) {
+        qsort(c->nodes + 1, c->count - 1, sizeof(struct ls_ctl_node *), compare_names);
+    }
+    return opened;
+}
+
 void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_cluster *c)
 {
     c->count = json_array_size(plan->addresses);

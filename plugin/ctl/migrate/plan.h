@@ -39,6 +39,9 @@ bool ls_migrate_plan_save(const struct ls_migrate_plan *plan);
 void ls_migrate_plan_remove(void);
 void ls_migrate_plan_free(struct ls_migrate_plan *plan);
 
+/* As ls_ctl_cluster_open(), with the nodes after the first in the order of their names, so that
+ * `check` and `fence` print the same steps. */
+bool ls_migrate_cluster_open(struct ls_ctl_cluster *c);
 /* Exactly the nodes of the plan, connected where that is possible. */
 void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_cluster *c);
 /* Reads the status of the nodes again, and reconnects. The list stays as it is. */

@@ -17,22 +17,20 @@ static void add_step(json_t *steps, const struct ls_ctl_cluster *c, size_t from,
     json_array_append_new(steps, json_pack("{s:o, s:s}", "nodes", nodes, "command", command));
 }
 
-static json_t *make_steps(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan,
-                          bool in_turn)
+static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                          const char *position, bool in_turn)
 {
     json_t *steps = json_array();
     struct ls_ctl_buf change = {0};
 
-    ls_ctl_buf_add(&change, "lockstepctl migrate switch --yes --to %s",
-                   ls_migrate_word(plan->target));
+    ls_ctl_buf_add(&change, "lockstepctl migrate switch --yes --to %s", ls_migrate_word(target));
     if (in_turn) {
         for (size_t i = c->count; i-- > 0;) {
             add_step(steps, c, i, i + 1, "systemctl stop mariadb");
         }
     } else {
         add_step(steps, c, 0, c->count, "systemctl stop mariadb");
-        ls_ctl_buf_add(&change, " --position %s:%" PRId64, LS_UUID_STR(&plan->position.uuid),
-                       plan->position.seqno);
+        ls_ctl_buf_add(&change, " --position %s", position);
     }
     char *first = ls_ctl_format("%s --bootstrap && galera_new_cluster", change.text);
     add_step(steps, c, 0, 1, first);
@@ -59,13 +57,25 @@ static void print_step(const json_t *step, size_t number)
     ls_ctl_say(LS_CTL_PLAIN, "       %s", ls_ctl_json_get(step, "command"));
 }
 
+json_t *ls_migrate_predict_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                                 bool in_turn)
+{
+    json_t *steps = make_steps(c, target, "UUID:SEQNO", in_turn);
+
+    ls_ctl_say(LS_CTL_PLAIN, "Do not run these yet. After the fence, the steps will be:");
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        print_step(json_array_get(steps, i), i + 1);
+    }
+    return steps;
+}
+
 void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan,
                             bool in_turn)
 {
-    json_t *steps = make_steps(c, plan, in_turn);
     bool arbitrator = plan->members > (int64_t)c->count;
     char *position =
         ls_ctl_format("%s:%" PRId64, LS_UUID_STR(&plan->position.uuid), plan->position.seqno);
+    json_t *steps = make_steps(c, plan->target, position, in_turn);
 
     ls_ctl_say(LS_CTL_GOOD, "Writes are fenced, and every node is at %s.", position);
     if (in_turn && c->count > 1 && plan->target == LS_CTL_GALERA) {

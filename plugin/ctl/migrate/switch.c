@@ -214,9 +214,11 @@ static void add_stale(struct job *job, const char *dir, const char *name)
 /* A host named lockstep-1 has logs of its own that begin like these. */
 static bool is_provider_file(const char *name)
 {
-    static const char *const others[] = {"lockstep-empty.log",        "lockstep-recovery.log",
-                                         "lockstep-failed-donor.log", "lockstep-no-quorum.dat",
-                                         "lockstep-reported.dat",     "lockstep-gtid-domain.dat"};
+    static const char *const others[] = {
+        "lockstep-empty.log",     "lockstep-recovery.log",  "lockstep-failed-donor.log",
+        "lockstep-no-quorum.dat", "lockstep-reported.dat",  "lockstep-gtid-domain.dat",
+        "lockstep-changed.dat",   "lockstep-recovery.sock", "lockstep-recovery.pid",
+        "lockstep-view.err",      "lockstep-view.sql",      "lockstep-view.txt"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {
@@ -431,7 +433,7 @@ const struct ls_ctl_command ls_ctl_migrate_switch_command = {
         "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
         "`wsrep_provider` in the option files. Towards Lockstep it loads the status plugin. "
         "Towards "
-        "Galera it removes that plugin and Lockstep's own options, and sets "
+        "Galera it removes that plugin, its settings and Lockstep's own options, and sets "
         "`innodb_flush_log_at_trx_commit=1`. Old lines stay as comments.\n\n"
         "A node that went past its fence loses its position, and receives an SST.\n\n"
         "It can be repeated, also towards the provider that the node came from. That lifts the "

@@ -178,6 +178,24 @@ static json_t *report_copies(const struct ls_ctl_cluster *c, const struct ls_mig
     return copied;
 }
 
+/* `migrate switch` has made these changes, unless a setting comes from elsewhere than the option
+ * files that it read. */
+static void warn_of_settings(const struct ls_ctl_node *n)
+{
+    const char *flush = ls_ctl_variable(n, "innodb_flush_log_at_trx_commit");
+
+    if (n->provider == LS_CTL_LOCKSTEP && !n->has_plugin) {
+        ls_ctl_warn("%s has not loaded the status plugin. Add plugin-load-add=lockstep_status to "
+                    "its option file, and restart it",
+                    n->name);
+    }
+    if (n->provider == LS_CTL_GALERA && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0)) {
+        ls_ctl_warn("%s has innodb_flush_log_at_trx_commit=%s, so acknowledged commits are lost if "
+                    "all nodes go down. Set it to 1",
+                    n->name, flush);
+    }
+}
+
 static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan)
 {
     int64_t size = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0);
@@ -190,6 +208,9 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
     ls_ctl_say(LS_CTL_PLAIN,
                "This proves their positions, not that their rows are equal. To compare "
                "the rows, run: lockstepctl verify");
+    for (size_t i = 0; i < c->count; i++) {
+        warn_of_settings(c->nodes[i]);
+    }
     if (size < plan->members) {
         ls_ctl_warn("The cluster had %" PRId64 " members and has %" PRId64
                     ". Start %s's arbitrator",
