@@ -421,6 +421,22 @@ bool ls_file_exists(const char *path)
     return access(path, F_OK) == 0;
 }
 
+bool ls_file_is_program(const char *path)
+{
+    struct stat st;
+
+    return stat(path, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 0111) != 0;
+}
+
+enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err)
+{
+    struct stat st;
+
+    return path != NULL && stat(path, &st) == 0 && S_ISFIFO(st.st_mode)
+               ? ls_error_set(err, LS_E_INVAL, "%.300s is a named pipe: give a regular file", path)
+               : LS_OK;
+}
+
 bool ls_file_is_public(const char *path)
 {
     struct stat st;
@@ -524,7 +540,10 @@ enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *
 
     *out = NULL;
     *size = 0;
-    rc = ls_file_open(path, LS_FILE_READ, &fd, err);
+    rc = ls_file_refuse_pipe(path, err);
+    if (rc == LS_OK) {
+        rc = ls_file_open(path, LS_FILE_READ, &fd, err);
+    }
     if (rc != LS_OK) {
         return rc;
     }

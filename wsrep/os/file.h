@@ -99,6 +99,11 @@ bool ls_file_is_below(const char *path, const char *dir);
 bool ls_file_is_same(const char *a, const char *b);
 /* Something of this name is there, whatever it is. */
 bool ls_file_exists(const char *path);
+/* A regular file that has an execute bit. */
+bool ls_file_is_program(const char *path);
+/* LS_E_INVAL for a named pipe, whose opening would wait for a writer. path may be NULL or missing.
+ */
+enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err);
 /* Every user of this machine may read it, as far as its own mode says. */
 bool ls_file_is_public(const char *path);
 /* LS_E_NOTFOUND when missing. */

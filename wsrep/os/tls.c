@@ -215,9 +215,16 @@ static void tell_end(const struct ls_tls_files *files, const struct ls_tls_end *
 static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct ls_tls_end *end,
                        struct ls_error *err)
 {
-    SSL_CTX *ctx = SSL_CTX_new(TLS_method());
+    const char *const paths[] = {files->key, files->cert, files->ca, files->password_file};
     enum ls_rc rc = LS_OK;
 
+    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+        if (ls_file_refuse_pipe(paths[i], err) != LS_OK) {
+            ls_error_wrap(err, LS_E_INVAL, "cannot read a file of socket.ssl_*");
+            return LS_E_INVAL;
+        }
+    }
+    SSL_CTX *ctx = SSL_CTX_new(TLS_method());
     ERR_clear_error();
     if (ctx == NULL) {
         return ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
