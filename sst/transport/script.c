@@ -13,7 +13,7 @@
 #define HOST_PORT_SIZE (LS_HOST_SIZE + 16)
 #define VALUE_SIZE 32 /* longer values are only tested for being set */
 
-static enum ls_script_method method_of(const char *name)
+enum ls_script_method ls_script_method_of(const char *name)
 {
     if (strcmp(name, "mariabackup") == 0 || strcmp(name, "mariadb-backup") == 0) {
         return LS_SCRIPT_MARIABACKUP;
@@ -29,7 +29,8 @@ bool ls_script_parse(const void *request, size_t size, struct ls_script_request 
     char host_port[HOST_PORT_SIZE];
 
     *out = (struct ls_script_request){.method = LS_SCRIPT_OTHER};
-    if (size < n + 2 || method[size - 1] != '\0' || method_of(method) == LS_SCRIPT_OTHER) {
+    if (size < n + 2 || method[size - 1] != '\0' ||
+        ls_script_method_of(method) == LS_SCRIPT_OTHER) {
         return false;
     }
     const char *at = strrchr(method + n + 1, '@');
@@ -43,7 +44,7 @@ bool ls_script_parse(const void *request, size_t size, struct ls_script_request 
     if (ls_address_parse(host_port, 0, &out->address, NULL) != LS_OK || out->address.port == 0) {
         return false;
     }
-    out->method = method_of(method);
+    out->method = ls_script_method_of(method);
     out->begin = (size_t)(host - method);
     out->end = out->begin + len;
     return true;
@@ -102,39 +103,110 @@ static bool find(const char *const *groups, const char *name, char out[VALUE_SIZ
     return out[0] != '\0';
 }
 
-static bool mariabackup_encrypts(const struct ls_script_options *o)
+static bool is_set(const char *const *groups, const char *name)
 {
-    const char *const groups[] = {o->server, o->sst, o->backup, NULL};
     char value[VALUE_SIZE];
 
-    return (find(groups, "encrypt", value) && strcmp(value, "0") != 0) ||
-           (find(groups, "ssl-mode", value) && strcasecmp(value, "DISABLED") != 0);
+    return find(groups, name, value);
 }
 
-/* Without ssl-mode, the server's own certificate is enough to turn stunnel on. */
-static bool rsync_encrypts(const struct ls_script_options *o)
+/* What the joiner's script listens with. Any of the t* options in [sst] hides all of the server's.
+ */
+struct files {
+    bool ca, certificate, key;
+};
+
+static struct files files_of(const struct ls_script_options *o, const char *const *groups)
 {
-    static const char *const names[] = {"tca",           "tcapath",           "tkey",
-                                        "ssl-ca",        "ssl-capath",        "ssl-key",
-                                        "ssl-server-ca", "ssl-server-capath", "ssl-server-key"};
+    const char *const sst[] = {o->sst, NULL};
+    struct files f = {is_set(sst, "tca") || is_set(sst, "tcapath"), is_set(sst, "tcert"),
+                      is_set(sst, "tkey")};
+
+    if (!f.ca && !f.certificate && !f.key) {
+        f = (struct files){is_set(groups, "ssl-ca") || is_set(groups, "ssl-capath"),
+                           is_set(groups, "ssl-cert"), is_set(groups, "ssl-key")};
+    }
+    f.ca |= is_set(groups, "ssl-server-ca") || is_set(groups, "ssl-server-capath");
+    f.certificate |= is_set(groups, "ssl-server-cert");
+    f.key |= is_set(groups, "ssl-server-key");
+    return f;
+}
+
+/* Only socat has TLS. encrypt=1 is a shared key for the backup stream alone. */
+static enum ls_script_tls mariabackup_tls(const struct ls_script_options *o)
+{
+    const char *const groups[] = {o->server, o->sst, o->backup, NULL}, *const sst[] = {o->sst,
+                                                                                       NULL};
+    struct files f = files_of(o, groups);
+    char value[VALUE_SIZE];
+    long encrypt = find(groups, "encrypt", value) ? strtol(value, NULL, 10) : 0;
+    bool by_mode =
+        encrypt == 0 && find(groups, "ssl-mode", value) && strcasecmp(value, "DISABLED") != 0;
+
+    if (by_mode && !(f.certificate && f.key)) {
+        return LS_SCRIPT_LACKS_KEY;
+    }
+    if ((!by_mode && encrypt < 2) ||
+        (find(sst, "transferfmt", value) && strcmp(value, "nc") == 0)) {
+        return LS_SCRIPT_PLAIN;
+    }
+    return f.certificate && (encrypt == 2 ? f.ca : f.key) ? LS_SCRIPT_ENCRYPTS
+                                                          : LS_SCRIPT_LACKS_KEY;
+}
+
+/* Without ssl-mode, the server's own certificate is enough to ask for stunnel. */
+static enum ls_script_tls rsync_tls(const struct ls_script_options *o)
+{
     const char *const groups[] = {o->server, o->sst, NULL};
+    struct files f = files_of(o, groups);
     char value[VALUE_SIZE];
 
-    if (find(groups, "ssl-mode", value)) {
-        return strcasecmp(value, "DISABLED") != 0;
+    if (find(groups, "ssl-mode", value) ? strcasecmp(value, "DISABLED") == 0
+                                        : !f.ca && !(f.certificate && f.key)) {
+        return LS_SCRIPT_PLAIN;
     }
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (find(groups, names[i], value)) {
+    if (!o->has_stunnel) {
+        return LS_SCRIPT_LACKS_STUNNEL;
+    }
+    return f.certificate && f.key ? LS_SCRIPT_ENCRYPTS : LS_SCRIPT_LACKS_KEY;
+}
+
+enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_script_method method)
+{
+    return method == LS_SCRIPT_MARIABACKUP ? mariabackup_tls(o)
+           : method == LS_SCRIPT_RSYNC     ? rsync_tls(o)
+                                           : LS_SCRIPT_PLAIN;
+}
+
+uint32_t ls_script_plain_methods(const struct ls_script_options *o)
+{
+    return (mariabackup_tls(o) == LS_SCRIPT_ENCRYPTS ? 0 : LS_SCRIPT_MARIABACKUP) |
+           (rsync_tls(o) == LS_SCRIPT_ENCRYPTS ? 0 : LS_SCRIPT_RSYNC);
+}
+
+static bool has_stunnel_in(const char *dirs)
+{
+    for (size_t size; dirs != NULL && *dirs != '\0'; dirs += size + (dirs[size] == ':')) {
+        char path[PATH_MAX];
+
+        size = strcspn(dirs, ":");
+        snprintf(path, sizeof(path), "%.*s/stunnel", (int)size, dirs);
+        if (size > 0 && ls_file_is_program(path)) {
             return true;
         }
     }
     return false;
 }
 
-uint32_t ls_script_plain_methods(const struct ls_script_options *o)
+/* The scripts append these directories to PATH, and an empty STUNNEL_BIN turns stunnel off. */
+bool ls_script_finds_stunnel(void)
 {
-    return (mariabackup_encrypts(o) ? 0 : LS_SCRIPT_MARIABACKUP) |
-           (rsync_encrypts(o) ? 0 : LS_SCRIPT_RSYNC);
+    const char *named = getenv("STUNNEL_BIN");
+
+    return named != NULL
+               ? named[0] != '\0'
+               : has_stunnel_in(getenv("PATH")) ||
+                     has_stunnel_in("/usr/local/bin:/usr/local/sbin:/bin:/sbin:/usr/bin:/usr/sbin");
 }
 
 static bool has_file(const char *dir, const char *name)

@@ -17,6 +17,9 @@ enum ls_script_method {
     LS_SCRIPT_ALL = 3,
 };
 
+/* Of a wsrep_sst_method. */
+enum ls_script_method ls_script_method_of(const char *name);
+
 /* The server's SST request: "method", NUL, "[name:secret@]host:port[/path]", NUL. */
 struct ls_script_request {
     enum ls_script_method method;
@@ -35,9 +38,22 @@ struct ls_script_options {
     const char *server; /* --mysqld */
     const char *sst;
     const char *backup; /* xtrabackup and mariabackup */
+    bool has_stunnel;   /* see ls_script_finds_stunnel() */
 };
 
-/* The methods that would send in clear text with these options. */
+bool ls_script_finds_stunnel(void);
+
+/* A script that lacks something for the TLS that its options ask for aborts. Those of MariaDB
+ * 10.11.18 and before mostly send in clear text instead. */
+enum ls_script_tls {
+    LS_SCRIPT_PLAIN,
+    LS_SCRIPT_ENCRYPTS,
+    LS_SCRIPT_LACKS_KEY,
+    LS_SCRIPT_LACKS_STUNNEL,
+};
+enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_script_method method);
+
+/* The methods that do not provably encrypt with these options. */
 uint32_t ls_script_plain_methods(const struct ls_script_options *o);
 
 /* The joiner's rsync daemon runs, and no donor has told it that the SST is complete. */

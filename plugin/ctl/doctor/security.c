@@ -18,8 +18,9 @@ static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
                          "Create certificates with `lockstepctl tls init`, or let a firewall admit "
                          "only the nodes to the replication port.",
-                         "Replication does not use TLS. A host that reaches its port can read "
-                         "and change all data.");
+                         "Replication does not use TLS. A host that reaches its port needs only "
+                         "the cluster's name, which the health port shows, to join, and then to "
+                         "read and change all data. Write-sets and SSTs travel in clear text.");
     } else if (tls.dynamic) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
                          "Once all members use TLS, remove socket.dynamic and restart.",
@@ -73,47 +74,78 @@ static void collect(const struct ls_ctl_setting *s, void *ctx)
 }
 
 /* False: the node's option files are not at hand. */
-static bool read_plain_methods(const struct ls_ctl_node *n, uint32_t *methods)
+static bool read_script_tls(const struct ls_ctl_node *n, enum ls_script_method method,
+                            enum ls_script_tls *out)
 {
     struct groups g = {0};
     bool known = n->address[0] == '/' && ls_ctl_option_files_read(collect, &g, NULL) == LS_OK &&
                  g.has_provider;
 
-    *methods = ls_script_plain_methods(&(struct ls_script_options){
-        ls_ctl_buf_text(&g.server), ls_ctl_buf_text(&g.sst), ls_ctl_buf_text(&g.backup)});
+    *out = ls_script_tls(
+        &(struct ls_script_options){ls_ctl_buf_text(&g.server), ls_ctl_buf_text(&g.sst),
+                                    ls_ctl_buf_text(&g.backup), ls_script_finds_stunnel()},
+        method);
     ls_ctl_buf_free(&g.server);
     ls_ctl_buf_free(&g.sst);
     ls_ctl_buf_free(&g.backup);
     return known;
 }
 
+static void report_incomplete(struct ls_doctor *d, const struct ls_ctl_node *n, const char *name,
+                              bool lacks_stunnel, bool tunnels)
+{
+    ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                     tunnels ? "Set ssl-mode=DISABLED and no encrypt in [sst], on all nodes. The "
+                               "replication port then encrypts the SST."
+                     : lacks_stunnel ? "Install stunnel."
+                                     : "Set tkey and tcert in [sst].",
+                     "The options ask the %s script for TLS, but %s. An SST fails%s.", name,
+                     lacks_stunnel ? "stunnel is not installed" : "it has no key and certificate",
+                     tunnels ? " with the scripts of MariaDB 10.11.19 and later"
+                             : ", or sends all data in clear text");
+}
+
 /* Without TLS for replication, the check "tls" has said all. */
 static void check_sst_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     const char *name = ls_ctl_variable(n, "wsrep_sst_method");
-    uint32_t method = strncmp(name, "maria", 5) == 0   ? LS_SCRIPT_MARIABACKUP
-                      : strncmp(name, "rsync", 5) == 0 ? LS_SCRIPT_RSYNC
-                                                       : LS_SCRIPT_OTHER;
+    enum ls_script_method method = ls_script_method_of(name);
     bool by_script = ls_doctor_option_is(n, "sst.transport", "script");
     /* A release that shows this variable carries an unencrypted SST inside its own TLS. */
-    bool can_tunnel = json_object_get(n->status, "lockstep_transfer") != NULL;
-    uint32_t plain;
+    bool tunnels = json_object_get(n->status, "lockstep_transfer") != NULL && !by_script;
+    enum ls_script_tls tls;
 
-    if (!ls_ctl_node_tls(n).on || strcmp(name, "skip") == 0 ||
-        (method != LS_SCRIPT_OTHER && can_tunnel && !by_script)) {
+    if (!ls_ctl_node_tls(n).on || strcmp(name, "skip") == 0) {
+        return;
+    }
+    if (method == LS_SCRIPT_OTHER && tunnels) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Use wsrep_sst_method=mariabackup, or permit the method with "
+                         "sst.transport=script on all nodes.",
+                         "Replication uses TLS, but an SST by %s cannot use its port. A donor "
+                         "refuses it, or with an older release may send all data in clear text.",
+                         name);
+        return;
+    }
+    bool known = method != LS_SCRIPT_OTHER && read_script_tls(n, method, &tls);
+    if (known && (tls == LS_SCRIPT_LACKS_KEY || tls == LS_SCRIPT_LACKS_STUNNEL)) {
+        report_incomplete(d, n, name, tls == LS_SCRIPT_LACKS_STUNNEL, tunnels);
+        return;
+    }
+    if (tunnels || (known && tls == LS_SCRIPT_ENCRYPTS)) {
         return;
     }
     const char *fix = method == LS_SCRIPT_OTHER ? "Use wsrep_sst_method=mariabackup."
                       : by_script ? "Remove sst.transport=script, or configure TLS in [sst]."
-                                  : "Set ssl-mode=VERIFY_CA, tkey, tcert and tca in [sst].";
+                                  : "Set ssl-mode=VERIFY_CA, tkey, tcert and tca in [sst], and "
+                                    "no transferfmt=nc.";
     /* Without the plugin, Lockstep's release is unknown. */
-    if (method == LS_SCRIPT_OTHER || !read_plain_methods(n, &plain) ||
-        ((plain & method) != 0 && n->provider == LS_CTL_LOCKSTEP && !n->has_plugin && !by_script)) {
+    if (!known || (n->provider == LS_CTL_LOCKSTEP && !n->has_plugin && !by_script)) {
         ls_doctor_report(d, n, LS_DOCTOR_NOTE, fix,
                          "Replication uses TLS, but whether an SST by %s is encrypted cannot be "
                          "told from here.",
                          name);
-    } else if ((plain & method) != 0) {
+    } else {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, fix,
                          "Replication uses TLS, but an SST by %s sends all data in clear text.",
                          name);

@@ -51,7 +51,8 @@ enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err)
         rc = print_groups("xtrabackup", "mariabackup", &backup, err);
     }
     if (rc == LS_OK) {
-        *out = ls_script_plain_methods(&(struct ls_script_options){server, sst, backup});
+        *out = ls_script_plain_methods(
+            &(struct ls_script_options){server, sst, backup, ls_script_finds_stunnel()});
     }
     free(server);
     free(sst);

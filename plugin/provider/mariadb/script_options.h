@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-/* The methods (enum ls_script_method) whose scripts would send in clear text. */
+/* The methods (enum ls_script_method) whose scripts do not provably encrypt. */
 enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err);
 
 #endif

@@ -87,6 +87,10 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         end_donation(p, -EINVAL);
         return;
     }
+    if (d->bypass_at == LS_SEQNO_UNDEFINED && !ls_transport_permits(p, d)) {
+        end_donation(p, -EPERM);
+        return;
+    }
     ls_mutex_lock(&p->lock);
     at.uuid = ls_uuid_to_wsrep(&p->cluster.group);
     p->transfer->donation_ended = false;

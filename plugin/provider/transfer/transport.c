@@ -126,9 +126,10 @@ static uint32_t wanted_methods(const struct ls_provider_settings *s)
 
     if (s->sst_transport == LS_SST_TRANSPORT_AUTO && s->tls &&
         ls_script_options_plain_methods(&methods, &err) != LS_OK) {
-        ls_warn("Cannot tell whether the SST scripts use TLS: %s. An SST to this node uses their "
-                "own port, which may be unencrypted. Set sst.transport to group or script",
+        ls_warn("Cannot tell whether the SST scripts use TLS: %s. An SST to this node uses the "
+                "replication port. Set sst.transport to group or script",
                 err.text);
+        methods = LS_SCRIPT_ALL;
     }
     return methods;
 }
@@ -219,6 +220,41 @@ static void log_failure(const char *why)
                  why);
 }
 
+/* A method that the tunnel cannot carry has its own connection, of which nothing is known. An
+ * arbitrator's backup goes where its operator sends it. */
+bool ls_transport_permits(struct ls_provider *p, const struct ls_donation *d)
+{
+    const char *method = (const char *)d->request;
+    struct ls_script_request parsed;
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &d->joiner);
+    bool guarded = p->settings.tls && p->settings.sst_transport != LS_SST_TRANSPORT_SCRIPT &&
+                   (joiner == NULL || !joiner->no_data);
+    ls_mutex_unlock(&p->lock);
+    if (!guarded || strcmp(method, "skip") == 0 || ls_script_parse(d->request, d->size, &parsed)) {
+        return true;
+    }
+    ls_error_log("Refusing an SST by %.64s: replication uses TLS, but this SST cannot use the "
+                 "replication port and might send all data in clear text. Set "
+                 "wsrep_sst_method=mariabackup on the joiner, or permit it with "
+                 "sst.transport=script on this node",
+                 method);
+    return false;
+}
+
+/* `lock` is held. */
+static void warn_if_plain(struct ls_provider *p, const struct ls_donation *d)
+{
+    const struct ls_sst_transport *t = &p->transfer->transport;
+
+    if (d->bypass_at == LS_SEQNO_UNDEFINED && p->settings.tls && t->peer_known &&
+        p->settings.sst_transport == LS_SST_TRANSPORT_AUTO && (t->methods & t->method) != 0) {
+        ls_warn("This SST travels in clear text although replication uses TLS: the joiner asks for "
+                "the script's own port. Remove sst.transport=script there, or upgrade it");
+    }
+}
+
 bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item, void **request,
                               size_t *size)
 {
@@ -237,6 +273,9 @@ bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item,
         ls_mutex_lock(&p->lock);
         struct ls_tunnel_options opt = begin(p, true, &id, &parsed);
         rc = ask_joiner(p, &err);
+        if (rc == LS_E_NOTFOUND) {
+            warn_if_plain(p, d);
+        }
         ls_mutex_unlock(&p->lock);
         if (rc == LS_OK && start_tunnel(p, &opt, &listening, &err) != LS_OK) {
             rc = LS_E_IO;

@@ -19,6 +19,8 @@ struct ls_net_sst ls_transport_configure(struct ls_provider *p,
 /* On the replication engine's thread, every 10 ms. */
 void ls_transport_tick(struct ls_provider *p);
 
+/* Donor, before it sends data. False: with TLS, the method is not permitted, as logged. */
+bool ls_transport_permits(struct ls_provider *p, const struct ls_donation *d);
 /* Donor. *request is what the server gets, for free(). False: the SST has failed, as logged. */
 bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item, void **request,
                               size_t *size);

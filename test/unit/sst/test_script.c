@@ -41,7 +41,7 @@ static void test_only_host_and_port_are_replaced(void **state)
 
 static uint32_t plain(const char *server, const char *sst, const char *backup)
 {
-    return ls_script_plain_methods(&(struct ls_script_options){server, sst, backup});
+    return ls_script_plain_methods(&(struct ls_script_options){server, sst, backup, true});
 }
 
 static void test_scripts_that_encrypt_are_recognised(void **state)
@@ -53,9 +53,28 @@ static void test_scripts_that_encrypt_are_recognised(void **state)
                      LS_SCRIPT_ALL);
     assert_int_equal(plain(certificate, "", ""), LS_SCRIPT_MARIABACKUP);
     assert_int_equal(plain(certificate, "--ssl-mode=disabled \r\n", ""), LS_SCRIPT_ALL);
-    assert_int_equal(plain("", "--ssl-mode=DISABLED\n--loose_ssl_mode=VERIFY_CA", ""), 0);
-    assert_int_equal(plain("--ssl-mode=REQUIRED\n", "--ssl-mode=DISABLED\n", ""), 0);
-    assert_int_equal(plain("", "", "--encrypt=1\n"), LS_SCRIPT_RSYNC);
+    assert_int_equal(plain(certificate, "--ssl-mode=DISABLED\n--loose_ssl_mode=VERIFY_CA", ""), 0);
+    assert_int_equal(plain("--ssl-mode=REQUIRED\n", "--ssl-mode=DISABLED\n--tkey=k\n--tcert=c", ""),
+                     0);
+    assert_int_equal(plain("", "--tkey=k\n--tcert=c\n--ssl-mode=DISABLED\n", "--encrypt=3\n"),
+                     LS_SCRIPT_RSYNC);
+    assert_int_equal(plain("", "--encrypt=2\n--tca=a\n--tcert=c\n", ""), LS_SCRIPT_RSYNC);
+}
+
+static void test_scripts_that_only_seem_to_encrypt_are_plain(void **state)
+{
+    struct ls_script_options o = {"--ssl-ca=a\n--ssl-cert=c\n--ssl-key=k\n", "", "", false};
+
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_RSYNC), LS_SCRIPT_LACKS_STUNNEL);
+    assert_int_equal(ls_script_plain_methods(&o), LS_SCRIPT_ALL);
+    o.sst = "--encrypt=3\n--transferfmt=nc\n";
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_PLAIN);
+    o.sst = "--ssl-mode=REQUIRED\n--tca=a\n"; /* hides the server's key */
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_LACKS_KEY);
+    assert_int_equal(plain("", "--ssl-mode=REQUIRED\n", ""), LS_SCRIPT_ALL);
+    assert_int_equal(plain("--ssl-key=k\n", "", ""), LS_SCRIPT_ALL);
+    assert_int_equal(plain("", "", "--encrypt=1\n"), LS_SCRIPT_ALL);
+    assert_int_equal(plain("", "--encrypt=yes\n", ""), LS_SCRIPT_ALL);
 }
 
 static void test_the_joiner_connects_only_to_this_machine(void **state)
@@ -76,6 +95,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_host_and_port_are_replaced),
         cmocka_unit_test(test_scripts_that_encrypt_are_recognised),
+        cmocka_unit_test(test_scripts_that_only_seem_to_encrypt_are_plain),
         cmocka_unit_test(test_the_joiner_connects_only_to_this_machine),
     };
 
