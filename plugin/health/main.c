@@ -2,13 +2,16 @@
  *
  * Exit status: 0 after TERM or INT, 1 when it could not start. */
 #include "plugin/health/command.h"
+#include "plugin/health/password.h"
 #include "plugin/health/sql_source.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
+#include "wsrep/service/user.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static ls_cond changed;
@@ -33,6 +36,31 @@ static void wait_for_the_end(void)
         ls_cond_wait(&changed, &lock);
     }
     ls_mutex_unlock(&lock);
+}
+
+/* The service starts as the server's user, who owns the password file. That user can also read the
+ * node's keys, and log in with all privileges by unix_socket. So the daemon gives it up before it
+ * listens, unless the configuration depends on it: a node must not drop out of rotation for this.
+ */
+static enum ls_rc leave_user(const struct ls_health_command *c, struct ls_error *err)
+{
+    const char *name = getenv("LOCKSTEP_HEALTH_RUN_AS");
+    const char *needed[] = {c->host != NULL ? "/" : c->socket, c->health.disabled_file, NULL};
+    struct ls_error why = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (name != NULL && name[0] != '\0') {
+        rc = c->password_file == NULL || ls_service_user_is(c->user)
+                 ? ls_error_set(&why, LS_E_INVAL, "the account may log in by unix_socket")
+                 : ls_health_password_keep_open(c->password_file, &why);
+        rc = rc != LS_OK ? rc : ls_service_user_become(name, needed, &why);
+    }
+    if (rc != LS_OK) {
+        ls_warn("Keeping the user that started this process, and with it access to the server's "
+                "files: %s",
+                why.text);
+    }
+    return ls_service_user_lock(err);
 }
 
 static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
@@ -70,6 +98,9 @@ int main(int argc, char **argv)
     rc = ls_health_command_read(&c, argc, argv, &err);
     if (rc == LS_OK && c.log != NULL) {
         rc = ls_service_log_file(c.log, &err);
+    }
+    if (rc == LS_OK) {
+        rc = leave_user(&c, &err);
     }
     if (rc == LS_OK) {
         rc = ls_service_signals_start(on_signal, NULL, &err);

@@ -4,6 +4,8 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
+
 #define LS_HEALTH_PASSWORD_SIZE 1024
 
 /* Blanks and quotes around a password are usually an accident, but may be part of it. Only the
@@ -12,6 +14,11 @@ struct ls_health_password {
     char exact[LS_HEALTH_PASSWORD_SIZE]; /* the first line, without byte-order mark and line end */
     char tidy[LS_HEALTH_PASSWORD_SIZE]; /* the first line that is not blank, trimmed and unquoted */
 };
+
+/* Opens the file now, for a process that is about to lose the right to. */
+enum ls_rc ls_health_password_keep_open(const char *path, struct ls_error *err);
+/* The file that was kept open has been replaced, and only a new process can read the new one. */
+bool ls_health_password_needs_restart(const char *path);
 
 /* The caller wipes *out after use. */
 enum ls_rc ls_health_password_read(const char *path, struct ls_health_password *out,

@@ -203,6 +203,12 @@ static bool connect_server(struct ls_sql_source *s, char *why, size_t why_size)
     struct ls_error err = {0};
     unsigned error;
 
+    if (path != NULL && ls_health_password_needs_restart(path)) {
+        ls_info("The password file '%.200s' was replaced. Exiting, so that the service restarts "
+                "and reads it",
+                path);
+        _Exit(EXIT_FAILURE);
+    }
     if (path != NULL && ls_health_password_read(path, &password, &err) != LS_OK) {
         snprintf(why, why_size, "%s", err.text);
         return false;

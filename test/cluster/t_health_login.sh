@@ -32,6 +32,9 @@ with_password() {
     answers "$1" "${by_socket[@]}" --user "$2" --password-file "$LS_WORK/password"
 }
 
+# The client of 11.8 refuses a server without TLS, even on its socket.
+client() { mariadb --no-defaults --skip-ssl --user=root --socket="$(node_dir "$1")/sock" --connect-timeout=5 "${@:2}"; }
+
 NODES=1
 NODE_OPTIONS="gcache.recover=Y;evs.inactive_timeout=P30S;gcs.fc_limit=0x10;pc.wait_prim_timeout=PT0S"
 NODE_CNF=skip-ssl

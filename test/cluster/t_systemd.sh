@@ -31,7 +31,7 @@ listen = 127.0.0.1
 socket = $(node_dir 1)/sock
 password-file = /etc/lockstep/health.password
 CONF
-echo "a secret" >"$dir/etc/lockstep/health.password"
+must install -o mysql -m 400 /dev/stdin "$dir/etc/lockstep/health.password" <<<"a secret"
 # systemd wants a root that is a mount, which that of a chroot is not: everything is mounted once more.
 cat >"$dir/enter" <<SH
 set -e
@@ -125,9 +125,19 @@ expect "it starts" inside systemctl start lockstep-health
 expect "and answers" wait_until 5 health_is 1 / 200
 main=$(shows lockstep-health MainPID)
 must [ "$main" -gt 0 ]
-expect_same "as the user that it is to have" mysql "$(inside stat --format %U "/proc/$main")"
+nobody=$(id -u nobody)
+expect_same "as a user that owns none of the server's files" "$nobody $nobody $nobody $nobody" \
+    "$(inside sed -n 's/^Uid:\t//p' "/proc/$main/status" | tr '\t' ' ')"
+expect_same "and no thread can change that" 0000000000000000 \
+    "$(inside sh -c "sed -n 's/^Cap\(Prm\|Eff\|Amb\):\t//p' /proc/$main/task/*/status" | sort -u)"
+must inside sh -c "echo newer >/etc/lockstep/new && chown mysql /etc/lockstep/new && chmod 400 /etc/lockstep/new &&
+    mv /etc/lockstep/new /etc/lockstep/health.password"
+must sql 1 "ALTER USER lockstep_health@localhost IDENTIFIED BY 'newer'; KILL USER lockstep_health"
+answers_again() { health_is 1 / 200 && ! is lockstep-health MainPID "$main"; }
+expect "it follows a password file that is replaced" wait_until 30 answers_again
+main=$(shows lockstep-health MainPID)
+must [ "$main" -gt 0 ]
 inside kill -KILL "$main"
-answers_again() { ! is lockstep-health MainPID "$main" && health_is 1 / 200; }
 expect "killed, it is started again" wait_until 20 answers_again
 expect "it is stopped" inside systemctl stop lockstep-health
 expect_same "in good order" "inactive success" "$(shows lockstep-health ActiveState) $(shows lockstep-health Result)"
