@@ -31,7 +31,8 @@ admin_password() { sed -n 's/^password = //p' "$LS_WORK/admin.cnf"; }
 # sees_in_dump TEXT: the account `reader` finds it in the system tables or in what describes the views.
 sees_in_dump() {
     client 1 --user=reader --password=r -e "SHOW CREATE VIEW mysql.lockstep_admin_login; SELECT * FROM mysql.lockstep_admin_login;
-        SELECT * FROM information_schema.VIEWS; SELECT * FROM information_schema.TABLES; SELECT * FROM mysql.global_priv" |
+        SELECT * FROM information_schema.VIEWS; SELECT * FROM information_schema.TABLES; SELECT * FROM mysql.global_priv;
+        SELECT * FROM information_schema.GLOBAL_STATUS" |
         grep -F -- "$1" >/dev/null
 }
 

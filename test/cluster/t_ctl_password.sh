@@ -5,6 +5,8 @@
 . "$(dirname "$0")/ctl.sh"
 test_begin
 must spaces_make 2
+# The client of 11.8 refuses a server without TLS, even on its socket.
+client() { mariadb --no-defaults --skip-ssl --user=root --socket="$(node_dir "$1")/sock" --connect-timeout=5 "${@:2}"; }
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj "/CN=$(node_host 1)" \
     -addext "subjectAltName=IP:$(node_host 1)" -keyout "$LS_WORK/key.pem" -out "$LS_WORK/cert.pem" 2>/dev/null
 server_owns "$LS_WORK/key.pem"
@@ -46,7 +48,12 @@ expect "and any other on request" logs_in clear "$without_tls" $unverified --ena
 printf '[client]\nskip-ssl\n' >"$LS_WORK/skip.cnf"
 expect "skip-ssl in a file does not cancel a request to verify" exits_with 3 in_space 1 "$(ctl_program)" \
     --defaults-file="$LS_WORK/skip.cnf" -u hashed -psecret status --node "$without_tls" --ssl-verify-server-cert
-expect "nor does the library's variable" eval \
+for line in ssl-verify enable-ssl-verify-server-cert loose_ssl_verify_server_cert=ON; do
+    printf '[client]\n%s\n' $line >"$LS_WORK/verify.cnf"
+    expect "$line in a file outweighs --skip-ssl" exits_with 3 in_space 1 "$(ctl_program)" --defaults-file="$LS_WORK/verify.cnf" \
+        -u app status --node "$without_tls" --skip-ssl
+done
+expect "so does the request, against the library's variable" eval \
     "MARIADB_TLS_DISABLE_PEER_VERIFICATION=1 is_refused SSL app $with_tls --password= --ssl-verify-server-cert"
 fingerprint=$(openssl x509 -in "$LS_WORK/cert.pem" -noout -fingerprint -sha1 | cut -d= -f2)
 library=$(pkg-config --modversion libmariadb)
@@ -76,7 +83,7 @@ health_says() {
     code=$(health_code 1 /)
     health_get 1 / >"$LS_WORK/body"
     health_stop 1
-    values_are = "$1" "$code" || { cat "$LS_WORK/body" && false; }
+    values_are '=' "$1" "$code" || { cat "$LS_WORK/body" && false; }
 }
 must cp "$HEALTH" "$LS_WORK/health"
 echo secret >"$LS_WORK/password"

@@ -353,8 +353,22 @@ enum ls_rc ls_x509_check_key(const char *cert, const char *key, struct ls_error 
     return rc;
 }
 
-enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
-                                struct ls_error *err)
+/* A node both accepts and opens connections. */
+static enum ls_rc check_purposes(X509 *cert, bool is_ca, struct ls_error *err)
+{
+    bool as_server = X509_check_purpose(cert, X509_PURPOSE_SSL_SERVER, is_ca) > 0;
+
+    if (as_server && X509_check_purpose(cert, X509_PURPOSE_SSL_CLIENT, is_ca) > 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "the %s is not valid for a TLS %s. Issue it for both serverAuth and "
+                        "clientAuth",
+                        is_ca ? "CA" : "certificate", as_server ? "client" : "server");
+}
+
+static enum ls_rc check_chain(const char *cert, const char *ca, bool of_node, int64_t *not_after_s,
+                              struct ls_error *err)
 {
     STACK_OF(X509) *certs = read_certs(cert);
     STACK_OF(X509) *trusted = read_certs(ca);
@@ -373,16 +387,29 @@ enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_a
                               X509_verify_cert_error_string(X509_STORE_CTX_get_error(ctx)));
         }
     }
-    for (int i = 0; rc == LS_OK && i < sk_X509_num(X509_STORE_CTX_get0_chain(ctx)); i++) {
-        int64_t end_s =
-            seconds_of(X509_get0_notAfter(sk_X509_value(X509_STORE_CTX_get0_chain(ctx), i)));
+    STACK_OF(X509) *chain = rc == LS_OK ? X509_STORE_CTX_get0_chain(ctx) : NULL;
+    for (int i = 0; i < sk_X509_num(chain); i++) {
+        int64_t end_s = seconds_of(X509_get0_notAfter(sk_X509_value(chain, i)));
         *not_after_s = end_s < *not_after_s ? end_s : *not_after_s;
+        rc = rc != LS_OK || !of_node ? rc : check_purposes(sk_X509_value(chain, i), i > 0, err);
     }
     ERR_clear_error();
     X509_STORE_CTX_free(ctx);
     sk_X509_pop_free(certs, X509_free);
     sk_X509_pop_free(trusted, X509_free);
     return rc;
+}
+
+enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
+                                struct ls_error *err)
+{
+    return check_chain(cert, ca, false, not_after_s, err);
+}
+
+enum ls_rc ls_x509_check_node(const char *cert, const char *ca, int64_t *not_after_s,
+                              struct ls_error *err)
+{
+    return check_chain(cert, ca, true, not_after_s, err);
 }
 
 /* ---- for invitations ---- */

@@ -45,6 +45,9 @@ enum ls_rc ls_x509_check_key(const char *cert, const char *key, struct ls_error 
  * of the issuer that expires first. */
 enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
                                 struct ls_error *err);
+/* The same, and the chain is valid for both ends of a connection, as a node's must be. */
+enum ls_rc ls_x509_check_node(const char *cert, const char *ca, int64_t *not_after_s,
+                              struct ls_error *err);
 
 /* ---- for invitations ---- */
 

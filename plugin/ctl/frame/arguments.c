@@ -12,6 +12,7 @@
 #include <string.h>
 
 #define MAX_DURATION_US 1e15
+#define MIN_ABBREVIATION 4
 
 struct ls_ctl_common ls_ctl_common = {.timeout_us = 5000000};
 static bool help, version;
@@ -133,26 +134,57 @@ static const char *store(const struct ls_ctl_option *o, const char *value)
     return NULL;
 }
 
-/* Sets *value to "0" for the negated form of a flag. */
-static const struct ls_ctl_option *find_in(const struct ls_ctl_option *table, const char *name,
-                                           const char **value)
+static const struct ls_ctl_option *find_exact(const struct ls_ctl_option *table, const char *name)
 {
-    const char *negated = strncmp(name, "skip-", 5) == 0      ? name + 5
-                          : strncmp(name, "disable-", 8) == 0 ? name + 8
-                                                              : "";
-
     for (const struct ls_ctl_option *o = table; o->name != NULL; o++) {
         if (strcmp(o->name, name) == 0) {
             return o;
         }
     }
+    return NULL;
+}
+
+/* MariaDB's programs take the start of a name, as in "pass=" or "ssl-verify", if it is unique. */
+static const struct ls_ctl_option *find_abbreviated(const struct ls_ctl_option *table,
+                                                    const char *name)
+{
+    const struct ls_ctl_option *found = find_exact(table, name);
+    size_t matches = 0, size = strlen(name);
+
+    if (found != NULL || size < MIN_ABBREVIATION) {
+        return found;
+    }
     for (const struct ls_ctl_option *o = table; o->name != NULL; o++) {
-        if (o->flag != NULL && *value == NULL && strcmp(o->name, negated) == 0) {
-            *value = "0";
-            return o;
+        if (strncmp(o->name, name, size) == 0) {
+            found = o;
+            matches++;
         }
     }
-    return NULL;
+    return matches == 1 ? found : NULL;
+}
+
+typedef const struct ls_ctl_option *find_fn(const struct ls_ctl_option *table, const char *name);
+
+/* Also finds a flag behind "skip-", "disable-" or "enable-", and sets *value for it. As in
+ * MariaDB's programs, "=0" inverts these. */
+static const struct ls_ctl_option *find_in(const struct ls_ctl_option *table, const char *name,
+                                           const char **value, find_fn *find)
+{
+    static const char *const prefixes[] = {"skip-", "disable-", "enable-"};
+    const struct ls_ctl_option *o = find(table, name);
+
+    for (size_t i = 0; o == NULL && i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        size_t size = strlen(prefixes[i]);
+
+        o = strncmp(name, prefixes[i], size) == 0 ? find(table, name + size) : NULL;
+        o = o != NULL && o->flag != NULL ? o : NULL;
+        if (o != NULL) {
+            bool inverted = *value != NULL && strcmp(*value, "0") == 0;
+
+            *value = (prefixes[i][0] == 'e') != inverted ? "1" : "0";
+        }
+    }
+    return o;
 }
 
 static enum ls_ctl_exit unknown_option(const struct parser *p, const char *name)
@@ -209,7 +241,7 @@ static enum ls_ctl_exit take_long(struct parser *p, const char *word)
     }
     ls_ctl_option_tables(p->out->command, tables);
     for (size_t t = 0; tables[t] != NULL && o == NULL; t++) {
-        o = find_in(tables[t], name, &value);
+        o = find_in(tables[t], name, &value, find_exact);
     }
     code = o != NULL ? take(p, o, value) : unknown_option(p, name);
     free(name);
@@ -350,7 +382,8 @@ static void store_setting(const struct ls_ctl_setting *s, void *ctx)
                                          "mysql",  "mariadb-client", "lockstepctl"};
     enum ls_ctl_exit *code = ctx;
     const char *value = s->value, *wanted;
-    const struct ls_ctl_option *o = find_in(ls_ctl_login_options, s->name, &value);
+    const struct ls_ctl_option *o =
+        find_in(ls_ctl_login_options, s->name, &value, find_abbreviated);
 
     for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
         if (o == NULL || *code != LS_CTL_OK || !ls_ctl_group_is(s->group, groups[i])) {

@@ -111,21 +111,46 @@ static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth
     return rc;
 }
 
+/* The argument of "!name", or NULL if the line has another directive. */
+static char *argument_of(char *line, const char *name)
+{
+    size_t size = strlen(name);
+
+    line += 1 + strspn(line + 1, " \t");
+    return strncmp(line, name, size) == 0 && isspace((unsigned char)line[size])
+               ? ls_text_trim(line + size)
+               : NULL;
+}
+
+/* MariaDB's programs ignore an unknown directive, and take "~/" for the home directory. */
+static enum ls_rc read_directive(const struct reader *r, char *line, int depth)
+{
+    const char *dir = argument_of(line, "includedir"), *home = getenv("HOME");
+    const char *named = dir != NULL ? dir : argument_of(line, "include");
+
+    if (named == NULL) {
+        return LS_OK;
+    }
+    bool at_home = home != NULL && strncmp(named, "~/", 2) == 0;
+    char *path = ls_ctl_format("%s%s", at_home ? home : "", named + at_home);
+    enum ls_rc rc =
+        dir != NULL ? include_dir(r, path, depth + 1) : read_file(r, path, false, depth + 1);
+    free(path);
+    return rc;
+}
+
 static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, char *line, int depth)
 {
     char *mark;
 
-    if (strncmp(line, "!includedir", 11) == 0) {
-        return include_dir(r, ls_text_trim(line + 11), depth + 1);
-    }
-    if (strncmp(line, "!include", 8) == 0) {
-        return read_file(r, ls_text_trim(line + 8), false, depth + 1);
+    if (*line == '!') {
+        return read_directive(r, line, depth);
     }
     if (*line == '[') {
         mark = strchr(line, ']');
         if (mark == NULL) {
-            return ls_error_set(r->err, LS_E_INVAL, "%.300s, line %d: the group name lacks its ']'",
-                                s->path, s->line);
+            return ls_error_set(r->err, LS_E_CORRUPT,
+                                "%.300s, line %d: the group name lacks its ']'", s->path, s->line);
         }
         *mark = '\0';
         s->group = lower_case(line + 1);
@@ -207,7 +232,7 @@ static enum ls_rc read_file(const struct reader *r, const char *path, bool requi
         }
     }
     free(text);
-    /* They also go on after an included file whose first option has no group. */
+    /* They also go on after an included file with a syntax error. */
     return rc == LS_E_CORRUPT ? (depth > 0 ? LS_OK : LS_E_INVAL) : rc;
 }
 

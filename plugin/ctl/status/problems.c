@@ -31,7 +31,8 @@ static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n,
     if (member && ls_ctl_login_refused(n)) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, NULL,
                         "Some nodes refuse this account over TCP, and are shown as the cluster "
-                        "sees them. For their own checks, give --user and --password");
+                        "sees them. For their own checks, run 'lockstepctl admin-login', or give "
+                        "--user and --password");
     } else if (member &&
                (n->address[0] == '\0' || strcmp(ls_ctl_json_get(row, "state"), "Joining") == 0)) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, name, "%s",

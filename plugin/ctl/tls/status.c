@@ -113,7 +113,7 @@ static void check_certificate(json_t *rows, const char *in, bool is_ca)
         set_problem(row, err.text);
     } else {
         if (!is_ca && ((ca = ls_ctl_tls_read(in, LS_TLS_CA, &err)) == NULL ||
-                       ls_x509_check_issuer(cert, ca, &info.not_after_s, &err) != LS_OK)) {
+                       ls_x509_check_node(cert, ca, &info.not_after_s, &err) != LS_OK)) {
             set_problem(row, err.text);
         }
         check_key(row, in, is_ca ? LS_TLS_CA_KEY : LS_TLS_KEY, is_ca ? NULL : cert);
@@ -218,7 +218,8 @@ const struct ls_ctl_command ls_ctl_tls_status_command = {
         "Asks every node whether replication uses TLS, and for how many days the certificate "
         "that it has loaded is valid. An arbitrator cannot be asked: check its files.\n\n"
         "With `--dir`, checks files instead: the dates, that the key belongs to the certificate "
-        "and is not public, and that `ca.pem` has signed it. Exits with 1 if anything is wrong.",
+        "and is not public, and that `ca.pem` has signed it for both ends of a connection. Exits "
+        "with 1 if anything is wrong.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

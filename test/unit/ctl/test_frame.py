@@ -3,6 +3,7 @@
 
 usage: test_frame.py PROGRAM"""
 import json
+import os
 import re
 import subprocess
 import sys
@@ -96,6 +97,31 @@ class Frame(unittest.TestCase):
             self.assertEqual(ctl(*choice, "drain").returncode, 0, group)
             self.assertTrue(wanted.exists(), group)
             wanted.unlink()
+
+    def test_values_and_directives_give_what_my_print_defaults_prints(self):
+        path, sock = self.folder / "my.cnf", f"{self.folder}/s"
+        (self.folder / "conf.d").mkdir()
+        files = {"conf.d/b.cnf": f"[client]\nsocket={sock}b\n", "conf.d/a.cnf": f"[client]\nsocket={sock}a\n",
+                 "conf.d/c.txt": f"[client]\nsocket={sock}c\n", "broken.cnf": f"[client]\nsocket={sock}d\n[oops\n"}
+        for name, text in files.items():
+            (self.folder / name).write_text(text)
+            (self.folder / name).chmod(0o600)
+        lines = [f"socket={form % sock}" for form in (
+            '"%sab\\"cd"', "'%sab\\'cd'", '"%sa"b"', '"%s#x" # c', "%s#x", "%s\\sx", "%s\\\\x", "%s\\qx", "%sx\\",
+            '"%sx\\\\" # c', "  %s = y  ", "%sit's # c", "%s;x")]
+        lines += [f"sock={sock}x", f"loose_socket={sock}x", "!no_such_directive", "!includeme x",
+                  f"! include {self.folder}/conf.d/a.cnf", f"!includedir {self.folder}/conf.d",
+                  "!include ~/conf.d/a.cnf",
+                  f"!include {self.folder}/broken.cnf", f"!include {self.folder}/missing.cnf", "port=", "skip-ssl=1",
+                  f"[CLIENT ]\nsocket={sock}x", f"[client2]\nsocket={sock}x", f"[clien]\nsocket={sock}x"]
+        for line in lines:
+            path.write_text(f"[client]\nsocket={sock}\n{line}\n")
+            path.chmod(0o600)
+            options = {"capture_output": True, "text": True, "env": {**os.environ, "HOME": str(self.folder)}}
+            printed = subprocess.run(["my_print_defaults", f"--defaults-file={path}", "client"], check=True, **options)
+            wanted = re.findall(r"^--(?:loose_)?sock(?:et)?=(.*)$", printed.stdout, re.MULTILINE)[-1]
+            ours = subprocess.run([PROGRAM, f"--defaults-file={path}", "status", "--json"], check=False, **options)
+            self.assertIn(f"cannot connect to {wanted}: ", ours.stderr, line)
 
     def test_completion(self):
         script = ctl("--generate", "bash").stdout + \

@@ -111,6 +111,19 @@ class Tls(unittest.TestCase):
         for name, reason in wanted.items():
             self.assertIn(reason, problems[f"lockstep-tls/{name}/cert.pem"])
 
+    def test_status_wants_certificates_for_both_ends(self):
+        self.tls(0, "init", "db1")
+        for usage, lacking in ("serverAuth", "client"), ("clientAuth", "server"):
+            openssl("req", "-x509", "-key", CA / "db1/key.pem", "-subj", "/CN=db1", "-days", 100, "-CA", CA / "ca.pem",
+                    "-CAkey", CA / "ca-key.pem", "-addext", f"extendedKeyUsage={usage}", "-out", CA / "db1/cert.pem")
+            self.assertIn(f"not valid for a TLS {lacking}", self.problems()[f"{CA}/db1/cert.pem"])
+
+    def test_status_does_not_wait_for_a_named_pipe(self):
+        self.tls(0, "init", "db1")
+        (CA / "db1/key.pem").unlink()
+        os.mkfifo(CA / "db1/key.pem")
+        self.assertIn("named pipe", self.problems()[f"{CA}/db1/cert.pem"])
+
     def test_bad_input_changes_nothing(self):
         self.refused(3, "tls init", "issue", "db1")
         self.refused(3, "neither", "status", "--dir", ".")
