@@ -40,21 +40,11 @@ static uint64_t little(const uint8_t *bytes, size_t size)
     return value;
 }
 
-static uint64_t big(const uint8_t *bytes, size_t size)
-{
-    uint64_t value = 0;
-
-    for (size_t i = 0; i < size; i++) {
-        value = value << 8 | bytes[i];
-    }
-    return value;
-}
-
 /* Appends `count` digits, which are the next group of a DECIMAL. */
 static void take_digits(const uint8_t **bytes, unsigned count, char **out)
 {
     size_t size = count == 9 ? 4 : (count + 1) / 2;
-    uint64_t value = big(*bytes, size);
+    uint64_t value = ls_big_endian(*bytes, size);
 
     for (unsigned i = count; i-- > 0; value /= 10) {
         (*out)[i] = (char)('0' + value % 10);
@@ -134,7 +124,7 @@ static void format_timestamp(uint32_t s, bool is_zero, char *out)
 static void format_time(const struct ls_column *c, const struct ls_value *v, char *out)
 {
     unsigned fraction_bits = (unsigned)(v->size - 3) * 8;
-    int64_t value = (int64_t)big(v->bytes, v->size) - ((int64_t)1 << (v->size * 8 - 1));
+    int64_t value = (int64_t)ls_big_endian(v->bytes, v->size) - ((int64_t)1 << (v->size * 8 - 1));
     uint64_t magnitude = (uint64_t)llabs(value);
     unsigned clock = (unsigned)(magnitude >> fraction_bits);
 
@@ -154,15 +144,16 @@ static void format_temporal(const struct ls_column *c, const struct ls_value *v,
         snprintf(out, LS_VALUE_TEXT_SIZE, "%04u-%02u-%02u", (unsigned)(n >> 9),
                  (unsigned)(n >> 5 & 15), (unsigned)(n & 31));
     } else if (c->type == LS_TYPE_TIMESTAMP) {
-        format_timestamp((uint32_t)big(v->bytes, 4), big(v->bytes, v->size) == 0, out);
-        add_fraction(c, big(v->bytes + 4, v->size - 4), out);
+        format_timestamp((uint32_t)ls_big_endian(v->bytes, 4),
+                         ls_big_endian(v->bytes, v->size) == 0, out);
+        add_fraction(c, ls_big_endian(v->bytes + 4, v->size - 4), out);
     } else if (c->type == LS_TYPE_DATETIME) {
-        n = big(v->bytes, 5);
+        n = ls_big_endian(v->bytes, 5);
         unsigned months = n >> 22 & 0x1ffff;
         format_datetime(
             (unsigned[]){months / 13, months % 13, n >> 17 & 31, n >> 12 & 31, n >> 6 & 63, n & 63},
             out);
-        add_fraction(c, big(v->bytes + 5, v->size - 5), out);
+        add_fraction(c, ls_big_endian(v->bytes + 5, v->size - 5), out);
     } else if (c->type == LS_TYPE_OLD_TIMESTAMP) {
         n = little(v->bytes, v->size);
         format_timestamp((uint32_t)n, n == 0, out);
@@ -214,7 +205,7 @@ void ls_value_format(const struct ls_column *c, const struct ls_value *v, bool i
                  (int64_t)((little(v->bytes, v->size) ^ sign) - sign));
     } else {
         snprintf(out, LS_VALUE_TEXT_SIZE, "%" PRIu64,
-                 (c->type == LS_TYPE_BIT ? big : little)(v->bytes, v->size));
+                 (c->type == LS_TYPE_BIT ? ls_big_endian : little)(v->bytes, v->size));
     }
 }
 
@@ -236,7 +227,7 @@ bool ls_value_inflate(const struct ls_column *c, struct ls_value *v, void **infl
     if (mark >> 4 != Z_DEFLATED || head > 5 || head > v->size) {
         return false;
     }
-    size_t size = big(v->bytes + 1, head - 1);
+    size_t size = ls_big_endian(v->bytes + 1, head - 1);
     *inflated = size / ZLIB_RATIO_MAX <= v->size ? malloc(size + 1) : NULL;
     z_stream z = {.next_in = (Bytef *)(uintptr_t)(v->bytes + head),
                   .avail_in = (uInt)(v->size - head),

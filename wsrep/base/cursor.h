@@ -50,6 +50,17 @@ static inline void ls_put_bytes(struct ls_writer *w, const void *data, size_t le
     }
 }
 
+/* A number of up to eight bytes, the highest first, as in MariaDB's keys and row images. */
+static inline uint64_t ls_big_endian(const uint8_t *bytes, size_t len)
+{
+    uint64_t n = 0;
+
+    for (size_t i = 0; i < len; i++) {
+        n = n << 8 | bytes[i];
+    }
+    return n;
+}
+
 /* A view of the next len bytes, or NULL (and failed) when there are fewer. */
 static inline const uint8_t *ls_get_view(struct ls_reader *r, size_t len)
 {

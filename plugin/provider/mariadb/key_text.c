@@ -55,16 +55,6 @@ static uint64_t little_endian(const uint8_t *bytes, size_t len)
     return n;
 }
 
-static uint64_t big_endian(const uint8_t *bytes, size_t len)
-{
-    uint64_t n = 0;
-
-    for (size_t i = 0; i < len; i++) {
-        n = n << 8 | bytes[i];
-    }
-    return n;
-}
-
 /* ---- numbers ---- */
 
 static bool put_integer(struct line *l, bool is_signed, const uint8_t *bytes, size_t len)
@@ -88,7 +78,7 @@ static void read_digits(struct ls_reader *r, unsigned digits, struct line *out)
     const uint8_t *bytes = ls_get_view(r, bytes_of[digits]);
 
     if (digits > 0 && bytes != NULL) {
-        put(out, "%0*" PRIu64, (int)digits, big_endian(bytes, bytes_of[digits]));
+        put(out, "%0*" PRIu64, (int)digits, ls_big_endian(bytes, bytes_of[digits]));
     }
 }
 
@@ -138,7 +128,7 @@ static bool put_date(struct line *l, const uint8_t *bytes, size_t len)
 static bool put_fraction(struct line *l, const uint8_t *bytes, size_t len)
 {
     if (len > 0 && len <= 3) {
-        put(l, ".%0*" PRIu64, (int)(2 * len), big_endian(bytes, len));
+        put(l, ".%0*" PRIu64, (int)(2 * len), ls_big_endian(bytes, len));
     }
     return len <= 3;
 }
@@ -149,7 +139,7 @@ static bool put_datetime(struct line *l, const uint8_t *bytes, size_t len)
     if (len < 5) {
         return false;
     }
-    uint64_t n = big_endian(bytes, 5);
+    uint64_t n = ls_big_endian(bytes, 5);
     unsigned months = (n >> 22) & 0x1ffff, rest = n & 0x3fffff;
     put(l, "'%04u-%02u-%02u %02u:%02u:%02u", months / 13, months % 13, rest >> 17,
         (rest >> 12) & 31, (rest >> 6) & 63, rest & 63);
@@ -164,7 +154,7 @@ static bool put_timestamp(struct line *l, const uint8_t *bytes, size_t len)
     if (len < 4) {
         return false;
     }
-    put(l, "FROM_UNIXTIME(%" PRIu64, big_endian(bytes, 4));
+    put(l, "FROM_UNIXTIME(%" PRIu64, ls_big_endian(bytes, 4));
     bool ok = put_fraction(l, bytes + 4, len - 4);
     put(l, ")");
     return ok;
@@ -244,12 +234,12 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
     if (uca != NULL) {
         return put_uca_text(l, uca, padded, bytes, len);
     }
-    while (ok && padded && len > 0 && big_endian(bytes + len - size, size) == ' ') {
+    while (ok && padded && len > 0 && ls_big_endian(bytes + len - size, size) == ' ') {
         len -= size;
     }
     put(l, "'");
     for (size_t i = 0; ok && i < len; i += size) {
-        unsigned c = (unsigned)big_endian(bytes + i, size);
+        unsigned c = (unsigned)ls_big_endian(bytes + i, size);
         ok = (size > 1 || c < 0x80) && put_character(l, c);
     }
     put(l, "'");
