@@ -65,6 +65,12 @@ wanted = {"bi": -2**63, "bu": str(2**64 - 1), "d3": "-0.0001", "t4": "-12:00:01.
           "e": "it\x27s", "bn": {"hex": "010000000000"}}
 assert {k: row[k] for k in wanted} == wanted, {k: row[k] for k in wanted}' "$LS_WORK/ctl.out"
 
+for i in 1 2; do must sql "$i" "SET GLOBAL time_zone = '+05:00'"; done
+commit 1 "CREATE TABLE t.stored (id INT PRIMARY KEY, ts TIMESTAMP, day DATE AS (DATE(ts)) STORED, n INT AS (id * 2) STORED, UNIQUE (n));
+    INSERT INTO t.stored (id, ts) VALUES (1, '2024-01-01 01:00'), (2, '2024-01-01 23:00')"
+expect "stored generated columns come back after a DELETE" undoes t.stored "DELETE FROM t.stored"
+expect "and after an UPDATE" undoes t.stored "UPDATE t.stored SET id = id + 5, ts = ts + INTERVAL 1 DAY"
+
 commit 1 "CREATE TABLE t.k (a VARCHAR(9) CHARSET latin1, b DATETIME(2), c BINARY(3), n INT, PRIMARY KEY (a, b, c), UNIQUE (n));
     USE t; INSERT INTO k SELECT CONCAT('é', seq), '2020-01-01', 'x', seq FROM seq_1_to_5000"
 expect "a transaction that changes rows repeatedly is undone" undoes t.k "BEGIN; UPDATE t.k SET n = n + 1 ORDER BY n DESC;

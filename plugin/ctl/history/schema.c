@@ -103,13 +103,13 @@ static json_t *read_table(struct ls_schema *s, const char *db, const char *table
     if (read_position(s->node, &from, err) != LS_OK) {
         return NULL;
     }
-    json_t *columns = ls_ctl_rows(
-        s->node,
-        "SELECT COLUMN_NAME name, DATA_TYPE type, COLUMN_TYPE full_type, "
-        "CHARACTER_SET_NAME charset,"
-        " IS_GENERATED is_generated, COLUMN_KEY in_key, EXTRA extra FROM information_schema.COLUMNS"
-        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' ORDER BY ORDINAL_POSITION",
-        db, table);
+    json_t *columns =
+        ls_ctl_rows(s->node,
+                    "SELECT COLUMN_NAME name, DATA_TYPE type, COLUMN_TYPE full_type, "
+                    "CHARACTER_SET_NAME charset,"
+                    " IS_GENERATED is_generated, COLUMN_KEY in_key FROM information_schema.COLUMNS"
+                    " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' ORDER BY ORDINAL_POSITION",
+                    db, table);
     if (columns == NULL) {
         ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
     }
@@ -174,4 +174,9 @@ const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *
 bool ls_schema_is_unsigned(const json_t *column)
 {
     return strstr(ls_ctl_json_get(column, "full_type"), " unsigned") != NULL;
+}
+
+bool ls_schema_is_generated(const json_t *column)
+{
+    return strcmp(ls_ctl_json_get(column, "is_generated"), "ALWAYS") == 0;
 }

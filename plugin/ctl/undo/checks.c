@@ -47,12 +47,12 @@ static bool has_key(const json_t *columns)
     return false;
 }
 
-/* MariaDB 11 leaves virtual columns out of a full image, the hidden one of a hash index too. */
-static bool lacks_stored_column(const struct ls_undo_table *t)
+/* MariaDB 11 leaves generated columns out of a full image, the hidden one of a hash index too. The
+ * server computes them whenever it applies a row. */
+static bool lacks_column(const struct ls_undo_table *t)
 {
     for (size_t i = 0; i < json_array_size(t->columns) && i < t->column_count; i++) {
-        if (t->absent[i] &&
-            strstr(ls_ctl_json_get(json_array_get(t->columns, i), "extra"), "VIRTUAL") == NULL) {
+        if (t->absent[i] && !ls_schema_is_generated(json_array_get(t->columns, i))) {
             return true;
         }
     }
@@ -86,7 +86,7 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
         t->taken = false; /* as with a rollback, its numbers stay used */
     } else if (strcmp(kind, "BASE TABLE in InnoDB") != 0) {
         ls_undo_refuse(p, "%s.%s is no plain InnoDB table, but %s", t->db, t->name, kind);
-    } else if (lacks_stored_column(t)) {
+    } else if (lacks_column(t)) {
         ls_undo_refuse(p,
                        "The log has only some columns of the rows of %s.%s, because "
                        "binlog_row_image was not FULL",

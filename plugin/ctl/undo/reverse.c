@@ -101,8 +101,7 @@ static void add_condition(struct reversal *r, const struct row *row, struct ls_c
         if (is_key(column)) {
             add_comparison(b, &r->map.columns[i], r->values[i], column, false);
         }
-        if (r->rows.kind != LS_ROW_DELETE &&
-            strcmp(ls_ctl_json_get(column, "is_generated"), "ALWAYS") != 0) {
+        if (r->rows.kind != LS_ROW_DELETE && !ls_schema_is_generated(column)) {
             add_comparison(b, &r->map.columns[i], r->values[i], column, true);
         }
     }
@@ -130,7 +129,9 @@ static bool are_unchanged(struct reversal *r, const struct row *rows, size_t cou
     for (size_t i = 0; i < count; i++) {
         add_condition(r, &rows[i], &where);
     }
-    char *found = ls_ctl_value(r->node, "SELECT COUNT(*) FROM `%s`.`%s` WHERE 0%s FOR UPDATE",
+    char *found = ls_ctl_value(r->node,
+                               "SET STATEMENT time_zone = '+00:00' FOR"
+                               " SELECT COUNT(*) FROM `%s`.`%s` WHERE 0%s FOR UPDATE",
                                r->table->db, r->table->name, where.text);
     bool unchanged =
         found != NULL && strtoull(found, NULL, 10) == (r->rows.kind == LS_ROW_DELETE ? 0 : count);

@@ -73,7 +73,8 @@ static enum ls_ctl_exit fail(const struct ls_error *err)
                : ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", err->text);
 }
 
-/* The statement's text would be the rows once more, in base64. */
+/* The statement's text would be the rows once more, in base64. Generated columns are computed in
+ * the appliers' time zone. */
 static bool begin(struct ls_ctl_node *n)
 {
     bool connected = ls_ctl_connect(n);
@@ -81,7 +82,7 @@ static bool begin(struct ls_ctl_node *n)
     n->timeout_us = 0;
     return connected &&
            ls_ctl_exec(
-               n, "SET SESSION time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES',"
+               n, "SET SESSION time_zone = DEFAULT, sql_mode = 'ALLOW_INVALID_DATES',"
                   " binlog_annotate_row_events = OFF, binlog_row_image = FULL,"
                   " foreign_key_checks = ON, unique_checks = ON, wsrep_on = ON,"
                   " max_statement_time = 0, sql_big_selects = ON, sql_select_limit = DEFAULT") &&
