@@ -50,6 +50,7 @@ struct ls_apply_context {
     struct ls_votes votes;
     struct ls_clearances clearances; /* guarded by the provider's `lock`, like the next */
     struct ls_outcomes outcomes;
+    _Atomic int64_t unlogged_error; /* ls_outcomes_first_unlogged(), for threads without the lock */
     /* Shows the server a non-primary view ahead of its place in the queue (clearance.h). */
     void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);
     /* Write-sets up to it may have been applied before a crash. Written by the applier that holds

@@ -2,6 +2,7 @@
 #include "plugin/provider/apply/outcome.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/progress.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -40,8 +41,12 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, boo
     ls_outcomes_note(&p->apply->outcomes, seqno, error);
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_say(&p->apply->outcomes, &o);
+        atomic_store(&p->apply->unlogged_error, ls_outcomes_first_unlogged(&p->apply->outcomes));
     }
     ls_mutex_unlock(&p->lock);
+    if (hidden) {
+        ls_outcome_send_due(p); /* a restore needs it, and an outage would lose it */
+    }
 }
 
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
@@ -117,7 +122,12 @@ void ls_outcome_send_due(struct ls_provider *p)
         ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, ls_outcome_encode(&o, bytes));
         ls_mutex_lock(&p->lock);
     }
+    int64_t unlogged = ls_outcomes_first_unlogged(&p->apply->outcomes);
+    bool logged = atomic_exchange(&p->apply->unlogged_error, unlogged) != unlogged;
     ls_mutex_unlock(&p->lock);
+    if (logged) {
+        ls_progress_report(p, e);
+    }
     ls_node_drop_engine(p);
 }
 

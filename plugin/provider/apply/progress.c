@@ -1,23 +1,27 @@
 /* Applied positions feed the commit cut and votes; the queue length feeds flow control. */
 #include "plugin/provider/apply/progress.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
 /* Several threads report. Who stores an old position last sees that it is old, and stores again. */
-static void report_applied(struct ls_provider *p, struct ls_engine *e)
+void ls_progress_report(struct ls_provider *p, struct ls_engine *e)
 {
-    int64_t position;
+    int64_t position, unlogged;
 
     do {
         if (atomic_load(&p->state.inconsistent)) {
             return; /* numbers pass, but nothing is applied any more */
         }
         position = ls_monitor_position(&p->apply_order);
-        ls_engine_applied(e, ls_pending_limit(&p->pending, &p->apply_order));
+        int64_t limit = ls_pending_limit(&p->pending, &p->apply_order);
+        unlogged = atomic_load(&p->apply->unlogged_error); /* set before its seqno has passed */
+        ls_engine_applied(e, unlogged != 0 && unlogged <= limit ? unlogged - 1 : limit);
         ls_engine_applied_to(e, position);
-    } while (position != ls_monitor_position(&p->apply_order));
+    } while (position != ls_monitor_position(&p->apply_order) ||
+             unlogged != atomic_load(&p->apply->unlogged_error));
 }
 
 void ls_progress_applied(struct ls_provider *p)
@@ -25,7 +29,7 @@ void ls_progress_applied(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
-        report_applied(p, e);
+        ls_progress_report(p, e);
         ls_node_drop_engine(p);
     }
     ls_votes_applied(p);
@@ -36,7 +40,7 @@ void ls_progress_committed(struct ls_provider *p, int64_t seqno)
     struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
-        report_applied(p, e);
+        ls_progress_report(p, e);
         ls_votes_applied(p);
         if (ls_engine_awaits_applied(e, seqno)) {
             void *connection = ls_server_leave_connection();

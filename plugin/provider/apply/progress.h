@@ -9,6 +9,8 @@ struct ls_provider;
 
 /* After a seqno has passed the apply order. */
 void ls_progress_applied(struct ls_provider *p);
+/* Only its report to the replication engine, which stays below an error that the log lacks. */
+void ls_progress_report(struct ls_provider *p, struct ls_engine *e);
 /* The same for a local commit. With ack.level=applied it returns once every healthy member has
  * applied it too. */
 void ls_progress_committed(struct ls_provider *p, int64_t seqno);

@@ -108,6 +108,19 @@ void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o)
     }
 }
 
+int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all)
+{
+    int64_t first = 0;
+
+    for (size_t i = 0; i < all->unsent.count; i++) {
+        const struct ls_outcome *o = &all->unsent.at[i];
+        if (o->kind == LS_OUTCOME_FAILED && (first == 0 || o->seqno < first)) {
+            first = o->seqno;
+        }
+    }
+    return first;
+}
+
 static bool is_shown(const struct ls_outcomes *all, const struct ls_outcome *o)
 {
     return o->seqno <= all->dismissed_upto ||

@@ -3,7 +3,8 @@
  *
  * With wsrep_ignore_apply_errors the server hides a statement's error from the provider's vote. A
  * node then orders FAILED. A node on which that statement succeeded answers with MISMATCH, which
- * every node shows until an operator orders DISMISSED. No node waits for any of this.
+ * every node shows until an operator orders DISMISSED. No node waits for any of this, but the
+ * commit cut waits for FAILED, so that a reader of the log knows where those end.
  *
  * RECOVERED comes from a recovery source (rule 22). No other database can prove that it equals the
  * source's, unless it is a copy of that one. */
@@ -74,6 +75,8 @@ void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error);
 uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno);
 /* Sends o until the log has it. */
 void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o);
+/* The lowest seqno whose FAILED the log still lacks; 0: none. */
+int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all);
 /* One that is to be sent now; false: none. applied: this node's position. */
 bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,
                           struct ls_outcome *out);
