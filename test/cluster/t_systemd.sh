@@ -142,6 +142,40 @@ expect "killed, it is started again" wait_until 20 answers_again
 expect "it is stopped" inside systemctl stop lockstep-health
 expect_same "in good order" "inactive success" "$(shows lockstep-health ActiveState) $(shows lockstep-health Result)"
 
+say "  the archive"
+store=$LS_WORK/archive
+inside systemctl start lockstep-archive
+expect "without archive-dir it fails" wait_until 20 is lockstep-archive ActiveState failed
+expect_same "and is not tried again" "2 0" "$(shows lockstep-archive ExecMainStatus) $(shows lockstep-archive NRestarts)"
+printf '[lockstepctl]\narchive-dir = %s\n' "$store" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/archive.cnf"
+expect "with it, it starts" inside systemctl start lockstep-archive
+expect "and waits for the missing directory" wait_until 20 grep -q "Not archiving: .*$store" "$dir/said"
+must inside systemctl stop lockstep-archive
+small_disk() { mkdir -p "$store/log" && inside mount -t tmpfs -o size=256M,uid=mysql,gid=mysql,mode=700 tmpfs "$store/log"; }
+must small_disk
+server_owns "$store"
+must inside systemctl start lockstep-archive
+main=$(shows lockstep-archive MainPID)
+must [ "$main" -gt 0 ]
+inside_ctl() { inside env ASAN_OPTIONS=detect_leaks=0 lockstepctl --user=app --socket="$(node_dir 1)/sock" "$@"; }
+must inside_ctl backup >/dev/null
+written() { sql 1 "CREATE OR REPLACE DATABASE archived" && seqno=$(status 1 wsrep_last_committed); }
+is_archived() { inside_ctl log --from "$store" --seqno "$seqno" >/dev/null 2>&1; }
+must written
+expect "after the first backup it copies the log" wait_until 60 is_archived
+expect_same "as the server's user" mysql "$(inside stat --format %U "/proc/$main")"
+inside sh -c "cat /dev/zero >$store/log/filler" 2>/dev/null
+expect "a full archive disk does not stop commits" written
+expect "the archiver reports it" wait_until 20 grep -q "Not archiving: .*low on space" "$dir/said"
+must inside rm "$store/log/filler"
+expect "and catches up afterwards" wait_until 60 is_archived
+expect "in the same process" is lockstep-archive MainPID "$main"
+inside kill -KILL "$main"
+must written
+expect "killed, it is started again" wait_until 60 is_archived
+expect "it is stopped" inside systemctl stop lockstep-archive
+expect_same "in good order" "inactive success" "$(shows lockstep-archive ActiveState) $(shows lockstep-archive Result)"
+
 if [ -n "$(sanitizer_preload)" ]; then # the server's unit knows nothing of what a sanitizer needs
     exit
 fi
