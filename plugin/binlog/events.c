@@ -7,11 +7,6 @@
 #define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
 #define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
 #define QUERY_VARIABLES_AT 11  /* their size, in the body */
-#define VARIABLE_CHARSETS 4
-#define VARIABLE_TIME_ZONE 5
-#define VARIABLE_CATALOG 6
-#define VARIABLE_INVOKER 11
-#define VARIABLE_COLLATIONS 131
 #define ZLIB_RATIO_MAX 1032
 #define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
 
@@ -103,21 +98,21 @@ void ls_events_session(const struct ls_event *e, struct ls_query_session *out)
     for (r = ls_reader_init(variables, r.failed ? 0 : size); ls_reader_left(&r) > 0;) {
         uint8_t code = ls_get_u8(&r);
 
-        if (code == VARIABLE_CHARSETS) {
+        if (code == LS_QUERY_CHARSETS) {
             out->client = ls_get_u16(&r);
             out->connection = ls_get_u16(&r);
             out->server = ls_get_u16(&r);
-        } else if (code == VARIABLE_COLLATIONS) {
+        } else if (code == LS_QUERY_COLLATIONS) {
             out->has_defaults = true;
             out->default_count = ls_get_u8(&r);
             for (size_t i = 0; i < out->default_count; i++) {
                 (void)ls_get_u16(&r); /* the character set, which the collation implies */
                 out->defaults[i] = ls_get_u16(&r);
             }
-        } else if (code == VARIABLE_INVOKER) {
+        } else if (code == LS_QUERY_INVOKER) {
             get_short_text(&r, out->user);
             get_short_text(&r, out->host);
-        } else if (code == VARIABLE_TIME_ZONE || code == VARIABLE_CATALOG) {
+        } else if (code == LS_QUERY_TIME_ZONE || code == LS_QUERY_CATALOG) {
             (void)ls_get_view(&r, ls_get_u8(&r));
         } else if (sizes[code] == 0 || ls_get_view(&r, sizes[code]) == NULL) {
             break;

@@ -30,6 +30,17 @@ enum ls_event_type {
     LS_EVENT_QUERY_COMPRESSED = 165,
 };
 
+/* The codes of a query event's session variables. */
+enum {
+    LS_QUERY_OPTIONS = 0,
+    LS_QUERY_SQL_MODE = 1,
+    LS_QUERY_CHARSETS = 4,
+    LS_QUERY_TIME_ZONE = 5,
+    LS_QUERY_CATALOG = 6,
+    LS_QUERY_INVOKER = 11,
+    LS_QUERY_COLLATIONS = 131,
+};
+
 struct ls_event {
     const uint8_t *bytes;
     size_t size; /* with the header */

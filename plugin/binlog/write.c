@@ -9,6 +9,8 @@
 #define GTID_STANDALONE 1
 #define GTID_TRANSACTIONAL 4
 #define GTID_DDL 32
+#define OPTION_EXPLICIT_TIMESTAMPS (UINT32_C(1) << 24)
+#define VARIABLES_FIXED 23 /* bytes of those below, without the name of the time zone */
 
 static struct ls_writer begin(uint32_t time_s, uint8_t type, uint32_t server_id, uint8_t *out)
 {
@@ -68,4 +70,28 @@ size_t ls_event_make_xid(uint32_t time_s, uint32_t server_id, uint64_t seqno, ui
 
     ls_put_u64(&w, seqno);
     return end(out, (size_t)(w.pos - out));
+}
+
+size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t most)
+{
+    struct ls_writer w = begin(q->time_s, LS_EVENT_QUERY, q->server_id, out);
+    size_t zone = strnlen(q->time_zone, UINT8_MAX);
+
+    w = ls_writer_init(w.pos, most - LS_EVENT_HEADER);
+    ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
+    ls_put_u16(&w, (uint16_t)(VARIABLES_FIXED + zone));
+    ls_put_u8(&w, LS_QUERY_OPTIONS);
+    ls_put_u32(&w, q->explicit_timestamps ? OPTION_EXPLICIT_TIMESTAMPS : 0);
+    ls_put_u8(&w, LS_QUERY_SQL_MODE);
+    ls_put_u64(&w, q->sql_mode);
+    ls_put_u8(&w, LS_QUERY_CHARSETS);
+    ls_put_u16(&w, q->connection);
+    ls_put_u16(&w, q->connection);
+    ls_put_u16(&w, q->server);
+    ls_put_u8(&w, LS_QUERY_TIME_ZONE);
+    ls_put_u8(&w, (uint8_t)zone);
+    ls_put_bytes(&w, q->time_zone, zone);
+    ls_put_u8(&w, 0); /* ends the name of the database */
+    ls_put_bytes(&w, q->text, strlen(q->text));
+    return w.failed ? 0 : end(out, (size_t)(w.pos - out));
 }

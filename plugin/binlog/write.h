@@ -15,6 +15,17 @@ size_t ls_event_make_gtid(uint32_t time_s, uint32_t server_id, uint64_t seqno, b
                           bool ddl, uint8_t *out);
 size_t ls_event_make_xid(uint32_t time_s, uint32_t server_id, uint64_t seqno, uint8_t *out);
 
+/* A statement with its session, in which all checks are on and auto_increment_increment is 1. */
+struct ls_query_plan {
+    const char *text, *time_zone;
+    uint32_t time_s, server_id;
+    uint64_t sql_mode;
+    uint16_t connection, server; /* collations; the first also gives the text's character set */
+    bool explicit_timestamps;    /* explicit_defaults_for_timestamp */
+};
+/* Returns the size; 0: it needs more than `most`, which is at least LS_EVENT_MADE_MAX. */
+size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t most);
+
 static inline uint32_t ls_event_get(const uint8_t *event, size_t at)
 {
     uint32_t value;

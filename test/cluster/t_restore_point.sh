@@ -70,6 +70,10 @@ outage() {
     for i in 1 2 3; do node_launch "$i"; done
     for i in 1 2 3; do must node_wait "$i"; done
 }
+alter_slow() {
+    must exits_with 0 connected 2 alter t.slow "ADD INDEX (n)" --method online
+    must exits_with 0 connected 3 alter t.slow "MODIFY n BIGINT" --method fenced
+}
 back_up() { must exits_with 0 connected "$1" backup; }
 # restored_equals SEQNO ARG...: a restore with these arguments, started as node 4, has the state taken at the seqno.
 restored_equals() {
@@ -112,7 +116,7 @@ sleep 1
 moment=$(date '+%F %T')
 at_moment=${points[-1]}
 round back_up 2
-round true
+round alter_slow
 last=${points[-1]}
 is_archived() { exits_with 0 on 1 backup list --json && ctl_json "j['backups'][-1]['reaches'][0]['seqno'] >= $last"; }
 expect "the archive reaches the last commit" eventually is_archived
@@ -144,6 +148,10 @@ expect "and a corrupt segment" declines "corrupt" --to latest --backup "$oldest"
 rm "$middle"
 expect "and a missing one" declines "missing|gap" --to latest --backup "$oldest"
 mv "$LS_WORK/segment" "$middle"
+mv "${segments[1]}" "$LS_WORK/segment"
+connected 1 status >"$LS_WORK/ctl.out"
+expect "which status shows" ctl_said "a segment is missing"
+mv "$LS_WORK/segment" "${segments[1]}"
 echo >>"$store/backups/$oldest/data/t/t0.frm"
 expect "and a changed backup" declines "were changed or are corrupt" --to latest --backup "$oldest"
 

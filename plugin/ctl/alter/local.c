@@ -119,6 +119,24 @@ static bool write_begin(struct ls_alter_local *l, const json_t *tables, const ch
                          json_array_size(tables) - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
 }
 
+/* For free(). */
+static char *statement_of(const struct ls_alter_local *l)
+{
+    return ls_ctl_format("ALTER TABLE %s %s%s", l->run->quoted.text,
+                         l->fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ",
+                         l->run->change.text.text);
+}
+
+static bool write_statement(const struct ls_alter_local *l, struct ls_ctl_buf *request)
+{
+    char *statement = statement_of(l);
+
+    ls_ctl_buf_add(request, ",");
+    bool ok = ls_alter_worker_describe(l->run, statement, l->timestamp, request);
+    free(statement);
+    return ok;
+}
+
 static bool open_change(struct ls_alter_local *l, const char *note, const char *request)
 {
     struct ls_alter_worker *w = &l->workers[0];
@@ -205,9 +223,7 @@ static void watch_workers(struct ls_alter_local *l)
 static bool run_workers(struct ls_alter_local *l)
 {
     struct ls_alter_run *r = l->run;
-    char *statement =
-        ls_ctl_format("ALTER TABLE %s %s%s", r->quoted.text,
-                      l->fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ", r->change.text.text);
+    char *statement = statement_of(l);
 
     EACH_WORKER(l, w)
     {
@@ -390,8 +406,9 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->timestamp = ls_clock_wall_ms() / 1000;
     char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
                                (uint64_t)l->timestamp);
-    bool ok = write_begin(l, tables, note, &request) && prepare_workers(l) &&
-              ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) && finish(l);
+    bool ok = write_begin(l, tables, note, &request) && write_statement(l, &request) &&
+              prepare_workers(l) && ls_alter_sleep(l->run, 0) &&
+              open_change(l, note, request.text) && finish(l);
     free(note);
     ls_ctl_buf_free(&request);
     return ok;

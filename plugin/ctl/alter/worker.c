@@ -1,8 +1,10 @@
 /* The session and the statement of a worker; see worker.h. */
 #include "plugin/ctl/alter/worker.h"
 
+#include "plugin/binlog/write.h"
 #include "plugin/ctl/alter/table.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/provider/order/change_rule.h"
 #include "wsrep/base/hash.h"
 
 #include <inttypes.h>
@@ -24,6 +26,7 @@ static const char session[] =
     "sql_mode='STRICT_ALL_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
     "auto_increment_increment=1, auto_increment_offset=1, foreign_key_checks=1, unique_checks=1, "
     "check_constraint_checks=1";
+#define SQL_MODE_BITS (1U << 22 | 1U << 26 | 1U << 30) /* of that sql_mode */
 static const char *const shared[] = {"time_zone", "innodb_strict_mode",
                                      "explicit_defaults_for_timestamp",
                                      "system_versioning_alter_history"};
@@ -45,6 +48,42 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
     snprintf(open.note, sizeof(open.note), "%s", ls_ctl_json_get(o, "note"));
     json_decref(o);
     return open;
+}
+
+#define COLLATION_ID(variable)                                                                     \
+    "SELECT ID AS n FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY "                \
+    "WHERE FULL_COLLATION_NAME = @@" variable
+
+bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int64_t timestamp,
+                              struct ls_ctl_buf *hex)
+{
+    const char *what = "read the server's settings";
+    int64_t connection, server;
+
+    if (!ls_alter_number(r, &connection, what, COLLATION_ID("collation_connection")) ||
+        !ls_alter_number(r, &server, what, COLLATION_ID("collation_server"))) {
+        return false;
+    }
+    const struct ls_query_plan query = {
+        .text = statement,
+        .time_zone = ls_ctl_variable(r->node, "time_zone"),
+        .time_s = (uint32_t)timestamp,
+        .server_id = (uint32_t)ls_ctl_json_number(r->node->variables, "server_id", 1),
+        .sql_mode = SQL_MODE_BITS,
+        .connection = (uint16_t)connection,
+        .server = (uint16_t)server,
+        .explicit_timestamps =
+            strcmp(ls_ctl_variable(r->node, "explicit_defaults_for_timestamp"), "ON") == 0};
+    uint8_t *event = ls_ctl_alloc(LS_CHANGE_STATEMENT_SIZE);
+    size_t size = ls_event_make_query(&query, event, LS_CHANGE_STATEMENT_SIZE);
+    for (size_t i = 0; i < size; i++) {
+        ls_ctl_buf_add(hex, "%02x", event[i]);
+    }
+    free(event);
+    return size > 0 || ls_alter_stop(r, LS_ALTER_REFUSED,
+                                     "the statement does not fit the %d bytes that the log has for "
+                                     "it. Make the change in several steps",
+                                     LS_CHANGE_STATEMENT_SIZE);
 }
 
 static bool keep(struct ls_alter_worker *w, bool ok)

@@ -56,4 +56,8 @@ void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int
 void ls_alter_worker_join(struct ls_alter_worker *w);
 void ls_alter_worker_free(struct ls_alter_worker *w);
 
+/* Adds the statement with a worker's session, as the record of rule 39 has them. */
+bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int64_t timestamp,
+                              struct ls_ctl_buf *hex);
+
 #endif

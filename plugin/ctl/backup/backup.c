@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/source.h"
 #include "sst/transport/data_size.h"
@@ -20,6 +21,7 @@
 #define POLL_US 250000
 #define POLLS_FOR_LOG 40
 #define OUTPUT_BYTES (1 << 20)
+#define ALTERING "an online or fenced 'lockstepctl alter' is in flight. Take the backup after it"
 
 struct job {
     struct ls_ctl_node *node;
@@ -52,6 +54,7 @@ static json_t *settings_of(const struct ls_ctl_node *n)
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         json_object_set(settings, names[i], json_object_get(n->variables, names[i]));
     }
+    json_object_set(settings, "default_time_zone", json_object_get(n->variables, "time_zone"));
     return settings;
 }
 
@@ -152,17 +155,27 @@ static enum ls_rc read_position(struct job *j, struct ls_error *err)
                  : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
 }
 
+/* A copy from between the records of rule 39 may have either definition of the table. */
 static enum ls_rc advance_to(struct ls_log_reader *r, int64_t seqno, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
     struct ls_entry e;
+    bool altering = false;
 
     for (int polls = 0; rc == LS_OK && ls_log_reader_pos(r).seqno < seqno;) {
         rc = ls_log_reader_next(r, &e, err);
         if ((rc == LS_E_NOTFOUND || rc == LS_E_BUSY) && polls++ < POLLS_FOR_LOG) {
             ls_ctl_sleep(POLL_US);
             rc = LS_OK;
+        } else if (rc == LS_OK && e.type == LS_ENTRY_WRITESET && e.verdict == LS_VERDICT_PASS) {
+            struct ls_record_summary record;
+
+            rc = ls_changes_read_record(r, &e, &record, err);
+            altering = record.kind != 0 ? !ls_change_is_end(record.kind) : altering;
         }
+    }
+    if (rc == LS_OK && altering) {
+        rc = ls_error_set(err, LS_E_BUSY, ALTERING);
     }
     if (rc == LS_E_NOTFOUND || (rc == LS_OK && ls_log_reader_pos(r).seqno != seqno)) {
         rc =
@@ -177,10 +190,11 @@ static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
     struct ls_history h;
     enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
     int64_t seqno = j->backup.pos.seqno;
+    int64_t from = j->backup.log_after < seqno ? j->backup.log_after : seqno;
 
     rc = rc != LS_OK
              ? rc
-             : ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, seqno - 1), err);
+             : ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, from - 1), err);
     rc = rc != LS_OK ? rc : advance_to(h.reader, seqno, err);
     if (rc == LS_OK) {
         j->backup.pos = ls_log_reader_pos(h.reader);
@@ -267,6 +281,9 @@ static enum ls_ctl_exit back_up(struct job *j)
     if (!ls_ctl_is_local(n) || n->provider != LS_CTL_LOCKSTEP || !ls_ctl_is_synced(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "A backup is taken on a Synced node of Lockstep, through its socket");
+    }
+    if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No backup was taken: " ALTERING);
     }
     j->datadir = ls_ctl_variable(n, "datadir");
     char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(j->store, '/') - j->store), j->store);

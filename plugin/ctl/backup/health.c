@@ -2,6 +2,8 @@
  * cluster's seqno. */
 #include "plugin/ctl/backup/health.h"
 
+#include "gcomm/log/names.h"
+#include "gcomm/log/reader.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -54,6 +56,31 @@ static json_t *read_state(const char *store, int64_t seqno, struct ls_error *err
     return state;
 }
 
+/* By the names of the files, which is quick for any size and needs no key. */
+static void check_segments(json_t *findings, const char *store, int timeline)
+{
+    char *dir = ls_timeline_dir(store, timeline);
+    uint64_t lowest = UINT64_MAX, highest = 0, count = 0, number;
+    struct ls_file_list list = {0};
+
+    (void)ls_file_list_dir(dir, LS_LOG_PREFIX, LS_LOG_COPY_SUFFIX, &list, NULL);
+    for (size_t i = 0; i < list.count; i++) {
+        if (ls_names_is_segment(list.names[i], LS_LOG_COPY_SUFFIX, &number)) {
+            lowest = number < lowest ? number : lowest;
+            highest = number > highest ? number : highest;
+            count++;
+        }
+    }
+    if (count > 0 && highest - lowest >= count) {
+        add(findings, true,
+            "The archive has a gap: a segment is missing in %s. Take a new backup. 'lockstepctl "
+            "backup list' shows what can be restored",
+            dir);
+    }
+    ls_file_list_free(&list);
+    free(dir);
+}
+
 static void check_state(json_t *findings, const char *store, const json_t *state, int64_t seqno)
 {
     int64_t archived = ls_ctl_json_number(state, "seqno", 0);
@@ -81,6 +108,7 @@ static void check_state(json_t *findings, const char *store, const json_t *state
             "what can be restored",
             timeline);
     }
+    check_segments(findings, store, timeline);
     free(previous);
 }
 

@@ -9,13 +9,13 @@
 #include "plugin/ctl/history/words.h"
 
 #include <inttypes.h>
-#include <mysqld_error.h>
 #include <stdlib.h>
 
 #define BATCH_BYTES ((size_t)1 << 20)
 
 struct replay {
     struct ls_ctl_node *node;
+    const struct ls_rulings *rulings;
     const struct ls_transaction *transaction;
     struct ls_ctl_buf batch;
     int64_t first;          /* seqno in the batch */
@@ -53,87 +53,6 @@ static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct l
     } else if (full) {
         ls_ctl_buf_bytes(&r->batch, r->maps.text, r->maps.size);
     }
-    return rc;
-}
-
-/* The errors that follow from the statement and the database alone, and so were the cluster's too.
- * Any other may be this machine's. */
-static bool is_inherent(unsigned error)
-{
-    static const unsigned errors[] = {ER_DB_CREATE_EXISTS,
-                                      ER_DB_DROP_EXISTS,
-                                      ER_BAD_DB_ERROR,
-                                      ER_TABLE_EXISTS_ERROR,
-                                      ER_BAD_TABLE_ERROR,
-                                      ER_NO_SUCH_TABLE,
-                                      ER_BAD_FIELD_ERROR,
-                                      ER_DUP_FIELDNAME,
-                                      ER_DUP_KEYNAME,
-                                      ER_DUP_ENTRY,
-                                      ER_INVALID_DEFAULT,
-                                      ER_MULTIPLE_PRI_KEY,
-                                      ER_KEY_COLUMN_DOES_NOT_EXIST,
-                                      ER_WRONG_AUTO_KEY,
-                                      ER_CANT_REMOVE_ALL_FIELDS,
-                                      ER_CANT_DROP_FIELD_OR_KEY,
-                                      ER_TOO_LONG_KEY,
-                                      ER_BLOB_KEY_WITHOUT_LENGTH,
-                                      ER_NONEXISTING_GRANT,
-                                      ER_NONEXISTING_TABLE_GRANT,
-                                      ER_CANNOT_USER,
-                                      ER_PASSWORD_NO_MATCH,
-                                      ER_SP_ALREADY_EXISTS,
-                                      ER_SP_DOES_NOT_EXIST,
-                                      ER_TRG_ALREADY_EXISTS,
-                                      ER_TRG_DOES_NOT_EXIST,
-                                      ER_EVENT_ALREADY_EXISTS,
-                                      ER_EVENT_DOES_NOT_EXIST,
-                                      ER_WRONG_OBJECT,
-                                      ER_UNKNOWN_VIEW,
-                                      ER_UNKNOWN_SEQUENCES,
-                                      ER_ROW_IS_REFERENCED,
-                                      ER_ROW_IS_REFERENCED_2,
-                                      ER_NO_REFERENCED_ROW_2,
-                                      ER_TRUNCATE_ILLEGAL_FK,
-                                      ER_DROP_INDEX_FK,
-                                      ER_FK_COLUMN_CANNOT_DROP,
-                                      ER_CONSTRAINT_FAILED};
-
-    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
-        if (errors[i] == error) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A statement that failed in the cluster is executed too, for the part of it that took effect. */
-static enum ls_rc compare_outcome(const struct replay *r, const struct ls_change *c, bool succeeded,
-                                  struct ls_error *err)
-{
-    const struct ls_transaction *t = r->transaction;
-    struct ls_ctl_buf text = {0};
-    enum ls_rc rc = LS_OK;
-
-    if (succeeded && t->fate != LS_FATE_FAILED) {
-        return LS_OK;
-    }
-    ls_words_add_masked(&text, &(struct ls_sql_text){c->text, c->text_size, c->db}, 100);
-    if (succeeded) {
-        rc = ls_error_set(err, LS_E_IO,
-                          "seqno %" PRId64 " failed in the cluster, but not here: %s. If it had no "
-                          "effect there, restore with --skip %" PRId64,
-                          t->seqno, text.text, t->seqno);
-    } else if (t->fate == LS_FATE_COMMITTED || !is_inherent(r->node->error_number)) {
-        rc = ls_error_set(err, LS_E_IO,
-                          "seqno %" PRId64 " fails here: %s: %.200s. If it had no effect in the "
-                          "cluster, restore with --skip %" PRId64,
-                          t->seqno, text.text, r->node->error, t->seqno);
-    } else {
-        ls_ctl_warn("Seqno %" PRId64 " fails, as it did in the cluster: %s: %s", t->seqno,
-                    text.text, r->node->error);
-    }
-    ls_ctl_buf_free(&text);
     return rc;
 }
 
@@ -222,7 +141,8 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
                             r->transaction->seqno, r->node->error);
     }
     ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
-    rc = compare_outcome(r, c, ls_send_events(r->node, &r->batch), err);
+    bool succeeded = ls_send_events(r->node, &r->batch);
+    rc = ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err);
     return rc == LS_OK && session.user[0] != '\0' && ls_words_has(&sql, "ROLE")
                ? pass_roles_on(r, &session, err)
                : rc;
@@ -242,27 +162,19 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
                                              : LS_OK;
 }
 
-static bool is_skipped(const struct ls_transaction *t, const struct ls_ctl_list *skipped)
-{
-    for (size_t i = 0; (t->flags & LS_WS_ISOLATION) != 0 && i < skipped->count; i++) {
-        if (strtoll(skipped->items[i], NULL, 10) == t->seqno) {
-            ls_ctl_warn("Seqno %" PRId64 " is skipped", t->seqno);
-            return true;
-        }
-    }
-    return false;
-}
-
-enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_ctl_list *skipped,
+enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
                      struct ls_error *err)
 {
-    struct replay r = {.node = n, .transaction = &h->transaction};
+    struct replay r = {.node = n, .rulings = rulings, .transaction = &h->transaction};
     enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
     int64_t start = h->seqno;
 
     while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
-        rc =
-            is_skipped(r.transaction, skipped) ? LS_OK : ls_changes_each(h, replay_change, &r, err);
+        if (ls_rulings_skip(rulings, r.transaction)) {
+            ls_ctl_warn("Seqno %" PRId64 " is skipped", r.transaction->seqno);
+        } else {
+            rc = ls_changes_each(h, replay_change, &r, err);
+        }
         ls_ctl_progress(h->seqno - start, h->upto - start, "seqnos", "Replaying");
     }
     ls_ctl_progress_end();

@@ -2,12 +2,10 @@
 #ifndef LS_CTL_BACKUP_REPLAY_H
 #define LS_CTL_BACKUP_REPLAY_H
 
-#include "plugin/ctl/frame/command.h"
-#include "plugin/ctl/frame/node.h"
-#include "plugin/ctl/history/history.h"
+#include "plugin/ctl/backup/endings.h"
 
-/* From the history's position up to h->upto. skipped: seqnos of statements to leave out. */
-enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_ctl_list *skipped,
+/* From the history's position up to h->upto. */
+enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
                      struct ls_error *err);
 
 #endif

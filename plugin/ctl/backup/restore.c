@@ -23,7 +23,8 @@
 static struct {
     const char *datadir, *to, *before, *backup;
     int64_t timeline;
-    struct ls_ctl_list server_options, skipped;
+    struct ls_ctl_list server_options;
+    struct ls_rulings rulings;
 } opt;
 
 struct restore {
@@ -35,6 +36,21 @@ struct restore {
     struct ls_uuid uuid; /* of the new cluster */
 };
 
+/* Prints what is wrong. */
+static bool are_seqnos(const char *option, const struct ls_ctl_list *list)
+{
+    int64_t first, last;
+
+    for (size_t i = 0; i < list->count; i++) {
+        if (!ls_seqnos_parse(list->items[i], &first, &last)) {
+            ls_ctl_fail(LS_CTL_USAGE, "%s needs a seqno or a range, not '%s'", option,
+                        list->items[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
 static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
 {
     struct ls_error err = {0};
@@ -42,15 +58,14 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
 
     goal->seqno = goal->time_s = INT64_MAX;
     goal->backup = opt.backup;
+    goal->rulings = &opt.rulings;
     goal->timeline = opt.timeline < INT32_MAX ? (int)opt.timeline : INT32_MAX;
     if ((opt.to == NULL) == (opt.before == NULL) || opt.datadir == NULL || opt.datadir[0] == '\0') {
         return ls_ctl_fail(LS_CTL_USAGE, "Give --datadir, and either --to or --before");
     }
-    for (size_t i = 0; i < opt.skipped.count; i++) {
-        if (!ls_seqnos_parse(opt.skipped.items[i], &first, &last) || first != last) {
-            return ls_ctl_fail(LS_CTL_USAGE, "--skip needs a seqno, not '%s'",
-                               opt.skipped.items[i]);
-        }
+    if (!are_seqnos("--skip", &opt.rulings.skipped) ||
+        !are_seqnos("--accept", &opt.rulings.accepted)) {
+        return LS_CTL_USAGE;
     }
     if (opt.before != NULL) {
         if (!ls_seqnos_parse(opt.before, &first, &last) || first != last) {
@@ -146,7 +161,7 @@ static enum ls_rc replay(const struct restore *r, struct ls_ctl_node *n, struct 
 
     rc = rc != LS_OK ? rc : ls_history_seek(&h, r->route.backup->pos.seqno, err);
     h.upto = r->route.seqno;
-    rc = rc != LS_OK ? rc : ls_replay(&h, n, &opt.skipped, err);
+    rc = rc != LS_OK ? rc : ls_replay(&h, n, &opt.rulings, err);
     ls_history_close(&h);
     free(dir);
     return rc;
@@ -269,7 +284,13 @@ static const struct ls_ctl_option options[] = {
      .text = &opt.backup},
     {"timeline", "N", "Follow this timeline, where a fork has left several.",
      .number = &opt.timeline},
-    {"skip", "SEQNO", "Leave out this DDL statement. May be repeated.", .list = &opt.skipped},
+    {"skip", "RANGE",
+     "Leave out the DDL at these seqnos: `N`, `FIRST-LAST` or `FIRST-`. May be repeated.",
+     .list = &opt.rulings.skipped},
+    {"accept", "RANGE",
+     "Execute the DDL at these seqnos however it ends, where the log cannot prove its outcome. May "
+     "be repeated.",
+     .list = &opt.rulings.accepted},
     {"server-option", "OPTION",
      "An option for the server that replays, such as `innodb-buffer-pool-size=8G` or a plugin to "
      "load. May be repeated.",
@@ -289,8 +310,9 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "result has a new cluster state UUID and no write-set log, and belongs to the owner of the "
         "backup's files. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
         "It first reads the backup and every entry that it needs; `--dry-run` stops there. A gap, "
-        "a fork, corruption, a missing key or a point beyond the archive gives the exit code 4. A "
-        "statement whose outcome in the replay may differ from the cluster's ends the restore with "
+        "a fork, corruption, a missing key, a point beyond the archive or DDL of unknown outcome "
+        "gives the exit code 4. A "
+        "statement that ends otherwise in the replay than the log says ends the restore with "
         "3, and the files are removed.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
         "and the transactions on both sides of the point as `last` and `next`.",

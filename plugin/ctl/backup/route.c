@@ -40,6 +40,27 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
     return LS_OK;
 }
 
+static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const struct ls_backup *b,
+                                    struct ls_history *h, struct ls_endings *endings,
+                                    struct ls_error *err)
+{
+    const struct ls_transaction *t = &h->transaction;
+
+    if (ls_rulings_skip(goal->rulings, t)) {
+        return LS_OK;
+    }
+    if (t->begun != 0 && t->begun <= b->pos.seqno) {
+        return ls_error_set(
+            err, LS_E_PROTO,
+            "backup %s was taken during the 'lockstepctl alter' that ends at seqno %" PRId64
+            ", and may or may not have its change. Name an older one with --backup",
+            b->name, t->seqno);
+    }
+    enum ls_rc rc = ls_changes_check_replayable(t, err);
+    rc = rc != LS_OK ? rc : ls_endings_take(endings, goal->rulings, t, err);
+    return rc != LS_OK ? rc : ls_changes_each(h, check_change, &h->transaction, err);
+}
+
 static enum ls_rc describe(struct ls_history *h, json_t **out, struct ls_error *err)
 {
     bool matches;
@@ -103,13 +124,13 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     const struct ls_transaction *t = &h->transaction;
     int64_t start = route->backup->pos.seqno, last = 0;
     int64_t reported = reported_end(goal->store, route->timeline);
+    struct ls_endings endings = {0};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
     h->upto = goal->seqno;
     route->mark = route->backup->pos.chain;
     while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK && t->time_s < goal->time_s) {
-        rc = ls_changes_check_replayable(t, err);
-        rc = rc != LS_OK ? rc : ls_changes_each(h, check_change, &h->transaction, err);
+        rc = check_transaction(goal, route->backup, h, &endings, err);
         route->count++;
         route->mark = ls_log_reader_pos(h->reader).chain;
         last = t->seqno;
@@ -121,6 +142,8 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     if (rc == LS_E_NOTFOUND) {
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
     }
+    rc = rc != LS_OK ? rc : ls_endings_check(&endings, h, err);
+    ls_endings_free(&endings);
     if (rc == LS_OK) {
         route->last = last > 0 ? describe_next(h, last - 1) : NULL;
         route->next = is_latest(goal) ? NULL : describe_next(h, route->seqno);

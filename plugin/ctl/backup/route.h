@@ -2,6 +2,7 @@
 #ifndef LS_CTL_BACKUP_ROUTE_H
 #define LS_CTL_BACKUP_ROUTE_H
 
+#include "plugin/ctl/backup/endings.h"
 #include "plugin/ctl/backup/store.h"
 
 struct ls_restore_goal {
@@ -11,6 +12,7 @@ struct ls_restore_goal {
                            with the above: at the end of the newest timeline */
     const char *backup; /* NULL: any */
     int timeline;       /* 0: any */
+    const struct ls_rulings *rulings;
 };
 
 struct ls_route {

@@ -5,7 +5,6 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/text.h"
 #include "plugin/ctl/history/words.h"
-#include "plugin/provider/order/change_rule.h"
 #include "wsrep/writeset/format.h"
 
 #include <inttypes.h>
@@ -13,7 +12,6 @@
 #include <strings.h>
 
 #define CHECKSUM_CRC32 1
-#define QUERY_HEAD (LS_EVENT_HEADER + 14) /* without variables and database */
 
 struct walk {
     struct ls_log_reader *reader;
@@ -138,30 +136,63 @@ static enum ls_rc walk_events(struct walk *w, size_t left, struct ls_error *err)
     return rc;
 }
 
-/* A record of rule 39 has no events, and lacks its statement. It becomes a query that names its
- * tables and what may have happened to them, which is shown and searched, but never executed. */
+/* *out is for free(), also after an error. */
+static enum ls_rc load_record(struct ls_log_reader *r, int64_t seqno, size_t size,
+                              struct ls_change_record **out, struct ls_error *err)
+{
+    uint8_t *bytes = ls_ctl_alloc(LS_CHANGE_RECORD_MAX);
+    enum ls_rc rc = size <= LS_CHANGE_RECORD_MAX ? ls_log_reader_read(r, bytes, size, err)
+                                                 : malformed(seqno, err);
+
+    *out = ls_ctl_alloc(sizeof(**out));
+    rc = rc != LS_OK || ls_change_decode(bytes, size, *out) ? rc : malformed(seqno, err);
+    free(bytes);
+    return rc;
+}
+
+enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry *e,
+                                  struct ls_record_summary *out, struct ls_error *err)
+{
+    struct ls_change_record *record;
+    struct ls_ws_header header;
+    uint32_t size;
+    enum ls_rc rc = ls_changes_read_header(r, e, &header, &size, err);
+
+    *out = (struct ls_record_summary){0};
+    if (rc != LS_OK || (header.flags & LS_WS_CHANGE) == 0) {
+        return rc;
+    }
+    rc = load_record(r, e->seqno, size, &record, err);
+    *out = (struct ls_record_summary){record->kind,
+                                      record->kind == LS_CHANGE_BEGIN ? e->seqno : record->seqno,
+                                      record->statement_size > 0};
+    free(record);
+    return rc != LS_OK ? rc : ls_log_reader_finish(r, err);
+}
+
+/* A record of rule 39 without a statement becomes a query that is shown and searched, but never
+ * executed. */
 static enum ls_rc walk_record(struct walk *w, size_t size, struct ls_error *err)
 {
-    struct ls_change_record record;
-    struct ls_ctl_buf query = {0};
-    const char *db, *table;
+    static const char unknown[] = LS_WORDS_ALTER_ENDS ", and may drop a constraint";
+    struct ls_change_record *record;
+    enum ls_rc rc = load_record(w->reader, w->transaction->seqno, size, &record, err);
+    uint8_t *bytes = (uint8_t *)record->statement;
+    struct ls_event e;
 
-    reserve(w, size);
-    enum ls_rc rc = ls_log_reader_read(w->reader, w->bytes, size, err);
-    if (rc != LS_OK || !ls_change_decode(w->bytes, size, &record)) {
-        return rc != LS_OK ? rc : malformed(w->transaction->seqno, err);
+    if (record->statement_size == 0) {
+        record->statement_size = ls_event_make_query(
+            &(struct ls_query_plan){.text = unknown, .time_zone = ""}, bytes, LS_EVENT_MADE_MAX);
     }
-    ls_ctl_buf_bytes(&query, (uint8_t[QUERY_HEAD]){[LS_EVENT_TYPE_AT] = LS_EVENT_QUERY},
-                     QUERY_HEAD);
-    ls_ctl_buf_add(&query, "%s, and may drop a constraint:",
-                   ls_change_is_end(record.kind) ? LS_WORDS_ALTER_ENDS
-                                                 : "-- lockstepctl alter runs");
-    for (size_t at = 0; ls_change_next_table(&record, &at, &db, &table);) {
-        ls_ctl_buf_sql(&query, " `%s`.`%s`", db, table);
+    if (rc == LS_OK) {
+        struct ls_reader r = ls_reader_init(bytes, record->statement_size);
+
+        w->number++;
+        rc = ls_events_next(&r, &e) && e.type == LS_EVENT_QUERY
+                 ? w->visit(w, &e, err)
+                 : malformed(w->transaction->seqno, err);
     }
-    w->number++;
-    rc = w->visit(w, &(struct ls_event){(uint8_t *)query.text, query.size, LS_EVENT_QUERY}, err);
-    ls_ctl_buf_free(&query);
+    free(record);
     return rc;
 }
 
@@ -366,12 +397,11 @@ enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, st
 
 enum ls_rc ls_changes_check_replayable(const struct ls_transaction *t, struct ls_error *err)
 {
-    if ((t->flags & LS_WS_CHANGE) == 0) {
+    if ((t->flags & LS_WS_CHANGE) == 0 || t->begun != 0) {
         return LS_OK;
     }
-    return ls_error_set(
-        err, LS_E_PROTO,
-        "seqno %" PRId64 " belongs to an online or fenced 'lockstepctl alter', whose "
-        "statement is not in the log. End before that seqno, or begin after the change",
-        t->seqno);
+    return ls_error_set(err, LS_E_PROTO,
+                        "seqno %" PRId64 " ends an online or fenced 'lockstepctl alter' whose "
+                        "statement is not in this log. End before that seqno, or begin after it",
+                        t->seqno);
 }

@@ -6,6 +6,7 @@
 
 #include "plugin/binlog/rows.h"
 #include "plugin/ctl/history/history.h"
+#include "plugin/provider/order/change_rule.h"
 #include "wsrep/writeset/writeset.h"
 
 struct ls_change {
@@ -24,8 +25,17 @@ typedef enum ls_rc ls_change_fn(void *ctx, const struct ls_change *c, struct ls_
 /* Calls fn for each event of h->transaction, until an error. */
 enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, struct ls_error *err);
 
-/* An error for a schema change that the nodes made outside of the log (rule 39). */
+/* An error for an online or fenced change (rule 39) whose statement the log lacks. */
 enum ls_rc ls_changes_check_replayable(const struct ls_transaction *t, struct ls_error *err);
+
+struct ls_record_summary {
+    enum ls_change_record_kind kind; /* 0: the write-set is no record of rule 39 */
+    int64_t begun;                   /* the seqno of its BEGIN */
+    bool has_statement;
+};
+/* For the write-set that the reader has just come to. */
+enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry *e,
+                                  struct ls_record_summary *out, struct ls_error *err);
 
 /* ---- for history.c ---- */
 

@@ -94,14 +94,15 @@ json_t *ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *
 {
     const struct ls_transaction *trx = &h->transaction;
     struct tally t = {tables, json_array(), json_array(), 0, 0, false};
+    bool uncertain = trx->orphaned || (trx->fate != LS_FATE_FAILED && trx->ending.other_error != 0);
     enum ls_rc rc = ls_changes_each(h, tally_change, &t, err);
-    json_t *out =
-        json_pack("{s:I, s:s, s:I, s:s, s:o, s:b, s:b, s:I, s:o, s:I, s:o}", "seqno",
-                  (json_int_t)trx->seqno, "time", ls_moment_text(trx->time_s).text, "unix_time",
-                  (json_int_t)trx->time_s, "cluster_uuid", LS_UUID_STR(&h->config.group), "node",
-                  ls_ctl_json_text(trx->node), "ddl", trx->has_statement, "failed",
-                  trx->fate == LS_FATE_FAILED, "rows", (json_int_t)t.rows, "tables", t.tables,
-                  "statement_count", (json_int_t)t.statement_count, "statements", t.statements);
+    json_t *out = json_pack(
+        "{s:I, s:s, s:I, s:s, s:o, s:b, s:b, s:b, s:I, s:o, s:I, s:o}", "seqno",
+        (json_int_t)trx->seqno, "time", ls_moment_text(trx->time_s).text, "unix_time",
+        (json_int_t)trx->time_s, "cluster_uuid", LS_UUID_STR(&h->config.group), "node",
+        ls_ctl_json_text(trx->node), "ddl", trx->has_statement, "failed",
+        trx->fate == LS_FATE_FAILED, "uncertain", uncertain, "rows", (json_int_t)t.rows, "tables",
+        t.tables, "statement_count", (json_int_t)t.statement_count, "statements", t.statements);
 
     *matches = t.matches;
     if (rc != LS_OK) {
@@ -153,7 +154,9 @@ void ls_describe_print(const json_t *d)
     size_t i;
 
     if (json_is_true(json_object_get(d, "ddl"))) {
-        ls_ctl_buf_add(&what, json_is_true(json_object_get(d, "failed")) ? "DDL, failed" : "DDL");
+        ls_ctl_buf_add(&what, "DDL%s%s",
+                       json_is_true(json_object_get(d, "failed")) ? ", failed" : "",
+                       json_is_true(json_object_get(d, "uncertain")) ? ", outcome uncertain" : "");
     }
     json_array_foreach(json_object_get(d, "tables"), i, table)
     {

@@ -14,8 +14,7 @@
 
 #define FLUSH_BYTES ((size_t)1 << 20)
 
-struct export
-{
+struct exporter {
     const char *path;
     int fd;
     uint64_t written;
@@ -26,7 +25,7 @@ struct export
     int64_t count, first, last;
 };
 
-static enum ls_rc flush(struct export *x, struct ls_error *err)
+static enum ls_rc flush(struct exporter *x, struct ls_error *err)
 {
     enum ls_rc rc =
         ls_file_write_at(x->fd, x->waiting.text, x->waiting.size, x->written, x->path, err);
@@ -37,7 +36,7 @@ static enum ls_rc flush(struct export *x, struct ls_error *err)
 }
 
 /* Gives the event its end position and a checksum. */
-static void put(struct export *x, const uint8_t *event, size_t size)
+static void put(struct exporter *x, const uint8_t *event, size_t size)
 {
     size_t start = x->waiting.size;
 
@@ -52,7 +51,7 @@ static void put(struct export *x, const uint8_t *event, size_t size)
 
 static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
-    struct export *x = ctx;
+    struct exporter *x = ctx;
     const struct ls_transaction *t = x->transaction;
     uint8_t gtid[LS_EVENT_MADE_MAX];
 
@@ -67,7 +66,7 @@ static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_err
     return x->waiting.size >= FLUSH_BYTES ? flush(x, err) : LS_OK;
 }
 
-static enum ls_rc put_transaction(struct export *x, struct ls_history *h, struct ls_error *err)
+static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, struct ls_error *err)
 {
     const struct ls_transaction *t = x->transaction = &h->transaction;
     uint8_t xid[LS_EVENT_MADE_MAX];
@@ -77,6 +76,13 @@ static enum ls_rc put_transaction(struct export *x, struct ls_history *h, struct
                     "effect in part. See 'lockstepctl log show %" PRId64 "'",
                     t->seqno, t->seqno);
         return LS_OK;
+    }
+    if (t->orphaned) {
+        return ls_error_set(
+            err, LS_E_PROTO,
+            "the log does not say whether the 'lockstepctl alter' that ends at seqno %" PRId64
+            " has changed its table. End before that seqno, or begin after it",
+            t->seqno);
     }
     x->begun = false;
     enum ls_rc rc = ls_changes_check_replayable(t, err);
@@ -91,7 +97,7 @@ static enum ls_rc put_transaction(struct export *x, struct ls_history *h, struct
     return rc;
 }
 
-static enum ls_ctl_exit write_file(struct export *x, struct ls_range *range)
+static enum ls_ctl_exit write_file(struct exporter *x, struct ls_range *range)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
     uint8_t format[LS_EVENT_MADE_MAX];
@@ -110,25 +116,28 @@ static enum ls_ctl_exit write_file(struct export *x, struct ls_range *range)
     return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot export: %s", err.text);
 }
 
-static enum ls_ctl_exit export(struct ls_range *range, const char *path) {
-    struct export x = {.path = path}; struct ls_error err = {0};
+static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
+{
+    struct exporter x = {.path = path};
+    struct ls_error err = {0};
 
-    if (ls_folder_create_file(path, &x.fd, &err) !=
-        LS_OK){return ls_ctl_fail(err.code == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED,
-                                  "Cannot export: %s", err.text);}
-enum ls_ctl_exit code = write_file(&x, range);
-ls_file_close(x.fd);
-ls_ctl_buf_free(&x.waiting);
-if (code != LS_CTL_OK) {
-    (void)ls_file_unlink(path, NULL);
-    return code;
-}
-ls_ctl_say(LS_CTL_PLAIN, "Wrote %" PRId64 " transactions to %s (%s).", x.count, path,
-           ls_ctl_bytes((int64_t)x.written).text);
-ls_ctl_print_json(json_pack("{s:I, s:I, s:I, s:I}", "transactions", (json_int_t)x.count,
-                            "first_seqno", (json_int_t)x.first, "last_seqno", (json_int_t)x.last,
-                            "bytes", (json_int_t)x.written));
-return LS_CTL_OK;
+    if (ls_folder_create_file(path, &x.fd, &err) != LS_OK) {
+        return ls_ctl_fail(err.code == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED,
+                           "Cannot export: %s", err.text);
+    }
+    enum ls_ctl_exit code = write_file(&x, range);
+    ls_file_close(x.fd);
+    ls_ctl_buf_free(&x.waiting);
+    if (code != LS_CTL_OK) {
+        (void)ls_file_unlink(path, NULL);
+        return code;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Wrote %" PRId64 " transactions to %s (%s).", x.count, path,
+               ls_ctl_bytes((int64_t)x.written).text);
+    ls_ctl_print_json(json_pack("{s:I, s:I, s:I, s:I}", "transactions", (json_int_t)x.count,
+                                "first_seqno", (json_int_t)x.first, "last_seqno",
+                                (json_int_t)x.last, "bytes", (json_int_t)x.written));
+    return LS_CTL_OK;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -141,7 +150,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     enum ls_ctl_exit code = ls_range_open(&range, n, false);
     ls_ctl_node_free(n);
-    code = code != LS_CTL_OK ? code : export(&range, arguments->items[0]);
+    code = code != LS_CTL_OK ? code : export_to(&range, arguments->items[0]);
     ls_range_close(&range);
     return code;
 }
@@ -159,7 +168,8 @@ const struct ls_ctl_command ls_ctl_log_export_command = {
         "bytes on every node. The sequence number of each GTID is the seqno. The file is not "
         "encrypted and has passwords in clear, so only its owner may read it. After an error it is "
         "removed.\n\n"
-        "The log may lack a DDL error that all nodes ignored "
+        "DDL that failed is left out, with a warning. Below cluster format 4 the log lacks the "
+        "errors that nodes ignore "
         "(`wsrep_ignore_apply_errors`). Such a statement is exported, and fails again in a "
         "replay.\n\n"
         "The JSON has `transactions`, `first_seqno`, `last_seqno` and `bytes`.",

@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/text.h"
 #include "plugin/ctl/history/changes.h"
 #include "plugin/provider/mariadb/definitions.h"
+#include "plugin/provider/order/ddl_rules.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -15,6 +16,7 @@
 #define CLOCK_SKEW_S 5
 #define PATIENCE_US 10000000
 #define POLL_US 50000
+#define LOOK_AHEAD_BYTES ((uint64_t)256 << 20) /* nodes repeat their reports every second */
 
 /* The fragments so far of a streaming transaction. */
 struct ls_history_stream {
@@ -53,6 +55,7 @@ static void forget(struct ls_history *h)
         drop_stream(h, &h->streams[h->stream_count - 1]);
     }
     ls_fates_clear(&h->fates);
+    h->change_begun = 0;
     clear_transaction(&h->transaction);
 }
 
@@ -148,28 +151,45 @@ static enum ls_rc blame(enum ls_rc rc, const struct ls_entry *e, struct ls_error
                                        e->index, e->seqno);
 }
 
+static enum ls_rc scout_entry(struct ls_history *h, struct ls_entry *e, struct ls_error *err)
+{
+    enum ls_rc rc = ls_log_reader_next(h->scout, e, err);
+
+    if (rc == LS_OK && ls_fates_need(e)) {
+        rc = read_control(h, h->scout, e, err);
+        rc = blame(rc != LS_OK ? rc : ls_fates_note(&h->fates, e, err), e, err);
+    }
+    return rc;
+}
+
+enum ls_rc ls_history_look_ahead(struct ls_history *h, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+    struct ls_entry e;
+
+    for (uint64_t bytes = 0; bytes < LOOK_AHEAD_BYTES && (rc = scout_entry(h, &e, err)) == LS_OK;) {
+        bytes += e.size;
+    }
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
 /* Of the held write-set. LS_E_NOTFOUND: the log does not say yet. */
 static enum ls_rc find_fate(struct ls_history *h, enum ls_fate *fate, struct ls_error *err)
 {
-    int64_t seqno = h->held->entry.seqno;
+    const struct ls_entry *held = &h->held->entry;
     uint32_t flags = h->held->header.flags;
     enum ls_rc rc = LS_OK;
+    struct ls_entry e;
 
     while (rc == LS_OK &&
-           (*fate = ls_fates_decide(&h->fates, seqno, flags, false)) == LS_FATE_OPEN) {
-        struct ls_entry e;
-
-        rc = ls_log_reader_next(h->scout, &e, err);
-        if (rc == LS_OK && ls_fates_need(&e)) {
-            rc = read_control(h, h->scout, &e, err);
-            rc = blame(rc != LS_OK ? rc : ls_fates_note(&h->fates, &e, err), &e, err);
-        }
+           (*fate = ls_fates_decide(&h->fates, held, flags, false)) == LS_FATE_OPEN) {
+        rc = scout_entry(h, &e, err);
     }
     if (rc == LS_E_NOTFOUND) {
-        *fate = ls_fates_decide(&h->fates, seqno, flags, !h->waits);
+        *fate = ls_fates_decide(&h->fates, held, flags, !h->waits);
         rc = *fate != LS_FATE_OPEN ? LS_OK : rc;
     }
-    h->open = rc == LS_E_NOTFOUND ? seqno : 0;
+    h->open = rc == LS_E_NOTFOUND ? held->seqno : 0;
     return rc;
 }
 
@@ -235,8 +255,9 @@ static struct ls_history_stream *stream_of_held(struct ls_history *h)
     return s;
 }
 
-/* The write-set's unordered data name the table that the statement has dropped. */
-static enum ls_rc replace_by_drop(struct ls_history *h, struct ls_error *err)
+/* A TOI statement's unordered data name the table that it may only have dropped, and say whether a
+ * recovery source executes it again. */
+static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
 {
     struct ls_transaction *t = &h->transaction;
     uint8_t *payload = ls_ctl_alloc(h->held->entry.size);
@@ -244,40 +265,103 @@ static enum ls_rc replace_by_drop(struct ls_history *h, struct ls_error *err)
     struct ls_entry e;
     enum ls_rc rc = ls_log_reader_revisit(h->payloads, &h->held->place, &e, err);
 
-    t->fate = LS_FATE_EXECUTED;
-    t->replacement = ls_ctl_alloc(LS_DROP_TEXT_SIZE);
     rc = rc != LS_OK ? rc : ls_log_reader_read(h->payloads, payload, e.size, err);
     rc = rc != LS_OK ? rc : ls_log_reader_finish(h->payloads, err);
     rc = rc != LS_OK ? rc : ls_ws_view_init(&view, payload, e.size, err);
-    if (rc == LS_OK && !ls_note_drop_text(view.unordered, view.unordered_size, t->replacement)) {
-        rc = ls_error_set(err, LS_E_PROTO, "it does not name the table that it has dropped");
+    if (rc == LS_OK && ls_note_repeat(view.unordered, view.unordered_size) == LS_REPEAT_ALWAYS) {
+        t->ending.view = 0;
+    }
+    if (rc == LS_OK && t->fate == LS_FATE_DROPPED) {
+        t->fate = LS_FATE_EXECUTED;
+        t->ending = (struct ls_ending){0};
+        t->replacement = ls_ctl_alloc(LS_DROP_TEXT_SIZE);
+        if (!ls_note_drop_text(view.unordered, view.unordered_size, t->replacement)) {
+            rc = ls_error_set(err, LS_E_PROTO, "it does not name the table that it has dropped");
+        }
     }
     free(payload);
     return blame(rc, &h->held->entry, err);
 }
 
-static enum ls_rc make_transaction(struct ls_history *h, struct ls_history_stream *s,
-                                   enum ls_fate fate, struct ls_error *err)
+static struct ls_transaction *begin_transaction(struct ls_history *h, enum ls_fate fate)
 {
     const struct ls_entry *e = &h->held->entry;
     const struct ls_member *m = ls_config_find(&h->config, &e->sub.origin);
     struct ls_transaction *t = &h->transaction;
 
-    *t = (struct ls_transaction){.seqno = e->seqno,
-                                 .origin = e->sub.origin,
-                                 .flags = h->held->header.flags,
-                                 .fate = fate,
-                                 .incomplete = s == NULL};
+    *t = (struct ls_transaction){
+        .seqno = e->seqno, .origin = e->sub.origin, .flags = h->held->header.flags, .fate = fate};
     ls_text_copy(t->node, sizeof(t->node), m != NULL ? m->name : LS_UUID_STR(&e->sub.origin));
+    return t;
+}
+
+/* A transaction without events takes the time of the one before. */
+static enum ls_rc survey(struct ls_history *h, struct ls_error *err)
+{
+    struct ls_transaction *t = &h->transaction;
+    enum ls_rc rc = ls_changes_survey(h->payloads, t, err);
+
+    h->time_s = t->time_s = t->time_s != 0 ? t->time_s : h->time_s;
+    return rc;
+}
+
+static enum ls_rc make_transaction(struct ls_history *h, struct ls_history_stream *s,
+                                   enum ls_fate fate, struct ls_error *err)
+{
+    struct ls_transaction *t = begin_transaction(h, fate);
+
+    t->incomplete = s == NULL;
     if (s != NULL) {
         t->parts = s->parts;
         t->part_count = s->count;
         s->parts = NULL;
     }
-    enum ls_rc rc = fate == LS_FATE_DROPPED ? replace_by_drop(h, err) : LS_OK;
-    rc = rc != LS_OK ? rc : ls_changes_survey(h->payloads, t, err);
-    h->time_s = t->time_s =
-        (t->flags & LS_WS_CHANGE) != 0 ? h->time_s : t->time_s; /* it has none */
+    if ((t->flags & LS_WS_ISOLATION) != 0) {
+        t->ending = ls_fates_ending(&h->fates, &h->held->entry);
+    }
+    enum ls_rc rc = fate == LS_FATE_DROPPED || t->ending.view != 0 ? read_note(h, err) : LS_OK;
+    return rc != LS_OK ? rc : survey(h, err);
+}
+
+/* For a transaction whose beginning was not seen: starts again from twice as far back. */
+static enum ls_rc go_back(struct ls_history *h, struct ls_error *err)
+{
+    size_t behind = ls_log_files_find_seqno(&h->files, h->seqno) + 1 - h->first_part;
+
+    return start_at(h, h->first_part > behind ? h->first_part - behind : 0, h->seqno, err);
+}
+
+/* Rule 39: the statement of the beginning takes effect at the end. It has passed whatever checks
+ * the nodes' innodb_strict_mode asked for. */
+static enum ls_rc take_record(struct ls_history *h, struct ls_error *err)
+{
+    struct ls_history_held *held = h->held;
+    struct ls_record_summary record;
+    struct ls_entry e;
+    enum ls_rc rc = ls_log_reader_revisit(h->payloads, &held->place, &e, err);
+
+    rc = rc != LS_OK ? rc : ls_changes_read_record(h->payloads, &e, &record, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    bool ends = ls_change_is_end(record.kind);
+    bool wanted = ends && record.kind != LS_CHANGE_NOT_MADE && e.seqno > h->seqno;
+    if (wanted && h->change_begun == 0 && h->first_part > 0) {
+        return go_back(h, err);
+    }
+    held->valid = false;
+    if (wanted) {
+        struct ls_transaction *t = begin_transaction(h, LS_FATE_EXECUTED);
+
+        t->flags |= LS_WS_ISOLATION | LS_WS_STRICT_OFF;
+        t->begun = h->change_begun;
+        t->orphaned = record.kind == LS_CHANGE_ORPHANED;
+        t->parts = ls_ctl_alloc(sizeof(*t->parts));
+        t->parts[t->part_count++] = t->begun != 0 ? h->change : held->place;
+        rc = survey(h, err);
+    }
+    h->change = held->place;
+    h->change_begun = !ends && record.has_statement ? record.begun : 0;
     return rc;
 }
 
@@ -289,6 +373,9 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     enum ls_fate fate = LS_FATE_REFUSED;
     enum ls_rc rc = LS_OK;
 
+    if (held->entry.verdict == LS_VERDICT_PASS && (flags & LS_WS_CHANGE) != 0) {
+        return take_record(h, err);
+    }
     if (held->entry.verdict == LS_VERDICT_PASS && (flags & LS_WS_ROLLBACK) == 0) {
         rc = find_fate(h, &fate, err);
     }
@@ -300,9 +387,8 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     bool ends = (flags & LS_WS_TRX_END) != 0;
     bool wanted = counts && ends && held->entry.seqno > h->seqno;
     struct ls_history_stream *s = stream_of_held(h);
-    if (wanted && s == NULL && h->first_part > 0) { /* again from twice as far back */
-        size_t behind = ls_log_files_find_seqno(&h->files, h->seqno) + 1 - h->first_part;
-        return start_at(h, h->first_part > behind ? h->first_part - behind : 0, h->seqno, err);
+    if (wanted && s == NULL && h->first_part > 0) {
+        return go_back(h, err);
     }
     held->valid = false;
     if (s != NULL && counts) {

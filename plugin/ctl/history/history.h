@@ -20,7 +20,11 @@ struct ls_transaction {
     char *replacement;  /* not NULL: the statement that took effect in place of the ordered one */
     enum ls_fate fate;  /* COMMITTED; for a TOI statement also EXECUTED or FAILED */
     bool has_statement; /* it is a TOI statement, or CREATE TABLE ... SELECT */
-    bool incomplete;    /* it was streamed, and began before the log does; it has no events */
+    struct ls_ending ending; /* of a TOI statement; its view is 0 if a recovery would repeat it */
+    /* For an online or fenced change (rule 39), which counts as a TOI statement at its end: */
+    int64_t begun;   /* the seqno of its beginning; 0: the log lacks that, or its statement */
+    bool orphaned;   /* the log does not say whether it was made */
+    bool incomplete; /* it was streamed, and began before the log does; it has no events */
 
     struct ls_log_place *parts;
     size_t part_count;
@@ -41,6 +45,8 @@ struct ls_history {
     struct ls_fates fates;
     struct ls_history_stream *streams;
     size_t stream_count;
+    int64_t change_begun; /* the seqno of the open schema change; 0: none was seen */
+    struct ls_log_place change;
     size_t first_part; /* where the readers began */
     int64_t time_s;    /* of the last transaction */
     struct ls_history_held *held;
@@ -62,5 +68,8 @@ enum ls_rc ls_history_next(struct ls_history *h, struct ls_error *err);
 /* The same for a command that ends with the log: it waits a few seconds for an open outcome, or
  * for h->upto if that is set, and checks that the end is no corruption. */
 enum ls_rc ls_history_next_patiently(struct ls_history *h, struct ls_error *err);
+
+/* Reads a good way beyond the last transaction, for what h->fates learns late. */
+enum ls_rc ls_history_look_ahead(struct ls_history *h, struct ls_error *err);
 
 #endif

@@ -109,7 +109,7 @@ static const struct ls_ctl_option log_options[] = {
     {"min-rows", "N", "Only transactions that change so many rows.", .number = &opt.min_rows},
     {"rows", NULL, "Print the rows too, as `log show` does.", .flag = &opt.rows},
     {"failed", NULL,
-     "Also list DDL that failed on all nodes. It can have taken effect in part, as a `DROP TABLE` "
+     "Also list DDL that ended with an error. It can have taken effect in part, as a `DROP TABLE` "
      "of several tables does.",
      .flag = &opt.failed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
@@ -124,10 +124,12 @@ const struct ls_ctl_command ls_ctl_log_command = {
         "Prints the seqno, time, origin node, tables, numbers of rows and statements of each "
         "transaction. It reads the files of a running or stopped node, or an archive, and so needs "
         "the rights of root or the server's user. It takes no lock. A streaming transaction "
-        "appears once, at its commit. A statement ends at the first quote after a word like "
+        "appears once, at its commit, and an online or fenced `alter` as its `ALTER TABLE`, at its "
+        "end. A statement ends at the first quote after a word like "
         "`IDENTIFIED` or `PASSWORD`.\n\n" LS_MOMENT_HELP "\n\n"
         "`--json` prints one line for each transaction, with `seqno`, `time`, `unix_time`, "
-        "`cluster_uuid`, `node`, `ddl`, `failed`, `rows`, `tables` (`schema`, `table`, `inserted`, "
+        "`cluster_uuid`, `node`, `ddl`, `failed`, `uncertain`, `rows`, `tables` (`schema`, "
+        "`table`, `inserted`, "
         "`updated`, `deleted`), `statement_count` and the first 100 `statements`. With `--follow` "
         "this is a change feed, about a second behind. Resume it on any node with `--seqno N-`; it "
         "fails if that log does not reach back to N.\n\n"

@@ -12,12 +12,22 @@
 struct ls_fate_note {
     int64_t seqno;
     enum ls_clearance_state clearance;
-    bool voting, decided, failed;
+    bool voting, decided;
+    uint64_t result;
+};
+
+struct ls_fate_report {
+    enum ls_outcome_kind kind;
+    int64_t seqno;
+    uint32_t error;
+    struct ls_uuid node;
 };
 
 void ls_fates_clear(struct ls_fates *f)
 {
     free(f->notes);
+    free(f->errors);
+    free(f->doubts);
     *f = (struct ls_fates){0};
 }
 
@@ -43,11 +53,27 @@ static struct ls_fate_note *find_or_add(struct ls_fates *f, int64_t seqno)
     return note;
 }
 
-/* The first result counts. An outcome (rule 33) only compares the nodes, and decides nothing. */
+/* An error behind the cut is that of a node which has caught up later. It is left out, so that the
+ * decision does not depend on how far the log was read. */
+static void note_outcome(struct ls_fates *f, const struct ls_outcome *o, const struct ls_uuid *node)
+{
+    const struct ls_fate_report report = {o->kind, o->seqno, o->error, *node};
+
+    if (o->kind == LS_OUTCOME_FAILED && o->seqno > f->cut) {
+        f->errors = ls_ctl_grow(f->errors, f->error_count + 1, sizeof(report));
+        f->errors[f->error_count++] = report;
+    } else if (o->kind == LS_OUTCOME_MISMATCH || o->kind == LS_OUTCOME_RECOVERED) {
+        f->doubts = ls_ctl_grow(f->doubts, f->doubt_count + 1, sizeof(report));
+        f->doubts[f->doubt_count++] = report;
+    }
+}
+
+/* The first result counts. */
 static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
 {
     struct ls_clearance clearance;
     struct ls_fate_note *note;
+    struct ls_outcome outcome;
     struct ls_vote vote;
 
     if (ls_clearance_decode(e->payload, e->size, &clearance)) {
@@ -55,7 +81,8 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
         note->clearance = ls_clearance_next(note->clearance, clearance.word);
         return LS_OK;
     }
-    if (ls_outcome_decode(e->payload, e->size, &(struct ls_outcome){0})) {
+    if (ls_outcome_decode(e->payload, e->size, &outcome)) {
+        note_outcome(f, &outcome, &e->sub.origin);
         return LS_OK;
     }
     if (ls_vote_decode(e->payload, e->size, &vote, NULL) != LS_OK) {
@@ -65,7 +92,7 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
     note->voting = true;
     if (vote.is_result && !note->decided) {
         note->decided = true;
-        note->failed = vote.value != LS_VOTE_SUCCESS;
+        note->result = vote.value;
     }
     return LS_OK;
 }
@@ -97,10 +124,59 @@ static void forget_below(struct ls_fates *f, int64_t seqno)
             f->notes[i] = f->notes[--f->count];
         }
     }
+    size_t kept = 0;
+    for (size_t i = 0; i < f->error_count; i++) {
+        if (f->errors[i].seqno >= seqno) {
+            f->errors[kept++] = f->errors[i];
+        }
+    }
+    f->error_count = kept;
 }
 
-enum ls_fate ls_fates_decide(struct ls_fates *f, int64_t seqno, uint32_t flags, bool at_end)
+struct ls_ending ls_fates_ending(const struct ls_fates *f, const struct ls_entry *e)
 {
+    const struct ls_fate_note *note = find(f, e->seqno);
+    struct ls_ending ending = {.vote = note != NULL ? note->result : LS_VOTE_SUCCESS,
+                               .view = f->view > e->seqno ? f->view : 0};
+
+    for (size_t i = f->error_count; i-- > 0;) {
+        const struct ls_fate_report *r = &f->errors[i];
+
+        if (r->seqno == e->seqno) {
+            *(ls_uuid_equal(&r->node, &e->sub.origin) ? &ending.origin_error
+                                                      : &ending.other_error) = r->error;
+        }
+    }
+    return ending;
+}
+
+static bool has_doubt(const struct ls_fates *f, enum ls_outcome_kind kind, int64_t first,
+                      int64_t last)
+{
+    for (size_t i = 0; i < f->doubt_count; i++) {
+        if (f->doubts[i].kind == kind && f->doubts[i].seqno >= first &&
+            f->doubts[i].seqno <= last) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_fates_have_mismatch(const struct ls_fates *f, int64_t seqno)
+{
+    return has_doubt(f, LS_OUTCOME_MISMATCH, seqno, seqno);
+}
+
+bool ls_fates_have_recovery(const struct ls_fates *f, int64_t seqno, int64_t view)
+{
+    return has_doubt(f, LS_OUTCOME_RECOVERED, seqno + 1, view);
+}
+
+/* A node whose error is hidden votes for success, so only an error that wins is final. */
+enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint32_t flags,
+                             bool at_end)
+{
+    int64_t seqno = e->seqno;
     static const struct ls_fate_note nothing;
     bool statement = (flags & LS_WS_ISOLATION) != 0;
 
@@ -118,11 +194,16 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, int64_t seqno, uint32_t flags, 
         ((flags & LS_WS_CLAIMS) != 0 || f->settled_view < seqno)) {
         return LS_FATE_OPEN;
     }
-    if (note->voting) {
-        return !note->decided ? LS_FATE_OPEN : note->failed ? LS_FATE_FAILED : LS_FATE_COMMITTED;
+    if (note->voting && (!note->decided || note->result != LS_VOTE_SUCCESS || !statement)) {
+        return !note->decided                    ? LS_FATE_OPEN
+               : note->result != LS_VOTE_SUCCESS ? LS_FATE_FAILED
+                                                 : LS_FATE_COMMITTED;
     }
     if (f->cut < seqno && (statement || !at_end)) {
         return LS_FATE_OPEN;
     }
-    return statement ? LS_FATE_EXECUTED : LS_FATE_COMMITTED;
+    if (!statement) {
+        return LS_FATE_COMMITTED;
+    }
+    return ls_fates_ending(f, e).origin_error != 0 ? LS_FATE_FAILED : LS_FATE_EXECUTED;
 }

@@ -94,6 +94,21 @@ const struct ls_later_statement *ls_schema_find_change(const struct ls_schema *s
     return NULL;
 }
 
+/* During a fenced change, a node can have the new columns before the log has the change's end. */
+static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, const char *table,
+                                   struct ls_error *err)
+{
+    json_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
+    bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0 &&
+                  strcmp(ls_ctl_json_get(change, "schema"), db) == 0 &&
+                  strcmp(ls_ctl_json_get(change, "table"), table) == 0;
+
+    json_decref(change);
+    return fenced ? ls_error_set(err, LS_E_VERSION, "%s.%s is being altered by 'lockstepctl alter'",
+                                 db, table)
+                  : LS_OK;
+}
+
 /* An object with the columns, and the positions `from` and `to` between which they were read. */
 static json_t *read_table(struct ls_schema *s, const char *db, const char *table,
                           struct ls_error *err)
@@ -113,7 +128,8 @@ static json_t *read_table(struct ls_schema *s, const char *db, const char *table
     if (columns == NULL) {
         ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
     }
-    if (columns == NULL || ls_schema_catch_up(s, err) != LS_OK) {
+    if (columns == NULL || ls_schema_catch_up(s, err) != LS_OK ||
+        check_not_fenced(s->node, db, table, err) != LS_OK) {
         json_decref(columns);
         return NULL;
     }

@@ -12,7 +12,7 @@ struct ls_sql_text {
     const char *db; /* the default database */
 };
 
-/* Stands for the end of a schema change (rule 39), whose record need not name its tables. */
+/* Stands for a schema change (rule 39) whose statement the log lacks, and so for any table. */
 #define LS_WORDS_ALTER_ENDS "-- lockstepctl alter ends"
 
 /* In any case, and also inside quotes and comments. */

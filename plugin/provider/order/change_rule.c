@@ -22,6 +22,8 @@ bool ls_change_encode(const struct ls_change_record *r, struct ls_writer *w)
     ls_put_bytes(w, r->note, strlen(r->note));
     ls_put_u16(w, (uint16_t)r->names_size);
     ls_put_bytes(w, r->names, r->names_size);
+    ls_put_u16(w, (uint16_t)r->statement_size);
+    ls_put_bytes(w, r->statement, r->statement_size);
     return !w->failed;
 }
 
@@ -68,6 +70,11 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
         return false;
     }
     ls_get_bytes(&r, out->names, out->names_size);
+    out->statement_size = ls_get_u16(&r);
+    if (out->statement_size > sizeof(out->statement)) {
+        return false;
+    }
+    ls_get_bytes(&r, out->statement, out->statement_size);
     return !r.failed && ls_reader_left(&r) == 0 && has_valid_texts(out);
 }
 
@@ -85,20 +92,29 @@ static bool take_word(const char **text, char *word, size_t size)
     return true;
 }
 
+/* The same for bytes in hexadecimal, of which there may be none. */
+static bool take_bytes(const char **text, char *bytes, size_t most, size_t *size)
+{
+    const char *at = *text;
+    size_t digits = strcspn(at, ",");
+
+    if (digits != strspn(at, "0123456789abcdef") || digits % 2 != 0 || digits / 2 > most) {
+        return false;
+    }
+    for (*size = 0; *size < digits / 2; at += 2) {
+        bytes[(*size)++] = (char)strtoul((char[]){at[0], at[1], '\0'}, NULL, 16);
+    }
+    *text = at + (*at == ',');
+    return true;
+}
+
 static bool parse_begin(const char *text, struct ls_change_record *out)
 {
     out->kind = LS_CHANGE_BEGIN;
-    if (!take_word(&text, out->note, sizeof(out->note))) {
-        return false;
-    }
-    size_t digits = strspn(text, "0123456789abcdef");
-    if (text[digits] != '\0' || digits % 2 != 0 || digits / 2 > sizeof(out->names)) {
-        return false;
-    }
-    for (; *text != '\0'; text += 2) {
-        out->names[out->names_size++] = (char)strtoul((char[]){text[0], text[1], '\0'}, NULL, 16);
-    }
-    return has_valid_texts(out);
+    return take_word(&text, out->note, sizeof(out->note)) &&
+           take_bytes(&text, out->names, sizeof(out->names), &out->names_size) &&
+           take_bytes(&text, out->statement, sizeof(out->statement), &out->statement_size) &&
+           *text == '\0' && has_valid_texts(out);
 }
 
 static bool parse_end(const char *text, struct ls_change_record *out)

@@ -10,7 +10,8 @@
  * A record is the ordered data of a write-set with LS_WS_CHANGE. Version 1, little endian:
  *
  *     u8 version, u8 kind, u8 fenced, u8 number of members, each a UUID and a u64 incarnation,
- *     i64 seqno of the BEGIN (0 in that one), u16 size and the note, u16 size and the names */
+ *     i64 seqno of the BEGIN (0 in that one), u16 size and the note, u16 size and the names,
+ *     u16 size and the statement */
 #ifndef LS_PROVIDER_ORDER_CHANGE_RULE_H
 #define LS_PROVIDER_ORDER_CHANGE_RULE_H
 
@@ -19,7 +20,10 @@
 
 #define LS_CHANGE_NOTE_SIZE 160
 #define LS_CHANGE_NAMES_SIZE 16384
-#define LS_CHANGE_RECORD_MAX (16 + 24 * LS_MAX_MEMBERS + LS_CHANGE_NOTE_SIZE + LS_CHANGE_NAMES_SIZE)
+#define LS_CHANGE_STATEMENT_SIZE 32768
+#define LS_CHANGE_RECORD_MAX                                                                       \
+    (18 + 24 * LS_MAX_MEMBERS + LS_CHANGE_NOTE_SIZE + LS_CHANGE_NAMES_SIZE +                       \
+     LS_CHANGE_STATEMENT_SIZE)
 
 enum ls_change_record_kind {
     LS_CHANGE_BEGIN = 1, /* its members make the change */
@@ -46,13 +50,16 @@ struct ls_change_record {
      * locks. */
     char names[LS_CHANGE_NAMES_SIZE];
     size_t names_size;
+    /* The ALTER TABLE as a query event, for readers of the log. No node applies it. */
+    char statement[LS_CHANGE_STATEMENT_SIZE];
+    size_t statement_size;
 };
 
 bool ls_change_encode(const struct ls_change_record *r, struct ls_writer *w);
 bool ls_change_decode(const void *data, size_t size, struct ls_change_record *out);
 /* Reads a value of the option ddl.change. Its words are separated by commas:
  *
- *     online|fenced,NOTE,NAMES     NAMES as in the record, in hexadecimal
+ *     online|fenced,NOTE,NAMES[,STATEMENT]     the last two as in the record, in hexadecimal
  *     made|not_made,SEQNO,UUID...
  *
  * A BEGIN has no members yet. */

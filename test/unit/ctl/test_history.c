@@ -4,6 +4,7 @@
 #include "plugin/ctl/history/words.h"
 #include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/order/clearances.h"
+#include "plugin/provider/order/outcomes.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <setjmp.h>
@@ -47,19 +48,61 @@ static void clear(struct ls_fates *f, int64_t seqno, enum ls_clearance_word word
     assert_int_equal(note(f, LS_ENTRY_VOTE, bytes, sizeof(bytes)), LS_OK);
 }
 
+/* Node 0 is the origin of every write-set. */
+static void report(struct ls_fates *f, uint8_t node, struct ls_outcome o)
+{
+    uint8_t bytes[LS_OUTCOME_SIZE_MAX];
+    struct ls_entry e = {.type = LS_ENTRY_VOTE, .payload = bytes};
+
+    e.size = (uint32_t)ls_outcome_encode(&o, bytes);
+    e.sub.origin.b[0] = node;
+    assert_int_equal(ls_fates_note(f, &e, NULL), LS_OK);
+}
+
+static enum ls_fate decide(struct ls_fates *f, int64_t seqno, uint32_t flags, bool at_end)
+{
+    return ls_fates_decide(f, &(struct ls_entry){.seqno = seqno}, flags, at_end);
+}
+
+static void errors_count_up_to_the_cut(void **state)
+{
+    struct ls_fates f = {0};
+
+    report(&f, 1, (struct ls_outcome){LS_OUTCOME_FAILED, 5, 1051, ""});
+    report(&f, 0, (struct ls_outcome){LS_OUTCOME_FAILED, 5, 1146, ""});
+    report(&f, 1, (struct ls_outcome){LS_OUTCOME_FAILED, 6, 1050, ""});
+    vote(&f, 7, true, LS_VOTE_SUCCESS);
+    assert_int_equal(decide(&f, 5, LS_WS_ISOLATION, true), LS_FATE_OPEN);
+    ls_fates_note(&f, &(struct ls_entry){.type = LS_ENTRY_CONFIG, .flags = LS_EF_SEQNO, .seqno = 9},
+                  NULL);
+    cut(&f, 6);
+    report(&f, 0, (struct ls_outcome){LS_OUTCOME_FAILED, 6, 1050, ""});
+    report(&f, 2, (struct ls_outcome){LS_OUTCOME_MISMATCH, 6, 1050, ""});
+    report(&f, 2, (struct ls_outcome){LS_OUTCOME_RECOVERED, 9, 0, ""});
+    assert_int_equal(decide(&f, 5, LS_WS_ISOLATION, false), LS_FATE_FAILED);
+    struct ls_ending e = ls_fates_ending(&f, &(struct ls_entry){.seqno = 5});
+    assert_true(e.origin_error == 1146 && e.other_error == 1051 && e.view == 9);
+    assert_int_equal(decide(&f, 6, LS_WS_ISOLATION, false), LS_FATE_EXECUTED);
+    assert_int_equal(decide(&f, 7, LS_WS_ISOLATION, false), LS_FATE_OPEN);
+    assert_true(ls_fates_have_mismatch(&f, 6) && !ls_fates_have_mismatch(&f, 5));
+    assert_true(ls_fates_have_recovery(&f, 7, 9));
+    assert_false(ls_fates_have_recovery(&f, 7, 8) || ls_fates_have_recovery(&f, 9, 12));
+    ls_fates_clear(&f);
+}
+
 static void rows_wait_for_the_cut_or_a_vote(void **state)
 {
     struct ls_fates f = {0};
 
-    assert_int_equal(ls_fates_decide(&f, 5, 0, false), LS_FATE_OPEN);
-    assert_int_equal(ls_fates_decide(&f, 5, 0, true), LS_FATE_COMMITTED);
+    assert_int_equal(decide(&f, 5, 0, false), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 5, 0, true), LS_FATE_COMMITTED);
     vote(&f, 5, false, 9);
     cut(&f, 6);
-    assert_int_equal(ls_fates_decide(&f, 5, 0, true), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 5, 0, true), LS_FATE_OPEN);
     vote(&f, 5, true, 9);
     vote(&f, 5, true, LS_VOTE_SUCCESS);
-    assert_int_equal(ls_fates_decide(&f, 5, 0, false), LS_FATE_FAILED);
-    assert_int_equal(ls_fates_decide(&f, 6, 0, false), LS_FATE_COMMITTED);
+    assert_int_equal(decide(&f, 5, 0, false), LS_FATE_FAILED);
+    assert_int_equal(decide(&f, 6, 0, false), LS_FATE_COMMITTED);
     assert_int_equal(note(&f, LS_ENTRY_VOTE, (uint8_t[]){200, 0, 0}, 3), LS_E_VERSION);
     ls_fates_clear(&f);
 }
@@ -72,16 +115,16 @@ static void a_statement_follows_its_first_clearance(void **state)
     clear(&f, 5, LS_WORD_EXECUTE);
     clear(&f, 6, LS_WORD_EXECUTE);
     clear(&f, 6, LS_WORD_SKIP);
-    assert_int_equal(ls_fates_decide(&f, 5, HELD, false), LS_FATE_REFUSED);
-    assert_int_equal(ls_fates_decide(&f, 6, HELD, true), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 5, HELD, false), LS_FATE_REFUSED);
+    assert_int_equal(decide(&f, 6, HELD, true), LS_FATE_OPEN);
     cut(&f, 7);
-    assert_int_equal(ls_fates_decide(&f, 6, HELD, false), LS_FATE_EXECUTED);
-    assert_int_equal(ls_fates_decide(&f, 7, HELD, true), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 6, HELD, false), LS_FATE_EXECUTED);
+    assert_int_equal(decide(&f, 7, HELD, true), LS_FATE_OPEN);
     clear(&f, 7, LS_WORD_CLAIM);
     clear(&f, 7, LS_WORD_WITHDRAW);
-    assert_int_equal(ls_fates_decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_OPEN);
     clear(&f, 7, LS_WORD_DROP);
-    assert_int_equal(ls_fates_decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_DROPPED);
+    assert_int_equal(decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_DROPPED);
     ls_fates_clear(&f);
 }
 
@@ -160,6 +203,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_wait_for_the_cut_or_a_vote),
+        cmocka_unit_test(errors_count_up_to_the_cut),
         cmocka_unit_test(a_statement_follows_its_first_clearance),
         cmocka_unit_test(times_are_read_as_people_type_them),
         cmocka_unit_test(a_statement_counts_if_it_may_name_the_table),

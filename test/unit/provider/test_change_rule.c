@@ -27,6 +27,8 @@ static void test_requests_and_bytes(void **state)
                                           "fenced,a,64000000",
                                           "fenced,\",64007400",
                                           "online,a,6400740",
+                                          "online,a,64007400,4",
+                                          "online,a,64007400,41,41",
                                           "made,7",
                                           "made,7,x",
                                           "made,x,00000000-0000-0000-0000-000000000001",
@@ -41,13 +43,15 @@ static void test_requests_and_bytes(void **state)
     }
     assert_true(ls_change_parse("not_made,7,00000000-0000-0000-0000-000000000001", &record));
     assert_true(record.kind == LS_CHANGE_NOT_MADE && record.seqno == 7 && record.count == 1);
-    assert_true(ls_change_parse("fenced,1a:2b,6400740065007500", &record));
+    assert_true(ls_change_parse("fenced,1a:2b,6400740065007500,410042", &record));
+    assert_int_equal(record.statement_size, 3);
     record.members[record.count++].incarnation = 9;
     assert_true(ls_change_encode(&record, &w));
     for (size_t size = 0; size <= (size_t)(w.pos - bytes) + 1; size++) {
         assert_int_equal(ls_change_decode(bytes, size, &decoded), bytes + size == w.pos);
     }
     assert_true(ls_change_decode(bytes, (size_t)(w.pos - bytes), &decoded));
+    assert_memory_equal(decoded.statement, "A\0B", 3);
     assert_memory_equal(&record, &decoded, sizeof(record));
     assert_true(ls_change_next_table(&decoded, &at, &db, &table));
     assert_true(ls_change_next_table(&decoded, &at, &db, &table));
