@@ -13,7 +13,10 @@
  * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno.
  *
  * lockstep-changed.dat holds the last end of a schema change at which this node has stayed
- * (rule 39). */
+ * (rule 39).
+ *
+ * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
+ * this database from. The node takes no SST from that cluster. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -22,7 +25,13 @@
 
 #include <stdbool.h>
 
-enum ls_recovery_mark { LS_MARK_NO_QUORUM, LS_MARK_REPORTED, LS_MARK_GTID_DOMAIN, LS_MARK_CHANGED };
+enum ls_recovery_mark {
+    LS_MARK_NO_QUORUM,
+    LS_MARK_REPORTED,
+    LS_MARK_GTID_DOMAIN,
+    LS_MARK_CHANGED,
+    LS_MARK_RESTORED
+};
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
 enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,

@@ -55,6 +55,7 @@ must fails 1050 "CREATE TABLE t.d (i INT)"
 must everywhere "SET GLOBAL wsrep_ignore_apply_errors=7"
 must ctl_exits 0 2 log --seqno "$hidden-$seqno"
 expect "log leaves DDL out that failed" ctl_said "No transaction matches"
+expect "and says so" ctl_said "DDL that failed is left out \(4\)"
 must ctl_exits 0 2 log --seqno "$hidden" --failed --json
 expect "unless it is asked" ctl_json "j['failed'] and not j['uncertain']"
 

@@ -3,6 +3,7 @@
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/words.h"
+#include "plugin/provider/order/change_rule.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static struct ls_table_map map;
+static struct ls_change_record record;
 
 static void check_value(const struct ls_column *c, struct ls_value v, const struct ls_reader *in)
 {
@@ -77,6 +79,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size > SHAPE_BYTES) {
         check_shaped(data, size);
     }
+    LS_ASSERT(!ls_change_decode(data, size, &record) || record.statement_size < size);
     (void)ls_words_may_change(&sql, "db", "t`\xc3\xa9");
     ls_words_add_masked(&text, &sql, 200);
     (void)ls_moment_parse(text.text, 1800000000, &first, NULL);

@@ -19,7 +19,8 @@ static bool is_listed(const struct ls_ctl_list *list, const struct ls_transactio
     int64_t first, last;
 
     for (size_t i = 0; (t->flags & LS_WS_ISOLATION) != 0 && i < list->count; i++) {
-        if (ls_seqnos_parse(list->items[i], &first, &last) && first <= t->seqno && t->seqno <= last) {
+        if (ls_seqnos_parse(list->items[i], &first, &last) && first <= t->seqno &&
+            t->seqno <= last) {
             return true;
         }
     }
@@ -35,7 +36,8 @@ static enum ls_rc ask_user(int64_t seqno, const char *why, struct ls_error *err)
 {
     return ls_error_set(err, LS_E_PROTO,
                         "seqno %" PRId64 " %s. Check it with 'lockstepctl log show %" PRId64
-                        "'. Then restore with --skip %" PRId64 " to leave it out, or with --accept %" PRId64
+                        "'. Then restore with --skip %" PRId64
+                        " to leave it out, or with --accept %" PRId64
                         " to execute it however it ends",
                         seqno, why, seqno, seqno, seqno);
 }
@@ -82,7 +84,8 @@ enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
         const struct ls_open_ending *e = &all->items[i];
 
         if (e->has_error && ls_fates_have_mismatch(&h->fates, e->seqno)) {
-            return ask_user(e->seqno, "is DDL that failed on some nodes and succeeded on others", err);
+            return ask_user(e->seqno, "is DDL that failed on some nodes and succeeded on others",
+                            err);
         }
         if (ls_fates_have_recovery(&h->fates, e->seqno, e->view)) {
             return ask_user(e->seqno,
@@ -134,8 +137,9 @@ static bool is_logged_error(const struct ls_ending *e, struct ls_ctl_node *n)
 {
     unsigned error = n->error_number;
 
-    return error != 0 && (e->vote != LS_VOTE_SUCCESS ? is_voted_error(n, error, e->vote)
-                                      : error == e->origin_error || error == e->other_error);
+    return error != 0 &&
+           (e->vote != LS_VOTE_SUCCESS ? is_voted_error(n, error, e->vote)
+                                       : error == e->origin_error || error == e->other_error);
 }
 
 static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)

@@ -9,6 +9,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
@@ -182,6 +183,18 @@ static enum ls_rc run_server(struct restore *r, const char *mark, struct ls_erro
     return rc;
 }
 
+/* Keeps the database out of the cluster that it is from. */
+static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
+{
+    struct ls_gtid from = {.seqno = r->route.seqno};
+
+    if (!ls_uuid_parse(ls_ctl_json_get(r->route.backup->record, "cluster_uuid"), &from.uuid)) {
+        return ls_error_set(err, LS_E_CORRUPT, "backup %s names no cluster", r->route.backup->name);
+    }
+    enum ls_rc rc = ls_recovery_mark_set(r->datadir, LS_MARK_RESTORED, &from, err);
+    return rc != LS_OK ? rc : ls_folder_give(r->datadir, r->data, err);
+}
+
 static enum ls_rc fill(struct restore *r, struct ls_error *err)
 {
     uint64_t bytes = (uint64_t)ls_ctl_json_number(r->route.backup->record, "bytes", 0);
@@ -193,6 +206,7 @@ static enum ls_rc fill(struct restore *r, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_folder_give(r->datadir, r->data, err);
     rc = rc != LS_OK ? rc : run_server(r, mark, err);
     rc = rc != LS_OK ? rc : ls_folder_walk(r->datadir, remove_ties, NULL, err);
+    rc = rc != LS_OK ? rc : mark_restored(r, err);
     free(mark);
     return rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
 }

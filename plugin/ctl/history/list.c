@@ -6,6 +6,8 @@
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/range.h"
 
+#include <inttypes.h>
+
 static struct {
     struct ls_ctl_list tables;
     int64_t min_rows;
@@ -17,6 +19,7 @@ struct lister {
     struct ls_range range;
     struct ls_schema schema; /* opened with the first rows */
     int64_t listed;
+    int64_t failed; /* matching statements that were left out */
 };
 
 static enum ls_rc print_rows(struct lister *l, struct ls_error *err)
@@ -40,8 +43,9 @@ static enum ls_rc print_transaction(struct lister *l, struct ls_error *err)
     if (description == NULL) {
         return err->code;
     }
-    if (!matches || ls_ctl_json_number(description, "rows", 0) < opt.min_rows ||
-        (h->transaction.fate == LS_FATE_FAILED && !opt.failed)) {
+    matches = matches && ls_ctl_json_number(description, "rows", 0) >= opt.min_rows;
+    if (!matches || (h->transaction.fate == LS_FATE_FAILED && !opt.failed)) {
+        l->failed += matches;
         json_decref(description);
         return LS_OK;
     }
@@ -62,6 +66,11 @@ static enum ls_ctl_exit list(int64_t *listed)
     enum ls_ctl_exit code = ls_range_open(&l.range, l.node, opt.follow);
     while (code == LS_CTL_OK && ls_range_next(&l.range, &code)) {
         code = print_transaction(&l, &err) == LS_OK ? LS_CTL_OK : ls_source_fail(&err);
+    }
+    if (l.failed > 0) {
+        ls_ctl_warn("DDL that failed is left out (%" PRId64
+                    "), but may have taken effect in part. --failed lists it",
+                    l.failed);
     }
     *listed = l.listed;
     ls_schema_close(&l.schema);

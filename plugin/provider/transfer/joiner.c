@@ -15,6 +15,7 @@
 #include "plugin/provider/transfer/watch.h"
 
 #include "sst/donor/donor.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -564,6 +565,23 @@ static void end_wait(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
+/* A restored copy that is started with the settings of its old cluster would become one more node
+ * of that, and lose what it was restored for. */
+static void refuse_old_cluster(struct ls_provider *p, const struct ls_uuid *group)
+{
+    struct ls_gtid from;
+
+    if (ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_RESTORED, &from, NULL) ==
+            LS_OK &&
+        ls_uuid_equal(&from.uuid, group)) {
+        p->data.intact = true;
+        ls_fatal_abort(p, "This database was restored from the cluster that it is about to join, "
+                          "and an SST would replace it. "
+                          "Bootstrap it as a cluster of its own. To join all the same, delete "
+                          "lockstep-restored.dat");
+    }
+}
+
 bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
 {
     struct ls_sst_wait got;
@@ -573,6 +591,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
             "possible from %lld",
             LS_UUID_STR(&join->config.group), (long long)join->joined.seqno,
             (long long)ls_monitor_position(&p->apply_order), (long long)join->base.seqno + 1);
+    refuse_old_cluster(p, &join->config.group);
     tell_if_foreign(p, &join->config.group);
     begin_wait(p);
     ls_watch_begin_joiner(p);

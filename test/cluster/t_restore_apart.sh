@@ -1,0 +1,30 @@
+# A restored copy that is started with the name and the addresses of its old cluster stays apart from that.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+test_begin
+must cluster_start 1
+on() { "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (i INT PRIMARY KEY); INSERT INTO t.a VALUES (1)"
+# A cluster that was bootstrapped from an empty node replaces no data anyway.
+must node_stop 1
+rm "$(node_dir 1)"/data/lockstep*
+must node_start 1 --wsrep-new-cluster
+must sql 1 "CREATE DATABASE other"
+must exits_with 0 on --user=app --socket="$(node_dir 1)/sock" backup "$LS_WORK/archive"
+must sql 1 "DROP TABLE t.a"
+mkdir "$(node_dir 2)"
+NODES=2 node_configure 2
+touch "$(node_dir 2)/started" # as under systemd, InnoDB is asked for its position
+server_owns "$(node_dir 2)"
+must exits_with 0 on restore "$LS_WORK/archive" --datadir "$(node_dir 2)/data" --to latest --yes
+
+node_launch 2
+expect "it refuses to join" wait_until 60 log_says 2 "was restored from the cluster that it is about to join"
+expect "and exits" wait_until 30 eval "! node_alive 2"
+node_kill 2
+expect "the old cluster is as before" cluster_wait_size 1 1
+expect "the copy can be bootstrapped beside it" node_start 2 --wsrep-new-cluster
+expect_same "with its data" 1 "$(sql 2 "SELECT i FROM t.a")"
+must sql 1 "CREATE TABLE t.later (i INT PRIMARY KEY)"
+expect_same "and they stay apart" "1 later 1 a" \
+    "$(status 1 wsrep_cluster_size) $(sql 1 "SHOW TABLES FROM t") $(status 2 wsrep_cluster_size) $(sql 2 "SHOW TABLES FROM t")"
