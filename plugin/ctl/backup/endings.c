@@ -10,8 +10,8 @@
 #include <stdlib.h>
 
 struct ls_open_ending {
-    int64_t seqno, view;
-    bool has_error;
+    int64_t seqno;
+    struct ls_ending ending;
 };
 
 static bool is_listed(const struct ls_ctl_list *list, const struct ls_transaction *t)
@@ -63,8 +63,7 @@ enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
     }
     if (has_error(&t->ending) || t->ending.view != 0) {
         all->items = ls_ctl_grow(all->items, all->count + 1, sizeof(*all->items));
-        all->items[all->count++] =
-            (struct ls_open_ending){t->seqno, t->ending.view, has_error(&t->ending)};
+        all->items[all->count++] = (struct ls_open_ending){t->seqno, t->ending};
     }
     return LS_OK;
 }
@@ -83,11 +82,11 @@ enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_open_ending *e = &all->items[i];
 
-        if (e->has_error && ls_fates_have_mismatch(&h->fates, e->seqno)) {
+        if (ls_fates_have_mismatch(&h->fates, e->seqno, &e->ending)) {
             return ask_user(e->seqno, "is DDL that failed on some nodes and succeeded on others",
                             err);
         }
-        if (ls_fates_have_recovery(&h->fates, e->seqno, e->view)) {
+        if (ls_fates_have_recovery(&h->fates, e->seqno, e->ending.view)) {
             return ask_user(e->seqno,
                             "is DDL that an outage of all nodes may have interrupted, and the log "
                             "does not say how much of it took effect",

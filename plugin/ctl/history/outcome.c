@@ -150,26 +150,29 @@ struct ls_ending ls_fates_ending(const struct ls_fates *f, const struct ls_entry
     return ending;
 }
 
-static bool has_doubt(const struct ls_fates *f, enum ls_outcome_kind kind, int64_t first,
-                      int64_t last)
+bool ls_fates_have_mismatch(const struct ls_fates *f, int64_t seqno, const struct ls_ending *e)
 {
     for (size_t i = 0; i < f->doubt_count; i++) {
-        if (f->doubts[i].kind == kind && f->doubts[i].seqno >= first &&
-            f->doubts[i].seqno <= last) {
+        const struct ls_fate_report *r = &f->doubts[i];
+
+        if (r->kind == LS_OUTCOME_MISMATCH && r->seqno == seqno &&
+            (r->error == e->origin_error || r->error == e->other_error)) {
             return true;
         }
     }
     return false;
 }
 
-bool ls_fates_have_mismatch(const struct ls_fates *f, int64_t seqno)
-{
-    return has_doubt(f, LS_OUTCOME_MISMATCH, seqno, seqno);
-}
-
 bool ls_fates_have_recovery(const struct ls_fates *f, int64_t seqno, int64_t view)
 {
-    return has_doubt(f, LS_OUTCOME_RECOVERED, seqno + 1, view);
+    for (size_t i = 0; i < f->doubt_count; i++) {
+        const struct ls_fate_report *r = &f->doubts[i];
+
+        if (r->kind == LS_OUTCOME_RECOVERED && r->seqno > seqno && r->seqno <= view) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A node whose error is hidden votes for success, so only an error that wins is final. */

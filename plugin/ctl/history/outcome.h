@@ -48,8 +48,9 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint3
 struct ls_ending ls_fates_ending(const struct ls_fates *f, const struct ls_entry *e);
 
 /* These two can follow the commit cut, and are never forgotten. A node has reported that the
- * statement succeeded there, but not everywhere. */
-bool ls_fates_have_mismatch(const struct ls_fates *f, int64_t seqno);
+ * statement succeeded there, in answer to one of these errors. Any other mismatch at its seqno is
+ * about a statement that was never ordered. */
+bool ls_fates_have_mismatch(const struct ls_fates *f, int64_t seqno, const struct ls_ending *e);
 /* A recovery source (rule 22) was admitted after the seqno, and at the latest by this view. */
 bool ls_fates_have_recovery(const struct ls_fates *f, int64_t seqno, int64_t view);
 

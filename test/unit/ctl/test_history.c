@@ -78,13 +78,15 @@ static void errors_count_up_to_the_cut(void **state)
     cut(&f, 6);
     report(&f, 0, (struct ls_outcome){LS_OUTCOME_FAILED, 6, 1050, ""});
     report(&f, 2, (struct ls_outcome){LS_OUTCOME_MISMATCH, 6, 1050, ""});
+    report(&f, 2, (struct ls_outcome){LS_OUTCOME_MISMATCH, 5, 1213, ""});
     report(&f, 2, (struct ls_outcome){LS_OUTCOME_RECOVERED, 9, 0, ""});
     assert_int_equal(decide(&f, 5, LS_WS_ISOLATION, false), LS_FATE_FAILED);
     struct ls_ending e = ls_fates_ending(&f, &(struct ls_entry){.seqno = 5});
     assert_true(e.origin_error == 1146 && e.other_error == 1051 && e.view == 9);
     assert_int_equal(decide(&f, 6, LS_WS_ISOLATION, false), LS_FATE_EXECUTED);
     assert_int_equal(decide(&f, 7, LS_WS_ISOLATION, false), LS_FATE_OPEN);
-    assert_true(ls_fates_have_mismatch(&f, 6) && !ls_fates_have_mismatch(&f, 5));
+    assert_true(ls_fates_have_mismatch(&f, 6, &(struct ls_ending){.other_error = 1050}));
+    assert_false(ls_fates_have_mismatch(&f, 5, &e));
     assert_true(ls_fates_have_recovery(&f, 7, 9));
     assert_false(ls_fates_have_recovery(&f, 7, 8) || ls_fates_have_recovery(&f, 9, 12));
     ls_fates_clear(&f);
