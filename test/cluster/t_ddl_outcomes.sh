@@ -58,6 +58,7 @@ must sql 1 "CREATE TABLE t.gate (id INT PRIMARY KEY); CREATE TABLE t.full (id IN
 session_open blocker 1
 must answers blocker "LOCK TABLES t.gate READ"
 must sql 2 "INSERT INTO t.gate VALUES (1)"
+received=$(status 2 wsrep_received)
 sql 1 "CREATE TABLE t.early (id INT PRIMARY KEY)" &
 create=$!
 sql 1 "TRUNCATE t.full" &
@@ -66,13 +67,20 @@ sql 1 "CREATE VIEW t.late AS SELECT 1" &
 view=$!
 # A causal read would wait for as long as the nodes do. Format 3 makes them wait 5 s for each statement.
 is_empty() { [ "$(sql "$1" "SET wsrep_sync_wait = 0; SELECT COUNT(*) FROM $2" 2>&1)" = 0 ]; }
-expect "ordinary DDL starts on the other nodes at once" wait_until 4 is_empty 2 t.early
-expect "  a TRUNCATE too" wait_until 4 is_empty 3 t.full
-sql 2 "INSERT INTO t.full VALUES (1)" &
+has_statements() { [ "$(status 2 wsrep_received)" -ge $((received + 2)) ]; }
+must wait_until 30 has_statements
+sql 2 "INSERT INTO t.z (id) VALUES (1)" &
 insert=$!
-expect "  and they commit while its origin is stalled" wait_until 4 eval "! pid_alive $insert"
-expect "  a former key" wait "$insert"
+wait_until 4 is_empty 2 t.early &
+created=$!
+wait_until 4 is_empty 3 t.full &
+truncated=$!
+expect "the other nodes commit while the origin of DDL is stalled" wait_until 4 eval "! pid_alive $insert"
+expect "ordinary DDL starts there at once" wait "$created"
+expect "  a TRUNCATE too" wait "$truncated"
+expect "  so a former key can be inserted" sql 2 "INSERT INTO t.full VALUES (1)"
 must answers blocker "UNLOCK TABLES"
+expect "  that commit has succeeded" wait "$insert"
 for pid in $create $truncate $view; do expect "  the origin's statement ends" wait "$pid"; done
 expect_same "  also the one that had to wait for its origin" "1 1 1" "$(count_of t.late)"
 
