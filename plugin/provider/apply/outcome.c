@@ -180,22 +180,22 @@ static void settle_replacements(struct ls_provider *p)
     }
     p->apply->votes.by = alone ? p->cluster.self : p->apply->votes.by;
     ls_mutex_unlock(&p->lock);
-    if (!alone) {
-        ls_fatal_diverge(p, "CREATE OR REPLACE TABLE ... SELECT has failed while this node was cut "
-                            "off, and has dropped its table on this node only");
-    }
-    if (!alone || atomic_load(&p->data.ddl_interrupted)) {
+    if (atomic_load(&p->data.ddl_interrupted)) { /* that state has one mark */
         ls_ddl_mark_end(p);
     } else {
         p->data.ddl_seqno = 0;
         atomic_store(&p->data.ddl_interrupted, true);
+    }
+    if (!alone) {
+        ls_fatal_unconfirmed(p, "CREATE OR REPLACE TABLE ... SELECT has failed while this node was "
+                                "cut off, and has dropped its table on this node only");
     }
 }
 
 void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
 {
     settle_replacements(p);
-    bool source = atomic_load(&p->data.ddl_interrupted);
+    bool source = atomic_load(&p->data.ddl_interrupted) && !atomic_load(&p->state.inconsistent);
 
     if (source && ls_node_format(p) < LS_FORMAT_OUTCOMES) {
         ls_warn("Below cluster format %d this node cannot tell the other nodes that it has "

@@ -89,6 +89,17 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
     }
 }
 
+void ls_fatal_unconfirmed(struct ls_provider *p, const char *why)
+{
+    if (!atomic_exchange(&p->state.inconsistent, true)) {
+        ls_exit_position_forget();
+        ls_error_log("%s. Leaving cluster. The server keeps running, disconnected. Restart it: "
+                     "this node will receive an SST.",
+                     why);
+        leave(p);
+    }
+}
+
 void ls_fatal_halt(struct ls_provider *p, int64_t seqno)
 {
     if (atomic_exchange(&p->state.inconsistent, true)) {

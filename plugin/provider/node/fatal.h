@@ -10,6 +10,9 @@ struct ls_provider;
 void ls_fatal_diverge(struct ls_provider *p, const char *why);
 /* The same after a lost vote. vote: the hash of this node's error; 0: success. */
 void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
+/* Leaves with the mark of rule 22, which the caller keeps. Unlike an inconsistent database, this
+ * one can still be the recovery source if no other is left. */
+void ls_fatal_unconfirmed(struct ls_provider *p, const char *why);
 /* A callback other than apply has failed, which changes no data: leaves the cluster and keeps the
  * position. what: the event that the server was given. */
 void ls_fatal_refused(struct ls_provider *p, const char *what);

@@ -450,6 +450,9 @@ static bool take_own_view(struct world *w, struct node *n, int64_t seqno)
     struct process *p = &n->p;
 
     replace_admitted(w, n);
+    if (p->left) {
+        return false;
+    }
     if (p->interrupted && !w->claims) {
         settle(w, n);
     }

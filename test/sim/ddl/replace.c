@@ -89,9 +89,11 @@ void replace_admitted(struct world *w, struct node *n)
     if (n->p.superseded || n->p.interrupted) {
         end(w, n);
     } else if (w->members.count > 1) {
-        node_leave(w, n, n->p.passed);
+        n->p.left = true; /* with the mark */
+        n->p.synced = false;
     } else {
         n->p.replacing = NOT_REPLACING;
+        n->p.by = n->index;
         n->p.interrupted = w->recovered = true;
         n->disk.marks += !marks(w);
     }

@@ -108,6 +108,11 @@ static void order(struct world *w)
 
     for (int i = 0; i < w->flying_count; i++) {
         const struct entry *e = &w->flying[i];
+        const struct node *origin = &w->nodes[e->origin];
+        if (e->type == E_TABLE && origin->admitted && !is_primary(w, origin)) {
+            w->flying[kept++] = *e; /* a transaction is lost only with a non-primary view */
+            continue;
+        }
         if (!has_quorum(w) || (!is_primary(w, &w->nodes[e->origin]) && draw(w, 2) == 0)) {
             continue;
         }
@@ -245,7 +250,8 @@ static void strike(struct world *w)
 static void heal(struct world *w, struct node *n, uint32_t one_in)
 {
     n->cut = n->cut && draw(w, one_in * (n->index == 2 ? 4 : 1)) > 0; /* one stays away long */
-    if (n->p.up && n->p.left && member_of(w, n) == NULL && draw(w, one_in) == 0) {
+    if (n->p.up && n->p.left && (member_of(w, n) == NULL || w->members.count == 1) &&
+        draw(w, one_in) == 0) {
         w->faulted = true;
         node_crash(n, false);
     }
