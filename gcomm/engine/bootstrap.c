@@ -23,12 +23,8 @@
  * just come up may take longer. */
 #define ASK_US 30000000
 #define QUIET_US 300000 /* an answer follows a connection at once */
-/* A member dials a missing address after a second at the latest (gcomm/net/internal.h), when the
- * attempt before has failed: where a machine answers, that is at once. The rest is for slow ones.
- */
-#define LISTEN_US 1500000
 
-static void bootstrap(struct ls_engine *e)
+void engine_bootstrap_now(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
@@ -54,10 +50,10 @@ void engine_bootstrap_start(struct ls_engine *e)
                 "component");
         return;
     }
-    e->bootstrap.probe_quiet_us += LISTEN_US - QUIET_US;
+    e->bootstrap.probe_quiet_us += BOOTSTRAP_LISTEN_US - QUIET_US;
     ls_info("This node is empty. Before bootstrapping, checking for an existing cluster: asking "
             "the nodes in wsrep_cluster_address and listening %.1f s for others",
-            LISTEN_US / 1e6);
+            BOOTSTRAP_LISTEN_US / 1e6);
 }
 
 void engine_bootstrap_tick(struct ls_engine *e)
@@ -70,7 +66,7 @@ void engine_bootstrap_tick(struct ls_engine *e)
     }
     if (e->now_us >= e->bootstrap.probe_until_us ||
         e->now_us >= e->bootstrap.probe_quiet_us + QUIET_US) {
-        bootstrap(e);
+        engine_bootstrap_now(e);
     }
 }
 

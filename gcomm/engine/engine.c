@@ -16,6 +16,7 @@
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
+#include "gcomm/engine/forming.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/minority.h"
@@ -340,6 +341,7 @@ static void tick(void *ctx)
     engine_step(e, &ev);
     e->turn_dirty = true;
     engine_bootstrap_tick(e);
+    engine_forming_tick(e);
     engine_joining_tick(e);
     if (!e->left && e->leave_due_us != 0 && e->now_us >= e->leave_due_us) {
         engine_finish(e, "left without confirmation from the cluster");
@@ -401,7 +403,7 @@ static void *loop_thread(void *arg)
     e->progress_us = e->now_us + PROGRESS_US;
     if (e->bootstrap.requested) {
         engine_bootstrap_start(e);
-    } else {
+    } else if (!engine_forming_is_active(e)) {
         engine_join(e, &ls_uuid_zero);
     }
     engine_retention_tick(e); /* before a write-set arrives: it may begin an encrypted segment */
@@ -587,6 +589,7 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     for (size_t i = 0; i < count; i++) {
         ls_net_know(e->net, peers[i]);
     }
+    engine_forming_start(e, peers, count);
     engine_joining_start(e);
     engine_config_changed(e); /* the members that the log knows are dialled, too */
     if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
@@ -709,6 +712,7 @@ void ls_engine_destroy(struct ls_engine *e)
     }
     engine_submit_destroy(e);
     engine_stream_destroy(e);
+    engine_forming_destroy(e);
     ls_cond_destroy(&e->submit.capacity);
     ls_cond_destroy(&e->submit.big_capacity);
     ls_cond_destroy(&e->submit.idle);

@@ -10,6 +10,7 @@
 #define LS_ENGINE_ENGINE_H
 
 #include "gcomm/core/core.h"
+#include "gcomm/core/forming.h"
 #include "gcomm/core/start.h"
 #include "gcomm/log/log.h"
 #include "gcomm/net/sst.h"
@@ -135,6 +136,10 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
 /* Stops the thread if it runs and frees everything. */
 void ls_engine_destroy(struct ls_engine *e);
 
+/* Before it connects: cluster.bootstrap_expect, on a node of that kind (rule 41). If a node without
+ * system tables is to bootstrap, chosen() is called on the loop's thread, and it is LEFT. */
+void ls_engine_expect(struct ls_engine *e, uint32_t nodes, enum ls_forming_kind kind,
+                      enum ls_rc (*chosen)(void *ctx, struct ls_error *err), void *ctx);
 /* Opens the port and starts the thread: errors (port in use, bad address) come back here.
  * peers: "host:port" strings to contact, where names that resolve to several addresses mean all of
  * them; with bootstrap they are only asked whether they have the cluster already, which takes a

@@ -132,6 +132,8 @@ struct engine_peer {
     bool foreign_told;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
     int64_t announced_us;
+    /* forming.c */
+    uint64_t statement, statement_sent;
     /* peer_applied.c */
     bool wants_applied;       /* it is to be told */
     int64_t applied_told;     /* what it was told last */
@@ -191,6 +193,19 @@ struct bootstrap {
     bool bare;              /* of a new cluster without data: no node discards its data for that */
     int64_t probe_until_us; /* 0: not probing */
     int64_t probe_quiet_us; /* when a peer was last being dialled or waited for */
+};
+
+/* forming.c; loop thread */
+struct forming {
+    struct ls_forming rule;
+    char **list; /* wsrep_cluster_address */
+    struct ls_forming_place *places;
+    uint32_t count;
+    bool joins; /* the core has been told to */
+    enum ls_rc (*chosen)(void *ctx, struct ls_error *err);
+    void *chosen_ctx;
+    struct ls_forming_step last;
+    int64_t look_us, log_us, listen_until_us;
 };
 
 /* joining.c; loop thread */
@@ -323,6 +338,7 @@ struct ls_engine {
     bool guarded; /* there is a database whose commits need protection */
     bool aside;   /* the former log is set aside (gcomm/log/aside.h) */
     struct joining joining;
+    struct forming forming;
 
     /* loop thread */
     struct ls_core *core;

@@ -6,6 +6,7 @@
  * once the configuration has led to it. */
 #include "gcomm/engine/joining.h"
 
+#include "gcomm/engine/forming.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/recovery.h"
@@ -102,6 +103,9 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
 {
     struct engine_peer *p = msg->type == LS_MSG_JOIN ? engine_peers_find(e, to) : NULL;
 
+    if (msg->type == LS_MSG_JOIN && !ls_forming_may_join(&e->forming.rule)) {
+        return false;
+    }
     if (p == NULL || leads_to(e, p)) {
         return true;
     }
@@ -272,7 +276,7 @@ static void update_port(struct ls_engine *e)
     struct joining *j = &e->joining;
     struct ls_error err = {0};
     bool idle = e->opt.idle_port_us > 0 && e->now_us - j->started_us >= e->opt.idle_port_us &&
-                e->position.seqno < 0 && !has_found_cluster(e);
+                e->position.seqno < 0 && !has_found_cluster(e) && !engine_forming_is_active(e);
 
     if (idle == j->port_closed) {
         return;

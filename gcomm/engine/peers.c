@@ -5,6 +5,7 @@
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/flow.h"
+#include "gcomm/engine/forming.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
@@ -130,6 +131,7 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
         ev.u.message.payload_here = engine_submit_has_payload(e, &msg->u.append.entries[0]);
     }
     engine_bootstrap_on_message(e, peer, msg);
+    engine_forming_on_message(e, peer, msg);
     e->message_verdicts = msg->type == LS_MSG_APPEND && (msg->flags & LS_APPEND_VERDICTS) != 0;
     engine_step(e, &ev);
     e->message_verdicts = false;
@@ -191,6 +193,9 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_FLOW:
         on_flow(e, p,
                 value == LS_FLOW_GO || value == LS_FLOW_DISK ? (enum ls_flow)value : LS_FLOW_SLOW);
+        break;
+    case LS_SIGNAL_EMPTY:
+        p->statement = value;
         break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value != 0);

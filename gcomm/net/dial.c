@@ -168,6 +168,7 @@ static void name_resolved(void *ctx, enum ls_rc rc, const struct ls_dns_result *
 
     n->query = NULL;
     n->unsure = rc == LS_E_TIMEOUT;
+    n->found = *result;
     n->fails = leads_to_node(net, result) ? 0 : n->fails + 1;
     n->next_us = now_us + (rc != LS_OK     ? LOOKUP_FAILED_US
                            : n->fails == 0 ? LOOKUP_US

@@ -183,8 +183,9 @@ struct name {
     uint16_t port;
     unsigned sources;
     struct ls_dns_query *query;
-    uint32_t fails; /* look-ups in a row that led to no node that is connected */
-    bool unsure;    /* the last one got no answer */
+    uint32_t fails;             /* look-ups in a row that led to no node that is connected */
+    bool unsure;                /* the last one got no answer */
+    struct ls_dns_result found; /* by the last one */
     int64_t next_us;
 };
 

@@ -57,6 +57,7 @@ enum ls_signal {
     LS_SIGNAL_FLOW = LS_FRAME_FLOW, /* enum ls_flow */
     LS_SIGNAL_WANT_APPLIED = LS_FRAME_WANT_APPLIED,
     LS_SIGNAL_APPLIED = LS_FRAME_APPLIED,
+    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY, /* from version 4 on */
 };
 
 /* Why a node asks the others to let new write-sets wait. Unknown reasons are reasons. */
@@ -107,6 +108,9 @@ void ls_net_know(struct ls_net *net, const char *addr);
 void ls_net_forget_all(struct ls_net *net);
 /* Whether the peer is the node that was last found at one of these addresses. */
 bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer);
+/* The one node at such an address: this one, or one that is connected. Zero: there is none, or the
+ * name may stand for several. */
+struct ls_uuid ls_net_find_node(struct ls_net *net, const char *addr);
 /* Each of them, and of the members, has been reached or was tried in vain, and nobody is in the
  * middle of a handshake. */
 bool ls_net_has_tried(struct ls_net *net);

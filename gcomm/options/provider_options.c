@@ -597,6 +597,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     read_tls(o, out);
     read_sst(o, out);
     out->format = (uint16_t)ls_options_get_int(o, "cluster.format");
+    out->bootstrap_expect = (uint32_t)ls_options_get_int(o, "cluster.bootstrap_expect");
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");

@@ -41,6 +41,7 @@ struct ls_provider_settings {
     char tls_password_file[LS_SETTING_PATH_SIZE];
     uint8_t weight;
     uint16_t format;
+    uint32_t bootstrap_expect;
     uint8_t segment;
     bool stateless;
 

@@ -10,6 +10,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
+#include "plugin/provider/expect.h"
 #include "plugin/provider/fence.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
@@ -353,6 +354,9 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         ls_provider_options_get(p->options, &s);
         const struct ls_engine_state state = engine_state(p, &s, address, bootstrap);
         rc = create_engine(p, &s, cluster_name, &state, err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_expect_prepare(p, &s, atomic_load(&p->link.engine), err);
     }
     if (rc == LS_OK) {
         rc = start_stream(p, url, bootstrap, err);

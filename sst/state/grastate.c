@@ -1,6 +1,7 @@
 /* Reads, interprets and writes grastate.dat; see grastate.h. */
 #include "sst/state/grastate.h"
 
+#include "sst/state/first_start.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -15,8 +16,7 @@
 #include <strings.h>
 
 #define FILE_NAME "grastate.dat"
-#define NEVER_NAME "lockstep-empty.log" /* see ls_saved_state_mark_never() */
-#define MAX_FILE_BYTES 65536            /* ours have 120; people add comments */
+#define MAX_FILE_BYTES 65536 /* ours have 120; people add comments */
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
@@ -256,7 +256,7 @@ struct ls_saved_state {
     struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
     struct ls_ddl_files ddl_files;
     bool corrupt;
-    char never_path[PATH_MAX + sizeof(NEVER_NAME)];
+    char never_path[PATH_MAX + sizeof(LS_FIRST_START_FILE)];
     bool never;       /* that file exists */
     char *found_text; /* the file at start; NULL: there was none */
     size_t found_size;
@@ -434,7 +434,7 @@ enum ls_rc ls_saved_state_open(const char *dir, struct ls_saved_state **out,
                             dir);
     }
     snprintf(s->dir, sizeof(s->dir), "%s", dir);
-    snprintf(s->never_path, sizeof(s->never_path), "%s/" NEVER_NAME, dir);
+    snprintf(s->never_path, sizeof(s->never_path), "%s/" LS_FIRST_START_FILE, dir);
     s->never = ls_file_exists(s->never_path);
     ls_mutex_init(&s->lock);
     rc = load(s, found, err);
@@ -495,7 +495,7 @@ enum ls_rc ls_saved_state_mark_never(struct ls_saved_state *s, struct ls_error *
     static const char text[] = "This node has not completed its first start.\n";
 
     ls_mutex_lock(&s->lock);
-    enum ls_rc rc = ls_file_replace(s->never_path, text, sizeof(text) - 1, err);
+    enum ls_rc rc = s->never ? LS_OK : ls_file_replace(s->never_path, text, sizeof(text) - 1, err);
     s->never = s->never || rc == LS_OK;
     ls_mutex_unlock(&s->lock);
     return rc;

@@ -18,6 +18,10 @@ add_executable(ls-starts starts/machine.c starts/main.c starts/operators.c start
 target_link_libraries(ls-starts PRIVATE ls_simkit)
 add_test(NAME sim_starts COMMAND ls-starts 1 60)
 add_test(NAME sim_starts_plants COMMAND ls-starts plants)
+add_executable(ls-forming forming/main.c forming/machine.c)
+target_link_libraries(ls-forming PRIVATE ls_core ls_base)
+add_test(NAME sim_forming COMMAND ls-forming 1 2000)
+add_test(NAME sim_forming_plants COMMAND ls-forming plants)
 # TOI statements above the log.
 add_executable(ls-sim-ddl ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
 target_link_libraries(ls-sim-ddl PRIVATE ls_provider)

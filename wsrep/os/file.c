@@ -437,6 +437,17 @@ enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err)
                : LS_OK;
 }
 
+enum ls_rc ls_file_is_dir(const char *path, bool *is_dir, struct ls_error *err)
+{
+    struct stat st;
+
+    if (stat(path, &st) != 0) {
+        return ls_error_errno(err, errno, "cannot stat %s", path);
+    }
+    *is_dir = S_ISDIR(st.st_mode);
+    return LS_OK;
+}
+
 bool ls_file_is_public(const char *path)
 {
     struct stat st;

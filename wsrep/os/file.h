@@ -104,6 +104,8 @@ bool ls_file_is_program(const char *path);
 /* LS_E_INVAL for a named pipe, whose opening would wait for a writer. path may be NULL or missing.
  */
 enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err);
+/* Links are followed; one that leads nowhere is an error. */
+enum ls_rc ls_file_is_dir(const char *path, bool *is_dir, struct ls_error *err);
 /* Every user of this machine may read it, as far as its own mode says. */
 bool ls_file_is_public(const char *path);
 /* LS_E_NOTFOUND when missing. */
