@@ -421,15 +421,36 @@ static const char *keep_string(struct ls_engine *e, size_t i, const char *s)
     return e->strings[i];
 }
 
+/* Peers refuse a handshake with a control character. */
+static const char *keep_name(struct ls_engine *e, size_t i, const char *name, const char *setting)
+{
+    bool replaced = false;
+
+    keep_string(e, i, name);
+    for (char *c = e->strings[i]; *c != '\0'; c++) {
+        if (ls_text_is_control(*c)) {
+            *c = '?';
+            replaced = true;
+        }
+    }
+    if (replaced) {
+        ls_warn("%s has a control character, such as a tab or a line break. This node uses '%s' "
+                "instead. Correct the setting",
+                setting, e->strings[i]);
+    }
+    return e->strings[i];
+}
+
 static void copy_options(struct ls_engine *e, const struct ls_engine_options *opt)
 {
     char name[LS_NAME_SIZE];
 
     e->opt = *opt;
     e->opt.data_dir = keep_string(e, 0, opt->data_dir);
-    e->opt.cluster_name = keep_string(e, 1, opt->cluster_name);
+    e->opt.cluster_name =
+        keep_name(e, 1, opt->cluster_name, opt->no_data ? "--group" : "wsrep_cluster_name");
     ls_text_copy(name, sizeof(name), opt->node_name);
-    e->opt.node_name = keep_string(e, 2, name);
+    e->opt.node_name = keep_name(e, 2, name, opt->no_data ? "--name" : "wsrep_node_name");
     e->opt.incoming = keep_string(e, 3, opt->incoming != NULL ? opt->incoming : "");
     e->opt.listen_addr = keep_string(e, 4, opt->listen_addr);
     e->opt.advertise = keep_string(e, 5, opt->advertise);

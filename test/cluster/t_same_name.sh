@@ -17,3 +17,7 @@ must node_stop 2
 umlauts() { printf 'ä%.0s' $(seq "$1"); }
 must node_start 2 --wsrep-node-name="n$(umlauts 40)"
 expect "a long name is a whole number of characters" wait_until 10 log_says 1 "member .*\\(n$(umlauts 31)\\)"
+must node_stop 2
+log_mark 1 2
+expect "a node with a control character in its name joins" node_start 2 --wsrep-node-name=$'two\tb'
+expect "and a warning names the setting" log_adds 2 "wsrep_node_name has a control character.* uses 'two\\?b'"
