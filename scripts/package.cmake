@@ -15,7 +15,8 @@ install(FILES scripts/service/lockstep-mariadbd-safe.1 DESTINATION share/man/man
 install(PROGRAMS scripts/service/garb-systemd DESTINATION bin)
 install(CODE "file(CREATE_LINK lockstep-arbitrator \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/bin/garbd SYMBOLIC)")
 install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
-install(FILES scripts/service/10-lockstep.conf DESTINATION lib/systemd/system/mariadb.service.d)
+install(FILES scripts/service/0-lockstep.conf scripts/service/10-lockstep.conf
+        DESTINATION lib/systemd/system/mariadb.service.d)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
         DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.

@@ -210,6 +210,18 @@ was_told() { command_has "wsrep.start.position"; }
 expect "which it has asked for by itself, since galera_recovery may never end" eval "command_has mariadbd && ! was_told"
 expect "nothing is lost" nothing_lost alone 1 t.k
 must inside systemctl stop mariadb
+drop_ins=$dir/units/mariadb.service.d
+printf '[Service]\nExecStart=\nExecStart=/bin/true\n' >"$drop_ins/00-own.conf"
+must inside systemctl daemon-reload
+expect "an operator's ExecStart counts, also in 00-own.conf" grep -q "path=/bin/true" <<<"$(shows mariadb ExecStart)"
+must rm "$drop_ins/00-own.conf"
+must mv "$drop_ins/10-lockstep.conf" "$dir"
+must inside systemctl daemon-reload
+must inside systemctl start mariadb
+expect "with 10-lockstep.conf masked, galera_recovery gives the position" was_told
+must inside systemctl stop mariadb
+must mv "$dir/10-lockstep.conf" "$drop_ins"
+must inside systemctl daemon-reload
 log_forget 1
 expect "stopped, it is started by systemctl" inside systemctl start mariadb
 expect "a member again" cluster_wait_size 2 1 2
