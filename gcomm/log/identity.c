@@ -317,8 +317,9 @@ enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc
     }
     rc = rc == LS_OK ? ls_file_open(f.path, LS_FILE_READ, &f.fd, err) : rc;
     if (rc == LS_OK) {
-        *in_use = ls_file_lock(f.fd, f.path, NULL) == LS_E_BUSY;
-        rc = load(&f, false, out, state, err);
+        rc = ls_file_lock_shared(f.fd, f.path, err);
+        *in_use = rc == LS_E_BUSY;
+        rc = rc == LS_OK || *in_use ? load(&f, false, out, state, err) : rc;
     }
     ls_file_close(f.fd);
     free(f.path);

@@ -36,7 +36,8 @@ struct ls_identity_file;
  * lock: LS_E_BUSY when another process has it. */
 enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
                             struct ls_identity *out, enum ls_rc *state, struct ls_error *err);
-/* Reads the same without creating or changing the file. *in_use: a process has it open. */
+/* Reads the same without creating or changing the file. *in_use: a process has it open. Fails if
+ * the file system cannot tell that. */
 enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc *state,
                             bool *in_use, struct ls_error *err);
 /* Writes the other slot and syncs it. */

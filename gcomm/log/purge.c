@@ -65,7 +65,8 @@ static void remove_oldest(struct ls_log *log)
     if (path != NULL && log->old_names) {
         ls_names_unlink(path);
     }
-    if (path != NULL && spare != NULL && ls_file_rename(path, spare, NULL) == LS_OK) {
+    if (path != NULL && spare != NULL && !ls_file_lacks_reservation(path) &&
+        ls_file_rename(path, spare, NULL) == LS_OK) {
         log->have_spare = true;
         log->spare_bytes = oldest.bytes;
     } else if (path == NULL || (ls_file_unlink(path, &err) != LS_OK && err.code != LS_E_NOTFOUND)) {

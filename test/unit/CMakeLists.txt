@@ -40,6 +40,7 @@ ls_test(test_log_names SOURCES log/test_log_names.c log/fixture.c LINK ls_log Pk
 ls_test(test_log_watch SOURCES log/test_log_watch.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_reader SOURCES log/test_log_reader.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_identity SOURCES log/test_identity.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
+ls_test(test_identity_locks SOURCES log/test_identity_locks.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=flock)
 ls_test(test_identity_raised SOURCES log/test_identity_raised.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_retention SOURCES engine/test_retention.c LINK ls_engine PkgConfig::CMOCKA)

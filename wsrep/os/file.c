@@ -8,12 +8,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -167,6 +171,38 @@ static enum ls_rc allocate_by_zeros(int fd, uint64_t from, uint64_t to, const ch
     return rc;
 }
 
+/* True with the file's attributes if it is on Btrfs, and a second write to a block needs a new one.
+ */
+static bool is_copy_on_write(int fd, int *attributes)
+{
+    struct statfs fs;
+
+    return fstatfs(fd, &fs) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC &&
+           ioctl(fd, FS_IOC_GETFLAGS, attributes) == 0 && (*attributes & FS_NOCOW_FL) == 0;
+}
+
+bool ls_file_lacks_reservation(const char *path)
+{
+    int attributes = 0;
+    int fd;
+    bool lacks =
+        ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK && is_copy_on_write(fd, &attributes);
+
+    ls_file_close(fd);
+    return lacks;
+}
+
+/* As chattr +C, which works only on an empty file. If it fails, the file is still usable. */
+static void write_in_place(int fd)
+{
+    int attributes = 0;
+
+    if (is_copy_on_write(fd, &attributes)) {
+        attributes = (attributes & ~(FS_COMPR_FL | FS_NOCOMP_FL)) | FS_NOCOW_FL;
+        (void)ioctl(fd, FS_IOC_SETFLAGS, &attributes);
+    }
+}
+
 enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what,
                             struct ls_error *err)
 {
@@ -180,6 +216,9 @@ enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what
     }
     if (fstat(fd, &st) != 0) {
         return ls_error_errno(err, errno, "cannot stat %s", what);
+    }
+    if (st.st_size == 0) {
+        write_in_place(fd);
     }
     do {
         e = fallocate(fd, 0, (off_t)from, (off_t)(to - from)) == 0 ? 0 : errno;
@@ -337,13 +376,13 @@ void ls_file_evict(const char *path)
     ls_file_close(fd);
 }
 
-enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
+static enum ls_rc lock(int fd, int kind, const char *what, struct ls_error *err)
 {
     int rc;
 
     for (int tries = 0;; tries++) {
         do {
-            rc = flock(fd, LOCK_EX | LOCK_NB);
+            rc = flock(fd, kind | LOCK_NB);
         } while (rc != 0 && errno == EINTR);
         if (rc == 0 || errno != EWOULDBLOCK || tries == LOCK_TRIES) {
             break;
@@ -360,6 +399,16 @@ enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
         return ls_error_errno(err, errno, "cannot lock %s", what);
     }
     return LS_OK;
+}
+
+enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err)
+{
+    return lock(fd, LOCK_EX, what, err);
+}
+
+enum ls_rc ls_file_lock_shared(int fd, const char *what, struct ls_error *err)
+{
+    return lock(fd, LOCK_SH, what, err);
 }
 
 bool ls_file_is_at(int fd, const char *path)

@@ -40,9 +40,13 @@ enum ls_rc ls_file_size(int fd, uint64_t *size, const char *what, struct ls_erro
 enum ls_rc ls_file_set_size(int fd, uint64_t size, const char *what, struct ls_error *err);
 
 /* Reserves disk blocks for the bytes [from, to) and grows the file to `to`, so that a later write
- * there cannot meet a full disk. LS_E_NOSPC when there is no room: the file is then as it was. */
+ * there cannot meet a full disk. LS_E_NOSPC when there is no room: the file is then as it was.
+ * On Btrfs that holds only for a file that was empty at its first reservation. */
 enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what,
                             struct ls_error *err);
+
+/* The file is on Btrfs, and got no such reservation. */
+bool ls_file_lacks_reservation(const char *path);
 
 /* What a write to the file system of this directory may still take. */
 enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error *err);
@@ -84,6 +88,8 @@ void ls_file_evict(const char *path);
  * for a second. A lock can outlive its owner for a moment: in a child between fork and exec, in a
  * process that looks through /proc. */
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err);
+/* The same, but shared. NFS grants no exclusive lock on a file that is open only for reading. */
+enum ls_rc ls_file_lock_shared(int fd, const char *what, struct ls_error *err);
 /* False when the name was unlinked or replaced since fd was opened. */
 bool ls_file_is_at(int fd, const char *path);
 /* The opposite, but true only where that is known, and not after an error of the disk. */
