@@ -100,10 +100,10 @@ until_true() {
     done
 }
 
-# sst_counts I...: how many SSTs each host has received, by its journal.
+# sst_counts I...: how many SSTs by mariabackup each host has received, by its journal.
 sst_counts() {
     local i
-    for i in "$@"; do on "$i" journalctl -u mariadb --no-pager | grep -c 'Running: .*--role .joiner'; done | xargs
+    for i in "$@"; do on "$i" journalctl --no-pager | grep -c 'Proceeding with SST'; done | xargs
 }
 
 server_pid() { on "$1" systemctl show --property MainPID --value mariadb; }
