@@ -3,16 +3,27 @@ must hosts_up 1 2 3
 section quickstart.md "Quick start"
 untested scripts/package "test/manual/run has run it"
 TOGETHER=1 step "1 2 3" "apt install"
-for i in 1 2 3; do
-    EDIT="s/= db1/= db$i/; s/= 10.0.0.1/= 10.0.0.$i/" append $i /etc/mysql/mariadb.conf.d/61-lockstep.cnf wsrep_cluster_address
+step 1 "lockstepctl init"
+prints "is running, with"
+for i in 2 3; do
+    step 1 "lockstepctl invite"
+    prints "lockstepctl join"
+    shell $i "$(cat "$LS_WORK/output")"
+    EDIT="s/2/$i/g" prints "has joined"
 done
-step 1 galera_new_cluster
-step 1 wsrep_cluster_status
-prints Primary
-step "2 3" "systemctl start mariadb"
-must all_synced 1 2 3
-step 1 "lockstepctl status"
-prints "Cluster production"
+for i in 1 2 3; do
+    step $i "lockstepctl status"
+    prints "healthy, 3 members"
+    expect "db$i serves the live page" route_is $i /ui 200
+done
 step 1 "CREATE DATABASE shop"
 step 3 "SELECT * FROM shop.item"
 says '^1$'
+
+section operating/setup.md "The list of nodes"
+step 2 "lockstepctl join"
+says "Newer members were added"
+
+section operating/setup.md "Renew certificates"
+step 2 "lockstepctl tls renew"
+step 2 "lockstepctl tls status"
