@@ -230,8 +230,8 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
     mysql_options(mysql, MYSQL_INIT_COMMAND, session);
     mysql_optionsv(mysql, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", "lockstepctl");
     ls_ctl_login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
-    if (mysql_real_connect(mysql, to != NULL ? to->host : "localhost", account->user,
-                           account->password, NULL, to != NULL ? to->port : 0,
+    if (mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
+                           account->user, account->password, NULL, to != NULL ? to->port : 0,
                            to == NULL ? a->address : NULL, 0) != NULL) {
         a->mysql = mysql;
         return 0;

@@ -7,6 +7,7 @@
 #include "wsrep/service/sql_login.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* From this version on, Connector/C verifies a self-signed certificate with the password. */
 #define LIBRARY_WITH_PROOF 30400
@@ -51,6 +52,19 @@ static bool must_verify(const char *host, const struct ls_ctl_account *account, 
                         (has_ca || (provable && !ls_address_is_loopback(host))));
 }
 
+/* Without a CA, newer libraries accept any certificate at these names, even on a request to verify.
+ * They verify the same address in another spelling. */
+const char *ls_ctl_login_host_name(const char *host)
+{
+    if (!L.verify || has_text(L.ssl_ca) || has_text(L.ssl_capath) ||
+        mysql_get_client_version() < LIBRARY_WITH_PROOF) {
+        return host;
+    }
+    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "localhost") == 0 ? "127.1"
+           : strcmp(host, "::1") == 0                                       ? "0::1"
+                                                                            : host;
+}
+
 /* A socket needs no verification. It gets TLS all the same, for an account with REQUIRE SSL. */
 void ls_ctl_login_secure(MYSQL *mysql, const char *host, const struct ls_ctl_account *account,
                          bool may_use_tls)
@@ -82,9 +96,7 @@ void ls_ctl_login_secure(MYSQL *mysql, const char *host, const struct ls_ctl_acc
         return;
     }
     set_text(mysql, MYSQL_DEFAULT_AUTH, L.default_auth);
-    /* On a loopback address, newer libraries "verify" any certificate unless they have a CA. */
-    if (host != NULL && !L.cleartext && !pinned &&
-        !(verify && (has_ca || (L.verify && !ls_address_is_loopback(host))))) {
+    if (host != NULL && !L.cleartext && !pinned && !(verify && (has_ca || L.verify))) {
         mysql_options(mysql, MARIADB_OPT_RESTRICTED_AUTH, LS_SQL_SAFE_PLUGINS);
     }
 }

@@ -13,6 +13,8 @@ struct ls_ctl_account {
 void ls_ctl_login_tls_prepare(void);
 /* The options are silent about verification, and the client library's default is to verify. */
 bool ls_ctl_login_verifies_by_default(void);
+/* The name under which the client library is to connect to host. */
+const char *ls_ctl_login_host_name(const char *host);
 /* Sets the options of a connection to host, which is NULL for a socket. */
 void ls_ctl_login_secure(MYSQL *mysql, const char *host, const struct ls_ctl_account *account,
                          bool may_use_tls);
