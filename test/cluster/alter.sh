@@ -61,14 +61,16 @@ alter_ends() {
     return 1
 }
 
-# model_start ROWS: makes t.m, and writes to it on the nodes 1 to 3 (alter_load.py).
-model_start() {
-    rows_table m "$1" || return 1
-    setsid /usr/bin/python3 "$LS_ROOT/test/cluster/alter_load.py" "$LS_WORK/commits" "$1" "$LS_WORK"/n{1,2,3}/sock \
+# load_launch PROGRAM ARG...: writers on the nodes 1 to 3, for model_grows and model_holds.
+load_launch() {
+    setsid /usr/bin/python3 "$LS_ROOT/test/cluster/$1" "$LS_WORK/commits" "${@:2}" "$LS_WORK"/n{1,2,3}/sock \
         >"$LS_WORK/model.out" 2>&1 9>&- &
     LS_PID[model]=$!
-    wait_until 30 test -s "$LS_WORK/commits" && model_grows 1 2 3
+    wait_until 60 test -s "$LS_WORK/commits"
 }
+
+# model_start ROWS: makes t.m, and writes to it on the nodes 1 to 3 (alter_load.py).
+model_start() { rows_table m "$1" && load_launch alter_load.py "$1" && model_grows 1 2 3; }
 
 commits_of() { cut -d ' ' -f "$1" "$LS_WORK/commits"; }
 commits_reach() { [ "$(commits_of "$1")" -ge "$2" ]; }

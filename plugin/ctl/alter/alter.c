@@ -6,7 +6,6 @@
 #include "plugin/ctl/alter/local.h"
 #include "plugin/ctl/alter/method.h"
 #include "plugin/ctl/alter/nodes.h"
-#include "plugin/ctl/alter/related.h"
 #include "plugin/ctl/alter/shadow.h"
 #include "plugin/ctl/alter/triggers.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -239,13 +238,13 @@ static bool run_copy(struct alter *a)
     return ok && ls_alter_shadow_remove(&a->job, true);
 }
 
-static void print_local_plan(const struct alter *a, const json_t *tables)
+static void print_local_plan(const struct alter *a)
 {
     const struct ls_alter_plan *p = &a->plan;
     struct ls_ctl_buf names = {0};
 
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        const json_t *pair = json_array_get(tables, i);
+    for (size_t i = 0; i < a->local.related.fenced; i++) {
+        const json_t *pair = json_array_get(a->local.related.tables, i);
         ls_ctl_buf_add(&names, "%s%s.%s", i > 0 ? ", " : "",
                        json_string_value(json_array_get(pair, 0)),
                        json_string_value(json_array_get(pair, 1)));
@@ -270,18 +269,14 @@ static void print_local_plan(const struct alter *a, const json_t *tables)
 static bool run_local(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    json_t *tables = ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan))
-                         ? ls_alter_related(r)
-                         : NULL;
-    bool ok = tables != NULL;
 
-    if (ok) {
-        print_local_plan(a, tables);
+    if (!ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan)) ||
+        !ls_alter_related_find(r, &a->local.related)) {
+        return false;
     }
-    ok = ok && (ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
-                                          ls_alter_local_make(&a->local, &a->plan, tables)));
-    json_decref(tables);
-    return ok;
+    print_local_plan(a);
+    return ls_ctl_common.dry_run ||
+           ((!a->remains || remove_earlier(a, true)) && ls_alter_local_make(&a->local, &a->plan));
 }
 
 /* The provider has an open change of this table. */

@@ -101,22 +101,35 @@ static bool prepare_workers(struct ls_alter_local *l)
     return true;
 }
 
-static bool write_begin(struct ls_alter_local *l, const json_t *tables, const char *note,
-                        struct ls_ctl_buf *request)
+/* Writes as many of the first tables as fit, and returns their number. */
+static size_t write_names(const json_t *tables, size_t count, struct ls_ctl_buf *out)
 {
     size_t size = 0;
 
-    ls_ctl_buf_add(request, "%s,%s,", l->fenced ? "fenced" : "online", note);
-    for (size_t i = 0; i < 2 * json_array_size(tables); i++) {
-        const char *name = json_string_value(json_array_get(json_array_get(tables, i / 2), i % 2));
-        for (size_t k = 0; k <= strlen(name); k++, size++) {
-            ls_ctl_buf_add(request, "%02x", (unsigned char)name[k]);
+    for (size_t i = 0; i < count; i++) {
+        const json_t *pair = json_array_get(tables, i);
+        size += json_string_length(json_array_get(pair, 0)) +
+                json_string_length(json_array_get(pair, 1)) + 2;
+        if (size > NAMES_MOST) {
+            return i;
+        }
+        for (size_t part = 0; part < 2; part++) {
+            const char *name = json_string_value(json_array_get(pair, part));
+            for (size_t k = 0; k <= strlen(name); k++) {
+                ls_ctl_buf_add(out, "%02x", (unsigned char)name[k]);
+            }
         }
     }
-    return size <= NAMES_MOST ||
+    return count;
+}
+
+static bool write_begin(struct ls_alter_local *l, const char *note, struct ls_ctl_buf *request)
+{
+    ls_ctl_buf_add(request, "%s,%s,", l->fenced ? "fenced" : "online", note);
+    return write_names(l->related.tables, l->related.fenced, request) == l->related.fenced ||
            ls_alter_stop(l->run, LS_ALTER_REFUSED,
                          "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
-                         json_array_size(tables) - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
+                         l->related.fenced - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
 }
 
 /* For free(). */
@@ -224,11 +237,13 @@ static bool run_workers(struct ls_alter_local *l)
 {
     struct ls_alter_run *r = l->run;
     char *statement = statement_of(l);
+    struct ls_ctl_buf near = {0};
 
+    (void)write_names(l->related.tables, json_array_size(l->related.tables), &near);
     EACH_WORKER(l, w)
     {
         if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && !is_done(l, w)) {
-            ls_alter_worker_start(w, statement, l->timestamp);
+            ls_alter_worker_start(w, statement, l->timestamp, near.text);
         }
     }
     watch_workers(l);
@@ -237,6 +252,7 @@ static bool run_workers(struct ls_alter_local *l)
         ls_alter_worker_join(w);
     }
     free(statement);
+    ls_ctl_buf_free(&near);
     return ls_alter_sleep(r, 0);
 }
 
@@ -395,8 +411,7 @@ static bool finish(struct ls_alter_local *l)
            ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "too few nodes could make the change");
 }
 
-bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p,
-                         const json_t *tables)
+bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
     struct ls_ctl_buf request = {0};
 
@@ -406,7 +421,7 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->timestamp = ls_clock_wall_ms() / 1000;
     char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
                                (uint64_t)l->timestamp);
-    bool ok = write_begin(l, tables, note, &request) && write_statement(l, &request) &&
+    bool ok = write_begin(l, note, &request) && write_statement(l, &request) &&
               prepare_workers(l) && ls_alter_sleep(l->run, 0) &&
               open_change(l, note, request.text) && finish(l);
     free(note);
@@ -488,7 +503,7 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
             }
         }
     }
-    return renew(l) && survey(l, false) && finish(l);
+    return ls_alter_related_find(l->run, &l->related) && renew(l) && survey(l, false) && finish(l);
 }
 
 bool ls_alter_local_cancel(struct ls_alter_local *l)
@@ -506,4 +521,5 @@ void ls_alter_local_free(struct ls_alter_local *l)
         ls_alter_worker_free(w);
     }
     free(l->workers);
+    json_decref(l->related.tables);
 }

@@ -5,10 +5,12 @@
 #define LS_CTL_ALTER_LOCAL_H
 
 #include "plugin/ctl/alter/plan.h"
+#include "plugin/ctl/alter/related.h"
 #include "plugin/ctl/alter/worker.h"
 
 struct ls_alter_local {
     struct ls_alter_run *run;
+    struct ls_alter_related related;
     bool fenced;
     bool began;   /* this run has worked on an open change */
     bool open;    /* which has not ended, or may not have */
@@ -22,9 +24,8 @@ struct ls_alter_local {
     int64_t timestamp;
 };
 
-/* tables: of ls_alter_related(). */
-bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p,
-                         const json_t *tables);
+/* After ls_alter_related_find(). */
+bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p);
 /* These two take over the change that is open on the run's table. */
 bool ls_alter_local_resume(struct ls_alter_local *l);
 bool ls_alter_local_cancel(struct ls_alter_local *l);

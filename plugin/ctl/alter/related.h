@@ -6,7 +6,13 @@
 
 #include "plugin/ctl/alter/run.h"
 
-/* An array of [database, table], the altered table first; NULL after a failure. */
-json_t *ls_alter_related(struct ls_alter_run *r);
+struct ls_alter_related {
+    json_t *tables; /* an array of [database, table], the altered table first */
+    size_t fenced;  /* so many of them belong to the fence */
+};
+
+/* The rest are the tables whose writers lock rows of a child. Those take writes throughout, but the
+ * provider holds their writers back while the statement locks the children. */
+bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out);
 
 #endif

@@ -12,6 +12,7 @@
 
 #define REPEAT_FOR_US 30000000
 #define REPEAT_PAUSE_US 50000
+#define SETTLE_US 250000
 #define NAME_PART 24 /* characters of the table's name in the prefix */
 
 /* Strict, so that a value which does not fit is an error; triggers keep this mode. Every other
@@ -71,6 +72,13 @@ bool ls_alter_sleep(struct ls_alter_run *r, int64_t us)
 {
     return (!ls_ctl_interrupted() && (us <= 0 || ls_ctl_sleep(us))) ||
            ls_alter_stop(r, LS_ALTER_STOPPED, "interrupted");
+}
+
+int64_t ls_alter_settle_us(const struct ls_alter_run *r)
+{
+    const char *change = ls_ctl_status(r->node, "wsrep_schema_change");
+
+    return change[0] == '{' || strcmp(change, "none") == 0 ? 0 : SETTLE_US;
 }
 
 /* rows is NULL for a statement without a result. */

@@ -8,7 +8,6 @@
 
 #define LS_ALTER_NAME_SIZE 65
 #define LS_ALTER_PREFIX_SIZE 44
-#define LS_ALTER_SETTLE_US 250000 /* between two statements on triggers; see triggers.c */
 
 enum ls_alter_end {
     LS_ALTER_GOING,
@@ -56,6 +55,10 @@ bool ls_alter_stop(struct ls_alter_run *r, enum ls_alter_end end, const char *fm
 bool ls_alter_failed(struct ls_alter_run *r, const char *what);
 /* False if a signal has arrived. */
 bool ls_alter_sleep(struct ls_alter_run *r, int64_t us);
+/* The time to leave between two statements on triggers. Before cluster format 4, a node's provider
+ * may let such a statement fail on a table whose triggers an aborted writer was parsing. Writers
+ * parse them right after each of these statements. */
+int64_t ls_alter_settle_us(const struct ls_alter_run *r);
 
 /* The last error was a conflict or a lock: the statement did nothing and may succeed at once. */
 bool ls_alter_conflicted(const struct ls_ctl_node *n);

@@ -226,16 +226,14 @@ bool ls_alter_triggers_check(struct ls_alter_run *r)
            (c.lacks[0] == '\0' || stop_lacking(r, &c));
 }
 
-/* The statement aborts the table's writers. One that is just parsing the earlier triggers leaves
- * them marked as broken in the table cache, and the statement then fails on that node. Writers
- * parse them right after each such statement, so the next one waits until they are through. */
+/* DDL can fail on one node without an error here, so every node is read. */
 static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body)
 {
     struct census c = {0};
 
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         int64_t before, after;
-        if (!ls_alter_sleep(r, i > 0 ? LS_ALTER_SETTLE_US : 0) ||
+        if (!ls_alter_sleep(r, i > 0 ? ls_alter_settle_us(r) : 0) ||
             !ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &before)) {
             return false;
         }

@@ -184,9 +184,10 @@ static void *work(void *arg)
     return NULL;
 }
 
-void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp)
+void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp,
+                           const char *near)
 {
-    char *request = ls_ctl_format("start,%" PRId64, w->open.seqno);
+    char *request = ls_ctl_format("start,%" PRId64 ",%s", w->open.seqno, near);
     bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64, timestamp) &&
               ls_ctl_set_provider_option(w->node, "ddl.change", request);
 

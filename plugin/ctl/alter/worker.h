@@ -1,8 +1,8 @@
 /* A session on one node that is not replicated, and runs ALTER TABLE there on a thread of its own.
  *
  * It holds a user lock. So one run at a time has a worker on a node; a run that gets the lock knows
- * that no earlier statement still runs there; and appliers wait for the statement's metadata locks
- * instead of killing it. */
+ * that no earlier statement still runs there; and the provider guards the session's statements
+ * for as long as it has the lock. */
 #ifndef LS_CTL_ALTER_WORKER_H
 #define LS_CTL_ALTER_WORKER_H
 
@@ -51,8 +51,9 @@ bool ls_alter_worker_refresh(struct ls_alter_worker *w);
 bool ls_alter_worker_inspect(struct ls_alter_worker *w);
 
 /* Runs the statement until the server accepts or refuses it, or a signal arrives. timestamp: the
- * value of NOW() on all nodes. */
-void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp);
+ * value of NOW() on all nodes. near: the related tables, as the provider reads them. */
+void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp,
+                           const char *near);
 void ls_alter_worker_join(struct ls_alter_worker *w);
 void ls_alter_worker_free(struct ls_alter_worker *w);
 

@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/change.h"
+#include "plugin/provider/node/change_guard.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
@@ -216,9 +217,10 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
     return true;
 }
 
-/* A record of a schema change is the provider's; the server only notes its seqno. A write-set on a
- * table of the change waits for all earlier ones. If it held the table while it waited for the
- * commit order, the change's ALTER TABLE would wait for it, and the earlier one for that. */
+/* A record of a schema change is the provider's; the server only notes its seqno. A write-set near
+ * the changed table waits for all earlier ones. If it held the table while it waited for the commit
+ * order, the change's ALTER TABLE would wait for it, and the earlier one for that. A fragment
+ * passes the guard, because its transaction may hold the table already. */
 static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     struct ls_ws_view view;
@@ -231,8 +233,11 @@ static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item 
     if (item->change) {
         ls_change_apply(p, item->seqno, &view, item->seqno <= p->apply->reapply_upto);
         item->pass = false;
-    } else if (ls_change_is_in_events(p, view.data, view.data_size, false)) {
+    } else if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
         ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
+        if (!item->stream) {
+            ls_guard_enter(p->change.guard);
+        }
     }
 }
 
@@ -260,6 +265,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }
+    ls_guard_leave(p->change.guard);
     finish(p, &r);
     if (r.toi.marked) { /* syncs that no other commit has to wait for */
         ls_ddl_mark_end(p);

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -99,6 +100,7 @@ void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
     if (t->marked) {
         ls_ddl_mark_begin(p, t->seqno, fingerprint(p, view));
     }
+    ls_table_cache_begin_statement(view->data, view->data_size);
     ls_hidden_error_begin(&t->watch);
 }
 
@@ -106,6 +108,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 {
     unsigned error = ls_hidden_error_end(&t->watch);
 
+    ls_table_cache_end_statement();
     if (error != 0 && !t->again) {
         ls_outcome_failed(p, t->seqno, error, !voted);
     } else if (voted || t->again || t->replaced) {

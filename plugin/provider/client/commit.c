@@ -16,6 +16,7 @@
 #include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/change_guard.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -158,7 +159,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
          */
         return aborted ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
     case LS_TRX_ABORTED:
-        return trx->fenced ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
+        return WSREP_CONN_FAIL;
     default:
         LS_ASSERT(!"a decided state");
         return WSREP_NODE_FAIL;
@@ -270,8 +271,6 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     ls_server_wait_begin();
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
-    } else if (!its_turn && atomic_load(&p->change.open)) {
-        its_turn = ls_table_fence_await_turn(p, trx, must_give_way);
     } else {
         ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_give_way, trx);
         its_turn = true;
@@ -462,7 +461,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     ls_mutex_unlock(&trx->lock);
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
-    wait_us += ls_table_fence_release(p, trx);
+    wait_us += ls_table_fence_pause_us(trx);
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_monitor_pass(&p->apply_order, trx->seqno);
@@ -523,12 +522,16 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
             ls_innodb_look_again(&p->innodb);
+            if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
+                ls_guard_enter(p->change.guard);
+            }
             ls_running_local_begin(&p->running, trx->seqno);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
                 WSREP_CB_SUCCESS) {
                 rc = WSREP_OK;
             }
             ls_running_local_end(&p->running);
+            ls_guard_leave(p->change.guard);
         }
         ls_log_unpin(pin);
     }

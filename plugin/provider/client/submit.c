@@ -118,7 +118,7 @@ static bool cancelled(struct ls_submission *s)
     ls_mutex_lock(&trx->lock);
     bool yes = trx->aborted;
     ls_mutex_unlock(&trx->lock);
-    return yes || yields_its_locks(s) || ls_table_fence_cancels(trx->provider, trx);
+    return yes || yields_its_locks(s);
 }
 
 static void count_replicated(struct ls_provider *p, const struct ls_trx *trx)

@@ -1,23 +1,18 @@
-/* Checks write-sets against the open schema change, and breaks deadlocks with its statement; see
- * table_fence.h. */
+/* Checks write-sets and TOI statements against the open schema change; see table_fence.h. */
 #include "plugin/provider/client/table_fence.h"
 
-#include "plugin/provider/client/context.h"
-#include "plugin/provider/client/locked.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/order/trx.h"
 
-#include "wsrep/os/clock.h"
 #include "wsrep/writeset/keyset.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #define RETRY_PAUSE_US 100000
-#define CHECK_US 5000
-#define GATHER_US 500000
 
 /* The last fragment of a streaming transaction may have only keys. */
 static bool has_fenced_key(struct ls_change *c, const struct ls_ws_builder *b)
@@ -47,14 +42,9 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
     if (!atomic_load(&c->open)) {
         return false;
     }
-    if (!trx->fence_counted) {
-        trx->fence_counted = true;
-        atomic_fetch_add(&c->committing, 1);
-    }
     struct ls_piece data = ls_ws_ordered_data(trx->builder);
-    trx->fence_near = ls_change_is_in_events(p, data.data, data.len, false);
     trx->fenced =
-        has_fenced_key(c, trx->builder) || ls_change_is_in_events(p, data.data, data.len, true);
+        has_fenced_key(c, trx->builder) || ls_change_fences_events(p, data.data, data.len);
     return trx->fenced;
 }
 
@@ -106,63 +96,7 @@ int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *tr
     return begun_at != trx->fence_seen && seen >= begun_at ? begun_at - 1 : seen;
 }
 
-int64_t ls_table_fence_release(struct ls_provider *p, struct ls_trx *trx)
+int64_t ls_table_fence_pause_us(const struct ls_trx *trx)
 {
-    if (trx->fence_counted) {
-        trx->fence_counted = false;
-        atomic_fetch_sub(&p->change.committing, 1);
-    }
     return trx->fenced ? RETRY_PAUSE_US : 0;
-}
-
-/* The statement can also wait for a transaction inside InnoDB, where it locks the child tables. The
- * server's graph does not show that, so a write to any table of the change gives way to any wait.
- */
-static bool is_in_the_way(struct ls_provider *p, const struct ls_trx *trx, int64_t seqno)
-{
-    unsigned long holder;
-    int64_t waiter;
-
-    return ls_running_waits_for_me(&p->running, seqno, &waiter) ||
-           (trx->fence_near && ls_running_waits_for_lock(
-                                   &p->running, ls_monitor_position(&p->apply_order) + 1, &holder));
-}
-
-bool ls_table_fence_cancels(struct ls_provider *p, struct ls_trx *trx)
-{
-    if (atomic_load(&p->change.open) && !ls_server_holds_table_locks() &&
-        is_in_the_way(p, trx, LS_LOCKED_UNORDERED)) {
-        trx->fenced = true;
-    }
-    return trx->fenced;
-}
-
-/* While a replay is pending, the server lets no transaction begin its commit (trap 20). One that
- * holds the table would then keep the deadlock alive. So the first replay waits until all open
- * transactions have come to their commit, for a limited time; the other replays follow at once. */
-static bool is_gathered(struct ls_provider *p, int64_t since_us)
-{
-    struct ls_change *c = &p->change;
-    int64_t now_us = ls_clock_us();
-
-    return atomic_load(&c->committing) >= (int)ls_trx_count(&p->client->trxs) ||
-           now_us > since_us + GATHER_US || atomic_load(&c->gave_way_us) > since_us - GATHER_US;
-}
-
-bool ls_table_fence_await_turn(struct ls_provider *p, struct ls_trx *trx, bool (*ends)(void *trx))
-{
-    int64_t since_us = ls_clock_us();
-
-    while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + CHECK_US, ends, trx) ==
-           LS_E_TIMEOUT) {
-        if (is_gathered(p, since_us) && is_in_the_way(p, trx, trx->seqno)) {
-            atomic_store(&p->change.gave_way_us, ls_clock_us());
-            ls_mutex_lock(&trx->lock);
-            ls_trx_abort(trx, 0);
-            ls_mutex_unlock(&trx->lock);
-            trx->yielded = ls_server_connection();
-            return false;
-        }
-    }
-    return true;
 }

@@ -1,5 +1,4 @@
-/* Keeps this node's statements off the tables of an open schema change (rule 39), and out of the
- * way of its ALTER TABLE.
+/* Keeps this node's statements off the tables of an open schema change (rule 39).
  *
  * A write-set that has seen the change's BEGIN is refused here, before it is sent. One that has not
  * fails certification against that record. */
@@ -21,15 +20,7 @@ bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
                                       const wsrep_key_t *keys, size_t count);
 /* The last_seen to send: a write-set has not seen a BEGIN that it was not checked against. */
 int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *trx, int64_t seen);
-/* The transaction is released. Returns how long its client should wait before it tries again. */
-int64_t ls_table_fence_release(struct ls_provider *p, struct ls_trx *trx);
-
-/* An ALTER TABLE that waits for its exclusive lock makes appliers wait too. If it waits for a local
- * transaction, which waits for those appliers, the transaction must give way. One that is not sent
- * yet is cancelled: */
-bool ls_table_fence_cancels(struct ls_provider *p, struct ls_trx *trx);
-/* One that waits for the commit order is aborted, and so replayed. Returns when its turn has come,
- * or `ends` says so; false if it was aborted here. */
-bool ls_table_fence_await_turn(struct ls_provider *p, struct ls_trx *trx, bool (*ends)(void *trx));
+/* How long the client of a released transaction should wait before it tries again. */
+int64_t ls_table_fence_pause_us(const struct ls_trx *trx);
 
 #endif

@@ -15,6 +15,7 @@
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -313,6 +314,8 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     }
     if (status != WSREP_OK) {
         forget_local();
+    } else if (count > 0) {
+        ls_table_cache_begin_statement(action[0].ptr, action[0].len);
     }
     return status;
 }
@@ -370,6 +373,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    ls_table_cache_end_statement();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     bool compares = !is_held() || ls_held_end(p, &local, toi->seqno, code);

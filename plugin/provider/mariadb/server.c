@@ -175,6 +175,12 @@ bool ls_server_holds_table_locks(void)
     return has_option(OPTION_TABLE_LOCK);
 }
 
+bool ls_server_has_locked_tables(const void *connection)
+{
+    return ls_symbols.test_options != NULL &&
+           ls_symbols.test_options(connection, OPTION_TABLE_LOCK) != 0;
+}
+
 bool ls_server_autocommit_is_off(void)
 {
     return has_option(OPTION_NOT_AUTOCOMMIT);

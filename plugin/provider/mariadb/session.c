@@ -11,7 +11,7 @@
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone;
+static const void *alter_algorithm, *time_zone, *wsrep_on;
 static uintptr_t create_table; /* its command; 0: not known */
 
 static const struct {
@@ -64,6 +64,7 @@ void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
+    wsrep_on = find_variable("wsrep_on");
     if (ls_symbols.counters != NULL && ls_symbols.command_kind != NULL) {
         create_table = (counter_offset("create_table") - counter_offset("select")) / COUNTER_SIZE;
     }
@@ -117,7 +118,7 @@ bool ls_session_may_have_changed_rows(const void *statement)
            ls_symbols.changed_rows(connection) != 0;
 }
 
-/* For the variables whose value is a name. */
+/* A name, or the place of a boolean. */
 static const char *value_of(const void *variable, int scope)
 {
     static const struct ls_server_text no_base = {"", 0};
@@ -127,6 +128,11 @@ static const char *value_of(const void *variable, int scope)
         return NULL;
     }
     return ls_symbols.variable_value(variable, connection, scope, &no_base);
+}
+
+char *ls_session_replicates(void)
+{
+    return (char *)value_of(wsrep_on, SCOPE_SESSION);
 }
 
 bool ls_session_limits_alter(void)

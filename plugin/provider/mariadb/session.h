@@ -32,6 +32,8 @@ const void *ls_session_statement(void);
 /* False only if that statement has ended, and has changed no row that a rollback cannot restore.
  * The server ends a TOI statement as soon as one inside it ends, and has noted no change then. */
 bool ls_session_may_have_changed_rows(const void *statement);
+/* Where it keeps wsrep_on. NULL: this server does not tell. */
+char *ls_session_replicates(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
 /* The session's, or else the server's default. NULL: this server does not tell. */

@@ -25,11 +25,13 @@ enum ls_guarantee {
     LS_FOR_REPLACE = 1 << 12,
     LS_FOR_BACKUP = 1 << 14,
     LS_FOR_KEYS = 1 << 16,
+    LS_FOR_ALTER = 1 << 20,
+    LS_FOR_TRIGGERS = 1 << 21,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
-     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE)
+     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
 
 struct ls_server_text {
@@ -53,12 +55,12 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* shared by several guarantees */                                                             \
     VAR(0, version, "server_version", const char)                                                  \
     FN(LS_FOR_CONNECTION, current, "_current_thd", void *, void)                                   \
-    FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK, test_options, "thd_test_options",   \
-       long long, const void *thd, long long options)                                              \
+    FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK | LS_FOR_ALTER, test_options,        \
+       "thd_test_options", long long, const void *thd, long long options)                          \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_KILL, report_error, "my_printf_error", void, unsigned code,     \
        const char *format, unsigned long flags, ...)                                               \
-    FN(LS_FOR_DEADLOCK | LS_FOR_PURGE, thread_id, "thd_get_thread_id", unsigned long,              \
-       const void *thd)                                                                            \
+    FN(LS_FOR_DEADLOCK | LS_FOR_PURGE | LS_FOR_ALTER, thread_id, "thd_get_thread_id",              \
+       unsigned long, const void *thd)                                                             \
     FN(LS_FOR_KILL | LS_FOR_PURGE, reset_killed, "_ZN3THD12reset_killedEv", void, void *thd)       \
     VAR(LS_FOR_KILL | LS_FOR_PURGE, shutting_down, "abort_loop", const volatile char)              \
     /* rolled-back rows leave the write-set */                                                     \
@@ -76,9 +78,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
     VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
         const struct ls_server_status)                                                             \
-    FN(LS_FOR_REFUSED_DDL, find_variable, "_Z19intern_find_sys_varPKcm", const void *,             \
-       const char *name, size_t len)                                                               \
-    FN(LS_FOR_REFUSED_DDL, variable_value,                                                         \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, find_variable, "_Z19intern_find_sys_varPKcm",            \
+       const void *, const char *name, size_t len)                                                 \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, variable_value,                                          \
        "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
        const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
     FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
@@ -101,7 +103,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
        bool, void *context, int space, const char *db, const char *name, int type)                 \
     FN(LS_FOR_REPLACE, is_applying, "wsrep_thd_is_applying", bool, const void *thd)                \
-    FN(LS_FOR_REPLACE, replicates, "wsrep_on", bool, const void *thd)                              \
+    FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
     FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
     FN(LS_FOR_REPLACE, is_local, "wsrep_thd_is_local", bool, const void *thd)                      \
     FN(LS_FOR_REPLACE, transaction_id, "wsrep_thd_transaction_id", unsigned long long,             \
@@ -111,8 +113,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
-    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP | LS_FOR_REPLACE, lock_context, "thd_mdl_context", void *,  \
-       void *thd)                                                                                  \
+    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER, lock_context,              \
+       "thd_mdl_context", void *, void *thd)                                                       \
     FN(LS_FOR_DEADLOCK, visit_waits,                                                               \
        "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor", bool, void *context,      \
        void *visitor)                                                                              \
@@ -129,23 +131,40 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        unsigned error)                                                                             \
     /* DDL waits for a donor's backup */                                                           \
     VAR(LS_FOR_BACKUP, sst_method, "wsrep_sst_method", const char *const volatile)                 \
-    FN(LS_FOR_BACKUP, init_request,                                                                \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, init_request,                                                 \
        "_ZN11MDL_request16init_with_sourceEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_"        \
        "type17enum_"                                                                               \
        "mdl_durationS3_j",                                                                         \
        void, void *request, int space, const char *db, const char *name, int type, int duration,   \
        const char *file, unsigned line)                                                            \
-    FN(LS_FOR_BACKUP, try_lock, "_ZN11MDL_context16try_acquire_lockEP11MDL_request", bool,         \
-       void *context, void *request)                                                               \
-    FN(LS_FOR_BACKUP, find_lock,                                                                   \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, try_lock,                                                     \
+       "_ZN11MDL_context16try_acquire_lockEP11MDL_request", bool, void *context, void *request)    \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, find_lock,                                                    \
        "_ZN11MDL_context11find_ticketEP11MDL_requestP17enum_mdl_duration", void *, void *context,  \
        void *request, int *duration)                                                               \
-    FN(LS_FOR_BACKUP, release_lock, "_ZN11MDL_context12release_lockEP10MDL_ticket", void,          \
-       void *context, void *lock)                                                                  \
-    FN(LS_FOR_BACKUP, each_lock, "_Z11mdl_iteratePFiP10MDL_ticketPvbES1_", int,                    \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, release_lock, "_ZN11MDL_context12release_lockEP10MDL_ticket", \
+       void, void *context, void *lock)                                                            \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, each_lock, "_Z11mdl_iteratePFiP10MDL_ticketPvbES1_", int,     \
        int (*fn)(void *lock, void *ctx, bool granted), void *ctx)                                  \
-    FN(LS_FOR_BACKUP, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",                              \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",               \
        const struct ls_server_text *, const void *lock)                                            \
+    /* the locks of lockstepctl alter */                                                           \
+    FN(LS_FOR_ALTER, create_connection, "_Z21create_background_thdv", void *, void)                \
+    FN(LS_FOR_ALTER, destroy_connection, "_Z22destroy_background_thdP3THD", void, void *thd)       \
+    FN(LS_FOR_ALTER, attach_connection, "_Z14thd_attach_thdP3THD", void *, void *thd)              \
+    FN(LS_FOR_ALTER, detach_connection, "_Z14thd_detach_thdPv", void, void *saved)                 \
+    FN(LS_FOR_ALTER, take_lock, "_ZN11MDL_context12acquire_lockEP11MDL_requestd", bool,            \
+       void *context, void *request, double seconds)                                               \
+    FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
+    FN(LS_FOR_ALTER, lock_kill, "wsrep_thd_kill_LOCK", void, const void *thd)                      \
+    FN(LS_FOR_ALTER, unlock_kill, "wsrep_thd_kill_UNLOCK", void, const void *thd)                  \
+    FN(LS_FOR_ALTER, has_priority, "wsrep_thd_is_BF", char, const void *thd, char lock)            \
+    FN(LS_FOR_ALTER, streams, "wsrep_thd_is_SR", char, const void *thd)                            \
+    FN(LS_FOR_ALTER, abort_transaction, "_Z15wsrep_abort_thdP3THDS0_c", void, void *aborter,       \
+       void *victim, char signal)                                                                  \
+    /* DDL on triggers under writers */                                                            \
+    VAR(LS_FOR_TRIGGERS, table_cache_size, "tc_size", volatile unsigned long)                      \
+    FN(LS_FOR_TRIGGERS, purge_table_cache, "_Z8tc_purgev", void, void)                             \
     /* InnoDB's settings */                                                                        \
     VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
     VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \
@@ -183,8 +202,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, transaction_state, "wsrep_thd_transaction_state_str",        \
        const char *, const void *thd)                                                              \
-    FN(LS_FOR_WAITS, lock, "wsrep_thd_LOCK", void, const void *thd)                                \
-    FN(LS_FOR_WAITS, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                            \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER, lock, "wsrep_thd_LOCK", void, const void *thd)                 \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER, unlock, "wsrep_thd_UNLOCK", void, const void *thd)             \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

@@ -2,6 +2,7 @@
 #include "plugin/provider/node/change.h"
 
 #include "plugin/provider/mariadb/table_maps.h"
+#include "plugin/provider/node/change_guard.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -16,7 +17,6 @@
 #include <string.h>
 
 #define REPEAT_US 200000 /* between two records of the timer */
-#define KICK_US 20000
 #define START "start,"
 #define RENEW "renew,"
 
@@ -29,6 +29,7 @@ static void publish(struct ls_change *c)
 void ls_change_init(struct ls_provider *p)
 {
     ls_mutex_init(&p->change.lock);
+    p->change.guard = ls_guard_create(&p->change.open);
     if (p->data.ddl_seqno == LS_CHANGE_MARK) {
         p->change.state = LS_CHANGE_HEIR;
         p->change.marked = true; /* the mark of rule 22 may go before the change has ended */
@@ -40,6 +41,7 @@ void ls_change_init(struct ls_provider *p)
 
 void ls_change_destroy(struct ls_provider *p)
 {
+    ls_guard_destroy(p->change.guard);
     ls_mutex_destroy(&p->change.lock);
 }
 
@@ -152,6 +154,31 @@ static enum ls_rc check_member(const struct ls_change *c, int64_t seqno, struct 
                               (long long)seqno);
 }
 
+static enum ls_rc refuse_text(const char *text, struct ls_error *err)
+{
+    return ls_error_set(err, LS_E_INVAL,
+                        "option ddl.change: '%.60s' is invalid. Use lockstepctl alter", text);
+}
+
+static enum ls_rc start(struct ls_provider *p, const char *text, struct ls_change_record *near,
+                        struct ls_error *err)
+{
+    struct ls_change *c = &p->change;
+
+    if (!ls_change_parse_start(text + strlen(START), near)) {
+        return refuse_text(text, err);
+    }
+    ls_mutex_lock(&c->lock);
+    enum ls_rc rc = check_member(c, near->seqno, err);
+    c->state.touched = c->state.touched || rc == LS_OK;
+    near->fenced = c->begin.fenced;
+    ls_mutex_unlock(&c->lock);
+    if (rc == LS_OK) {
+        ls_guard_start(c->guard, near);
+    }
+    return rc;
+}
+
 static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_change_record *r,
                           struct ls_error *err)
 {
@@ -159,18 +186,12 @@ static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_cha
     int64_t seen = ls_monitor_position(&p->apply_order);
     enum ls_rc rc;
 
-    if (strncmp(text, START, strlen(START)) == 0) {
-        rc = check_member(c, strtoll(text + strlen(START), NULL, 10), err);
-        c->state.touched = c->state.touched || rc == LS_OK;
-        return rc;
-    }
     if (strncmp(text, RENEW, strlen(RENEW)) == 0) {
         *r = c->begin;
         r->kind = LS_CHANGE_OPEN;
         r->seqno = strtoll(text + strlen(RENEW), NULL, 10);
     } else if (!ls_change_parse(text, r)) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "option ddl.change: '%.60s' is invalid. Use lockstepctl alter", text);
+        return refuse_text(text, err);
     }
     if (r->kind != LS_CHANGE_BEGIN) {
         rc = check_member(c, r->seqno, err);
@@ -193,9 +214,14 @@ enum ls_rc ls_change_request(struct ls_provider *p, const char *text, struct ls_
         free(r);
         return ls_error_set(err, LS_E_INVAL, "This node is inconsistent, or out of memory");
     }
-    ls_mutex_lock(&p->change.lock);
-    enum ls_rc rc = request(p, text, r, err);
-    ls_mutex_unlock(&p->change.lock);
+    enum ls_rc rc;
+    if (strncmp(text, START, strlen(START)) == 0) {
+        rc = start(p, text, r, err);
+    } else {
+        ls_mutex_lock(&p->change.lock);
+        rc = request(p, text, r, err);
+        ls_mutex_unlock(&p->change.lock);
+    }
     free(r);
     return rc;
 }
@@ -221,19 +247,6 @@ static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_re
     return c->state.role == LS_CHANGE_BYSTANDER && ls_change_members_left(&c->begin, config) == 0;
 }
 
-/* Clients that wait for flow control check whether they must give way (client/table_fence.h). */
-static void kick_senders(struct ls_provider *p)
-{
-    struct ls_engine *e =
-        ls_clock_us() > p->change.kicked_us + KICK_US ? ls_node_use_engine(p) : NULL;
-
-    if (e != NULL) {
-        p->change.kicked_us = ls_clock_us();
-        ls_engine_submit_kick(e);
-        ls_node_drop_engine(p);
-    }
-}
-
 void ls_change_watch(struct ls_provider *p)
 {
     struct ls_change *c = &p->change;
@@ -242,7 +255,6 @@ void ls_change_watch(struct ls_provider *p)
     if (!atomic_load(&c->open) || atomic_load(&p->state.inconsistent)) {
         return;
     }
-    kick_senders(p);
     if (ls_clock_us() < c->watched_us + REPEAT_US) {
         return;
     }
@@ -347,12 +359,7 @@ void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_vi
     free(r);
 }
 
-static bool equals(const char *name, struct ls_piece piece)
-{
-    return strlen(name) == piece.len && memcmp(name, piece.data, piece.len) == 0;
-}
-
-bool ls_change_is_in_events(struct ls_provider *p, const void *data, size_t size, bool fenced)
+bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t size)
 {
     struct ls_change *c = &p->change;
     struct ls_reader events = ls_reader_init(data, size);
@@ -360,12 +367,8 @@ bool ls_change_is_in_events(struct ls_provider *p, const void *data, size_t size
     bool found = false;
 
     while (!found && ls_table_maps_next(&events, mapped)) {
-        const char *db, *table;
         ls_mutex_lock(&c->lock);
-        for (size_t at = 0; !found && (c->begin.fenced || !fenced) &&
-                            ls_change_next_table(&c->begin, &at, &db, &table);) {
-            found = equals(db, mapped[0]) && equals(table, mapped[1]);
-        }
+        found = c->begin.fenced && ls_change_names_table(&c->begin, mapped[0], mapped[1]);
         ls_mutex_unlock(&c->lock);
     }
     return found;

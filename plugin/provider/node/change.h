@@ -17,17 +17,17 @@ void ls_change_destroy(struct ls_provider *p);
 void ls_change_forget(struct ls_provider *p);
 
 /* The option ddl.change: a text of ls_change_parse(), "renew,SEQNO" for an OPEN record, or
- * "start,SEQNO" before this node's own statement. LS_OK: the record is sent. It can still fail
- * certification, or be lost with the primary component; wsrep_schema_change shows what has come of
- * it. */
+ * "start,SEQNO,NAMES" before this node's own statement, with the near tables of change_guard.h.
+ * LS_OK: the record is sent. It can still fail certification, or be lost with the primary
+ * component; wsrep_schema_change shows what has come of it. */
 enum ls_rc ls_change_request(struct ls_provider *p, const char *text, struct ls_error *err);
 
 /* An applier, when all earlier seqnos are applied. again: the last process may have applied it. */
 void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view,
                      bool again);
 
-/* Whether these row events open a table of the change. With fenced, only if it takes no writes. */
-bool ls_change_is_in_events(struct ls_provider *p, const void *data, size_t size, bool fenced);
+/* Whether these row events open a table that takes no writes. */
+bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t size);
 
 /* A timer: ends an orphaned change, and repeats an open one for a node that has joined. */
 void ls_change_watch(struct ls_provider *p);

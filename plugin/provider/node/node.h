@@ -213,12 +213,11 @@ struct ls_change {
     struct ls_change_record begin; /* unless the role is OUT; empty if a restart has lost it */
     int64_t last_seqno;            /* of the last record that was applied */
     bool marked;                   /* by this process */
-    int64_t watched_us, kicked_us; /* the timer's */
+    int64_t watched_us;            /* the timer's */
     atomic_bool open;              /* the role is not OUT */
     atomic_bool aside;             /* it is BYSTANDER: this node must not become Synced */
     _Atomic int64_t begun_at;      /* the last seqno at which it left OUT */
-    _Atomic int committing;        /* local transactions, see client/table_fence.c */
-    _Atomic int64_t gave_way_us;
+    struct ls_guard *guard;        /* change_guard.h */
     /* [D] The log is between a change's two records, and these donations wait for its end. */
     atomic_bool delivering;
     struct ls_item donations[LS_MAX_MEMBERS];

@@ -153,6 +153,18 @@ bool ls_change_parse(const char *text, struct ls_change_record *out)
     return (out->kind == LS_CHANGE_MADE || strcmp(verb, "not_made") == 0) && parse_end(text, out);
 }
 
+bool ls_change_parse_start(const char *text, struct ls_change_record *out)
+{
+    char *rest = NULL;
+
+    memset(out, 0, sizeof(*out));
+    if (!parse_begin(text, out)) {
+        return false;
+    }
+    out->seqno = strtoll(out->note, &rest, 10);
+    return *rest == '\0' && out->seqno > 0;
+}
+
 bool ls_change_next_table(const struct ls_change_record *r, size_t *at, const char **db,
                           const char **table)
 {
@@ -163,6 +175,24 @@ bool ls_change_next_table(const struct ls_change_record *r, size_t *at, const ch
     *table = *db + strlen(*db) + 1;
     *at = (size_t)(*table - r->names) + strlen(*table) + 1;
     return true;
+}
+
+static bool equals(const char *name, struct ls_piece piece)
+{
+    return strlen(name) == piece.len && memcmp(name, piece.data, piece.len) == 0;
+}
+
+bool ls_change_names_table(const struct ls_change_record *r, struct ls_piece db,
+                           struct ls_piece table)
+{
+    const char *named_db, *named_table;
+
+    for (size_t at = 0; ls_change_next_table(r, &at, &named_db, &named_table);) {
+        if (equals(named_table, table) && equals(named_db, db)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static const struct ls_change_member *find(const struct ls_change_record *r,

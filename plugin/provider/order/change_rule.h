@@ -17,6 +17,7 @@
 
 #include "gcomm/core/config.h"
 #include "wsrep/base/cursor.h"
+#include "wsrep/base/hash.h"
 
 #define LS_CHANGE_NOTE_SIZE 160
 #define LS_CHANGE_NAMES_SIZE 16384
@@ -64,6 +65,8 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
  *
  * A BEGIN has no members yet. */
 bool ls_change_parse(const char *text, struct ls_change_record *out);
+/* Reads "SEQNO,NAMES", which follows "start,". */
+bool ls_change_parse_start(const char *text, struct ls_change_record *out);
 
 static inline bool ls_change_is_end(enum ls_change_record_kind kind)
 {
@@ -73,6 +76,8 @@ static inline bool ls_change_is_end(enum ls_change_record_kind kind)
 /* Steps through the tables; *at starts as 0. */
 bool ls_change_next_table(const struct ls_change_record *r, size_t *at, const char **db,
                           const char **table);
+bool ls_change_names_table(const struct ls_change_record *r, struct ls_piece db,
+                           struct ls_piece table);
 
 enum ls_change_role { LS_CHANGE_OUT, LS_CHANGE_MEMBER, LS_CHANGE_BYSTANDER };
 

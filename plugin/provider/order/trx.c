@@ -225,7 +225,7 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->aborted = false;
     trx->streaming = false;
     trx->stranded = false;
-    trx->fenced = trx->fence_near = trx->fence_counted = false;
+    trx->fenced = false;
     trx->append_rc = LS_OK;
     forget_writeset(trx);
 }

@@ -1,0 +1,203 @@
+/* Uses the server's TABLE namespace of metadata locks. Where a lock keeps its owner and its name is
+ * found by looking at one of our own. */
+#include "plugin/provider/mariadb/table_locks.h"
+
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/symbols.h"
+
+#include <string.h>
+
+/* Values of the server's enums. */
+#define NAMESPACE_TABLE 2
+#define DURATION_EXPLICIT 2
+
+#define TICKET_WORDS 10
+#define KEY_HEADER_MOST 32
+#define SAMPLE "#lockstep"
+
+static const struct {
+    int number;
+    const char *name;
+} types[] = {[LS_TABLE_LOCK_OTHER] = {-1, ""},
+             [LS_TABLE_LOCK_DEFINITION] = {1, "MDL_SHARED"},
+             [LS_TABLE_LOCK_WRITE] = {4, "MDL_SHARED_WRITE"},
+             [LS_TABLE_LOCK_NO_WRITE] = {7, "MDL_SHARED_NO_WRITE"},
+             [LS_TABLE_LOCK_EXCLUSIVE] = {9, "MDL_EXCLUSIVE"}};
+
+/* Space for an MDL_request, which has under 500 bytes. Only the server reads it. */
+struct request {
+    void *words[256];
+};
+
+static _Thread_local struct {
+    size_t context_word;      /* in a ticket */
+    size_t name_offset;       /* in its key: the namespace, then both names, each with a NUL */
+    ptrdiff_t context_offset; /* in a connection */
+} layout;
+
+static void note_missing(void *missing, const char *symbol, unsigned guarantees)
+{
+    (void)symbol;
+    *(bool *)missing = *(bool *)missing || (guarantees & LS_FOR_ALTER) != 0;
+}
+
+bool ls_table_locks_known(void)
+{
+    bool missing = false;
+
+    ls_symbols_each_missing(note_missing, &missing);
+    return !missing && ls_session_replicates() != NULL;
+}
+
+static void *own_context(void)
+{
+    return ls_symbols.lock_context(ls_symbols.current());
+}
+
+static void *describe(struct request *r, const char *db, const char *table,
+                      enum ls_table_lock_type type)
+{
+    memset(r, 0, sizeof(*r));
+    ls_symbols.init_request(r, NAMESPACE_TABLE, db, table, types[type].number, DURATION_EXPLICIT,
+                            __FILE__, __LINE__);
+    return r;
+}
+
+/* A rollback on an applier has released the lock already. */
+static void *find(const char *db, const char *table, enum ls_table_lock_type type)
+{
+    struct request r;
+    int duration = 0;
+    void *ticket = ls_symbols.find_lock(own_context(), describe(&r, db, table, type), &duration);
+
+    return duration == DURATION_EXPLICIT ? ticket : NULL;
+}
+
+static enum ls_table_lock_type type_of(const void *ticket)
+{
+    const char *name = ls_symbols.lock_name(ticket)->str;
+    size_t i = sizeof(types) / sizeof(types[0]) - 1;
+
+    while (i > 0 && strcmp(name, types[i].name) != 0) {
+        i--;
+    }
+    return (enum ls_table_lock_type)i;
+}
+
+static bool read_layout(void *const *ticket)
+{
+    static const char name[] = "\2" SAMPLE "\0" SAMPLE;
+    const char *key = ls_symbols.lock_key(ticket);
+    const char *at = memmem(key, KEY_HEADER_MOST + sizeof(name), name, sizeof(name));
+    size_t word = 0;
+
+    while (word < TICKET_WORDS && ticket[word] != own_context()) {
+        word++;
+    }
+    if (at == NULL || word == TICKET_WORDS) {
+        return false;
+    }
+    layout.context_word = word;
+    layout.name_offset = (size_t)(at - key);
+    layout.context_offset = (char *)own_context() - (char *)ls_symbols.current();
+    return true;
+}
+
+bool ls_table_locks_attach(struct ls_own_connection *c)
+{
+    c->connection = ls_symbols.create_connection();
+    c->saved = ls_symbols.attach_connection(c->connection);
+    if (!ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, 0)) {
+        return false;
+    }
+    void *ticket = find(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+    bool known = ticket != NULL && type_of(ticket) == LS_TABLE_LOCK_WRITE && read_layout(ticket);
+    ls_table_locks_release(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+    return known;
+}
+
+void ls_table_locks_detach(struct ls_own_connection *c)
+{
+    ls_symbols.detach_connection(c->saved);
+    ls_symbols.destroy_connection(c->connection);
+}
+
+bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,
+                         int64_t timeout_us)
+{
+    struct request r;
+
+    (void)ls_server_forget_kill(); /* by DDL that an earlier lock has held up */
+    return !ls_symbols.take_lock(own_context(), describe(&r, db, table, type),
+                                 (double)timeout_us / 1e6);
+}
+
+/* The server has a request abort the holders only if its session is replicated. */
+bool ls_table_locks_try(const char *db, const char *table, enum ls_table_lock_type type)
+{
+    char *replicates = ls_session_replicates(), was = *replicates;
+    struct request r;
+
+    *replicates = 0;
+    ls_symbols.try_lock(own_context(), describe(&r, db, table, type));
+    *replicates = was;
+    return find(db, table, type) != NULL;
+}
+
+void ls_table_locks_release(const char *db, const char *table, enum ls_table_lock_type type)
+{
+    void *ticket = find(db, table, type);
+
+    if (ticket != NULL) {
+        ls_symbols.release_lock(own_context(), ticket);
+    }
+}
+
+struct walk {
+    void (*fn)(void *ctx, const struct ls_table_lock *lock);
+    void *ctx;
+};
+
+static int visit(void *ticket, void *arg, bool granted)
+{
+    const struct walk *w = arg;
+    const char *name = (const char *)ls_symbols.lock_key(ticket) + layout.name_offset;
+    struct ls_table_lock lock = {
+        .connection = ((char **)ticket)[layout.context_word] - layout.context_offset,
+        .granted = granted,
+    };
+
+    lock.connection_id = ls_symbols.thread_id(lock.connection);
+    if (name[0] == NAMESPACE_TABLE) {
+        lock.db = name + 1;
+        lock.table = lock.db + strlen(lock.db) + 1;
+        lock.type = type_of(ticket);
+    }
+    w->fn(w->ctx, &lock);
+    return 0;
+}
+
+void ls_table_locks_each(void (*fn)(void *ctx, const struct ls_table_lock *lock), void *ctx)
+{
+    (void)ls_symbols.each_lock(visit, &(struct walk){fn, ctx});
+}
+
+/* The server takes the same mutexes in the same order when an applier meets a holder. It reads only
+ * the seqno and the mode of the aborter, so the victim can stand in for one. */
+bool ls_table_locks_abort(const struct ls_table_lock *lock)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *victim = lock->connection;
+
+    s->lock_kill(victim);
+    s->lock(victim);
+    bool can = s->replicates(victim) && !s->has_priority(victim, 0) && !s->streams(victim) &&
+               !ls_server_has_locked_tables(victim);
+    if (can) {
+        s->abort_transaction(victim, victim, 1);
+    }
+    s->unlock(victim);
+    s->unlock_kill(victim);
+    return can;
+}
