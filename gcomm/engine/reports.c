@@ -1,5 +1,5 @@
 /* Sends this node's report to the other members once a second, and publishes theirs for the status
- * variables. Nothing here is ordered, and nothing depends on it. */
+ * variables. Nothing here is ordered. */
 #include "gcomm/engine/reports.h"
 
 #include "gcomm/engine/internal.h"

@@ -43,6 +43,7 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u16(&w, r->format);
     ls_put_u8(&w, r->drained);
     ls_put_str(&w, r->version);
+    ls_put_i64(&w, r->calm_at);
     if (r->transfer.phase != 0) {
         put_transfer(&w, &r->transfer);
     }
@@ -65,6 +66,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->format = ls_get_u16(&r);
     out->drained = ls_get_u8(&r) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
+    out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
     out->transfer = get_transfer(r);
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {

@@ -1,5 +1,5 @@
-/* The REPORT frame (wire version 3): what a node tells its peers about itself once a second. It is
- * shown to operators and decides nothing.
+/* The REPORT frame (wire version 3): what a node tells its peers about itself once a second. Except
+ * for the seqno after the version, it is only shown to operators.
  *
  *   offset size
  *        0    8  seqno that the node has applied; -1: none
@@ -9,6 +9,7 @@
  *       16    2  the newest cluster format that it supports
  *       18    1  1 if it is drained
  *       19       its version, a string
+ *             8  from wire version 4: a seqno at which no schema change was open (rule 39); 0: none
  *
  * During an SST or IST there follow, unknown to 0a71a58: its phase (1 byte, not 0), 1 if the node
  * sends (1), the amounts done and in all and the rate a second (8 each), the seconds since it began
@@ -23,7 +24,7 @@
 
 #define LS_REPORT_WIRE_VERSION 3
 #define LS_REPORT_VERSION_SIZE 48
-#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 21 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE)
+#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE)
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
@@ -34,7 +35,7 @@ struct ls_report_transfer {
 };
 
 struct ls_report {
-    int64_t applied;
+    int64_t applied, calm_at;
     uint32_t sync_us;
     uint16_t sql_port, health_port;
     uint16_t format;

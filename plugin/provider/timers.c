@@ -11,6 +11,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/export.h"
@@ -153,6 +154,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     if (atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
         out->applied = ls_monitor_position(&p->apply_order);
     }
+    out->calm_at = ls_change_calm_at(p);
     out->drained = p->root->disabled || ls_server_rejects_queries();
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
@@ -165,7 +167,9 @@ void ls_timers_tick(void *ctx, bool minority)
 
     ls_queue_look_again(&p->queue);
     ls_transport_tick(p);
-    ls_change_watch(p);
+    if (ls_change_watch(p)) {
+        ls_state_check_sync(p);
+    }
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which
      * refuses ROLLBACK too: the other nodes would keep its locks. */
     ls_ready_follow(&p->recv->ready, minority && atomic_load(&p->streams.open) == 0);

@@ -13,7 +13,8 @@
  * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno.
  *
  * lockstep-changed.dat holds the last end of a schema change at which this node has stayed
- * (rule 39).
+ * (rule 39). lockstep-unchecked.dat holds the position of a database that may be from the middle of
+ * such a change.
  *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster. */
@@ -30,7 +31,8 @@ enum ls_recovery_mark {
     LS_MARK_REPORTED,
     LS_MARK_GTID_DOMAIN,
     LS_MARK_CHANGED,
-    LS_MARK_RESTORED
+    LS_MARK_RESTORED,
+    LS_MARK_UNCHECKED
 };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */

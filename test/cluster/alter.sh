@@ -38,13 +38,24 @@ alter_launch() {
     shift
     : >"$LS_WORK/alter.out" # or a check could read the last run's
     : >"$LS_WORK/alter.err"
-    setsid env --default-signal=INT "$(ctl_program)" --no-defaults --user="${ALTER_USER:-app}" --socket="$(node_dir "$node")/sock" \
+    setsid env --default-signal=INT ${STOP_BEFORE:+LD_PRELOAD="$LS_WORK/stop_before.so"} "$(ctl_program)" \
+        --no-defaults --user="${ALTER_USER:-app}" --socket="$(node_dir "$node")/sock" \
         alter "$@" </dev/null >"$LS_WORK/alter.out" 2>"$LS_WORK/alter.err" 9>&- &
     LS_PID[alter]=$!
 }
 
 # alter_slowly NODE TABLE CHANGE: returns once it copies, at a pace that takes minutes for a thousand rows.
 alter_slowly() { alter_launch "$@" --chunk-rows=1 --pause=200ms && wait_until 60 is_copying "$1"; }
+
+# alter_until PATTERN COUNT NODE ARG...: returns once it has stopped before that statement (stop_before.c).
+alter_until() {
+    [ -e "$LS_WORK/stop_before.so" ] || gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" || return 1
+    STOP_BEFORE=$1 STOP_COUNT=$2 alter_launch "${@:3}"
+    wait_until 120 eval "alter_is_stopped || ! pid_alive ${LS_PID[alter]}"
+    alter_is_stopped || { cat "$LS_WORK/alter.out" "$LS_WORK/alter.err" && return 1; }
+}
+alter_is_stopped() { grep -qs '^State:.T' "/proc/${LS_PID[alter]}/status"; }
+
 alter_signal() { kill "-$1" "${LS_PID[alter]}"; }
 alter_says() { grep -qE -- "$1" "$LS_WORK/alter.out" "$LS_WORK/alter.err"; }
 

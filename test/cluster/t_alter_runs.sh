@@ -30,6 +30,7 @@ run_once() {
 }
 for ((run = 0; run < runs; run++)); do
     must run_once "$run"
+    ((run % 30 < 29)) || say "    $((run + 1)) runs after $SECONDS s"
 done
 say "    $runs runs"
 expect "no write is lost, and no row is back" model_holds

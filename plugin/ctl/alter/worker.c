@@ -16,6 +16,7 @@
 #define LOCK "'lockstepctl alter'"
 #define RETRY_US 250000
 #define RETRY_MOST_US 10000000
+#define GUARD_POLL_US 2000
 #define LOG_OVERFLOWS 3
 
 /* While the statement waits for a lock, so does everything else on its table, appliers too: hence
@@ -153,6 +154,18 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w)
     return true;
 }
 
+/* Until the provider's threads are ready to get the statement its locks. */
+static void await_guard(struct ls_ctl_node *n)
+{
+    for (bool starting = true; starting && ls_ctl_sleep(GUARD_POLL_US);) {
+        char *value = ls_ctl_value(
+            n, "SELECT JSON_VALUE(VARIABLE_VALUE, '$.starting') IN ('1', 'true') FROM "
+               "information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'wsrep_schema_change'");
+        starting = value != NULL && strcmp(value, "1") == 0;
+        free(value);
+    }
+}
+
 static void *work(void *arg)
 {
     struct ls_alter_worker *w = arg;
@@ -160,6 +173,7 @@ static void *work(void *arg)
     int64_t pause_us = RETRY_US;
     int overflows = 0;
 
+    await_guard(n);
     n->timeout_us = 0;
     while (!(w->succeeded = ls_ctl_exec(n, "%s", w->statement))) {
         if (n->mysql == NULL || n->error_number == ER_CONNECTION_KILLED ||

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #define REPEAT_US 200000 /* between two records of the timer */
+#define UNCHECKED_TELL_US 10000000
 #define START "start,"
 #define RENEW "renew,"
 
@@ -59,13 +60,112 @@ static void close_change(struct ls_provider *p)
     publish(c);
 }
 
+static void set_checked(struct ls_provider *p)
+{
+    ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_UNCHECKED);
+    atomic_store(&p->change.unchecked, 0);
+}
+
 void ls_change_forget(struct ls_provider *p)
 {
+    set_checked(p);
     ls_mutex_lock(&p->change.lock);
     close_change(p);
     atomic_store(&p->change.delivering, false);
     ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED);
     ls_mutex_unlock(&p->change.lock);
+}
+
+/* ---- a database from a backup ---- */
+
+/* The mark outlives a restart, after which the node has a log of its own. */
+void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+
+    if (ls_node_format(p) < LS_FORMAT_CHANGES || position <= 0 || atomic_load(&p->change.open)) {
+        return;
+    }
+    if (foreign) {
+        (void)ls_recovery_mark_set(dir, LS_MARK_UNCHECKED,
+                                   &(struct ls_gtid){p->data.history, position}, NULL);
+    }
+    if (foreign || ls_recovery_mark_is_set(dir, LS_MARK_UNCHECKED)) {
+        atomic_store(&p->change.unchecked, position);
+    }
+}
+
+void ls_change_bootstrapped(struct ls_provider *p)
+{
+    set_checked(p);
+}
+
+/* In this order: the change may end between the first two reads. */
+int64_t ls_change_calm_at(struct ls_provider *p)
+{
+    struct ls_change *c = &p->change;
+    int64_t applied = ls_monitor_position(&p->apply_order);
+    bool calm =
+        atomic_load(&c->unchecked) == 0 && !atomic_load(&c->open) && !atomic_load(&c->delivering);
+    int64_t ended_at = atomic_load(&c->ended_at);
+
+    ls_mutex_lock(&p->lock);
+    calm = calm && atomic_load(&p->state.phase) >= LS_PHASE_JOINED &&
+           applied >= p->cluster.joined_seqno;
+    ls_mutex_unlock(&p->lock);
+    return !calm || atomic_load(&p->state.inconsistent) ? 0
+           : applied > ended_at                         ? applied
+                                                        : ended_at;
+}
+
+static int64_t read_reports(struct ls_provider *p, int64_t position)
+{
+    struct ls_member_reports *reports = calloc(1, sizeof(*reports));
+    struct ls_engine *e = ls_node_use_engine(p);
+    int64_t calm_at[LS_MAX_MEMBERS] = {0};
+
+    LS_ASSERT(reports != NULL);
+    if (e != NULL) {
+        ls_engine_get_reports(e, reports);
+        ls_node_drop_engine(p);
+    }
+    ls_mutex_lock(&p->lock);
+    for (uint32_t i = 0; i < reports->count; i++) {
+        int at = ls_config_index_of(&p->cluster.config, &reports->others[i].id);
+        if (at >= 0) {
+            calm_at[at] = reports->others[i].report.calm_at;
+        }
+    }
+    int64_t checked_at =
+        ls_change_checked_at(position, &p->cluster.config, &p->cluster.self, calm_at);
+    ls_mutex_unlock(&p->lock);
+    free(reports);
+    return checked_at;
+}
+
+/* The first answer is kept: a node that lags would never reach the latest one. */
+static bool check_database(struct ls_provider *p, int64_t position, int64_t applied)
+{
+    struct ls_change *c = &p->change;
+
+    if (c->unchecked_us == 0) {
+        c->unchecked_us = ls_clock_us();
+        c->checked_at = INT64_MAX;
+    }
+    if (c->checked_at == INT64_MAX) {
+        c->checked_at = read_reports(p, position);
+    }
+    if (applied >= c->checked_at) {
+        set_checked(p);
+        return true;
+    }
+    if (c->checked_at == INT64_MAX && ls_clock_us() > c->unchecked_us + UNCHECKED_TELL_US) {
+        c->unchecked_us = ls_clock_us();
+        ls_info("Not Synced yet: no other node can confirm that the database at seqno %lld is not "
+                "from the middle of a schema change. Start a node that was Synced in this cluster",
+                (long long)position);
+    }
+    return false;
 }
 
 /* ---- ordering ---- */
@@ -247,18 +347,9 @@ static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_re
     return c->state.role == LS_CHANGE_BYSTANDER && ls_change_members_left(&c->begin, config) == 0;
 }
 
-void ls_change_watch(struct ls_provider *p)
+static void send_due(struct ls_provider *p, int64_t applied)
 {
     struct ls_change *c = &p->change;
-    int64_t applied = ls_monitor_position(&p->apply_order);
-
-    if (!atomic_load(&c->open) || atomic_load(&p->state.inconsistent)) {
-        return;
-    }
-    if (ls_clock_us() < c->watched_us + REPEAT_US) {
-        return;
-    }
-    c->watched_us = ls_clock_us();
     struct ls_change_record *r = malloc(sizeof(*r));
     ls_mutex_lock(&c->lock);
     ls_mutex_lock(&p->lock);
@@ -269,6 +360,25 @@ void ls_change_watch(struct ls_provider *p)
         (void)submit(p, r, applied); /* repeated until it is applied */
     }
     free(r);
+}
+
+bool ls_change_watch(struct ls_provider *p)
+{
+    struct ls_change *c = &p->change;
+    int64_t applied = ls_monitor_position(&p->apply_order), position = atomic_load(&c->unchecked);
+
+    if (atomic_load(&p->state.inconsistent)) {
+        return false;
+    }
+    if (!atomic_load(&c->open)) {
+        return position != 0 && atomic_load(&p->state.phase) >= LS_PHASE_JOINED &&
+               check_database(p, position, applied);
+    }
+    if (ls_clock_us() >= c->watched_us + REPEAT_US) {
+        c->watched_us = ls_clock_us();
+        send_due(p, applied);
+    }
+    return false;
 }
 
 /* ---- applying ---- */
@@ -330,10 +440,12 @@ static const char *follow(struct ls_provider *p, int64_t seqno, const struct ls_
                 : r->kind == LS_CHANGE_NOT_MADE ? "the definition is unchanged"
                                                 : "no node that took part is left, and this node's "
                                                   "table counts. Check its definition");
+        atomic_store(&c->ended_at, seqno);
         close_change(p);
     } else if (!c->marked && !open_change(p, seqno, r, &group)) {
         return "grastate.dat cannot be marked for a schema change";
     }
+    set_checked(p);
     return NULL;
 }
 
@@ -386,11 +498,12 @@ void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE])
         size_t members = ls_change_members_left(&c->begin, &p->cluster.config);
         ls_mutex_unlock(&p->lock);
         json_t *o = json_pack(
-            "{s:I, s:o?, s:o?, s:s, s:b, s:b, s:I, s:I, s:s}", "seqno", (json_int_t)c->begin.seqno,
-            "schema", json_string(c->begin.names), "table", json_string(table_of(&c->begin)),
-            "method", c->begin.fenced ? "fenced" : "online", "member",
-            c->state.role == LS_CHANGE_MEMBER, "started", c->state.touched, "members",
-            (json_int_t)members, "last_record", (json_int_t)c->last_seqno, "note", c->begin.note);
+            "{s:I, s:o?, s:o?, s:s, s:b, s:b, s:b, s:I, s:I, s:s}", "seqno",
+            (json_int_t)c->begin.seqno, "schema", json_string(c->begin.names), "table",
+            json_string(table_of(&c->begin)), "method", c->begin.fenced ? "fenced" : "online",
+            "member", c->state.role == LS_CHANGE_MEMBER, "started", c->state.touched, "starting",
+            ls_guard_is_starting(c->guard), "members", (json_int_t)members, "last_record",
+            (json_int_t)c->last_seqno, "note", c->begin.note);
         size_t size = json_dumpb(o, out, LS_CHANGE_TEXT_SIZE - 1, JSON_COMPACT);
         out[size < LS_CHANGE_TEXT_SIZE ? size : 0] = '\0';
         json_decref(o);

@@ -15,6 +15,13 @@ void ls_change_init(struct ls_provider *p);
 void ls_change_destroy(struct ls_provider *p);
 /* An SST has replaced the database. No donor gives one during a change. */
 void ls_change_forget(struct ls_provider *p);
+/* This node joins by IST, with a database at `position`. foreign: no earlier process of this node
+ * is known to have brought it there, so it may be a backup from the middle of a change. */
+void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign);
+/* This node bootstraps, so its tables count. */
+void ls_change_bootstrapped(struct ls_provider *p);
+/* For this node's report: a seqno at which no change was open; 0: it knows none. */
+int64_t ls_change_calm_at(struct ls_provider *p);
 
 /* The option ddl.change: a text of ls_change_parse(), "renew,SEQNO" for an OPEN record, or
  * "start,SEQNO,NAMES" before this node's own statement, with the near tables of change_guard.h.
@@ -29,8 +36,9 @@ void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_vi
 /* Whether these row events open a table that takes no writes. */
 bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t size);
 
-/* A timer: ends an orphaned change, and repeats an open one for a node that has joined. */
-void ls_change_watch(struct ls_provider *p);
+/* A timer: ends an orphaned change, and repeats an open one for a node that has joined. True: this
+ * node has just learned that its database is not from the middle of one. */
+bool ls_change_watch(struct ls_provider *p);
 
 /* The value of wsrep_schema_change. */
 void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE]);

@@ -24,18 +24,18 @@
 
 struct ls_guard {
     const atomic_bool *open;
-    ls_mutex starting; /* for the threads' handles */
-    ls_thread sweeper, gate;
-    bool has_sweeper, has_gate;
-
     ls_mutex lock;
     ls_cond changed;
-    /* Constant while a thread runs: */
+    /* Written by the sweeper, under the lock, while no gate runs: */
     struct ls_change_record near;
     unsigned long connection_id;
     /* Guarded by the lock: */
-    bool latched; /* the gate has had its lock on the table, or cannot have it */
-    bool due;     /* the statement waits only for that lock */
+    struct ls_change_record next_near;
+    unsigned long next_id; /* 0: no start is requested */
+    ls_thread sweeper;
+    bool has_sweeper, sweeper_ended;
+    bool starting; /* the gate has not asked for its lock yet */
+    bool due;      /* the statement waits only for that lock */
     bool closed;
     unsigned inside; /* appliers */
 
@@ -199,15 +199,12 @@ static bool sweep_once(struct sweep *s, int64_t passed_us)
     return alert;
 }
 
-static void *run_sweeper(void *arg)
+static void sweep(struct ls_guard *g)
 {
-    struct ls_guard *g = arg;
     struct sweep s = {.guard = g, .sight.present = true};
-    struct ls_own_connection c;
-    bool known = ls_table_locks_attach(&c);
 
     for (int64_t then_us = ls_clock_us();
-         known && s.sight.present && atomic_load(&g->running) && atomic_load(g->open);) {
+         s.sight.present && atomic_load(&g->running) && atomic_load(g->open);) {
         int64_t now_us = ls_clock_us();
         ls_thread_sleep(sweep_once(&s, now_us - then_us) ? POLL_US : CALM_POLL_US);
         then_us = now_us;
@@ -215,9 +212,6 @@ static void *run_sweeper(void *arg)
     if (s.suspended) {
         ls_table_cache_resume();
     }
-    stop(g);
-    ls_table_locks_detach(&c);
-    return NULL;
 }
 
 /* ---- the gate ---- */
@@ -279,7 +273,7 @@ static void *run_gate(void *arg)
     atomic_store(&g->gate_connection, c.connection);
     while (known && atomic_load(&g->running)) {
         latched = latched || latch(g);
-        set(g, &g->latched, true);
+        set(g, &g->starting, false);
         if (!latched) {
             ls_thread_sleep(POLL_US);
         } else if (close_gate(g)) {
@@ -294,64 +288,99 @@ static void *run_gate(void *arg)
 
 /* ---- start and end ---- */
 
+static void guard_one(struct ls_guard *g)
+{
+    struct ls_own_connection c;
+    const char *db, *table;
+    size_t second = 0;
+    ls_thread gate;
+    bool known = ls_table_locks_attach(&c);
+
+    (void)ls_change_next_table(&g->near, &second, &db, &table);
+    bool has_gate =
+        known && second < g->near.names_size && ls_thread_start(&gate, "ls-gate", run_gate, g);
+    if (!has_gate) {
+        set(g, &g->starting, false);
+    }
+    if (known) {
+        sweep(g);
+    }
+    stop(g);
+    if (has_gate) {
+        ls_thread_join(gate);
+    }
+    ls_table_locks_detach(&c);
+}
+
+static void *run_sweeper(void *arg)
+{
+    struct ls_guard *g = arg;
+
+    ls_mutex_lock(&g->lock);
+    while (g->next_id != 0) {
+        g->near = g->next_near;
+        g->connection_id = g->next_id;
+        g->next_id = 0;
+        g->starting = true;
+        atomic_store(&g->running, true);
+        ls_mutex_unlock(&g->lock);
+        guard_one(g);
+        ls_mutex_lock(&g->lock);
+        g->starting = false;
+    }
+    g->sweeper_ended = true;
+    ls_mutex_unlock(&g->lock);
+    return NULL;
+}
+
 struct ls_guard *ls_guard_create(const atomic_bool *open)
 {
     struct ls_guard *g = calloc(1, sizeof(*g));
 
     LS_ASSERT(g != NULL);
     g->open = open;
-    ls_mutex_init(&g->starting);
     ls_mutex_init(&g->lock);
     ls_cond_init(&g->changed);
     return g;
 }
 
-static void join(struct ls_guard *g)
+void ls_guard_destroy(struct ls_guard *g)
 {
+    ls_mutex_lock(&g->lock);
+    g->next_id = 0;
+    ls_mutex_unlock(&g->lock);
     stop(g);
     if (g->has_sweeper) {
         ls_thread_join(g->sweeper);
     }
-    if (g->has_gate) {
-        ls_thread_join(g->gate);
-    }
-    g->has_sweeper = g->has_gate = false;
-}
-
-void ls_guard_destroy(struct ls_guard *g)
-{
-    join(g);
     ls_cond_destroy(&g->changed);
     ls_mutex_destroy(&g->lock);
-    ls_mutex_destroy(&g->starting);
     free(g);
 }
 
 void ls_guard_start(struct ls_guard *g, const struct ls_change_record *near)
 {
-    const char *db, *table;
-    size_t second = 0;
-
     if (!ls_table_locks_known()) {
         return;
     }
-    (void)ls_change_next_table(near, &second, &db, &table);
-    ls_mutex_lock(&g->starting);
-    join(g);
     ls_mutex_lock(&g->lock);
-    g->near = *near;
-    g->connection_id = ls_server_connection_id();
-    g->latched = false;
-    atomic_store(&g->running, true);
-    g->has_sweeper = ls_thread_start(&g->sweeper, "ls-sweeper", run_sweeper, g);
-    atomic_store(&g->running, g->has_sweeper);
-    g->has_gate = g->has_sweeper && second < near->names_size &&
-                  ls_thread_start(&g->gate, "ls-gate", run_gate, g);
-    for (int64_t deadline_us = ls_clock_us() + GATE_US;
-         g->has_gate && !g->latched && ls_cond_wait_until(&g->changed, &g->lock, deadline_us);) {
+    if (g->has_sweeper && g->sweeper_ended) {
+        ls_thread_join(g->sweeper);
+        g->has_sweeper = g->sweeper_ended = false;
     }
+    g->has_sweeper = g->has_sweeper || ls_thread_start(&g->sweeper, "ls-sweeper", run_sweeper, g);
+    g->next_near = *near;
+    g->next_id = g->has_sweeper ? ls_server_connection_id() : 0;
+    atomic_store(&g->running, false);
     ls_mutex_unlock(&g->lock);
-    ls_mutex_unlock(&g->starting);
+}
+
+bool ls_guard_is_starting(struct ls_guard *g)
+{
+    ls_mutex_lock(&g->lock);
+    bool starting = g->next_id != 0 || g->starting;
+    ls_mutex_unlock(&g->lock);
+    return starting;
 }
 
 /* ---- appliers ---- */

@@ -27,8 +27,9 @@ struct ls_guard *ls_guard_create(const atomic_bool *open);
 void ls_guard_destroy(struct ls_guard *g);
 
 /* Guards the statements of this thread's connection, for as long as that holds any lock. near: the
- * changed table first. */
+ * changed table first. It cannot wait for the threads: SET GLOBAL holds a mutex that they need. */
 void ls_guard_start(struct ls_guard *g, const struct ls_change_record *near);
+bool ls_guard_is_starting(struct ls_guard *g);
 
 /* Whether a guard runs, and these row events open a near table. */
 bool ls_guard_is_near(struct ls_guard *g, const void *events, size_t size);

@@ -210,14 +210,17 @@ struct ls_long_ddl {
 struct ls_change {
     ls_mutex lock;
     struct ls_change_state state;
-    struct ls_change_record begin; /* unless the role is OUT; empty if a restart has lost it */
-    int64_t last_seqno;            /* of the last record that was applied */
-    bool marked;                   /* by this process */
-    int64_t watched_us;            /* the timer's */
-    atomic_bool open;              /* the role is not OUT */
-    atomic_bool aside;             /* it is BYSTANDER: this node must not become Synced */
-    _Atomic int64_t begun_at;      /* the last seqno at which it left OUT */
-    struct ls_guard *guard;        /* change_guard.h */
+    struct ls_change_record begin;    /* unless the role is OUT; empty if a restart has lost it */
+    int64_t last_seqno;               /* of the last record that was applied */
+    bool marked;                      /* by this process */
+    int64_t watched_us;               /* the timer's */
+    atomic_bool open;                 /* the role is not OUT */
+    atomic_bool aside;                /* it is BYSTANDER: this node must not become Synced */
+    _Atomic int64_t begun_at;         /* the last seqno at which it left OUT */
+    _Atomic int64_t ended_at;         /* the seqno of the last end */
+    _Atomic int64_t unchecked;        /* the position of ls_change_admitted(); 0: it is checked */
+    int64_t checked_at, unchecked_us; /* the timer's; see ls_change_checked_at() */
+    struct ls_guard *guard;           /* change_guard.h */
     /* [D] The log is between a change's two records, and these donations wait for its end. */
     atomic_bool delivering;
     struct ls_item donations[LS_MAX_MEMBERS];

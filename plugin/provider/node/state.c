@@ -35,6 +35,15 @@ bool ls_state_accepts_writes(struct ls_provider *p)
     return atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !atomic_load(&p->state.inconsistent);
 }
 
+/* The log may be inside a schema change that this node's database has not seen begin (rule 39). */
+static bool is_outside_change(struct ls_provider *p)
+{
+    const struct ls_change *c = &p->change;
+
+    return atomic_load(&c->unchecked) != 0 || atomic_load(&c->aside) ||
+           (atomic_load(&c->delivering) && !atomic_load(&c->open));
+}
+
 bool ls_state_accepts_commits(struct ls_provider *p)
 {
     if (!ls_state_accepts_writes(p)) {
@@ -46,7 +55,7 @@ bool ls_state_accepts_commits(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     bool caught_up = ls_monitor_position(&p->apply_order) >= p->cluster.joined_seqno;
     ls_mutex_unlock(&p->lock);
-    return caught_up;
+    return caught_up && atomic_load(&p->change.unchecked) == 0;
 }
 
 enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bool desynced,
@@ -80,7 +89,7 @@ void ls_state_check_sync(struct ls_provider *p)
     bool ask = atomic_load(&p->state.phase) == LS_PHASE_JOINED && !p->state.sync_asked &&
                p->gate.pause == LS_PAUSE_OFF && applied >= p->cluster.joined_seqno &&
                length <= p->settings.fc_limit && p->data.unconfirmed == 0 &&
-               !atomic_load(&p->change.aside) && !atomic_load(&p->data.ddl_interrupted);
+               !is_outside_change(p) && !atomic_load(&p->data.ddl_interrupted);
     bool ist = ask && ls_ist_end(p);
     struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};
     if (ask) {

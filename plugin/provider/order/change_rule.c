@@ -253,3 +253,23 @@ size_t ls_change_members_left(const struct ls_change_record *begin, const struct
     }
     return count;
 }
+
+int64_t ls_change_checked_at(int64_t position, const struct ls_config *c,
+                             const struct ls_uuid *self, const int64_t calm_at[])
+{
+    int64_t first = INT64_MAX;
+    bool alone = true;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        const struct ls_member *m = &c->members[i];
+        if (m->no_data || m->state == LS_NODE_JOINER || ls_uuid_equal(&m->id, self)) {
+            continue;
+        }
+        alone = false;
+        if (ls_node_is_full(m->state) && calm_at[i] > 0 && calm_at[i] >= position &&
+            calm_at[i] < first) {
+            first = calm_at[i];
+        }
+    }
+    return alone ? position : first; /* its table is the only one that is left */
+}

@@ -98,4 +98,11 @@ bool ls_change_step(struct ls_change_state *s, const struct ls_change_record *r,
 /* The processes that the BEGIN names and that are in the configuration. 0: it is orphaned. */
 size_t ls_change_members_left(const struct ls_change_record *begin, const struct ls_config *c);
 
+/* A database at `position` may be from the middle of a change whose BEGIN this node never applies.
+ * Returns the seqno up to which the node must apply to know: a change that was open at `position`
+ * has its end by then. calm_at[i]: where member i has reported that none was open; 0: it has not.
+ * INT64_MAX: no member has answered yet. */
+int64_t ls_change_checked_at(int64_t position, const struct ls_config *c,
+                             const struct ls_uuid *self, const int64_t calm_at[]);
+
 #endif

@@ -293,6 +293,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     int64_t position =
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     bool reconnects = !p->recv->announced && atomic_load(&p->state.storage_up);
+    bool foreign = !atomic_load(&p->state.storage_up) && (!join->from_log || p->data.provisioned);
     announce(p, join);
     if (p->recv->no_state) {
         return;
@@ -314,6 +315,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     }
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
+        ls_change_bootstrapped(p);
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
         if (!ls_joiner_greet(p, join, &position)) {
@@ -326,6 +328,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         if (atomic_load(&p->state.storage_up)) {
             save_seqno(p, LS_SEQNO_UNDEFINED);
         }
+        ls_change_admitted(p, position, foreign);
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
     } else {

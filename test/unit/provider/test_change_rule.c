@@ -60,6 +60,39 @@ static void test_requests_and_bytes(void **state)
     assert_false(ls_change_next_table(&decoded, &at, &db, &table));
 }
 
+static void test_start(void **state)
+{
+    const struct ls_piece d = {"dx", 1}, t = {"t", 1}, u = {"u", 1};
+
+    assert_false(ls_change_parse_start("7", &record));
+    assert_false(ls_change_parse_start("0,64007400", &record));
+    assert_false(ls_change_parse_start("7x,64007400", &record));
+    assert_true(ls_change_parse_start("7,6400740065007500", &record));
+    assert_int_equal(record.seqno, 7);
+    assert_true(ls_change_names_table(&record, d, t));
+    assert_false(ls_change_names_table(&record, d, u));
+}
+
+static void test_database_from_a_backup(void **state)
+{
+    static struct ls_config c = {.count = 4,
+                                 .members = {{.id.b = {1}, .state = LS_NODE_JOINED},
+                                             {.id.b = {2}, .state = LS_NODE_SYNCED},
+                                             {.id.b = {3}, .state = LS_NODE_DONOR},
+                                             {.id.b = {4}, .state = LS_NODE_SYNCED, .no_data = 1}}};
+    const struct ls_uuid *self = &c.members[0].id;
+
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){20, 0, 0, 20}), INT64_MAX);
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){0, 9, 0, 0}), INT64_MAX);
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){0, 9, 10, 0}), 10);
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){0, 30, 20, 0}), 20);
+    c.members[1].state = LS_NODE_JOINER;
+    c.members[2].state = LS_NODE_UNDEFINED;
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){0, 30, 20, 0}), INT64_MAX);
+    c.members[2].state = LS_NODE_JOINER;
+    assert_int_equal(ls_change_checked_at(10, &c, self, (int64_t[]){0, 30, 20, 0}), 10);
+}
+
 /* ---- histories ---- */
 
 /* A definition is the seqno of the BEGIN that made it. */
@@ -325,8 +358,9 @@ static void test_histories(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_requests_and_bytes),
-                                       cmocka_unit_test(test_histories)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_requests_and_bytes), cmocka_unit_test(test_start),
+        cmocka_unit_test(test_database_from_a_backup), cmocka_unit_test(test_histories)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

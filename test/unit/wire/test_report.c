@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 static const struct ls_report sent = {.applied = 77,
+                                      .calm_at = 78,
                                       .sync_us = 1400,
                                       .sql_port = 3306,
                                       .health_port = 9200,
@@ -27,8 +28,9 @@ static void test_round_trip_with_later_fields(void **state)
     assert_int_equal(ls_frame_total(&f), size);
     for (size_t more = 0; more < 9; more += 8) {
         assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, f.body_size + more, &got));
-        assert_true(got.applied == 77 && got.sync_us == 1400 && got.sql_port == 3306 &&
-                    got.health_port == 9200 && got.format == 3 && got.drained);
+        assert_true(got.applied == 77 && got.calm_at == 78 && got.sync_us == 1400 &&
+                    got.sql_port == 3306 && got.health_port == 9200 && got.format == 3 &&
+                    got.drained);
         assert_string_equal(got.version, "1.2.3");
     }
 }
@@ -40,9 +42,11 @@ static void test_invalid(void **state)
     struct ls_report r = sent, got;
     size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
 
-    for (size_t cut = 0; cut < size; cut++) {
+    for (size_t cut = 0; cut < size - 8; cut++) {
         assert_false(ls_report_decode(body, cut, &got));
     }
+    assert_true(ls_report_decode(body, size - 8, &got)); /* as in wire version 3 */
+    assert_int_equal(got.calm_at, 0);
     r.version[1] = '\n';
     ls_report_encode(&r, frame);
     assert_false(ls_report_decode(body, size, &got));

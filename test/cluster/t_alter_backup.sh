@@ -1,0 +1,48 @@
+# shellcheck shell=bash
+# A node that is started from a backup from the middle of a fenced change is never Synced with that database, however
+# late the other nodes tell it of the change, and not after a restart either.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/alter.sh"
+need mariabackup
+test_begin
+NODES=2
+for i in 1 2; do must node_prepare "$i"; done
+must node_start 1 --wsrep-new-cluster
+must rows_table a 10
+data=$(node_dir 2)/data
+
+restore_backup() {
+    rm -rf "$data" && mariabackup --no-defaults --backup --galera-info --target-dir="$data" --user=root \
+        --socket="$(node_dir 1)/sock" --datadir="$(node_dir 1)/data" && mariabackup --no-defaults --prepare --target-dir="$data" &&
+        server_owns "$data"
+} >"$LS_WORK/mariabackup" 2>&1
+waits_or_is_synced() { log_adds 2 "no other node can confirm|Shifting JOINED -> SYNCED"; }
+was_never_synced() { ! log_says 2 "Shifting JOINED -> SYNCED"; }
+
+must alter_until "ddl.change.*start," 1 1 t.a "MODIFY n VARCHAR(20)"
+must sql 1 "CREATE TABLE t.later (id INT PRIMARY KEY); INSERT INTO t.later SELECT seq FROM t.seq_1_to_9"
+must restore_backup
+must sql 1 "SET GLOBAL wsrep_provider_options = 'pc.weight=2'"
+session_open pause 1
+must session pause "FLUSH TABLES WITH READ LOCK" # it applies no view, and so does not repeat the record
+
+for start in first second; do
+    log_mark 2
+    must node_launch 2
+    must wait_until 120 waits_or_is_synced
+    expect "at its $start start it is not Synced while no node answers" was_never_synced
+    expect "and takes no write" refused 1047 2 "UPDATE t.a SET n = 0"
+    [ "$start" = second ] || node_kill 2
+done
+expect "it has come by IST" came_back_by_ist 2
+
+must session pause "UNLOCK TABLES"
+expect "it learns of the change" wait_until 60 log_adds 2 "this node takes no part"
+must alter_signal CONT
+expect "which the other node makes" alter_ends 0
+expect "so it leaves" wait_until 60 log_adds 2 "lockstepctl alter has ended a schema change"
+expect "without having been Synced" was_never_synced
+node_kill 2
+must node_start 2
+expect "an SST gives it the new table" defined 2 t.a 'n. varchar'
