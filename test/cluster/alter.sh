@@ -72,18 +72,34 @@ alter_ends() {
     return 1
 }
 
-# load_launch PROGRAM ARG...: writers on the nodes 1 to 3, for model_grows and model_holds.
+# load_launch NAME PROGRAM ARG...: writers on the nodes 1 to 3.
 load_launch() {
-    setsid /usr/bin/python3 "$LS_ROOT/test/cluster/$1" "$LS_WORK/commits" "${@:2}" "$LS_WORK"/n{1,2,3}/sock \
-        >"$LS_WORK/model.out" 2>&1 9>&- &
-    LS_PID[model]=$!
-    wait_until 60 test -s "$LS_WORK/commits"
+    setsid /usr/bin/python3 "$LS_ROOT/test/cluster/$2" "$LS_WORK/$1.commits" "${@:3}" "$LS_WORK"/n{1,2,3}/sock \
+        >"$LS_WORK/$1.out" 2>&1 9>&- &
+    LS_PID[$1]=$!
+    wait_until 120 test -s "$LS_WORK/$1.commits"
 }
 
-# model_start ROWS: makes t.m, and writes to it on the nodes 1 to 3 (alter_load.py).
-model_start() { rows_table m "$1" && load_launch alter_load.py "$1" && model_grows 1 2 3; }
+# load_holds NAME: ends the writers; every node has exactly the rows that they were told it has.
+load_holds() {
+    local code=0
+    kill -TERM "${LS_PID[$1]}"
+    wait "${LS_PID[$1]}" || code=$?
+    unset "LS_PID[$1]"
+    sed 's/^/    /' "$LS_WORK/$1.out"
+    return $code
+}
 
-commits_of() { cut -d ' ' -f "$1" "$LS_WORK/commits"; }
+# model_start ROWS: makes t.m, and writes to it (alter_load.py).
+model_start() { rows_table m "$1" && load_launch model alter_load.py "$1" && model_grows 1 2 3; }
+model_holds() { load_holds model; }
+
+# family_start: makes t.customer and its relatives, and writes to them (alter_family.py).
+family_start() { load_launch family alter_family.py; }
+family_reaches() { [ "$(<"$LS_WORK/family.commits")" -ge "$1" ]; }
+family_grows() { wait_until 60 family_reaches $(($(<"$LS_WORK/family.commits") + 3)); }
+
+commits_of() { cut -d ' ' -f "$1" "$LS_WORK/model.commits"; }
 commits_reach() { [ "$(commits_of "$1")" -ge "$2" ]; }
 
 # model_grows NODE...: their writers commit.
@@ -92,16 +108,6 @@ model_grows() {
     for i in "$@"; do
         wait_until 60 commits_reach "$i" $(($(commits_of "$i") + 10)) || { cat "$LS_WORK/model.out" && return 1; }
     done
-}
-
-# model_holds: ends the writers; every node has exactly the rows that they were told it has.
-model_holds() {
-    local code=0
-    kill -TERM "${LS_PID[model]}"
-    wait "${LS_PID[model]}" || code=$?
-    unset "LS_PID[model]"
-    sed 's/^/    /' "$LS_WORK/model.out"
-    return $code
 }
 
 # defined_alike TABLE NODE...

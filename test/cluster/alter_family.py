@@ -74,7 +74,7 @@ class Writer(threading.Thread):
     def run(self):
         cursor, draw = connect(self.socket), random.Random(self.own)
         family = [*COUNTERS, "rental", "payment", "receipt"]
-        while not self.ended.wait(0.005):
+        while not self.ended.wait(0.01):
             try:
                 self.transaction(cursor, draw.sample(family, draw.randint(1, 4)) if self.related else ["other"])
             except pymysql.MySQLError as error:

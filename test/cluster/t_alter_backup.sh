@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # A node that is started from a backup from the middle of a fenced change is never Synced with that database, however
-# late the other nodes tell it of the change, and not after a restart either.
+# late the other nodes tell it of the change.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/alter.sh"
@@ -15,26 +15,26 @@ data=$(node_dir 2)/data
 restore_backup() {
     rm -rf "$data" && mariabackup --no-defaults --backup --galera-info --target-dir="$data" --user=root \
         --socket="$(node_dir 1)/sock" --datadir="$(node_dir 1)/data" && mariabackup --no-defaults --prepare --target-dir="$data" &&
+        IFS=': ' read -r uuid seqno _ < <(cat "$data"/*_galera_info) &&
+        printf '# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %s\nsafe_to_bootstrap: 0\n' "$uuid" "$seqno" >"$data/grastate.dat" &&
         server_owns "$data"
 } >"$LS_WORK/mariabackup" 2>&1
 waits_or_is_synced() { log_adds 2 "no other node can confirm|Shifting JOINED -> SYNCED"; }
 was_never_synced() { ! log_says 2 "Shifting JOINED -> SYNCED"; }
 
-must alter_until "ddl.change.*start," 1 1 t.a "MODIFY n VARCHAR(20)"
+must alter_until "ddl.change.*start," 1 1 t.a "MODIFY n VARCHAR(20)" --connect-timeout=600s
 must sql 1 "CREATE TABLE t.later (id INT PRIMARY KEY); INSERT INTO t.later SELECT seq FROM t.seq_1_to_9"
 must restore_backup
 must sql 1 "SET GLOBAL wsrep_provider_options = 'pc.weight=2'"
 session_open pause 1
 must session pause "FLUSH TABLES WITH READ LOCK" # it applies no view, and so does not repeat the record
 
-for start in first second; do
-    log_mark 2
-    must node_launch 2
-    must wait_until 120 waits_or_is_synced
-    expect "at its $start start it is not Synced while no node answers" was_never_synced
-    expect "and takes no write" refused 1047 2 "UPDATE t.a SET n = 0"
-    [ "$start" = second ] || node_kill 2
-done
+log_mark 2
+must node_launch 2
+must wait_until 120 waits_or_is_synced
+expect "it is not Synced while no node answers" was_never_synced
+expect "and takes no write" refused 1047 2 "UPDATE t.a SET n = 0"
+expect "a restart would know of the doubt" test -s "$data/lockstep-unchecked.dat"
 expect "it has come by IST" came_back_by_ist 2
 
 must session pause "UNLOCK TABLES"

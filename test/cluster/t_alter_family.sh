@@ -7,7 +7,7 @@
 . "$(dirname "$0")/alter.sh"
 test_begin
 must cluster_start 3
-must load_launch alter_family.py
+must family_start
 
 changes=("ADD INDEX by_n (n)" FORCE "MODIFY n BIGINT NOT NULL DEFAULT 0, DROP INDEX by_n"
     "ADD INDEX by_s (s)" FORCE "MODIFY n INT NOT NULL DEFAULT 0, DROP INDEX by_s")
@@ -19,15 +19,15 @@ at_once() {
 }
 for ((run = 0; run < ${ALTER_RUNS:-12}; run++)); do
     expect "'${changes[run % 6]}' needs one attempt" at_once "$run"
-    must model_grows 1
+    must family_grows
 done
 
 session_open idle 2
 for statement in "SELECT COUNT(*) FROM t.customer" "INSERT INTO t.rental VALUES (0, 19, 19)" \
     "SELECT id FROM t.payment WHERE id = 19 LOCK IN SHARE MODE"; do
-    must session idle "BEGIN; $statement"
+    must session idle "BEGIN; $statement" >/dev/null
     expect "a transaction that is idle after '$statement' does not hold a change up" at_once 1
     expect "and gets error 1213" grep -q 1213 <<<"$(session idle COMMIT)"
 done
-expect "no client has had another error, and no write is lost" model_holds
+expect "no client has had another error, and no write is lost" load_holds family
 expect "all nodes have one definition" defined_alike t.customer 1 2 3

@@ -30,7 +30,7 @@ must alone 2 "GRANT UPDATE ON k.t TO someone"
 expect "unless they differ" ctl_exits 1 1 verify mysql
 expect "in a privilege" ctl_said '^table mysql.tables_priv: rows differ'
 
-must alone 2 "CREATE TABLE k._lockstep_t_0123abcd_try17 LIKE k.t"
+must alone 2 "CREATE TABLE k._lockstep_t_0123abcd_try17 LIKE k.t; CREATE TABLE k._lockstep_t_0123abcd_456789_old LIKE k.t"
 expect "the trial table of alter is no difference, nor is a sequence's next value" ctl_exits 0 1 verify k
 
 must alone 2 "USE k;

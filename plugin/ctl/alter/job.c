@@ -380,10 +380,22 @@ static bool sweep_triggers(struct ls_alter_job *j)
     return true;
 }
 
+/* Deleting a large file takes long, and all commits would wait for that in a replicated DROP TABLE.
+ * So each node empties the old table by itself first, if it can. */
+static bool empty_old_table(struct ls_alter_run *r, void *ctx)
+{
+    if (!ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF")) {
+        return true;
+    }
+    (void)ls_ctl_exec(r->node, "TRUNCATE TABLE `%s`.`%s` WAIT 2", r->db, r->names.old);
+    return ls_alter_replicate_again(r, REMOVE);
+}
+
 bool ls_alter_job_sweep(struct ls_alter_job *j, bool all)
 {
     struct ls_alter_run *r = j->run;
     bool ok = ls_alter_nodes_refresh(r) && sweep_triggers(j) &&
+              (j->phase != LS_ALTER_DONE || ls_alter_nodes_each(r, empty_old_table, NULL)) &&
               sweep_node(r, &(struct sweep){j, "TABLE", 0});
 
     if (ok && all && (ok = still_owned(j, NULL))) {

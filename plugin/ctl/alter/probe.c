@@ -51,11 +51,7 @@ static bool tidy_node(struct ls_alter_run *r, void *ctx)
         return true; /* the account is another one there */
     }
     bool ok = drop_abandoned(r);
-    if (!ls_alter_exec(r, WHAT, "SET SESSION wsrep_on=ON, sql_log_bin=ON")) {
-        ls_ctl_disconnect(r->node); /* nothing else may run unreplicated */
-        return false;
-    }
-    return ok;
+    return ls_alter_replicate_again(r, WHAT) && ok;
 }
 
 bool ls_alter_plan_tidy(struct ls_alter_run *r)
@@ -159,9 +155,5 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
     plan->super = local;
     bool ok = (!local || drop_abandoned(r)) && try_change(&p, plan);
     ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, p.name) && ok;
-    if (local && !ls_alter_exec(r, WHAT, "SET SESSION wsrep_on=ON, sql_log_bin=ON")) {
-        ls_ctl_disconnect(n); /* nothing else may run unreplicated */
-        return false;
-    }
-    return ok;
+    return (!local || ls_alter_replicate_again(r, WHAT)) && ok;
 }

@@ -140,6 +140,15 @@ bool ls_alter_number(struct ls_alter_run *r, int64_t *out, const char *what, con
     return ok;
 }
 
+bool ls_alter_replicate_again(struct ls_alter_run *r, const char *what)
+{
+    if (!ls_alter_exec(r, what, "SET SESSION wsrep_on=ON, sql_log_bin=ON")) {
+        ls_ctl_disconnect(r->node); /* nothing else may run unreplicated */
+        return false;
+    }
+    return true;
+}
+
 bool ls_alter_catch_up(struct ls_alter_run *r)
 {
     const char *what = "catch up with the cluster";

@@ -397,14 +397,16 @@ static bool wants_database(const struct scope *s, const char *db)
     return s->count == 0 && strcmp(db, "mysql") != 0 && strcmp(db, "sys") != 0;
 }
 
-/* The empty table on which `alter` tries a change: _lockstep_NAME_HASH_tryN. */
-static bool is_trial_of_alter(const char *table)
+/* The empty table on which `alter` tries a change, _lockstep_NAME_HASH_tryN; and the one that a
+ * copy has replaced, which each node empties by itself. */
+static bool is_local_to_alter(const char *table)
 {
     const char *last = strrchr(table, '_');
 
     return strncmp(table, "_lockstep_", strlen("_lockstep_")) == 0 &&
-           strncmp(last, "_try", strlen("_try")) == 0 &&
-           last[strlen("_try") + strspn(last + strlen("_try"), "0123456789")] == '\0';
+           (strcmp(last, "_old") == 0 ||
+            (strncmp(last, "_try", strlen("_try")) == 0 &&
+             last[strlen("_try") + strspn(last + strlen("_try"), "0123456789")] == '\0'));
 }
 
 /* Tables that each node writes for itself. */
@@ -418,7 +420,7 @@ static bool is_local(const char *db, const char *table)
             return true;
         }
     }
-    return is_trial_of_alter(table) || (strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 ||
+    return is_local_to_alter(table) || (strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 ||
                                                                      strcmp(table, "proc") == 0));
 }
 

@@ -293,7 +293,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     int64_t position =
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     bool reconnects = !p->recv->announced && atomic_load(&p->state.storage_up);
-    bool foreign = !atomic_load(&p->state.storage_up) && (!join->from_log || p->data.provisioned);
+    bool foreign = !atomic_load(&p->state.storage_up) && !join->from_log;
     announce(p, join);
     if (p->recv->no_state) {
         return;
@@ -344,6 +344,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
             ls_ddl_mark_end(p);
         }
         ls_change_forget(p);
+        ls_change_admitted(p, position, position < join->joined.seqno); /* wsrep_sst_method=skip */
     }
     if (!known) {
         keep_view(p, NULL);
