@@ -17,7 +17,7 @@ LC_ALL=C sed 's/wsrep_emulate_bin_log/wsrep_emulate_bin_lo_/; s/error_handler_ho
 chmod -R 755 "$LS_WORK/bin"
 PATH=$LS_WORK/bin:$PATH
 must node_start 1 --wsrep-new-cluster
-lost="rollback: without log_bin.*missing: wsrep_emulate_bin_log.; purge: .*missing: error_handler_hook.$"
+lost="rollback: without log_bin.*missing: wsrep_emulate_bin_log.; replace: .*missing: error_handler_hook.; purge: .*missing: error_handler_hook.$"
 expect "the status names both, each with its guarantee" grep -qE "^$lost" <<<"$(status 1 lockstep_server_missing)"
 expect_same "so does one warning" 1 "$(grep -cE "lacks internals.*$lost" "$(node_log 1)")"
 expect "the node works" sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"
