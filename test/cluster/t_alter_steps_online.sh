@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# An online change, with the command or a node killed at each step (alter_steps.sh).
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/alter_steps.sh"
+test_begin
+at_each_local_step online
