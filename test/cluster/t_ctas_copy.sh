@@ -21,6 +21,7 @@ expect "without a vote" eval "! log_says 2 'initiates vote on'"
 must node_stop 2
 must cluster_wait_size 1 1
 copy_table before_backup
+must sql 1 "CREATE TABLE IF NOT EXISTS t.unless_there SELECT 1 AS id"
 backup=$LS_WORK/backup data=$(node_dir 2)/data
 seed() {
     local uuid seqno
@@ -37,3 +38,4 @@ log_mark 2
 expect "a node that is seeded from a plain backup is synced" node_start 2
 expect "without an SST" came_back_by_ist 2
 expect "and has the table" tables_equal "1 2" t.before_backup
+expect "and no row twice after IF NOT EXISTS" tables_equal "1 2" t.unless_there

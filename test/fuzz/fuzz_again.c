@@ -16,7 +16,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     if (copy != NULL) {
         bool compressed = memchr(data, 165, size) != NULL; /* may be that type of event */
-        LS_ASSERT(compressed || copy_size == size + strlen("OR REPLACE "));
+        size_t grown = size + strlen("OR REPLACE ");
+        LS_ASSERT(compressed || copy_size == grown ||
+                  copy_size == grown - strlen("IF NOT EXISTS "));
         LS_ASSERT(memmem(copy, copy_size, "CREATE OR REPLACE TABLE ", 24) != NULL);
         free(copy);
     }

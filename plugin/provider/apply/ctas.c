@@ -25,7 +25,8 @@ static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_
                             const struct ls_query *q, size_t *copy_size)
 {
     const size_t before = (size_t)(e->bytes - events);
-    const size_t rest = q->len - strlen(makes);
+    const size_t verb = strlen(begins_with(q, unless_there) ? unless_there : makes);
+    const size_t rest = q->len - verb;
     const size_t event_size = q->head + strlen(replaces) + rest;
 
     *copy_size = size - e->size + event_size;
@@ -34,7 +35,7 @@ static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_
     struct ls_writer w = ls_writer_init(copy, *copy_size);
     ls_put_bytes(&w, events, before + q->head);
     ls_put_bytes(&w, replaces, strlen(replaces));
-    ls_put_bytes(&w, q->text + strlen(makes), rest);
+    ls_put_bytes(&w, q->text + verb, rest);
     ls_put_bytes(&w, e->bytes + e->size, size - before - e->size);
 
     copy[before + LS_EVENT_TYPE_AT] = LS_EVENT_QUERY;
@@ -52,7 +53,7 @@ void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size)
 
     /* A corrupt event is left to the server to report. */
     while (copy == NULL && ls_events_next(&r, &e)) {
-        if (ls_events_query(&e, &q) && begins_with(&q, makes) && !begins_with(&q, unless_there)) {
+        if (ls_events_query(&e, &q) && begins_with(&q, makes)) {
             copy = copy_replacing(events, size, &e, &q, copy_size);
         }
         free(q.inflated);

@@ -3,7 +3,8 @@
  * The statement is ordered like a transaction: the CREATE TABLE, then the rows. InnoDB persists
  * the table at once, the rows and the position later, and on the origin no position at all. So a
  * database can have the table and an earlier position. No table of that name existed when the
- * write-set was ordered, so we rewrite the statement to CREATE OR REPLACE. */
+ * write-set was ordered, so we rewrite the statement to CREATE OR REPLACE. That holds with IF NOT
+ * EXISTS too, which would add the rows twice: the server orders nothing if the table exists. */
 #ifndef LS_PROVIDER_APPLY_CTAS_H
 #define LS_PROVIDER_APPLY_CTAS_H
 

@@ -88,9 +88,21 @@ static void test_names_are_quoted_in_three_ways(void **state)
         assert_non_null(copy);
         free(copy);
     }
-    assert_null(ls_ctas_replacing(
-        given, write_set(given, sizeof(given), "CREATE TABLE IF NOT EXISTS `c` (`i` int)"),
-        &copy_size));
+}
+
+static void test_if_not_exists_is_replaced(void **state)
+{
+    uint8_t given[512], wanted[512];
+    size_t size = write_set(given, sizeof(given), "CREATE TABLE IF NOT EXISTS `c` (`i` int)");
+    size_t wanted_size = write_set(wanted, sizeof(wanted), "CREATE OR REPLACE TABLE `c` (`i` int)");
+    size_t copy_size = 0;
+    void *copy = ls_ctas_replacing(given, size, &copy_size);
+
+    (void)state;
+    assert_non_null(copy);
+    assert_int_equal(copy_size, wanted_size);
+    assert_memory_equal(copy, wanted, wanted_size);
+    free(copy);
 }
 
 static void test_behind_other_events(void **state)
@@ -113,7 +125,6 @@ static void test_others_are_left_alone(void **state)
 {
     static const char *const statements[] = {
         "CREATE OR REPLACE TABLE `c` (`i` int)",
-        "CREATE TABLE IF NOT EXISTS `c` (`i` int)", /* which bears what is there */
         "INSERT INTO t VALUES ('CREATE TABLE `c`')",
         "CREATE TABLE",
         "",
@@ -158,6 +169,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_table_to_be_made_replaces),
         cmocka_unit_test(test_names_are_quoted_in_three_ways),
+        cmocka_unit_test(test_if_not_exists_is_replaced),
         cmocka_unit_test(test_behind_other_events),
         cmocka_unit_test(test_others_are_left_alone),
         cmocka_unit_test(test_damage_is_borne),
