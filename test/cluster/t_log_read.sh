@@ -71,12 +71,18 @@ expect "mariadb-binlog reads the export" test $? = 0
 expect "and it replays" eval "client 1 --binary-mode <'$LS_WORK/replay.sql'"
 expect_same "to the same rows" "$before" "$(sums)"
 
+# The replay has overfilled the log, so only the newest transactions are sure to be in it.
+must synced 1 "UPDATE t.a SET v = 'newest' WHERE id = 51"
+updated=$(status 1 wsrep_last_committed)
+must synced 1 "DELETE FROM t.a WHERE id <= 60"
+last=$(status 1 wsrep_last_committed)
+must synced 2 "SELECT 1" >/dev/null
 must cluster_stop
 expect "a stopped node is read" ctl_exits 0 2 log show "$updated" --from "$(node_dir 2)/data" --key-file "$LS_WORK/keys"
-expect "with numbered columns" ctl_said "after:  @1=3, @2='new'"
+expect "with numbered columns" ctl_said "after:  @1=51, @2='newest'"
 expect "a missing key is an error" ctl_exits 3 2 log --from "$(node_dir 2)/data"
-segment=$(grep -l --binary "DELETE FROM t.a WHERE id <= 50" "$(node_dir 1)"/data/lockstep-0*.sst | head -n 1)
-offset=$(grep -a -b -o "DELETE FROM t.a WHERE id <= 50" "$segment" | head -n 1 | cut -d: -f1)
+segment=$(grep -l --binary "DELETE FROM t.a WHERE id <= 60" "$(node_dir 1)"/data/lockstep-0*.sst | head -n 1)
+offset=$(grep -a -b -o "DELETE FROM t.a WHERE id <= 60" "$segment" | head -n 1 | cut -d: -f1)
 printf X | dd of="$segment" bs=1 seek="$offset" conv=notrunc status=none
 expect "so is a flipped byte" ctl_exits 3 1 log --from "$(node_dir 1)/data"
 expect "which is located" ctl_said "seqno $last is corrupt"
