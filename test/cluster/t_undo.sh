@@ -66,10 +66,19 @@ wanted = {"bi": -2**63, "bu": str(2**64 - 1), "d3": "-0.0001", "t4": "-12:00:01.
 assert {k: row[k] for k in wanted} == wanted, {k: row[k] for k in wanted}' "$LS_WORK/ctl.out"
 
 for i in 1 2; do must sql "$i" "SET GLOBAL time_zone = '+05:00'"; done
-commit 1 "CREATE TABLE t.stored (id INT PRIMARY KEY, ts TIMESTAMP, day DATE AS (DATE(ts)) STORED, n INT AS (id * 2) STORED, UNIQUE (n));
+commit 1 "CREATE TABLE t.stored (id INT PRIMARY KEY, ts TIMESTAMP, n INT AS (id * 2) STORED, UNIQUE (n));
     INSERT INTO t.stored (id, ts) VALUES (1, '2024-01-01 01:00'), (2, '2024-01-01 23:00')"
 expect "stored generated columns come back after a DELETE" undoes t.stored "DELETE FROM t.stored"
 expect "and after an UPDATE" undoes t.stored "UPDATE t.stored SET id = id + 5, ts = ts + INTERVAL 1 DAY"
+zoned_tables=0
+for columns in "ts TIMESTAMP, g DATE AS (DATE(ts)) STORED" "ts TIMESTAMP, v DATETIME AS (ts), g INT AS (HOUR(v)) STORED" \
+    "ts DATETIME, g BIGINT AS (UNIX_TIMESTAMP(ts)) STORED" "ts DATETIME, g TIMESTAMP AS (ts) STORED"; do
+    zoned=t.zoned$((++zoned_tables))
+    commit 1 "CREATE TABLE $zoned (id INT PRIMARY KEY, $columns); SET time_zone = '+09:00';
+        INSERT INTO $zoned (id, ts) VALUES (1, '2024-01-01 01:00')"
+    commit 1 "DELETE FROM $zoned"
+    expect "a value from an unknown time zone is refused: $columns" refuses "$zoned" "writer's time zone" "$seqno"
+done
 
 commit 1 "CREATE TABLE t.k (a VARCHAR(9) CHARSET latin1, b DATETIME(2), c BINARY(3), n INT, PRIMARY KEY (a, b, c), UNIQUE (n));
     USE t; INSERT INTO k SELECT CONCAT('é', seq), '2020-01-01', 'x', seq FROM seq_1_to_5000"

@@ -122,7 +122,8 @@ static json_t *read_table(struct ls_schema *s, const char *db, const char *table
         ls_ctl_rows(s->node,
                     "SELECT COLUMN_NAME name, DATA_TYPE type, COLUMN_TYPE full_type, "
                     "CHARACTER_SET_NAME charset,"
-                    " IS_GENERATED is_generated, COLUMN_KEY in_key FROM information_schema.COLUMNS"
+                    " IS_GENERATED is_generated, GENERATION_EXPRESSION expression, EXTRA extra,"
+                    " COLUMN_KEY in_key FROM information_schema.COLUMNS"
                     " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' ORDER BY ORDINAL_POSITION",
                     db, table);
     if (columns == NULL) {

@@ -32,7 +32,8 @@ const struct ls_later_statement *ls_schema_find_change(const struct ls_schema *s
                                                        const char *db, const char *table);
 
 /* The table's columns as they were at this seqno: objects with name, type, full_type, charset,
- * is_generated and in_key. Valid until the next call. NULL: not known, and err says why. */
+ * is_generated, expression, extra and in_key. Valid until the next call. NULL: not known, and err
+ * says why. */
 const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
                                 const char *table, struct ls_error *err);
 bool ls_schema_is_unsigned(const json_t *column);

@@ -59,6 +59,44 @@ static bool lacks_column(const struct ls_undo_table *t)
     return false;
 }
 
+static bool is_timestamp(const json_t *column)
+{
+    return strcmp(ls_ctl_json_get(column, "type"), "timestamp") == 0;
+}
+
+/* Whether a generated column may convert to or from a TIMESTAMP. */
+static bool uses_time_zone(const json_t *columns, const json_t *generated)
+{
+    const char *text = ls_ctl_json_get(generated, "expression");
+    const struct ls_sql_text sql = {text, strlen(text), ""};
+    bool uses = is_timestamp(generated) || ls_words_has(&sql, "unix_timestamp") ||
+                ls_words_has(&sql, "from_unixtime") || ls_words_has(&sql, "convert_tz");
+
+    for (size_t i = 0; !uses && i < json_array_size(columns); i++) {
+        const json_t *column = json_array_get(columns, i);
+        const char *name = ls_ctl_json_get(column, "name");
+
+        uses = is_timestamp(column) && (ls_words_has(&sql, name) || strchr(name, '`') != NULL);
+    }
+    return uses;
+}
+
+/* A STORED column was computed in its writer's time zone, which is unknown. An old row's image
+ * lacks it (MariaDB 11), or has it as computed in the deleting session's. It may build on any other
+ * generated column. */
+static bool lacks_zoned_value(const struct ls_undo_table *t)
+{
+    bool stored = false, zoned = false;
+
+    for (size_t i = 0; i < json_array_size(t->columns); i++) {
+        const json_t *column = json_array_get(t->columns, i);
+
+        stored |= strstr(ls_ctl_json_get(column, "extra"), "STORED") != NULL;
+        zoned |= ls_schema_is_generated(column) && uses_time_zone(t->columns, column);
+    }
+    return stored && zoned && t->rows[LS_ROW_DELETE] + t->rows[LS_ROW_UPDATE] > 0;
+}
+
 static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                               struct ls_schema *schema, struct ls_error *err)
 {
@@ -90,6 +128,11 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
         ls_undo_refuse(p,
                        "The log has only some columns of the rows of %s.%s, because "
                        "binlog_row_image was not FULL",
+                       t->db, t->name);
+    } else if (lacks_zoned_value(t)) {
+        ls_undo_refuse(p,
+                       "The old values of the STORED generated columns of %s.%s may depend on the "
+                       "writer's time zone, which the log lacks",
                        t->db, t->name);
     } else if (!has_key(columns)) {
         ls_undo_refuse(p,

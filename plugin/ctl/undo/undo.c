@@ -217,6 +217,7 @@ const struct ls_ctl_command ls_ctl_undo_command = {
         "- `--table` would split a transaction on tables with triggers;\n"
         "- a table has no primary key, is system-versioned or is not InnoDB;\n"
         "- `binlog_row_image` was not `FULL`;\n"
+        "- a `STORED` generated column may depend on the time zone;\n"
         "- the seqno is DDL, such as `DROP` or `TRUNCATE`: use `restore`.\n\n"
         "The JSON has `undone`, `transaction_count`, the first ten `transactions` and `refusals`.",
     .options = options,
