@@ -29,6 +29,7 @@ struct job {
     struct ls_backup backup;
     char *data, *output;
     int64_t expected_bytes;
+    int64_t before, after; /* the node's positions around the copying */
 };
 
 /* The server's settings that can decide what a statement does, and that its event lacks. */
@@ -61,11 +62,10 @@ static json_t *settings_of(const struct ls_ctl_node *n)
 /* A stream that is open at the backup's position is in the table by now, or begins later. */
 static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
 {
-    int64_t position = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     char *after = ls_ctl_value(j->node,
                                "SELECT LEAST(COALESCE(MIN(seqno) - 1, %" PRId64 "), %" PRId64
                                ") FROM mysql.wsrep_streaming_log WHERE seqno > 0",
-                               position, position);
+                               j->before, j->before);
 
     if (after == NULL) {
         return ls_error_set(err, LS_E_IO, "%.400s", j->node->error);
@@ -101,8 +101,23 @@ static enum ls_rc run_tool(const struct job *j, const struct ls_child_plan *plan
     return rc;
 }
 
+/* On a new connection: the first may have timed out. */
+static enum ls_rc read_position_after(struct job *j, struct ls_error *err)
+{
+    struct ls_ctl_node *n = ls_ctl_node_new(j->node->address);
+
+    j->after = ls_ctl_connect(n) ? ls_ctl_status_number(n, "wsrep_last_committed", -1) : -1;
+    enum ls_rc rc =
+        j->after >= j->before
+            ? LS_OK
+            : ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
+                           n->mysql == NULL ? n->error : "it has left the cluster");
+    ls_ctl_node_free(n);
+    return rc;
+}
+
 /* The password goes through the environment, which other users cannot read. */
-static enum ls_rc run_mariabackup(const struct job *j, struct ls_error *err)
+static enum ls_rc run_mariabackup(struct job *j, struct ls_error *err)
 {
     const struct ls_ctl_file_choice *files = &ls_ctl_file_choice;
     char *defaults = files->only != NULL ? ls_ctl_format("--defaults-file=%s", files->only)
@@ -123,6 +138,7 @@ static enum ls_rc run_mariabackup(const struct job *j, struct ls_error *err)
 
     enum ls_rc rc =
         run_tool(j, &(struct ls_child_plan){copy, j->output, password, NULL}, true, err);
+    rc = rc != LS_OK ? rc : read_position_after(j, err);
     if (rc == LS_OK) {
         rc = run_tool(j, &(struct ls_child_plan){prepare, j->output, NULL, NULL}, false, err);
     }
@@ -184,11 +200,37 @@ static enum ls_rc advance_to(struct ls_log_reader *r, int64_t seqno, struct ls_e
     return rc;
 }
 
+/* The server stores no position with its own CREATE TABLE ... SELECT. The copy has one that was
+ * committed before it began, and may have one that was committed meanwhile. The search may end at a
+ * write-set of open outcome: that would have stored its position, so the copy ends before it. */
+static enum ls_rc find_created_tables(struct job *j, struct ls_history *h, struct ls_error *err)
+{
+    const struct ls_transaction *t = &h->transaction;
+    struct ls_backup *b = &j->backup;
+    enum ls_rc rc = ls_history_seek(h, b->pos.seqno, err);
+
+    b->exact_from = b->pos.seqno;
+    h->upto = j->after;
+    while (rc == LS_OK && (rc = ls_history_next_patiently(h, err)) == LS_OK) {
+        if (t->has_statement && (t->flags & LS_WS_ISOLATION) == 0) {
+            b->exact_from = t->seqno;
+            b->pos.seqno = t->seqno <= j->before ? t->seqno : b->pos.seqno;
+        }
+    }
+    if (rc == LS_E_NOTFOUND && h->seqno < h->upto && h->open == 0) {
+        return ls_error_set(err, LS_E_CLOSED, "the node's log ends before its seqno %" PRId64,
+                            j->after);
+    }
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
 static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
 {
     struct ls_source source = ls_source_find(j->node);
     struct ls_history h;
     enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
+
+    rc = rc != LS_OK ? rc : find_created_tables(j, &h, err);
     int64_t seqno = j->backup.pos.seqno;
     int64_t from = j->backup.log_after < seqno ? j->backup.log_after : seqno;
 
@@ -231,6 +273,7 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
     j->data = ls_ctl_format("%s/data", b->dir);
     j->output = ls_ctl_format("%s/mariabackup.txt", b->dir);
+    j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
     enum ls_rc rc = ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
     rc = rc != LS_OK ? rc : find_log_start(j, err);
@@ -301,10 +344,10 @@ static enum ls_ctl_exit back_up(struct job *j)
         return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
     }
     ls_ctl_say(LS_CTL_GOOD, "Backup %s is at seqno %" PRId64 " (%s), in %s.", j->backup.name,
-               j->backup.pos.seqno,
+               j->backup.exact_from,
                ls_ctl_bytes(ls_ctl_json_number(j->backup.record, "bytes", 0)).text, j->store);
     ls_ctl_print_json(json_pack("{s:s, s:I, s:O}", "name", j->backup.name, "seqno",
-                                (json_int_t)j->backup.pos.seqno, "bytes",
+                                (json_int_t)j->backup.exact_from, "bytes",
                                 json_object_get(j->backup.record, "bytes")));
     return LS_CTL_OK;
 }

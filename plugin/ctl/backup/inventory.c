@@ -119,8 +119,8 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
     }
     return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o}", "name", ls_ctl_json_text(b->name), "node",
                      json_object_get(b->record, "node"), "bytes",
-                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->pos.seqno, "time",
-                     ls_moment_text(b->finished_s).text, "reaches", reaches);
+                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
+                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches);
 }
 
 /* Returns whether an unbroken log continues the backup. */

@@ -7,6 +7,7 @@
 #include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/send.h"
 #include "plugin/ctl/history/words.h"
+#include "plugin/provider/apply/ctas.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -16,10 +17,12 @@
 struct replay {
     struct ls_ctl_node *node;
     const struct ls_rulings *rulings;
+    int64_t exact_from;
     const struct ls_transaction *transaction;
     struct ls_ctl_buf batch;
     int64_t first;          /* seqno in the batch */
     struct ls_ctl_buf maps; /* the table map events of the statement at hand */
+    bool has_temporary;     /* the session has a temporary table for the next statement */
 };
 
 static enum ls_rc flush(struct replay *r, struct ls_error *err)
@@ -103,19 +106,22 @@ static bool set_default_collations(struct ls_ctl_node *n, const struct ls_query_
     return set;
 }
 
-/* Each statement gets a new session, so that none inherits a setting from the one before. BINLOG
- * takes the other settings from the event. */
-static bool begin_session(struct ls_ctl_node *n, uint32_t flags, const struct ls_query_session *s)
+static bool renew_session(struct ls_ctl_node *n)
+{
+    ls_ctl_disconnect(n);
+    bool connected = ls_ctl_connect(n);
+    n->timeout_us = 0;
+    return connected && ls_send_format(n);
+}
+
+/* BINLOG takes the other settings from the event. */
+static bool set_up_session(struct ls_ctl_node *n, uint32_t flags, const struct ls_query_session *s)
 {
     const char *strict = (flags & LS_WS_STRICT_ON) != 0    ? "ON"
                          : (flags & LS_WS_STRICT_OFF) != 0 ? "OFF"
                                                            : "DEFAULT";
 
-    ls_ctl_disconnect(n);
-    bool connected = ls_ctl_connect(n);
-    n->timeout_us = 0;
-    return connected && ls_send_format(n) &&
-           ls_ctl_exec(n, "SET innodb_strict_mode = %s", strict) &&
+    return ls_ctl_exec(n, "SET innodb_strict_mode = %s", strict) &&
            (!s->has_defaults || set_default_collations(n, s)) &&
            /* A character set is given by any of its collations, which only a collation variable
               takes. */
@@ -126,23 +132,47 @@ static bool begin_session(struct ls_ctl_node *n, uint32_t flags, const struct ls
                        s->connection, s->server);
 }
 
+static void add_statement(struct replay *r, const struct ls_event *e)
+{
+    const struct ls_transaction *t = r->transaction;
+    size_t size = e->size;
+    void *replacing = t->seqno <= r->exact_from && (t->flags & LS_WS_ISOLATION) == 0
+                          ? ls_ctas_replacing(e->bytes, e->size, &size)
+                          : NULL;
+
+    ls_ctl_buf_bytes(&r->batch, replacing != NULL ? replacing : e->bytes, size);
+    free(replacing);
+}
+
+/* Each statement gets a new session, so that none inherits a setting or a temporary table that was
+ * not meant for it. */
 static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls_error *err)
 {
     struct ls_sql_text sql = {c->text, c->text_size, c->db};
     struct ls_query_session session;
+    bool continues = r->has_temporary;
     enum ls_rc rc = flush(r, err);
+    size_t size;
 
     if (rc != LS_OK) {
         return rc;
     }
     ls_events_session(&c->event, &session);
-    if (!begin_session(r->node, r->transaction->flags, &session)) {
+    if ((!continues && !renew_session(r->node)) ||
+        !set_up_session(r->node, r->transaction->flags, &session)) {
         return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
                             r->transaction->seqno, r->node->error);
     }
-    ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    add_statement(r, &c->event);
     bool succeeded = ls_send_events(r->node, &r->batch);
+    r->has_temporary = succeeded && ls_changes_temporary_table(r->transaction, c, &size) != NULL;
+    if (r->has_temporary) {
+        return LS_OK;
+    }
     rc = ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err);
+    if (rc == LS_OK && continues && !renew_session(r->node)) {
+        rc = ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+    }
     return rc == LS_OK && session.user[0] != '\0' && ls_words_has(&sql, "ROLE")
                ? pass_roles_on(r, &session, err)
                : rc;
@@ -163,9 +193,10 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
 }
 
 enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
-                     struct ls_error *err)
+                     int64_t exact_from, struct ls_error *err)
 {
-    struct replay r = {.node = n, .rulings = rulings, .transaction = &h->transaction};
+    struct replay r = {
+        .node = n, .rulings = rulings, .exact_from = exact_from, .transaction = &h->transaction};
     enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
     int64_t start = h->seqno;
 

@@ -4,8 +4,9 @@
 
 #include "plugin/ctl/backup/endings.h"
 
-/* From the history's position up to h->upto. */
+/* From the history's position up to h->upto. Up to the seqno exact_from, the server may already
+ * have the table of a CREATE TABLE ... SELECT. */
 enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
-                     struct ls_error *err);
+                     int64_t exact_from, struct ls_error *err);
 
 #endif

@@ -162,7 +162,7 @@ static enum ls_rc replay(const struct restore *r, struct ls_ctl_node *n, struct 
 
     rc = rc != LS_OK ? rc : ls_history_seek(&h, r->route.backup->pos.seqno, err);
     h.upto = r->route.seqno;
-    rc = rc != LS_OK ? rc : ls_replay(&h, n, &opt.rulings, err);
+    rc = rc != LS_OK ? rc : ls_replay(&h, n, &opt.rulings, r->route.backup->exact_from, err);
     ls_history_close(&h);
     free(dir);
     return rc;

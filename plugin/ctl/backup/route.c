@@ -23,7 +23,7 @@ static bool is_latest(const struct ls_restore_goal *goal)
 
 static bool is_before_goal(const struct ls_restore_goal *goal, const struct ls_backup *b)
 {
-    return b->pos.seqno <= goal->seqno && b->finished_s < goal->time_s &&
+    return b->exact_from <= goal->seqno && b->finished_s < goal->time_s &&
            (goal->backup == NULL || strcmp(goal->backup, b->name) == 0);
 }
 
@@ -115,6 +115,21 @@ static int64_t reported_end(const char *store, int timeline)
 
     json_decref(state);
     return seqno;
+}
+
+static enum ls_rc check_exact(const struct ls_route *route, struct ls_error *err)
+{
+    const struct ls_backup *b = route->backup;
+
+    if (route->seqno >= b->exact_from) {
+        return LS_OK;
+    }
+    return ls_error_set(
+        err, LS_E_PROTO,
+        "backup %s may or may not have the CREATE TABLE ... SELECT at seqno %" PRId64
+        ", and needs the log up to there. Run 'lockstepctl archive', or name an "
+        "older one with --backup",
+        b->name, b->exact_from);
 }
 
 /* LS_E_NOTFOUND: the timeline ends before the goal. */
@@ -244,7 +259,7 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
         (is_ahead && is_latest(goal) && goal->timeline == 0)) {
         ls_route_free(out);
         *out = (struct ls_route){.backup = newest, .seqno = newest->pos.seqno};
-        return LS_OK;
+        rc = LS_OK;
     }
-    return rc;
+    return rc != LS_OK ? rc : check_exact(out, err);
 }

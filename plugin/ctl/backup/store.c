@@ -102,6 +102,7 @@ static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
     b->pos.seqno = ls_ctl_json_number(r, "seqno", -1);
     b->pos.index = (uint64_t)ls_ctl_json_number(r, "index", 0);
     b->log_after = ls_ctl_json_number(r, "log_after", 0);
+    b->exact_from = ls_ctl_json_number(r, "exact_from", b->pos.seqno);
     b->finished_s = ls_ctl_json_number(r, "finished", -1);
     if (ls_ctl_json_number(r, "version", 0) != LS_BACKUP_VERSION || b->pos.seqno < 0 ||
         b->finished_s < 0 || !parse_chain(ls_ctl_json_get(r, "chain"), &b->pos.chain)) {
@@ -116,10 +117,10 @@ enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
     char *chain = ls_ctl_format("%016" PRIx64 "-%016" PRIx64, b->pos.chain.hi, b->pos.chain.lo);
 
     json_object_update_new(
-        b->record,
-        json_pack("{s:i, s:I, s:I, s:s, s:I, s:I}", "version", LS_BACKUP_VERSION, "seqno",
-                  (json_int_t)b->pos.seqno, "index", (json_int_t)b->pos.index, "chain", chain,
-                  "log_after", (json_int_t)b->log_after, "finished", (json_int_t)b->finished_s));
+        b->record, json_pack("{s:i, s:I, s:I, s:s, s:I, s:I, s:I}", "version", LS_BACKUP_VERSION,
+                             "seqno", (json_int_t)b->pos.seqno, "index", (json_int_t)b->pos.index,
+                             "chain", chain, "log_after", (json_int_t)b->log_after, "exact_from",
+                             (json_int_t)b->exact_from, "finished", (json_int_t)b->finished_s));
     free(chain);
     enum ls_rc rc = ls_file_sync_all(b->dir, err);
     return rc != LS_OK ? rc : ls_store_write_json(b->dir, RECORD, b->record, err);

@@ -28,6 +28,9 @@ struct ls_backup {
     json_t *record;        /* backup.json; NULL: it is unfinished */
     struct ls_log_pos pos; /* of its database in the log. The chain hash proves its history */
     int64_t log_after;     /* streaming transactions that were open need the log after this seqno */
+    /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it
+     * is exact only once the log is replayed that far. */
+    int64_t exact_from;
     int64_t finished_s;
 };
 

@@ -395,6 +395,21 @@ enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, st
     return rc;
 }
 
+const char *ls_changes_temporary_table(const struct ls_transaction *t, const struct ls_change *c,
+                                       size_t *size)
+{
+    static const char verb[] = "CREATE TEMPORARY TABLE ", columns[] = " (\n";
+
+    if ((t->flags & LS_WS_ISOLATION) == 0 || c->event.type != LS_EVENT_QUERY ||
+        c->text_size < strlen(verb) || memcmp(c->text, verb, strlen(verb)) != 0) {
+        return NULL;
+    }
+    const char *name = c->text + strlen(verb);
+    const char *end = memmem(name, c->text_size - strlen(verb), columns, strlen(columns));
+    *size = end != NULL ? (size_t)(end - name) : 0;
+    return end != NULL ? name : NULL;
+}
+
 enum ls_rc ls_changes_check_replayable(const struct ls_transaction *t, struct ls_error *err)
 {
     if ((t->flags & LS_WS_CHANGE) == 0 || t->begun != 0) {

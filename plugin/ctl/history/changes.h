@@ -25,6 +25,12 @@ typedef enum ls_rc ls_change_fn(void *ctx, const struct ls_change *c, struct ls_
 /* Calls fn for each event of h->transaction, until an error. */
 enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, struct ls_error *err);
 
+/* CREATE TABLE ... LIKE a temporary table is ordered behind a statement that creates that table,
+ * which an applier drops afterwards. For that statement: the table's name as it is written there,
+ * with its size. Otherwise NULL. */
+const char *ls_changes_temporary_table(const struct ls_transaction *t, const struct ls_change *c,
+                                       size_t *size);
+
 /* An error for an online or fenced change (rule 39) whose statement the log lacks. */
 enum ls_rc ls_changes_check_replayable(const struct ls_transaction *t, struct ls_error *err);
 

@@ -21,7 +21,8 @@ struct exporter {
     struct ls_ctl_buf waiting;
     const struct ls_transaction *transaction;
     uint32_t server_id;
-    bool begun; /* the transaction has its GTID event */
+    bool begun;             /* the transaction has its GTID event */
+    struct ls_ctl_buf drop; /* an event that ends its temporary table, if it has one */
     int64_t count, first, last;
 };
 
@@ -49,6 +50,18 @@ static void put(struct exporter *x, const uint8_t *event, size_t size)
     ls_ctl_buf_bytes(&x->waiting, &checksum, sizeof(checksum));
 }
 
+/* With the session of the statement that creates the table. */
+static void note_temporary_table(struct exporter *x, const struct ls_change *c)
+{
+    size_t size;
+    const char *name = ls_changes_temporary_table(x->transaction, c, &size);
+
+    if (name != NULL) {
+        ls_ctl_buf_bytes(&x->drop, c->event.bytes, c->event.size - c->text_size);
+        ls_ctl_buf_add(&x->drop, "DROP TEMPORARY TABLE %.*s", (int)size, name);
+    }
+}
+
 static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct exporter *x = ctx;
@@ -63,6 +76,7 @@ static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_err
                                (t->flags & LS_WS_ISOLATION) != 0, t->has_statement, gtid));
     }
     put(x, c->event.bytes, c->event.size);
+    note_temporary_table(x, c);
     return x->waiting.size >= FLUSH_BYTES ? flush(x, err) : LS_OK;
 }
 
@@ -87,6 +101,10 @@ static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, stru
     x->begun = false;
     enum ls_rc rc = ls_changes_check_replayable(t, err);
     rc = rc != LS_OK ? rc : ls_changes_each(h, put_change, x, err);
+    if (x->drop.size > 0) {
+        put(x, (const uint8_t *)x->drop.text, x->drop.size);
+        x->drop.size = 0;
+    }
     if (x->begun && (t->flags & LS_WS_ISOLATION) == 0) {
         put(x, xid, ls_event_make_xid((uint32_t)t->time_s, x->server_id, (uint64_t)t->seqno, xid));
     }
@@ -128,6 +146,7 @@ static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
     enum ls_ctl_exit code = write_file(&x, range);
     ls_file_close(x.fd);
     ls_ctl_buf_free(&x.waiting);
+    ls_ctl_buf_free(&x.drop);
     if (code != LS_CTL_OK) {
         (void)ls_file_unlink(path, NULL);
         return code;
