@@ -1,6 +1,6 @@
 # The server stores no position with its own CREATE TABLE ... SELECT, a failed replacement becomes a DROP TABLE of the
 # provider's making, and CREATE TABLE ... LIKE a temporary table is two statements. Backups, restores and exports are exact
-# across them.
+# across them, and across statements that answer with a report.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 test_begin
@@ -74,12 +74,14 @@ dropped=$seqno
 must sql 1 "CREATE TABLE t.a (n INT PRIMARY KEY); INSERT INTO t.a VALUES (8)"
 must refused 1050 1 "USE t; CREATE TEMPORARY TABLE a (hides INT); CREATE TABLE f LIKE a; CREATE TABLE t.g LIKE a; CREATE TABLE g LIKE a"
 must sql 1 "INSERT INTO t.a VALUES (9); ALTER TABLE t.a ADD later INT"
+must sql 1 "USE t; CREATE TABLE p (id INT PRIMARY KEY) PARTITION BY HASH (id); ANALYZE TABLE a, p; INSERT INTO p VALUES (1);
+    /* a report */ OPTIMIZE TABLE a; REPAIR TABLE a; ALTER TABLE p ANALYZE PARTITION ALL; INSERT INTO p VALUES (2)" >/dev/null
 note
 must eventually is_archived
 must ctl_exits 0 1 log --table t.a --seqno "$dropped"
 expect "log lists the drop of a failed replacement" ctl_said "DROP TABLE IF EXISTS .t...a."
 expect "undo points to restore" ctl_exits 4 1 undo "$dropped" --yes
 must ctl_exits 0 1 log export "$LS_WORK/binlog" --seqno "$((before + 1))-$seqno"
-expect "an export crosses it, and the temporary table" eval "mariadb-binlog --no-defaults --verify-binlog-checksum '$LS_WORK/binlog' | client 2 --binary-mode"
+expect "an export crosses it, and the temporary table" eval "mariadb-binlog --no-defaults --verify-binlog-checksum '$LS_WORK/binlog' | client 2 --binary-mode >/dev/null"
 expect "to the same tables" diff "$LS_WORK/state.$seqno" <(state 2)
 expect "so does a restore" restored_equals "$seqno" --to latest

@@ -164,7 +164,14 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
                             r->transaction->seqno, r->node->error);
     }
     add_statement(r, &c->event);
+    r->node->leaves_rows = true;
     bool succeeded = ls_send_events(r->node, &r->batch);
+    r->node->leaves_rows = false;
+    /* ANALYZE, OPTIMIZE and REPAIR send a report, whose end BINLOG omits. They change no rows. */
+    if (succeeded && mysql_field_count(r->node->mysql) > 0) {
+        return renew_session(r->node) ? LS_OK
+                                      : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+    }
     r->has_temporary = succeeded && ls_changes_temporary_table(r->transaction, c, &size) != NULL;
     if (r->has_temporary) {
         return LS_OK;
