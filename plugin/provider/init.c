@@ -2,6 +2,7 @@
 #include "plugin/provider/init.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/replace.h"
 #include "plugin/provider/connect.h"
@@ -114,7 +115,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_symbols_load();
     ls_innodb_find(&p->innodb);
     ls_session_find();
-    ls_client_replace_init(p);
+    ls_client_replace_init(p, ls_commit_release_forgotten);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);

@@ -6,9 +6,12 @@
 . "$(dirname "$0")/ctl.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT3S;"
+NODE_CNF="lower-case-table-names=1"
 must with_plugin
 must spaces_make 3
-must cluster_start 3
+must cluster_prepare 3
+NODE_CNF+=$'\nthread-handling=pool-of-threads' node_configure 1
+must cluster_launch
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.source (id INT PRIMARY KEY); INSERT INTO t.source VALUES (1)"
 
 twice="(id INT PRIMARY KEY) SELECT 1 AS id UNION ALL SELECT 1"
@@ -45,9 +48,16 @@ dropped_by() {
     expect_same "  and the table is gone on all nodes" "$gone" "$(ids "$3" 1 2 3)"
 }
 dropped_by "a replacement with a duplicate key" 1062 r "CREATE OR REPLACE TABLE r $twice"
+old r
+must wait_until 20 counts 1 2 t.r
+expect "one on a node without the thread pool fails" refused 1062 2 "CREATE OR REPLACE TABLE t.r $twice"
+expect_same "  and the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
 dropped_by "one without a row" 1060 r "CREATE OR REPLACE TABLE t . r SELECT 1 AS a, 2 AS a"
 # shellcheck disable=SC2016 # SQL's quotes
 dropped_by "one with an odd name" 1062 '`é ``x`' 'CREATE /* a */ OR REPLACE TABLE `é ``x`'" $twice"
+dropped_by "one in capitals and latin1" 1062 é "SET NAMES latin1; CREATE OR REPLACE TABLE T."$'\xc9'" $twice"
+dropped_by "one in brackets" 1062 r "SET sql_mode = MSSQL; CREATE OR REPLACE TABLE [t].[r] $twice"
+dropped_by "one with a leading dot" 1062 r "CREATE OR REPLACE TABLE .r $twice"
 dropped_by "a prepared one" 1062 r "EXECUTE IMMEDIATE 'CREATE OR REPLACE TABLE r $twice'"
 must sql 1 "CREATE PROCEDURE t.p() CREATE OR REPLACE TABLE r $twice"
 dropped_by "one in a procedure" 1062 r "CALL p()"
@@ -79,6 +89,13 @@ session_close client
 expect_same "  and the winner's table stays" "9 9 9" "$(ids r 1 2 3)"
 
 begin 1
+must sql 2 "CREATE OR REPLACE TABLE t.r LIKE t.source; INSERT INTO t.r VALUES (8)"
+expect "it also loses against one with LIKE" gets 1213
+proceed
+session_close client
+expect_same "  whose table stays" "8 8 8" "$(ids r 1 2 3)"
+
+begin 1
 must sql 1 "KILL QUERY $(sql 1 "SELECT id FROM information_schema.processlist WHERE state = 'User lock'")"
 proceed
 expect "a killed one fails" gets "1[03]"
@@ -88,12 +105,44 @@ expect "no node has left" cluster_has_size 1 3
 expect_same "  or reports a mismatch" "[]" "$(status 2 lockstep_ddl_mismatches)"
 expect "  or needs an SST after a crash" eval "! is_marked 1"
 
+rivals=()
+for node in 1 1 2 3; do
+    for i in $(seq 150); do
+        echo "CREATE OR REPLACE TABLE t.r $twice; CREATE OR REPLACE TABLE t.r (id INT PRIMARY KEY) SELECT $node$i AS id;"
+    done | timeout 120 mariadb --no-defaults -u root --socket="$(node_dir "$node")/sock" --force >/dev/null 2>&1 &
+    rivals+=($!)
+done
+ends() {
+    wait "$1"
+    [ $? != 124 ]
+}
+for pid in "${rivals[@]}"; do expect "one of four sessions that replace the same table ends" ends "$pid"; done
+last=$(ids r 2)
+expect_same "  and all nodes have the same one" "$last $last $last" "$(ids r 1 2 3)"
+
 begin 1
 must node_kill 1
 session_close client
 proceed
 must node_start 1
 expect_same "its node crashes: all nodes have the old table" "5 5 5" "$(ids r 1 2 3)"
+
+# needed_by TEXT STATEMENT: it runs on another node meanwhile.
+needed_by() {
+    begin 1
+    must sql 2 "$2"
+    expect "$1: the replacement fails" gets "1[012]"
+    proceed
+    session_close client
+    expect "  its node leaves" wait_until 60 is_out 1
+    must node_stop 1
+    must node_start 1
+}
+must sql 1 "CREATE TABLE t.next (id INT PRIMARY KEY); INSERT INTO t.next VALUES (6)"
+needed_by "another node swaps the table" "RENAME TABLE t.r TO t.former, t.next TO t.r"
+expect_same "  and all nodes have both tables" "6 6 6 5 5 5" "$(ids r 1 2 3) $(ids former 1 2 3)"
+needed_by "another node creates a view of it" "CREATE VIEW t.v AS SELECT id FROM t.r"
+expect_same "  and all nodes have the view" "5 5 5" "$(ids v 1 2 3)"
 
 cut_off() {
     begin 1

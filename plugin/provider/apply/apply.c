@@ -149,7 +149,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
     if (isolated) {
-        ls_remote_toi_end(p, &r->toi, r->voted);
+        ls_remote_toi_end(p, &view, &r->toi, r->voted);
     }
     ls_backup_hold_end();
     ls_running_fragment(false);

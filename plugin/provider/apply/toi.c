@@ -11,6 +11,7 @@
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replacements.h"
 
 #include "wsrep/base/logger.h"
 
@@ -99,16 +100,22 @@ void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
 {
     if (t->marked) {
         ls_ddl_mark_begin(p, t->seqno, fingerprint(p, view));
+        ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size, false);
     }
     ls_table_cache_begin_statement(view->data, view->data_size);
     ls_hidden_error_begin(&t->watch);
 }
 
-void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
+void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
+                       struct ls_remote_toi *t, bool voted)
 {
     unsigned error = ls_hidden_error_end(&t->watch);
 
     ls_table_cache_end_statement();
+    if (t->marked) {
+        ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size,
+                             error != 0 || voted);
+    }
     if (error != 0 && !t->again) {
         ls_outcome_failed(p, t->seqno, error, !voted);
     } else if (voted || t->again || t->replaced) {

@@ -25,6 +25,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
 /* Around the apply callback. voted: the server has passed an error to the provider. */
 void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
                          struct ls_remote_toi *t);
-void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted);
+void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
+                       struct ls_remote_toi *t, bool voted);
 
 #endif

@@ -16,6 +16,7 @@
 #include "plugin/provider/client/table_fence.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/change_guard.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -38,6 +39,13 @@ static wsrep_status_t status_of_append(enum ls_rc rc)
     }
 }
 
+/* This thread's last CREATE TABLE ... SELECT, which the server may forget to release. */
+static _Thread_local struct {
+    bool set;
+    wsrep_conn_id_t conn;
+    wsrep_trx_id_t id;
+} creating;
+
 /* The context behind the handle, made on first use. */
 static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handle)
 {
@@ -50,6 +58,11 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
         trx = ls_trx_create(&p->client->trxs, handle->trx_id);
         if (trx != NULL) {
             ls_ws_set_max_size(trx->builder, atomic_load(&p->client->max_ws_size));
+        }
+        if (ls_session_creates_table()) {
+            creating.set = true;
+            creating.conn = ls_server_connection_id();
+            creating.id = handle->trx_id;
         }
     }
     handle->opaque = trx;
@@ -196,6 +209,19 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     return certify_decided(p, trx, meta);
 }
 
+/* If an applier also wants its table, the server may forget such a transaction: it neither takes it
+ * through the commit order nor releases it. So the server is not told the seqno. */
+static void retire(struct ls_provider *p, struct ls_trx *trx, wsrep_trx_meta_t *meta)
+{
+    ls_submit_clear_meta(meta);
+    ls_mutex_lock(&trx->lock);
+    trx->retired = true;
+    ls_mutex_unlock(&trx->lock);
+    ls_monitor_pass(&p->commit_order, trx->seqno);
+    ls_monitor_pass(&p->apply_order, trx->seqno);
+    ls_progress_applied(p);
+}
+
 wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
                                  uint32_t flags, wsrep_trx_meta_t *meta)
 {
@@ -213,6 +239,9 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
     wsrep_status_t rc = certify(p, trx, conn, flags, meta);
     if (rc != WSREP_OK && rc != WSREP_BF_ABORT && ls_trx_is_streaming(trx)) {
         ls_streams_strand(&p->streams, trx);
+    } else if (rc == WSREP_TRX_FAIL && meta->gtid.seqno != WSREP_SEQNO_UNDEFINED &&
+               ls_session_creates_table()) {
+        retire(p, trx, meta);
     }
     return rc;
 }
@@ -438,9 +467,8 @@ static bool has_lost(const struct ls_trx *trx)
             trx->state == LS_TRX_DROPPED);
 }
 
-wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
+static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
 {
-    struct ls_provider *p = ls_node_of(self);
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
@@ -489,6 +517,22 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         ls_server_wait_end();
     }
     return WSREP_OK;
+}
+
+wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
+{
+    return release(ls_node_of(self), handle);
+}
+
+void ls_commit_release_forgotten(struct ls_provider *p)
+{
+    bool own = creating.set && creating.conn == ls_server_connection_id();
+    struct ls_trx *trx = own ? ls_trx_find(&p->client->trxs, creating.id) : NULL;
+
+    creating.set = false;
+    if (trx != NULL) {
+        release(p, &(wsrep_ws_handle_t){.trx_id = trx->id, .opaque = trx});
+    }
 }
 
 static bool begin_replay(struct ls_trx *trx)

@@ -4,6 +4,8 @@
 
 #include "wsrep/api/wsrep_api.h"
 
+struct ls_provider;
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -24,5 +26,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
                                      const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle);
 wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
+/* The server has no transaction on this connection: releases one that it has forgotten. */
+void ls_commit_release_forgotten(struct ls_provider *p);
 
 #endif

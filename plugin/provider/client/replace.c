@@ -25,6 +25,8 @@ static _Thread_local struct {
     struct ls_replacement *open;
 } local;
 
+static void (*release_forgotten)(struct ls_provider *p);
+
 /* The table as the server names it in a TOI statement. */
 struct subject {
     wsrep_buf_t parts[2];
@@ -44,7 +46,7 @@ static void describe(const struct ls_table_name *t, struct subject *out)
 static struct ls_definitions read_table(const struct ls_provider *p, const struct ls_table_name *t)
 {
     struct ls_definitions d = {.known = false};
-    struct subject s;
+    struct subject s = {0};
 
     if (t != NULL && t->table[0] != '\0') {
         describe(t, &s);
@@ -86,13 +88,16 @@ static enum ls_replace_action decide(struct ls_provider *p, const struct ls_repl
     e.absent = d.known && !d.first_exists;
     ls_mutex_lock(&p->lock);
     e.superseded = r->superseded;
+    e.linked = r->linked != 0;
     ls_mutex_unlock(&p->lock);
     return ls_ddl_after_replace(&e);
 }
 
-static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_table_name *t, bool locked)
+/* Returns whether that makes this node equal. */
+static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_replacement *r, bool locked)
 {
-    struct subject s;
+    const struct ls_table_name *t = &r->name;
+    struct subject s = {0};
     size_t size = 0;
     void *event = ls_replace_drop_event(t, &size);
 
@@ -110,7 +115,10 @@ static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_table_name 
     if (!locked) {
         await_applied(p, seqno);
     }
-    return true;
+    ls_mutex_lock(&p->lock);
+    bool overtaken = r->linked != 0 && r->linked < seqno;
+    ls_mutex_unlock(&p->lock);
+    return !overtaken;
 }
 
 /* Returns whether the table is, or will be, what the log says. */
@@ -123,7 +131,7 @@ static bool make_equal(struct ls_provider *p, const struct ls_replacement *r,
     }
     enum ls_replace_action action = decide(p, r, e);
     return action == LS_REPLACE_EQUAL ||
-           (action == LS_REPLACE_DROP && drop_on_all_nodes(p, &r->name, e.locked));
+           (action == LS_REPLACE_DROP && drop_on_all_nodes(p, r, e.locked));
 }
 
 static struct ls_replacement *take_local(void)
@@ -149,6 +157,7 @@ static void end_uncommitted(struct ls_provider *p, struct ls_replacement *r,
 
 static void fails_early(void *ctx)
 {
+    release_forgotten(ctx);
     struct ls_replacement *r = take_local();
 
     if (r != NULL) {
@@ -170,10 +179,11 @@ void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed)
     }
 }
 
-void ls_client_replace_init(struct ls_provider *p)
+void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p))
 {
     static const struct ls_replace_watcher watcher = {notice, fails_early};
 
+    release_forgotten = release;
     ls_replace_watch(&watcher, p);
 }
 

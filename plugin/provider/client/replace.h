@@ -7,7 +7,8 @@
 
 struct ls_provider;
 
-void ls_client_replace_init(struct ls_provider *p);
+/* release: for a transaction that the server has ended without a word to the provider. */
+void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
 void ls_client_replace_destroy(struct ls_provider *p);
 
 /* At the release of each local transaction, on its thread. If the transaction was such a statement,

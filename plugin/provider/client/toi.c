@@ -18,6 +18,7 @@
 #include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replacements.h"
 #include "plugin/provider/node/state.h"
 
 #include "gcomm/log/segment.h"
@@ -237,6 +238,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
+    ls_replacements_meet(p, toi->seqno, local.note, local.note_size, false);
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
@@ -376,6 +378,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_table_cache_end_statement();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
+    ls_replacements_meet(p, toi->seqno, local.note, local.note_size, code != 0);
     bool compares = !is_held() || ls_held_end(p, &local, toi->seqno, code);
     if (compares) {
         compare_outcome(p, toi->seqno, code, error);

@@ -111,6 +111,28 @@ bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE
     return true;
 }
 
+struct ls_note_names ls_note_names(const void *note, size_t size, const char *schema,
+                                   const char *table)
+{
+    const struct ls_note_names any = {true, true};
+    struct ls_note_names found = {false, false};
+    struct name n;
+
+    if (!is_note(note, size)) {
+        return any;
+    }
+    struct ls_reader r = names_of(note, size);
+    while (ls_reader_left(&r) > 0) {
+        if (!next_name(&r, &n)) {
+            return any;
+        }
+        bool same = strcmp(n.schema, schema) == 0 && strcmp(n.table, table) == 0;
+        found.table = found.table || same;
+        found.others = found.others || !same;
+    }
+    return found;
+}
+
 /* The server stores a default as it prints it. */
 static bool mentions_sequence(const char *bytes, size_t size)
 {

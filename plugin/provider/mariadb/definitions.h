@@ -21,6 +21,13 @@ uint8_t ls_note_repeat(const void *note, size_t size);
 /* The statement that drops the first table. False if its name is not plain ASCII, which the
  * character set of the statement's client might misread. */
 bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE]);
+/* Which tables a statement names, seen from one. Bytes that are no note may name any. */
+struct ls_note_names {
+    bool table, others;
+};
+
+struct ls_note_names ls_note_names(const void *note, size_t size, const char *schema,
+                                   const char *table);
 
 /* Every CREATE and ALTER writes a new random id into the .frm file, so equal hashes mean that no
  * such statement came between. */

@@ -11,10 +11,11 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
-#include <ctype.h>
+#include <locale.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <wctype.h>
 
 /* Values of the server's enums and flags. */
 #define THD_WAIT_SYNC 10
@@ -30,6 +31,8 @@
 #define QUERY_HEAD (LS_EVENT_HEADER + 13)
 #define DROP "DROP TABLE IF EXISTS "
 #define POLL_US 1000
+#define HEAD_MAX 65536 /* of a statement: its table is named there */
+#define UTF8MB3_MAX 3
 
 static _Atomic(const struct ls_replace_watcher *) watcher;
 static _Atomic(void *) watcher_ctx;
@@ -41,20 +44,32 @@ static bool is_locked(void *connection, const struct ls_table_name *t)
                                 t->table, TYPE_SHARED_NO_READ_WRITE);
 }
 
-static void to_lower(char *text)
+/* Only the lock proves that the server has folded the name alike. */
+static void to_lower(char name[LS_TABLE_NAME_SIZE])
 {
-    for (; *text != '\0'; text++) {
-        *text = (char)tolower((unsigned char)*text);
+    locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+    locale_t usual = uselocale(utf8); /* without that locale, ASCII is folded */
+    wchar_t wide[LS_TABLE_NAME_SIZE];
+    size_t count = mbstowcs(wide, name, LS_TABLE_NAME_SIZE);
+
+    if (count < LS_TABLE_NAME_SIZE) {
+        for (size_t i = 0; i < count; i++) {
+            wide[i] = (wchar_t)towlower((wint_t)wide[i]);
+        }
+        (void)wcstombs(name, wide, LS_TABLE_NAME_SIZE);
+        name[LS_TABLE_NAME_SIZE - 1] = '\0';
+    }
+    uselocale(usual);
+    if (utf8 != (locale_t)0) {
+        freelocale(utf8);
     }
 }
 
-/* The text is in the client's character set and case; the lock has the name that the server uses.
- */
-static bool find_table(void *connection, const struct ls_server_text *text, struct ls_table_name *t)
+static bool names_locked(void *connection, const char *text, size_t len, struct ls_table_name *t)
 {
     const struct ls_server_text *db = ls_symbols.current_db(connection);
 
-    if (!ls_statement_replaced_name(text->str, text->length, t)) {
+    if (!ls_statement_replaced_name(text, len, t)) {
         return false;
     }
     if (t->db[0] == '\0' && db->str != NULL) {
@@ -65,6 +80,24 @@ static bool find_table(void *connection, const struct ls_server_text *text, stru
         to_lower(t->table);
     }
     return is_locked(connection, t);
+}
+
+/* The text is in the client's character set and case; the lock has the name that the server uses.
+ * A client whose character set is `binary` sends names in UTF-8. */
+static bool find_table(void *connection, const struct ls_server_text *text, struct ls_table_name *t)
+{
+    const uint32_t len = text->length < HEAD_MAX ? (uint32_t)text->length : HEAD_MAX;
+    const uint32_t room = len * UTF8MB3_MAX;
+    char *head = malloc(room);
+    unsigned errors = 0;
+
+    LS_ASSERT(head != NULL);
+    uint32_t used = ls_symbols.convert(head, room, ls_symbols.utf8mb3, text->str, len,
+                                       ls_symbols.client_charset(connection), &errors);
+    bool found = names_locked(connection, head, used, t) ||
+                 names_locked(connection, text->str, text->length, t);
+    free(head);
+    return found;
 }
 
 static bool has_transaction(void *connection)
@@ -133,7 +166,8 @@ static bool has_symbols(void)
            s->lock_context != NULL && s->owns_lock != NULL && s->is_applying != NULL &&
            s->is_toi != NULL && s->is_local != NULL && s->transaction_id != NULL &&
            s->replicates != NULL && s->transaction_state != NULL && s->status != NULL &&
-           s->error_handler != NULL;
+           s->error_handler != NULL && s->convert != NULL && s->utf8mb3 != NULL &&
+           s->client_charset != NULL;
 }
 
 void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
@@ -146,6 +180,13 @@ void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
     } else if (has_symbols()) {
         atomic_store(&watcher_ctx, ctx);
         atomic_store(&watcher, w);
+        ls_replace_guard();
+    }
+}
+
+void ls_replace_guard(void)
+{
+    if (atomic_load(&watcher) != NULL) {
         ls_symbols.watch_syncs(before_sync, after_sync);
     }
 }

@@ -259,13 +259,33 @@ bool ls_statement_replaces_table(const char *text, size_t len)
     return skip_replace(&w);
 }
 
+/* [name], as sql_mode=MSSQL has it. */
+static bool copy_bracketed(struct words *w, char out[LS_TABLE_NAME_SIZE])
+{
+    size_t used = 0;
+
+    if (!begins(w, "[")) {
+        return false;
+    }
+    for (w->at++; w->at < w->end && used < LS_TABLE_NAME_SIZE; w->at++) {
+        if (*w->at == ']' && !begins(w, "]]")) {
+            w->at++;
+            out[used] = '\0';
+            return used > 0;
+        }
+        out[used++] = *w->at;
+        w->at += *w->at == ']';
+    }
+    return false;
+}
+
 static bool copy_name(struct words *w, char out[LS_TABLE_NAME_SIZE])
 {
     const char *name;
     size_t len, used = 0;
 
     if (!next_name(w, &name, &len)) {
-        return false;
+        return copy_bracketed(w, out);
     }
     const size_t quoted = name[0] == '`' || name[0] == '"';
     for (size_t i = quoted; i + quoted < len && used < LS_TABLE_NAME_SIZE; i++) {
@@ -281,7 +301,11 @@ bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_na
     struct words w = {text, text + len, ""};
 
     memset(out, 0, sizeof(*out));
-    if (!skip_replace(&w) || !copy_name(&w, out->table)) {
+    if (!skip_replace(&w)) {
+        return false;
+    }
+    (void)skip_mark(&w, "."); /* .name is in the default database */
+    if (!copy_name(&w, out->table)) {
         return false;
     }
     if (!skip_mark(&w, ".")) {

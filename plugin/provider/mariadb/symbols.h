@@ -98,6 +98,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE, watch_syncs, "thr_set_sync_wait_callback", void, void (*before)(void),      \
        void (*after)(void))                                                                        \
     FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
+    FN(LS_FOR_REPLACE, client_charset, "thd_charset", const void *, void *thd)                     \
+    VAR(LS_FOR_REPLACE, utf8mb3, "my_charset_utf8mb3_general_ci", const void)                      \
+    FN(LS_FOR_REPLACE, convert, "my_convert", unsigned, char *to, unsigned room,                   \
+       const void *to_charset, const char *from, unsigned len, const void *from_charset,           \
+       unsigned *errors)                                                                           \
     VAR(LS_FOR_REPLACE, lower_case_names, "lower_case_table_names", const unsigned)                \
     FN(LS_FOR_REPLACE, owns_lock,                                                                  \
        "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/innodb_purge.h"
+#include "plugin/provider/mariadb/replace.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -81,6 +82,7 @@ void ls_node_storage_up(struct ls_provider *p)
 {
     ls_innodb_keep_order(&p->innodb);
     ls_innodb_purge_guard();
+    ls_replace_guard();
     if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_innodb_check_order(&p->innodb);
     }

@@ -1,6 +1,7 @@
 /* Keeps the list of open replacements, and one mark in grastate.dat for each. */
 #include "plugin/provider/node/replacements.h"
 
+#include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/node.h"
 
@@ -27,6 +28,28 @@ void ls_replacements_supersede(struct ls_provider *p, const struct ls_table_name
 {
     ls_mutex_lock(&p->lock);
     supersede(p, name);
+    ls_mutex_unlock(&p->lock);
+}
+
+/* A view or a GRANT needs a table that its note does not name, and fails without it. */
+static bool links(const struct ls_replacement *r, const void *note, size_t size, bool failed)
+{
+    const struct ls_note_names names = ls_note_names(note, size, r->name.db, r->name.table);
+
+    return names.table ? names.others : failed;
+}
+
+void ls_replacements_meet(struct ls_provider *p, int64_t seqno, const void *note, size_t size,
+                          bool failed)
+{
+    ls_mutex_lock(&p->lock);
+    for (struct ls_replacement *r = p->data.replacements; r != NULL; r = r->next) {
+        if (r->superseded && r->linked == seqno) {
+            r->linked = 0; /* it has not needed the old table: CREATE OR REPLACE TABLE ... LIKE */
+        } else if (!r->superseded && r->linked == 0 && links(r, note, size, failed)) {
+            r->linked = seqno;
+        }
+    }
     ls_mutex_unlock(&p->lock);
 }
 
@@ -105,10 +128,11 @@ bool ls_replacements_take_abandoned(struct ls_provider *p)
     bool differs = false;
 
     while ((r = take_one(p)) != NULL) {
-        if (r->superseded || differs) {
+        bool equal = r->superseded && r->linked == 0;
+        if (equal || differs) {
             ls_ddl_mark_end(p);
         }
-        differs = differs || !r->superseded;
+        differs = differs || !equal;
         free(r);
     }
     return differs;

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/statement.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct ls_provider;
@@ -16,8 +17,10 @@ struct ls_replacement {
     struct ls_replacement *next;
     struct ls_table_name name; /* empty: not known */
     uint64_t fingerprint;      /* of the old table's definition; 0: not known */
-    bool superseded;           /* a later statement replaces the table */
-    bool abandoned;            /* its client has gone on */
+    int64_t
+        linked; /* the first statement that has missed the table and involves another; 0: none */
+    bool superseded; /* a later statement replaces the table */
+    bool abandoned;  /* its client has gone on */
 };
 
 /* The server is about to drop this table, if `exists`. NULL: it has none to drop, and no earlier
@@ -26,13 +29,16 @@ struct ls_replacement *ls_replacements_open(struct ls_provider *p, const struct 
                                             bool exists, uint64_t fingerprint);
 /* An ordered statement replaces this table. */
 void ls_replacements_supersede(struct ls_provider *p, const struct ls_table_name *name);
+/* Before and after this node executes a TOI statement with that note. */
+void ls_replacements_meet(struct ls_provider *p, int64_t seqno, const void *note, size_t size,
+                          bool failed);
 /* The table is, or will be, what the log says. Frees r. */
 void ls_replacements_close(struct ls_provider *p, struct ls_replacement *r);
 /* This node was cut off before it could drop the table on all nodes. False: it is primary again,
  * and r is still the caller's. */
 bool ls_replacements_abandon(struct ls_provider *p, struct ls_replacement *r);
-/* Closes the abandoned ones. Returns whether one of them was not superseded; the caller then has
- * one mark to end. */
+/* Closes the abandoned ones. Returns whether one of them has left this node different; the caller
+ * then has one mark to end. */
 bool ls_replacements_take_abandoned(struct ls_provider *p);
 
 #endif

@@ -31,12 +31,15 @@ bool ls_ddl_repeats(enum ls_ddl_repeat repeat, uint64_t before, uint64_t now)
 
 enum ls_replace_action ls_ddl_after_replace(const struct ls_replace_ending *e)
 {
-    if (e->superseded) {
-        return LS_REPLACE_EQUAL;
-    }
     bool known = e->now != LS_FINGERPRINT_NONE;
     bool unchanged = known && e->before == e->now;
 
+    if (e->linked && !unchanged) {
+        return LS_REPLACE_LEAVE; /* the other table may differ, which no drop repairs */
+    }
+    if (e->superseded) {
+        return LS_REPLACE_EQUAL;
+    }
     /* Under the lock, another table of that name is the statement's own, which is about to go. */
     if (e->absent || (e->locked && known && !unchanged)) {
         return LS_REPLACE_DROP;

@@ -48,6 +48,7 @@ bool ls_ddl_repeats(enum ls_ddl_repeat repeat, uint64_t before, uint64_t now);
 struct ls_replace_ending {
     bool failed;          /* else the server has chosen not to replicate it */
     bool superseded;      /* a later statement replaces the table */
+    bool linked;          /* a statement on this table and another has run meanwhile, as a RENAME */
     bool locked;          /* the session has held the table's lock all the time */
     bool absent;          /* the table is known to be gone */
     uint64_t before, now; /* fingerprints of its definition */

@@ -107,6 +107,9 @@ static void test_replaced_name(void **state)
     assert_replaces("CREATE OR REPLACE TABLE d . t(i INT) SELECT 1", "d", "t");
     assert_replaces("CREATE OR REPLACE TABLE -- a\n `a.``b`.\"c d\" SELECT 1", "a.`b", "c d");
     assert_replaces("SET STATEMENT a=1 FOR CREATE /*!100100 OR REPLACE*/ TABLE $1 AS", "", "$1");
+    assert_replaces("CREATE OR REPLACE TABLE [d].[a]]b] SELECT 1", "d", "a]b");
+    assert_replaces("CREATE OR REPLACE TABLE .t SELECT 1", "", "t");
+    assert_replaces("CREATE OR REPLACE TABLE [t", NULL, NULL);
     assert_replaces("CREATE OR REPLACE TEMPORARY TABLE t SELECT 1", NULL, NULL);
     assert_replaces("CREATE TABLE t SELECT 1", NULL, NULL);
     assert_replaces("CREATE OR REPLACE TABLE d.", NULL, NULL);
