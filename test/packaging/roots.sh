@@ -1,11 +1,11 @@
-# What the tests in fresh Debian roots share: copies of a minimal root, and machines or containers that run in them.
+# What the tests in fresh Debian roots share: copies of a minimal root, and machines that run in them.
 # Each has the network namespace of node I (scripts/lib/space.sh), and its own mounts, processes and host name.
 #
 # roots_begin              test_begin, with the minimal root at $BASE
 # root_copy FROM NAME      a root in $LS_WORK/NAME
 # in_root NAME COMMAND...  runs it there with this machine's network, so that apt works
-# machine_boot I NAME      starts systemd in that root; container_start I NAME COMMAND... starts that command
-# on I COMMAND...          runs it in machine or container I; machine_kill I is a power cut
+# machine_boot I NAME      starts systemd in that root
+# on I COMMAND...          runs it in machine I; machine_kill I is a power cut
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../cluster/lib.sh"
 
@@ -32,6 +32,11 @@ roots_end() {
     done
     (exit "$status")
     test_end
+}
+
+skip() {
+    say "skipped: $1"
+    exit 0
 }
 
 root_copy() { cp -a --reflink=auto "$1" "$LS_WORK/$2"; }

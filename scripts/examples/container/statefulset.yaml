@@ -81,12 +81,11 @@ spec:
               value: db.$(NAMESPACE)
             - name: LOCKSTEP_NODES
               value: db-0.db-nodes,db-1.db-nodes,db-2.db-nodes
+            - name: LOCKSTEP_BOOTSTRAP_EXPECT # if all of those are empty, they bootstrap a cluster
+              value: "3"
             - name: LOCKSTEP_NODE_ADDRESS
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
-            - name: LOCKSTEP_BOOTSTRAP # this ConfigMap exists only for the very first start
-              valueFrom:
-                configMapKeyRef: {name: db-bootstrap, key: node, optional: true}
             - name: MARIADB_ROOT_PASSWORD
               valueFrom:
                 secretKeyRef: {name: db, key: root-password}
