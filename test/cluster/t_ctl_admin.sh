@@ -21,7 +21,14 @@ expect "one on the command line is the only one tried" root_exits 3 1 status --u
 home_file 1
 
 expect "--dry-run" root_exits 0 1 admin-login --dry-run
-expect_same "creates nothing" 0 "$(sql 1 "SELECT COUNT(*) FROM mysql.user WHERE User = 'lockstep_admin'")"
+for hosts in "" "$LS_NET.0/24" "$LS_NET.1,$LS_NET.2" "$LS_NET.% " "$LS_NET.*"; do
+    expect "--from '$hosts' is refused" root_exits 2 1 admin-login --from "$hosts"
+done
+expect "a netmask is not" root_exits 0 1 admin-login --dry-run --from "$LS_NET.0/255.255.255.0"
+must cp "$LS_WORK/home1/.my.cnf" "$LS_WORK/own.cnf"
+expect "--file refuses an option file of the user's" root_exits 4 1 admin-login --file "$LS_WORK/own.cnf"
+expect "and leaves it as it is" cmp "$LS_WORK/home1/.my.cnf" "$LS_WORK/own.cnf"
+expect_same "none of these creates an account" 0 "$(sql 1 "SELECT COUNT(*) FROM mysql.user WHERE User = 'lockstep_admin'")"
 login_spreads
 secret=$(admin_password)
 expect "an account that reads everything sees the view" sees_in_dump lockstep_admin_login

@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/output.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -101,8 +102,35 @@ static enum ls_ctl_exit create(struct ls_ctl_node *n)
     return try_nodes();
 }
 
+/* The server takes any text for a host. An empty one means all hosts, and a list or a prefix length
+ * matches none. */
+static bool is_host_pattern(const char *text)
+{
+    const char *mask = strchr(text, '/');
+
+    for (const char *c = text; *c != '\0'; c++) {
+        if (!ls_text_is_word(*c, ".:-_%/")) {
+            return false;
+        }
+    }
+    return text[0] != '\0' && (mask == NULL || strchr(mask, '.') != NULL);
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
+    struct ls_error err;
+
+    for (size_t i = 0; i < request.from.count; i++) {
+        if (!is_host_pattern(request.from.items[i])) {
+            return ls_ctl_fail(LS_CTL_USAGE,
+                               "--from takes one host, such as 10.0.0.1, 10.0.0.%% or "
+                               "10.0.0.0/255.255.255.0, not '%s'",
+                               request.from.items[i]);
+        }
+    }
+    if (file != NULL && ls_ctl_admin_check_file(file, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "--file: %s", err.text);
+    }
     struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? create(n) : LS_CTL_FAILED;
 

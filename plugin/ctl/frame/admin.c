@@ -16,6 +16,7 @@
 #define VIEW "lockstep_admin_login"
 #define MARK "/* password:"
 #define VERIFY_MARK " verify "
+#define FILE_HEADING "# The cluster's admin login, from 'lockstepctl admin-login'.\n"
 #define MAX_VIEW_BYTES 65536
 #define RANDOM_BYTES 24
 #define FIRST_VERSION_WITH_PROOF 110400
@@ -174,12 +175,27 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
     return rc;
 }
 
+enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
+{
+    char *text;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(path, MAX_VIEW_BYTES, &text, &size, err);
+
+    if (rc == LS_OK && size > 0 && strncmp(text, FILE_HEADING, strlen(FILE_HEADING) - 1) != 0) {
+        rc = ls_error_set(err, LS_E_EXISTS,
+                          "%.300s exists, and admin-login has not written it. Choose another name",
+                          path);
+    }
+    free(text);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
 enum ls_rc ls_ctl_admin_write_file(const char *path, const struct ls_ctl_admin *admin,
                                    struct ls_error *err)
 {
-    char *text = ls_ctl_format("# The cluster's admin login, from 'lockstepctl admin-login'.\n"
-                               "[lockstepctl]\nuser = " LS_CTL_ADMIN_USER "\npassword = %s\n%s",
-                               admin->password, admin->verify ? "verify-by-password\n" : "");
+    char *text =
+        ls_ctl_format(FILE_HEADING "[lockstepctl]\nuser = " LS_CTL_ADMIN_USER "\npassword = %s\n%s",
+                      admin->password, admin->verify ? "verify-by-password\n" : "");
     enum ls_rc rc = ls_secret_replace(path, text, err);
 
     free(text);

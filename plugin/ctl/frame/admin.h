@@ -37,6 +37,10 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
 enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *out,
                                      struct ls_error *err);
 
+/* LS_OK if the file is missing, empty or from ls_ctl_admin_write_file(), so that nothing is lost.
+ */
+enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err);
+
 /* Writes an option file that only its owner can read, atomically, and its directory if that is
  * missing. Every command reads LS_CTL_ADMIN_FILE; another path serves as --defaults-extra-file. */
 enum ls_rc ls_ctl_admin_write_file(const char *path, const struct ls_ctl_admin *admin,
