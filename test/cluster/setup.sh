@@ -119,7 +119,9 @@ setup_second_node() {
     expect "the invitation works for no other host" refuses 4 4 "has been used, by db2" join --yes "$WORD"
     expect "killed at: $STARTS" killed_at 2 "$STARTS" join --yes "$WORD"
     must wait_until 120 on 2 test -e /var/lib/mysql/sst_in_progress
-    must power_cut 2
+    must machine_kill 2
+    expect "the loss of the joiner does not stop the first node" eventually query 1 "REPLACE INTO shop.item VALUES (1)"
+    must host_boot 2
     must runs 0 1 invite --cancel
     expect "after a power cut in the SST it finishes, without a valid invitation" runs 0 2 join "$WORD"
     must ctl_said "has joined cluster|already"
@@ -182,6 +184,42 @@ setup_without_first_node() {
     done
 }
 
+setup_after_removal() {
+    say "  a node is removed, and joins again"
+    must runs 0 2 remove db3 --yes
+    must server_down 3
+    must on 3 rm $NODE_FILE
+    expect "without its option file it joins as a new member" runs 0 3 join --yes "$(invitation 1)"
+    expect "and the cluster is healthy" eventually runs 0 3 status
+}
+
+# db3 and db2 leave for a cluster of their own, which ends the first one.
+setup_otherwise() {
+    local i tls=/etc/mysql/lockstep-tls
+    say "  IPv6, other ports, a CA that is replaced, and commands to start and stop"
+    for i in 3 2; do
+        must server_down $i
+        must on $i rm $NODE_FILE
+        must in_space $i ip address add "fd00::$i/64" dev eth0 nodad
+    done
+    expect "the data of a node that was not the last is refused" runs 4 3 init copy
+    expect "with the way out" ctl_said "remove .*grastate.dat"
+    must on 3 rm /var/lib/mysql/grastate.dat
+    must runs 0 3 init copy --name first --address '[fd00::3]:4600' --health-port 0
+    expect "without a health port" eval '! listening 3 9200'
+    must exits_with 0 on 3 sh -ec "cd /root; lockstepctl tls init first; cd lockstep-tls
+        install -o mysql -m 400 -t $tls first/*.pem; mariadb -e 'FLUSH SSL'"
+    expect "a CA that the node does not trust invites no node" runs 3 3 invite
+    must on 3 cp /root/lockstep-tls/ca.pem /root/lockstep-tls/ca-key.pem /etc/lockstep/ca
+    must server_up 2
+    expect "the new one does" runs 0 2 join --yes "$(invitation 3 --listen-port 4601)" --health-port 9300 \
+        --stop-command 'touch /root/stopped; mariadb-admin shutdown' --start-command 'touch /root/started; exec mariadbd --user=mysql'
+    expect "by the given commands" on 2 test -e /root/stopped -a -e /root/started
+    expect "it has the rows" has_rows 2 1,2
+    expect "and the cluster is healthy" eventually runs 0 2 status
+    expect "with the page on its port" in_space 3 curl -gsf -m 20 -o /dev/null 'http://[fd00::2]:9300/ui'
+}
+
 setup_scenario() {
     local i
     must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
@@ -191,4 +229,5 @@ setup_scenario() {
     setup_second_node
     setup_arbitrator
     setup_without_first_node
+    setup_after_removal
 }

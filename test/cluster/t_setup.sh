@@ -83,3 +83,4 @@ for i in 1 2 3 4; do
 done
 for i in 1 2 3 4; do must server_up $i; done
 setup_scenario
+setup_otherwise

@@ -30,7 +30,9 @@ static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
 
 static void check_certificate(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    const char *fix = "Renew it (`lockstepctl tls issue --renew`), install it, and run FLUSH SSL.";
+    const char *fix =
+        "Run `lockstepctl tls renew` on a node that init or join has set up. Otherwise renew it "
+        "(`lockstepctl tls issue --renew`), install it, and run FLUSH SSL.";
     struct ls_ctl_node_tls tls = ls_ctl_node_tls(n);
 
     if (tls.on && !tls.days_known) {

@@ -54,7 +54,9 @@ static void note_database(const char *name, void *ctx)
             return;
         }
     }
-    if (name[0] != '.' && !is_empty_test(d->datadir, name) && d->count++ < DATABASES_SHOWN) {
+    /* The server encodes these characters in the directory of a database. */
+    if (name[0] != '.' && name[0] != '#' && !is_empty_test(d->datadir, name) &&
+        d->count++ < DATABASES_SHOWN) {
         ls_ctl_buf_add(&d->names, "%s%s", d->names.size > 0 ? ", " : "", name);
     }
 }

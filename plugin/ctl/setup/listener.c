@@ -79,7 +79,11 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
         rc = ls_error_set(err, LS_E_NOT_PRIMARY,
                           "its server is down or has no quorum. See 'lockstepctl status' there");
     }
-    rc = rc != LS_OK ? rc : check_members(n, r, a, err);
+    /* `invite` asks with this node's own name and address, which a member row may spell otherwise.
+     */
+    if (rc == LS_OK && (r->probe || r->redeem || strcmp(r->name, s.member.name) != 0)) {
+        rc = check_members(n, r, a, err);
+    }
     if (rc == LS_OK) {
         ls_setup_peers_add_members(&peers, n);
         rc = ls_setup_peers_add_listed(&peers, err);
