@@ -1,0 +1,12 @@
+# init, invite and join under systemd, interrupted at each step: the scenario of test/cluster/setup.sh.
+. "$LS_ROOT/test/cluster/ctl.sh"
+. "$LS_ROOT/test/cluster/setup.sh"
+server_up() { on "$1" systemctl start mariadb; }
+server_down() { on "$1" systemctl stop mariadb; }
+
+must hosts_up 1 2 3 4
+TOGETHER=1 shell "1 2 3 4" "apt install ./lockstep_*.deb"
+setup_scenario
+must on 4 systemctl disable --quiet mariadb
+must power_cut 4
+expect "the arbitrator starts at boot" wait_until 120 on 4 systemctl is-active --quiet garb
