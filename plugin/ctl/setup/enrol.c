@@ -12,6 +12,7 @@
 
 #define CONNECTION_US 30000000
 #define PROBE_US 5000000
+#define PROBE_BACKLOG 1024 /* members keep dialling the address of a former node */
 #define GET_ANOTHER "Get a new one with 'lockstepctl invite'"
 
 static enum ls_rc expired(const struct ls_invitation *in, struct ls_error *err)
@@ -132,7 +133,7 @@ enum ls_rc ls_setup_enrol(const struct ls_invitation *in, enum ls_enrol_step ste
                         ? fill_request(in, ca, m, &request, err)
                         : ls_error_set(err, LS_E_INVAL, "Give --address for this machine");
     if (rc == LS_OK && request.probe) {
-        rc = ls_listen_open("", m->address.port, 1, &listener, &port, err);
+        rc = ls_listen_open("", m->address.port, PROBE_BACKLOG, &listener, &port, err);
     }
     rc = rc != LS_OK ? rc : exchange(c, &request, answer, err);
     ls_listen_close(listener);
