@@ -18,12 +18,16 @@
 #define MARK "# Written by lockstepctl join."
 #define DROP_IN_DIR "/etc/systemd/system/garb.service.d"
 #define DROP_IN DROP_IN_DIR "/lockstep-tls.conf"
+#define KEY_COPY "/run/lockstep-garb/key.pem"
 #define POLL_US 300000
 #define JOIN_US 120000000
 
 static const char drop_in[] =
-    "# The service runs as a dynamic user, which cannot read the key.\n"
-    "[Service]\nLoadCredential=key.pem:" LS_SETUP_GARB_TLS_DIR "/key.pem\n";
+    "# The service runs as a dynamic user, which gets a copy of the key at each start.\n"
+    "# LoadCredential= delivers nothing in a container whose mounts are private.\n"
+    "[Service]\nRuntimeDirectory=lockstep-garb\nRuntimeDirectoryMode=0700\n"
+    "ExecStartPre=+/usr/bin/install -m 400 " LS_SETUP_GARB_TLS_DIR "/key.pem " KEY_COPY "\n"
+    "ExecStartPre=+/bin/chown -h --reference=/run/lockstep-garb " KEY_COPY "\n";
 
 bool ls_setup_is_arbitrator(void)
 {
@@ -39,7 +43,7 @@ static char *settings_text(const struct ls_setup_member *m, const char *peers)
     return ls_ctl_format(MARK " Keep this line. See garb-systemd(8).\n"
                               "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
                               "GALERA_OPTIONS=\"base_host=%s;base_port=%u;"
-                              "socket.ssl_key=${CREDENTIALS_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR
+                              "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR
                               "}/key.pem;"
                               "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"
                               "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem\"\n",

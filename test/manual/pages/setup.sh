@@ -6,7 +6,8 @@ server_down() { on "$1" systemctl stop mariadb; }
 
 must hosts_up 1 2 3 4
 TOGETHER=1 shell "1 2 3 4" "apt install ./lockstep_*.deb"
-# As on a real host, where systemd does this itself. Otherwise LoadCredential= gives garb an empty folder.
-must on 4 mount --make-rshared /
 setup_scenario
-expect "the arbitrator starts at boot" on 4 systemctl is-enabled --quiet garb
+must on 4 systemctl disable --quiet mariadb
+must power_cut 4
+expect "the arbitrator starts at boot" wait_until 120 on 4 systemctl is-active --quiet garb
+expect "and other users cannot read its key" on 4 runuser -u nobody -- test ! -r /run/lockstep-garb/key.pem
