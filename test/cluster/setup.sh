@@ -18,7 +18,7 @@ block() { in_space "$1" nft "add table ip t$2; add chain ip t$2 c { type filter 
 unblock() { in_space "$1" nft "delete table ip t$2"; }
 
 # What the commands could change: the settings, the databases, and which process the server is.
-state_of() { on "$1" sh -c 'find /etc/mysql /etc/lockstep /etc/default/garb -printf "%p %s %T@\n"; ls -d /var/lib/mysql/*/; cat /run/mysqld/*.pid' | cksum; }
+state_of() { on "$1" sh -c 'find /etc/mysql /etc/lockstep /etc/default/garb -printf "%p %s %T@\n"; ls -d /var/lib/mysql/*/; cat /run/mysqld/*.pid 2>/dev/null' | cksum; }
 
 # unchanged CODE I REGEX ARG...: lockstepctl exits so, prints that and changes nothing.
 unchanged() {
@@ -47,6 +47,8 @@ setup_first_node() {
     expect "a later file that would override a setting is named" refuses 4 1 "binlog-format in .*99-own.cnf, line 2" init production
     must on 1 sh -c "printf '[galera]\nwsrep_on=ON\n' >/etc/mysql/mariadb.conf.d/99-own.cnf"
     expect "a node that was configured by hand is left alone" refuses 4 1 "cluster node already" init production
+    must on 1 sh -c "printf '[mysqld]\nwsrep_new_cluster\n' >/etc/mysql/mariadb.conf.d/99-own.cnf"
+    expect "a setting that bootstraps at each start is named" refuses 4 1 "wsrep-new-cluster in .*99-own.cnf" init production
     must on 1 sh -c "rm /etc/mysql/mariadb.conf.d/99-own.cnf
         printf '[mysqld]\nwsrep_provider_options=\"log.retention=P2D\"\n' >/etc/mysql/mariadb.conf.d/55-own.cnf"
     must in_space 1 ip address add 192.0.2.1/32 dev eth0
@@ -87,6 +89,7 @@ setup_bad_invitations() {
     expect "cut short" refuses 2 2 "cut short or mistyped" join --yes "${WORD%???}"
     expect "none at all" refuses 2 2 "not an invitation" join --yes production
     expect "a member's name" refuses 4 2 "has a member db1 .* --name" join --yes --name db1 "$WORD"
+    expect "a member's name and address" refuses 3 2 "cannot reach this machine" join --yes --name db1 --address "${LS_HOST[1]}" "$WORD"
     must block 2 4567
     expect "a firewall at the joiner" refuses 3 2 "cannot reach this machine" join --yes "$WORD"
     must unblock 2 4567
@@ -144,6 +147,7 @@ setup_arbitrator() {
     must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join $word"
     expect "it joins, with the line on standard input" ctl_said "has joined cluster .* as an arbitrator"
     expect "under its name" eval "status_of 1 lockstep_members | grep -q 'db4: Synced'"
+    expect "init leaves its CA alone" refuses 4 4 "is an arbitrator" init other --address "${LS_HOST[4]}:4700"
 }
 
 setup_without_first_node() {
@@ -187,6 +191,8 @@ setup_without_first_node() {
 setup_after_removal() {
     say "  a node is removed, and joins again"
     must runs 0 2 remove db3 --yes
+    must eventually eval 'status_of 3 wsrep_cluster_status | grep -q Disconnected'
+    expect "join says how it gets back" unchanged 1 3 "has left the cluster.*remove $NODE_FILE" join
     must server_down 3
     must on 3 rm $NODE_FILE
     expect "without its option file it joins as a new member" runs 0 3 join --yes "$(invitation 1)"
@@ -196,6 +202,9 @@ setup_after_removal() {
 # db3 and db2 leave for a cluster of their own, which ends the first one.
 setup_otherwise() {
     local i tls=/etc/mysql/lockstep-tls
+    must runs 0 2 remove db4 --yes
+    must wait_until 60 eval '! listening 4 4567'
+    expect "a removed arbitrator is not reported as running" runs 3 4 join
     say "  IPv6, other ports, a CA that is replaced, and commands to start and stop"
     for i in 3 2; do
         must server_down $i
@@ -205,6 +214,7 @@ setup_otherwise() {
     expect "the data of a node that was not the last is refused" runs 4 3 init copy
     expect "with the way out" ctl_said "remove .*grastate.dat"
     must on 3 rm /var/lib/mysql/grastate.dat
+    expect "a rebuilt node makes no second cluster unasked" unchanged 4 3 "dials port 4567" init production
     must runs 0 3 init copy --name first --address '[fd00::3]:4600' --health-port 0
     expect "without a health port" eval '! listening 3 9200'
     must exits_with 0 on 3 sh -ec "cd /root; lockstepctl tls init first; cd lockstep-tls

@@ -21,6 +21,7 @@
 #define KEY_COPY "/run/lockstep-garb/key.pem"
 #define POLL_US 300000
 #define JOIN_US 120000000
+#define STEADY_US 8000000 /* one that the cluster refuses listens until it hears that */
 
 static const char drop_in[] =
     "# The service runs as a dynamic user, which gets a copy of the key at each start.\n"
@@ -108,7 +109,7 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
                                struct ls_error *err)
 {
     struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
-    int64_t deadline = ls_clock_us() + JOIN_US;
+    int64_t closed_us = ls_clock_us(), deadline = closed_us + JOIN_US;
     enum ls_rc rc;
 
     /* A start also fails if that of an interrupted command has come first. */
@@ -119,9 +120,11 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
                 in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK;
 
             *confirmed = answered && answer->synced;
-            if (*confirmed || !answered) {
+            if (*confirmed || (!answered && ls_clock_us() - closed_us > STEADY_US)) {
                 break;
             }
+        } else {
+            closed_us = ls_clock_us();
         }
         if (!ls_ctl_sleep(POLL_US)) {
             rc = ls_error_set(err, LS_E_INTERRUPTED, "interrupted");

@@ -136,6 +136,13 @@ enum ls_rc ls_setup_enrol(const struct ls_invitation *in, enum ls_enrol_step ste
         rc = ls_listen_open("", m->address.port, PROBE_BACKLOG, &listener, &port, err);
     }
     rc = rc != LS_OK ? rc : exchange(c, &request, answer, err);
+    if (rc == LS_OK && request.probe && answer->reached) {
+        /* The address may be that of another machine, which has answered the probe. */
+        int probe = ls_listen_accept(listener, PROBE_US / 1000);
+
+        answer->reached = probe >= 0;
+        ls_listen_close(probe);
+    }
     ls_listen_close(listener);
     ls_pinned_close(c);
     return rc != LS_OK ? rc : explain_answer(in, answer, err);

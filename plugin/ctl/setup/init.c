@@ -8,15 +8,19 @@
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
+#include "plugin/ctl/setup/arbitrator.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#define DIALLED_MS 2000 /* nodes dial an absent one each second */
 
 /* What would make the bootstrap fail, after the server has been stopped for it. */
 static enum ls_ctl_exit check_data(void)
@@ -48,6 +52,32 @@ static enum ls_ctl_exit check_data(void)
     free(system);
     free(state);
     free(datadir);
+    return code;
+}
+
+/* A rebuilt machine knows nothing of its cluster, but that cluster still dials it. */
+static enum ls_ctl_exit check_not_dialled(const struct ls_setup_member *m)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+    int listener = -1;
+    uint16_t port;
+
+    if (ls_listen_open("", m->address.port, 1, &listener, &port, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    int caller = ls_listen_accept(listener, DIALLED_MS);
+    ls_listen_close(caller);
+    ls_listen_close(listener);
+    if (caller < 0) {
+        return LS_CTL_OK;
+    }
+    ls_ctl_warn("Another machine dials port %u here, as a cluster does with a former node. To "
+                "return to that cluster, run 'lockstepctl invite' on one of its nodes instead",
+                port);
+    if (!ls_ctl_common.dry_run) {
+        ls_ctl_confirm(&code, "Create a separate cluster %s?", m->cluster);
+    }
     return code;
 }
 
@@ -119,6 +149,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
     if (code == LS_CTL_OK && ls_ctl_login_refused(n)) {
         code = ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
     }
+    code = code != LS_CTL_OK ? code : check_not_dialled(m);
     if (code == LS_CTL_OK) {
         ls_ctl_disconnect(n);
         ls_ctl_say(LS_CTL_BOLD, "New cluster %s, with %s at %s:", m->cluster, m->name,
@@ -186,6 +217,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     if (ls_setup_settings_read(&s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (!s.exists && ls_setup_is_arbitrator()) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This machine is an arbitrator, whose CA a new cluster would replace. "
+                           "Nothing was changed: stop it and remove " LS_SETUP_GARB_FILE " first");
     }
     struct ls_ctl_node *n = ls_setup_server_new();
     if (n == NULL) {

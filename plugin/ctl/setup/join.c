@@ -253,6 +253,13 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
         ls_setup_settings_add_peers(answer->peers, &changed, &err) != LS_OK) {
         return ls_setup_failed(&err);
     }
+    if (!changed && n->mysql != NULL && n->provider == LS_CTL_LOCKSTEP &&
+        ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected")) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "Its server has left the cluster, and the error log says why. Restart "
+                           "it. If the node was removed, stop it, remove %s and run an invitation",
+                           ls_setup_settings_path());
+    }
     if (!ls_setup_go_ahead(&code)) {
         ls_setup_print_result(m, ls_setup_settings_path(), true);
         return code;

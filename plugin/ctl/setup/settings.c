@@ -174,7 +174,7 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
 struct conflicts {
     const char *text;
     bool in_dir; /* the server reads our directory, and has got there */
-    char *node, *override, *no_network;
+    char *node, *override, *no_network, *bootstrap;
 };
 
 static bool is_on(const char *value)
@@ -228,6 +228,8 @@ static void look_for_conflict(const struct ls_ctl_setting *s, void *ctx)
         set_place(&c->node, is_on(s->value), s);
     } else if (strcmp(s->name, "skip-networking") == 0) {
         set_place(&c->no_network, is_on(s->value), s);
+    } else if (strcmp(s->name, "wsrep-new-cluster") == 0) {
+        set_place(&c->bootstrap, is_on(s->value), s);
     }
     if (later && overrides(c->text, s)) {
         set_place(&c->override, true, s);
@@ -255,7 +257,13 @@ enum ls_ctl_exit ls_setup_settings_check(const char *text)
                            "%s conflicts with the cluster's settings, and nothing was changed. "
                            "Remove that line",
                            c.override != NULL ? c.override : c.no_network);
+    } else if (c.bootstrap != NULL) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s would make each start a new cluster, and nothing was changed. "
+                           "Remove that line",
+                           c.bootstrap);
     }
+    free(c.bootstrap);
     free(c.node);
     free(c.override);
     free(c.no_network);
