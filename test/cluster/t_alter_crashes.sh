@@ -71,6 +71,7 @@ must node_start 3
 expect "until it has received an SST" all_alike 'i. varchar'
 
 must hold_open "MODIFY j VARCHAR(30)" 3
+must alter_signal STOP # or it may notice the crashes, and end by itself
 for i in 1 2 3; do node_kill "$i"; done
 session_close reader
 must alter_signal KILL

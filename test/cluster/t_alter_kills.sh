@@ -70,7 +70,9 @@ lags_behind() {
 }
 expect "the copy waits for a node that lags" lags_behind
 
-must disk_fill "${LS_DISK[3]}" 110000
+# The server and the file system free the space of the last copy's old table in the background.
+stays_short() { disk_fill "${LS_DISK[3]}" 110000 && sleep 2 && [ "$(disk_room "${LS_DISK[3]}")" -lt 112000 ]; }
+must wait_until 60 stays_short
 expect "too little disk space on one node is refused" ctl_exits 4 1 alter t.m FORCE
 expect "with the figures" ctl_said "the change needs [0-9.]+ MiB of disk space, and node3 has [0-9.]+ MiB"
 must disk_clear "${LS_DISK[3]}"
