@@ -101,6 +101,17 @@ proceed
 expect "a killed one fails" gets "1[03]"
 session_close client
 expect_same "  and the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
+# aborted_by TEXT STATEMENT: node 2's statement aborts a replacement, and needs nothing of its table.
+aborted_by() {
+    begin 1
+    sql 2 "$2" 2>/dev/null
+    proceed
+    expect "$1 aborts a replacement" gets "1[23]1"
+    session_close client
+    expect_same "  and the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
+}
+aborted_by "DDL that fails on its source" "CREATE TABLE t.taken (id INT PRIMARY KEY); RENAME TABLE t.source TO t.taken"
+aborted_by "a DROP TABLE of it and another table" "CREATE TABLE t.other (id INT PRIMARY KEY); DROP TABLE t.other, t.r"
 expect "no node has left" cluster_has_size 1 3
 expect_same "  or reports a mismatch" "[]" "$(status 2 lockstep_ddl_mismatches)"
 expect "  or needs an SST after a crash" eval "! is_marked 1"

@@ -13,6 +13,7 @@
 #include "wsrep/os/clock.h"
 
 #define DISMISS_US 5000000
+#define ER_BAD_TABLE_ERROR 1051
 #define ER_UNKNOWN_ERROR 1105
 
 void ls_outcome_start(struct ls_provider *p)
@@ -38,6 +39,9 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, boo
 {
     ls_mutex_lock(&p->lock);
     struct ls_outcome o = own_outcome(p, LS_OUTCOME_FAILED, seqno, error);
+    /* DROP TABLE misses a table that a local replacement has dropped first (rule 42). It drops the
+     * rest all the same, so no node has any of them. */
+    hidden = hidden && (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
     ls_outcomes_note(&p->apply->outcomes, seqno, error);
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_say(&p->apply->outcomes, &o);

@@ -5,8 +5,10 @@
 #include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/mariadb/definitions.h"
+#include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
@@ -100,6 +102,8 @@ void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
 {
     if (t->marked) {
         ls_ddl_mark_begin(p, t->seqno, fingerprint(p, view));
+    }
+    if (t->marked && !ls_summary_drops_tables(view->data, view->data_size)) {
         ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size, false);
     }
     ls_table_cache_begin_statement(view->data, view->data_size);
@@ -112,9 +116,9 @@ void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
     unsigned error = ls_hidden_error_end(&t->watch);
 
     ls_table_cache_end_statement();
-    if (t->marked) {
+    if (t->marked && !ls_summary_drops_tables(view->data, view->data_size)) {
         ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size,
-                             error != 0 || voted);
+                             error != 0 ? ls_refusal_misses_table(error) : voted);
     }
     if (error != 0 && !t->again) {
         ls_outcome_failed(p, t->seqno, error, !voted);

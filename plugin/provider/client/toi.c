@@ -238,7 +238,9 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
-    ls_replacements_meet(p, toi->seqno, local.note, local.note_size, false);
+    if (!ls_refuse_drops_tables()) {
+        ls_replacements_meet(p, toi->seqno, local.note, local.note_size, false);
+    }
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
@@ -378,7 +380,10 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_table_cache_end_statement();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
-    ls_replacements_meet(p, toi->seqno, local.note, local.note_size, code != 0);
+    if (!ls_refuse_drops_tables()) {
+        ls_replacements_meet(p, toi->seqno, local.note, local.note_size,
+                             ls_refusal_misses_table(code));
+    }
     bool compares = !is_held() || ls_held_end(p, &local, toi->seqno, code);
     if (compares) {
         compare_outcome(p, toi->seqno, code, error);

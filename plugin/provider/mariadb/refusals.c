@@ -8,9 +8,11 @@ enum {
     ER_TABLE_NOT_LOCKED = 1100,
     ER_TABLEACCESS_DENIED_ERROR = 1142,
     ER_COLUMNACCESS_DENIED_ERROR = 1143,
+    ER_NO_SUCH_TABLE = 1146,
     ER_LOCK_OR_ACTIVE_TRANSACTION = 1192,
     ER_CANT_UPDATE_WITH_READLOCK = 1223,
     ER_SPECIFIC_ACCESS_DENIED_ERROR = 1227,
+    ER_VIEW_INVALID = 1356,
     ER_PROCACCESS_DENIED_ERROR = 1370,
     ER_ACCESS_DENIED_NO_PASSWORD_ERROR = 1698,
     ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792,
@@ -40,4 +42,9 @@ enum ls_refusal ls_refusal_of(unsigned error)
     default:
         return LS_REFUSAL_NONE;
     }
+}
+
+bool ls_refusal_misses_table(unsigned error)
+{
+    return error == ER_NO_SUCH_TABLE || error == ER_VIEW_INVALID;
 }

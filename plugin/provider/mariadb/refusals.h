@@ -12,5 +12,7 @@ enum ls_refusal {
 };
 
 enum ls_refusal ls_refusal_of(unsigned error);
+/* Whether the error says that a table is missing, also one below a view. */
+bool ls_refusal_misses_table(unsigned error);
 
 #endif

@@ -213,3 +213,10 @@ bool ls_refuse_reads_definitions(void)
 
     return text == NULL || ls_statement_reads_definitions(text->str, text->length);
 }
+
+bool ls_refuse_drops_tables(void)
+{
+    const struct ls_server_text *text = statement();
+
+    return text != NULL && ls_statement_drops_tables(text->str, text->length);
+}

@@ -212,6 +212,11 @@ enum ls_statement_locks ls_statement_locks(const char *text, size_t len)
     return locks_of_kind(&w, creates, drops);
 }
 
+bool ls_statement_drops_tables(const char *text, size_t len)
+{
+    return ls_statement_locks(text, len) == LS_LOCKS_NONE_FOR_READ;
+}
+
 /* Quotes and comments are searched too: where they end depends on sql_mode. */
 static bool mentions(const char *text, size_t len, const char *const *words)
 {

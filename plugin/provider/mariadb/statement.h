@@ -25,6 +25,9 @@ enum ls_statement_locks ls_statement_locks(const char *text, size_t len);
  * union or EXCHANGE PARTITION. A foreign key's parent is not opened. It errs on the side of yes. */
 bool ls_statement_opens_others(const char *text, size_t len);
 
+/* Whether it is DROP TABLE or DROP SEQUENCE, which go on past a missing one. */
+bool ls_statement_drops_tables(const char *text, size_t len);
+
 /* Whether it may use a sequence. It errs on the side of yes. */
 bool ls_statement_names_sequence(const char *text, size_t len);
 

@@ -304,3 +304,17 @@ void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
         put_bytes(&(struct line){.text = out->table}, t->name, t->name_len);
     }
 }
+
+bool ls_summary_drops_tables(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_event e;
+    struct ls_query q = {0};
+    bool drops = false;
+
+    while (!drops && ls_events_next(&r, &e)) {
+        drops = ls_events_query(&e, &q) && ls_statement_drops_tables(q.text, q.len);
+        free(q.inflated);
+    }
+    return drops;
+}

@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_MARIADB_SUMMARY_H
 #define LS_PROVIDER_MARIADB_SUMMARY_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_SUMMARY_SIZE 160
@@ -17,5 +18,7 @@ struct ls_subject {
     char schema[LS_SUMMARY_SIZE], table[LS_SUMMARY_SIZE]; /* the first table, without quotes */
 };
 void ls_subject_of(const void *events, size_t size, struct ls_subject *out);
+/* Whether the statement in these events is DROP TABLE. */
+bool ls_summary_drops_tables(const void *events, size_t size);
 
 #endif

@@ -32,21 +32,21 @@ void ls_replacements_supersede(struct ls_provider *p, const struct ls_table_name
 }
 
 /* A view or a GRANT needs a table that its note does not name, and fails without it. */
-static bool links(const struct ls_replacement *r, const void *note, size_t size, bool failed)
+static bool links(const struct ls_replacement *r, const void *note, size_t size, bool misses)
 {
     const struct ls_note_names names = ls_note_names(note, size, r->name.db, r->name.table);
 
-    return names.table ? names.others : failed;
+    return names.table ? names.others : misses;
 }
 
 void ls_replacements_meet(struct ls_provider *p, int64_t seqno, const void *note, size_t size,
-                          bool failed)
+                          bool misses)
 {
     ls_mutex_lock(&p->lock);
     for (struct ls_replacement *r = p->data.replacements; r != NULL; r = r->next) {
         if (r->superseded && r->linked == seqno) {
             r->linked = 0; /* it has not needed the old table: CREATE OR REPLACE TABLE ... LIKE */
-        } else if (!r->superseded && r->linked == 0 && links(r, note, size, failed)) {
+        } else if (!r->superseded && r->linked == 0 && links(r, note, size, misses)) {
             r->linked = seqno;
         }
     }

@@ -29,9 +29,10 @@ struct ls_replacement *ls_replacements_open(struct ls_provider *p, const struct 
                                             bool exists, uint64_t fingerprint);
 /* An ordered statement replaces this table. */
 void ls_replacements_supersede(struct ls_provider *p, const struct ls_table_name *name);
-/* Before and after this node executes a TOI statement with that note. */
+/* Before and after this node executes a TOI statement with that note, other than DROP TABLE.
+ * misses: it has failed for a missing table. */
 void ls_replacements_meet(struct ls_provider *p, int64_t seqno, const void *note, size_t size,
-                          bool failed);
+                          bool misses);
 /* The table is, or will be, what the log says. Frees r. */
 void ls_replacements_close(struct ls_provider *p, struct ls_replacement *r);
 /* This node was cut off before it could drop the table on all nodes. False: it is primary again,
