@@ -3,9 +3,9 @@
 
     alter_family.py PROGRESS SOCKET...
 
-Transactions take the tables in every order. The only error that they may get is 1213, and the writers of t.other may get
-none. At the end every node must have exactly the acknowledged rows. Prints the longest waits and what is wrong, and exits
-with 1 then. The file PROGRESS has the lowest number of commits of a writer.
+Transactions take the tables in every order. The only error that they may get is 1213, and the writers of t.other may
+get none. At the end every node must have exactly the acknowledged rows. Prints the longest waits and what is wrong, and
+exits with 1 then. The file PROGRESS has the lowest number of commits of a writer.
 """
 import collections
 import itertools
@@ -60,7 +60,8 @@ class Writer(threading.Thread):
     def transaction(self, cursor, tables):
         writes = [(table, next(self.ids)) for table in tables]
         statements = [f"UPDATE t.{table} SET n = n + 1 WHERE id = {self.own}" if table in COUNTERS else
-                      f"INSERT INTO t.{table} VALUES ({ROWS[table].format(new=new, own=self.own)})" for table, new in writes]
+                      f"INSERT INTO t.{table} VALUES ({ROWS[table].format(new=new, own=self.own)})"
+                      for table, new in writes]
         for statement in statements if len(statements) == 1 else ["BEGIN", *statements, "COMMIT"]:
             start = time.monotonic()
             try:
