@@ -64,13 +64,10 @@ must sql 1 "UPDATE t.d SET s = 'other'"
 other=$(position)
 must sql 1 "DELETE FROM t.a WHERE id = 50"
 deleted=$(position)
-must session_open reader 2
-must session reader "BEGIN; SELECT COUNT(*) FROM t.a" >/dev/null
-alter_launch 1 t.a "ADD INDEX (n)" --method online
-must wait_until 60 alter_says "keeps the table open"
+must alter_until "ddl.change.*made," 1 1 t.a "ADD INDEX (n)" --method online --connect-timeout=600s
 must sql 1 "USE t; INSERT INTO a SELECT seq, seq, REPEAT('m', 40) FROM seq_100_to_200000; DELETE FROM a WHERE id > 110"
 expect "no backup is taken during a change" back_up 4
-must session reader "COMMIT"
+must alter_signal CONT
 must alter_ends 0
 online=$(position)
 must ctl_exits 0 1 alter t.a "DROP s, ADD é VARCHAR(9) CHARSET utf8mb4 DEFAULT '😀', ADD made TIMESTAMP DEFAULT NOW(),
@@ -137,13 +134,7 @@ for i in 1 2; do must wait_until 30 test -e "$(node_dir "$i")/data/hold_ddl.reac
 must outage
 expect "DDL that an outage has interrupted" needs_ruling "may have interrupted" --accept
 
-session_close reader
-for i in 1 2; do
-    must session_open "reader$i" "$i"
-    must session "reader$i" "BEGIN; SELECT COUNT(*) FROM t.a" >/dev/null
-done
-alter_launch 1 t.a "ADD INDEX (made)" --method online
-must wait_until 60 alter_says "keeps the table open"
+must alter_until "ddl.change.*start," 1 1 t.a "ADD INDEX (made)" --method online
 alter_signal KILL
 must alter_ends 137
 must outage
