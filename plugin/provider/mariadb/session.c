@@ -142,9 +142,23 @@ bool ls_session_limits_alter(void)
     return value != NULL && strcmp(value, "DEFAULT") != 0;
 }
 
+/* Reading the session's zone by name counts as using it, which adds it to this node's binary log.
+ */
+static bool has_global_time_zone(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+
+    return time_zone != NULL && connection != NULL && s->session_slot != NULL &&
+           s->global_slot != NULL &&
+           *s->session_slot(time_zone, connection, NULL) ==
+               *s->global_slot(time_zone, connection, NULL);
+}
+
 const char *ls_session_time_zone(bool own)
 {
-    const char *name = value_of(time_zone, own ? SCOPE_SESSION : SCOPE_GLOBAL);
+    const char *name =
+        value_of(time_zone, own && !has_global_time_zone() ? SCOPE_SESSION : SCOPE_GLOBAL);
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
 }

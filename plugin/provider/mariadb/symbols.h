@@ -83,6 +83,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, variable_value,                                          \
        "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
        const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
+    FN(0, session_slot, "_ZNK7sys_var17session_value_ptrEP3THDPK25st_mysql_const_lex_string",      \
+       const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
+    FN(0, global_slot, "_ZNK7sys_var16global_value_ptrEP3THDPK25st_mysql_const_lex_string",        \
+       const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
     FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
        "_ZN3THD21push_internal_handlerEP22Internal_error_handler", void, void *thd, void *handler) \
     FN(LS_FOR_REFUSED_DDL, pop_handler, "_ZN3THD20pop_internal_handlerEv", void *, void *thd)      \
