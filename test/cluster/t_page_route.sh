@@ -31,6 +31,7 @@ has_fields() {
     report=$(get "$1/health")
     fields=$(sed -En '/^interface Report/,/^}/s/^ *([a-z_]+)\??:.*/\1/p' types.d.ts)
     for field in $fields; do
+        [[ $field != summary || $report != *'"code":'* ]] || continue # it takes the place of problems
         [[ $report = *"\"$field\":"* ]] || { say "    /health has no field $field" && return 1; }
     done
     [ -n "$fields" ]
