@@ -135,3 +135,18 @@ json_t *ls_ctl_members(const struct ls_ctl_node *n)
     }
     return members;
 }
+
+bool ls_ctl_is_learner(const struct ls_ctl_node *n)
+{
+    json_t *all = ls_ctl_members(n), *member;
+    bool learner = false;
+    size_t i;
+
+    json_array_foreach(all, i, member)
+    {
+        learner = learner || (ls_ctl_member_is(member, "self") &&
+                              strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
+    }
+    json_decref(all);
+    return learner;
+}

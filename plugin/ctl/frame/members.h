@@ -12,5 +12,7 @@ json_t *ls_ctl_members(const struct ls_ctl_node *n);
 
 bool ls_ctl_member_is(const json_t *member, const char *flag);
 bool ls_ctl_member_is_arbitrator(const json_t *member);
+/* Whether the node lists itself as a member that does not vote yet. */
+bool ls_ctl_is_learner(const struct ls_ctl_node *n);
 
 #endif

@@ -29,22 +29,6 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-/* Until it votes, stopping the next node of a rolling restart would leave fewer voters. */
-static bool is_learner(const struct ls_ctl_node *n)
-{
-    json_t *all = ls_ctl_members(n), *member;
-    bool learner = false;
-    size_t i;
-
-    json_array_foreach(all, i, member)
-    {
-        learner = learner || (ls_ctl_member_is(member, "self") &&
-                              strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
-    }
-    json_decref(all);
-    return learner;
-}
-
 /* What the wait is for now, for free(); NULL if it is over. */
 static char *obstacle(const struct ls_ctl_node *n)
 {
@@ -66,7 +50,8 @@ static char *obstacle(const struct ls_ctl_node *n)
     if (size < members) {
         return ls_ctl_format("the cluster has %" PRId64 " of %" PRId64 " members", size, members);
     }
-    return is_learner(n) ? ls_ctl_format("%s does not vote yet", n->name) : NULL;
+    /* Until it votes, stopping the next node of a rolling restart would leave fewer voters. */
+    return ls_ctl_is_learner(n) ? ls_ctl_format("%s does not vote yet", n->name) : NULL;
 }
 
 /* Prints a new reason at once, and otherwise the same one, with new figures, every 10 s. */

@@ -179,21 +179,6 @@ enum ls_rc ls_setup_server_stop(struct ls_error *err)
     return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
 }
 
-static bool votes(const struct ls_ctl_node *n)
-{
-    json_t *all = ls_ctl_members(n), *member;
-    bool learner = false;
-    size_t i;
-
-    json_array_foreach(all, i, member)
-    {
-        learner = learner || (ls_ctl_member_is(member, "self") &&
-                              strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
-    }
-    json_decref(all);
-    return !learner;
-}
-
 /* What the wait has seen. */
 struct watch {
     int64_t ran_us, unconnected_us, reported_us;
@@ -261,8 +246,9 @@ enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
         ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
         rc = launch_server(&s, err);
     }
-    while (rc == LS_OK && !(ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP &&
-                            ls_ctl_is_synced(n) && votes(n) && (s.pid == 0 || !uses_systemd()))) {
+    while (rc == LS_OK &&
+           !(ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n) &&
+             !ls_ctl_is_learner(n) && (s.pid == 0 || !uses_systemd()))) {
         rc = ls_setup_start_check(&s, err);
         rc = rc != LS_OK ? rc : watch_server(&w, n, err);
     }
