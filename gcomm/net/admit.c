@@ -1,16 +1,16 @@
-/* Which accepted connections may go on to say who they are.
+/* Limits on accepted connections that have not identified themselves yet.
  *
- * Whoever reaches the port can open connections and say nothing. Each host has a small share of
- * those that have not said who they are; hosts at which a node is known have theirs beside all the
- * others. Of IPv6 a machine has more addresses than can be counted, so strangers from one network
- * of 64 bits are one host. Where there is no room, the oldest goes and not the newcomer: a node
- * says who it is at once, and is through before its turn comes. So that it is, room is made at a
- * limited pace.
+ * Any host that reaches the port can open connections and send nothing. Each host has a small quota
+ * of unidentified connections. Unknown hosts also share a common limit, which does not apply to
+ * hosts where a node is known. An IPv6 machine can use any address of its /64, so unknown hosts in
+ * one /64 count as one. Over a limit the oldest connection is closed, not the new one: a node sends
+ * its HELLO at once, and is through before it becomes the oldest. To give it that time, accepting
+ * pauses after each such close.
  *
- * With TLS each of them may ask for a signature, which takes this thread up to 20 ms (RSA of 4096
- * bits). There are so many a second for strangers and as many for the hosts of nodes; the others
- * wait their turn with their first bytes unread. The turn goes to the host that has the fewest
- * connections here, so one that has many keeps no other one waiting. */
+ * With TLS each connection costs a signature, which takes this thread up to 20 ms (RSA of 4096
+ * bits). Handshakes are therefore rate-limited, separately for unknown hosts and for the hosts of
+ * nodes. The rest wait with their first bytes unread. The host with the fewest unidentified
+ * connections goes first, so that a host with many cannot starve another. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/os/clock.h"
@@ -18,15 +18,15 @@
 #include <string.h>
 #include <strings.h>
 
-#define HOST_MAX 8       /* of one host */
-#define STRANGERS_MAX 64 /* of all hosts together at which no node is known */
-#define PAUSE_MS 2       /* without accepting, each time that one was closed for another */
+#define HOST_MAX 8           /* unidentified connections of one host */
+#define UNKNOWN_HOSTS_MAX 64 /* of all unknown hosts together */
+#define PAUSE_MS 2           /* without accepting, after one was closed over a limit */
 
-#define TLS_INTERVAL_US 100000 /* between two handshakes of TLS, each for strangers and nodes */
-#define TLS_BURST_STRANGERS 5  /* so many at once after a time without */
+#define TLS_INTERVAL_US 100000 /* between TLS handshakes, in each of the two classes */
+#define TLS_BURST_UNKNOWN 5    /* handshakes at once after an idle time */
 #define TLS_BURST_NODES 20
 
-static bool is_half_open(const struct conn *c)
+static bool is_unidentified(const struct conn *c)
 {
     return !c->dialled && (c->state == CONN_CHECKING || c->state == CONN_HELLO);
 }
@@ -41,7 +41,7 @@ static bool is_at(const char *addr, const char *host)
     return strncasecmp(addr, host, n) == 0 && addr[n] == (brackets ? ']' : ':');
 }
 
-/* Is a node known, or looked for, at this host? */
+/* Whether a node is known or expected at this host. */
 static bool is_known(const struct ls_net *net, const char *host)
 {
     for (const struct peer *p = net->peers; p != NULL; p = p->next) {
@@ -57,44 +57,44 @@ static bool is_known(const struct ls_net *net, const char *host)
     return false;
 }
 
-static size_t count_of(const struct ls_net *net, const char *share)
+static size_t count_of(const struct ls_net *net, const char *quota)
 {
     size_t n = 0;
 
     for (const struct conn *c = net->conns; c != NULL; c = c->next) {
-        n += is_half_open(c) && strcmp(c->share, share) == 0;
+        n += is_unidentified(c) && strcmp(c->quota, quota) == 0;
     }
     return n;
 }
 
-/* The host with the most of the strangers' connections; *total of all of them. Connections are in
- * the order in which they came, the latest first, here and below. */
-static const char *busiest_stranger(const struct ls_net *net, size_t *total)
+/* The unknown host with the most unidentified connections; *total counts those of all unknown
+ * hosts. net->conns is ordered newest first, which this function and those below rely on. */
+static const char *busiest_unknown_host(const struct ls_net *net, size_t *total)
 {
-    const char *share = NULL;
+    const char *quota = NULL;
     size_t most = 0;
 
     *total = 0;
     for (const struct conn *c = net->conns; c != NULL; c = c->next) {
-        if (is_half_open(c) && !c->known) {
-            size_t n = count_of(net, c->share);
+        if (is_unidentified(c) && !c->known) {
+            size_t n = count_of(net, c->quota);
             (*total)++;
-            if (n >= most) { /* of equals the one that has been here longer */
+            if (n >= most) { /* a tie goes to the older connection */
                 most = n;
-                share = c->share;
+                quota = c->quota;
             }
         }
     }
-    return share;
+    return quota;
 }
 
-/* Rather one that has said nothing at all than one that is in TLS's handshake. */
-static void close_oldest(struct ls_net *net, const char *share)
+/* Prefers a connection from which nothing was read to one that is in its TLS handshake. */
+static void close_oldest(struct ls_net *net, const char *quota)
 {
     struct conn *oldest = NULL;
 
     for (struct conn *c = net->conns; c != NULL; c = c->next) {
-        if (is_half_open(c) && strcmp(c->share, share) == 0 &&
+        if (is_unidentified(c) && strcmp(c->quota, quota) == 0 &&
             (oldest == NULL || c->fresh || !oldest->fresh)) {
             oldest = c;
         }
@@ -112,40 +112,41 @@ void ls_admit(struct conn *c)
 {
     struct ls_net *net = c->net;
     const char *busiest;
-    size_t strangers;
+    size_t unknown;
 
     c->known = is_known(net, c->host);
     if (c->known) {
-        memcpy(c->share, c->host, sizeof(c->share));
+        memcpy(c->quota, c->host, sizeof(c->quota));
     } else {
-        ls_address_machine(c->host, c->share, sizeof(c->share));
+        ls_address_machine(c->host, c->quota, sizeof(c->quota));
     }
-    if (count_of(net, c->share) >= HOST_MAX) {
-        ls_net_warn(net, c->share,
+    if (count_of(net, c->quota) >= HOST_MAX) {
+        ls_net_warn(net, c->quota,
                     "more than %d unidentified connections from %s: the oldest are closed. Nodes "
                     "can still connect. If that host is not a node, block it at the firewall",
-                    HOST_MAX, c->share);
-        close_oldest(net, c->share);
+                    HOST_MAX, c->quota);
+        close_oldest(net, c->quota);
         return;
     }
-    busiest = c->known ? NULL : busiest_stranger(net, &strangers);
-    if (busiest != NULL && strangers >= STRANGERS_MAX) {
+    busiest = c->known ? NULL : busiest_unknown_host(net, &unknown);
+    if (busiest != NULL && unknown >= UNKNOWN_HOSTS_MAX) {
         ls_net_warn(net, "strangers",
                     "more than %d unidentified connections from unknown hosts: some are closed, "
                     "first those from %s. Nodes can still connect. Restrict the port to the nodes "
                     "with a firewall",
-                    STRANGERS_MAX, busiest);
+                    UNKNOWN_HOSTS_MAX, busiest);
         close_oldest(net, busiest);
     }
 }
 
-/* ---- turns of TLS ---- */
+/* ---- rate limit of TLS handshakes ---- */
 
-/* The share that is used up, in time: up to `burst` intervals ahead of now. */
-static bool take_turn(struct ls_net *net, bool known)
+/* Takes one handshake from the quota. Each moves until_us on by an interval, to at most `burst`
+ * intervals ahead of now. */
+static bool take_handshake(struct ls_net *net, bool known)
 {
     int64_t *until_us = &net->tls_until_us[known];
-    int64_t burst = known ? TLS_BURST_NODES : TLS_BURST_STRANGERS;
+    int64_t burst = known ? TLS_BURST_NODES : TLS_BURST_UNKNOWN;
     int64_t now_us = ls_clock_us();
 
     if (*until_us - now_us > (burst - 1) * TLS_INTERVAL_US) {
@@ -155,16 +156,16 @@ static bool take_turn(struct ls_net *net, bool known)
     return true;
 }
 
-/* Who waits and comes next, NULL: nobody waits. */
+/* The waiting connection that goes next; NULL if none waits. */
 static struct conn *next_waiting(const struct ls_net *net, bool known)
 {
     struct conn *next = NULL;
     size_t fewest = 0;
 
     for (struct conn *c = net->conns; c != NULL; c = c->next) {
-        if (is_half_open(c) && c->waits && c->known == known) {
-            size_t n = count_of(net, c->share);
-            if (next == NULL || n <= fewest) { /* of equals the one that has waited longer */
+        if (is_unidentified(c) && c->waits && c->known == known) {
+            size_t n = count_of(net, c->quota);
+            if (next == NULL || n <= fewest) { /* a tie goes to the older connection */
                 fewest = n;
                 next = c;
             }
@@ -178,7 +179,7 @@ bool ls_admit_first_bytes(struct conn *c)
     struct ls_net *net = c->net;
 
     if (!ls_tcp_is_secure(c->tcp) ||
-        (next_waiting(net, c->known) == NULL && take_turn(net, c->known))) {
+        (next_waiting(net, c->known) == NULL && take_handshake(net, c->known))) {
         c->fresh = false;
         return true;
     }
@@ -197,7 +198,7 @@ void ls_admit_tick(struct ls_net *net)
 {
     for (int known = 0; known <= 1; known++) {
         struct conn *c = next_waiting(net, known);
-        while (c != NULL && take_turn(net, known)) {
+        while (c != NULL && take_handshake(net, known)) {
             c->waits = false;
             c->fresh = false;
             c->deadline_us = ls_clock_us() + net->handshake_timeout_us;

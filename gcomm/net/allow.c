@@ -1,9 +1,10 @@
-/* The allow list: who may be a peer, by numeric address. A question may take its time (the server
- * reads a table for it), so it is asked off the loop's thread.
+/* The allow list: which numeric addresses may be peers. A check may be slow (the server reads a
+ * table), so it runs off the loop thread.
  *
- * Accepted connections are asked for at any time, dialled ones while the list counts
- * (ls_net_guard()), both before the peer hears a word. What stood before it counted was not asked
- * for, or not of a list that could be read: whoever is no member is asked for then. */
+ * Accepted connections are always checked, dialled ones while the list is in force
+ * (ls_net_guard()), both before any byte is sent. Connections that were opened before that were not
+ * checked, or not against a readable list. Those of non-members are checked when it comes into
+ * force. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/logger.h"
@@ -15,16 +16,16 @@
 
 #define REFUSED_PAUSE_US 10000000 /* until an address that is not in the list is dialled again */
 
-/* One question. Apart from the net and its connections, all of which may go while it is asked, and
- * shared by those from one host: a table that is locked holds up one thread for each host at most.
- */
+/* One check in flight. It is allocated apart from the net and its connections, which may be freed
+ * meanwhile. The connections of one host share it, so that a locked table blocks at most one thread
+ * per host. */
 struct allow_check {
-    struct allow_check *next; /* of the net */
-    struct ls_net *net;       /* NULL: gone meanwhile */
+    struct allow_check *next; /* in net->checks */
+    struct ls_net *net;       /* NULL: the net was destroyed meanwhile */
     bool (*allow)(void *ctx, const char *address);
     void *ctx;
     char host[LS_TCP_ADDR_SIZE];
-    uint32_t guard; /* as the net's when it was asked */
+    uint32_t guard; /* net->guard when the check began */
     bool allowed;
 };
 
@@ -39,38 +40,39 @@ static void forget(struct allow_check *check)
     check->net = NULL;
 }
 
-/* The first words are Galera's, for those who look for them; also where it names the address. */
+/* The first sentence is Galera's, with the address in the same place, because people search for
+ * it. */
 static void warn_refused(struct ls_net *net, const char *host)
 {
     char key[LS_HOST_SIZE];
     char more[64] = "";
-    uint32_t held_back;
+    uint32_t suppressed;
 
     snprintf(key, sizeof(key), "allow %s", host);
-    if (!ls_net_may_warn(net, key, &held_back)) {
+    if (!ls_net_may_warn(net, key, &suppressed)) {
         return;
     }
-    if (held_back > 0) {
+    if (suppressed > 0) {
         snprintf(more, sizeof(more), " (%u more attempts since the last warning)",
-                 (unsigned)held_back);
+                 (unsigned)suppressed);
     }
     ls_warn("Connection not allowed, IP %s not found in allowlist. To admit that node, add its "
             "address to the table mysql.wsrep_allowlist%s",
             host, more);
 }
 
-static void turn_away(struct conn *c)
+static void on_refused(struct conn *c)
 {
     warn_refused(c->net, c->host);
     if (c->endpoint != NULL) {
         c->endpoint->pause_us = REFUSED_PAUSE_US;
     }
     c->quiet = true;
-    c->dropped = true; /* asking again soon is no use */
+    c->dropped = true; /* an early retry would be refused too */
     ls_conn_close(c, "its address is not in the allow list");
 }
 
-static void let_in(struct conn *c, uint32_t guard)
+static void on_allowed(struct conn *c, uint32_t guard)
 {
     c->vetted = guard;
     if (c->state != CONN_CHECKING || c->broken) {
@@ -79,12 +81,13 @@ static void let_in(struct conn *c, uint32_t guard)
     c->state = CONN_HELLO;
     ls_tcp_want_read(c->tcp, true);
     if (c->dialled) {
-        ls_handshake_greet(c);
+        ls_handshake_send_hello(c);
     }
 }
 
-/* The server compares text, and an address has a second spelling: Galera listening at [::] asks for
- * IPv4 peers as "::ffff:a.b.c.d", and a link-local address may be listed without its zone. */
+/* The server compares text, so an address's second spelling is tried too: Galera listening at [::]
+ * checks IPv4 peers as "::ffff:a.b.c.d", and a link-local address may be listed without its
+ * zone. */
 static void check_run(void *arg)
 {
     struct allow_check *check = arg;
@@ -110,9 +113,9 @@ static void check_done(void *arg)
             }
             c->check = NULL;
             if (check->allowed) {
-                let_in(c, check->guard);
+                on_allowed(c, check->guard);
             } else {
-                turn_away(c);
+                on_refused(c);
             }
         }
     }
@@ -150,7 +153,7 @@ static struct allow_check *begin_check(struct ls_net *net, const char *host)
     return check;
 }
 
-static bool ask(struct conn *c)
+static bool request_check(struct conn *c)
 {
     c->check = find_check(c->net, c->host);
     if (c->check == NULL) {
@@ -164,12 +167,12 @@ void ls_allow_check(struct conn *c)
     c->state = CONN_CHECKING;
     c->deadline_us = ls_clock_us() + c->net->handshake_timeout_us;
     ls_tcp_want_read(c->tcp, false);
-    if (!ask(c)) {
+    if (!request_check(c)) {
         ls_conn_close(c, "out of memory while checking the allow list");
     }
 }
 
-/* Without memory it is asked for when it matters next. */
+/* If memory for the check is out, the next call tries again. */
 bool ls_allow_vet(struct conn *c)
 {
     const struct ls_net *net = c->net;
@@ -178,7 +181,7 @@ bool ls_allow_vet(struct conn *c)
         return true;
     }
     if (net->guard != 0 && c->check == NULL) {
-        ask(c);
+        request_check(c);
     }
     return false;
 }

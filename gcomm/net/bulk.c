@@ -1,8 +1,9 @@
-/* Big payloads: in chunks on a connection of their own, dialled by the side that sends, so that
- * they hold up nothing on the main connection. Written straight from where they lie.
+/* Sends large payloads in chunks on a connection of their own, so that they delay nothing on the
+ * main connection. The sender dials it, and writes the payloads in place.
  *
- * Who can dial the others and cannot be dialled (behind a firewall, or an address that leads
- * nowhere) has none: then the main connection takes them, a little at a time, with a warning. */
+ * A peer that can dial but cannot be dialled (it is behind a firewall, or advertises a wrong
+ * address) gets no bulk connection. The main connection then carries the chunks, a few at a time,
+ * and a warning is logged. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
@@ -18,8 +19,8 @@
 #define TRIES 4
 #define RETRY_US 50000
 #define IDLE_US 60000000
-#define PATIENCE_US 2000000 /* with a connection that neither comes up nor fails */
-#define BY_MAIN_US 60000000 /* so long it is not tried again after that */
+#define CONNECT_WAIT_US 2000000 /* for a connection that neither comes up nor fails */
+#define BY_MAIN_US 60000000     /* after falling back to the main connection, until the next dial */
 
 struct bulk_job {
     struct bulk_job *next;
@@ -27,8 +28,8 @@ struct bulk_job {
     size_t piece_count;
     struct ls_chunk chunk; /* the one being written: offset is its first byte */
     uint8_t head[LS_CHUNK_FRAME_SIZE];
-    size_t size;    /* bytes of payload in this chunk; 0: the next one is to begin */
-    size_t written; /* of head and payload of this chunk */
+    size_t size;    /* payload bytes in this chunk; 0: the next chunk has not begun */
+    size_t written; /* bytes of this chunk's head and payload that are written */
     void (*done)(void *arg, enum ls_rc rc);
     void *arg;
 };
@@ -49,7 +50,7 @@ void ls_bulk_fail(struct peer *p, enum ls_rc rc)
 {
     struct bulk_job *job = p->jobs;
 
-    /* done() may queue again: what it adds is not for this round. */
+    /* Detach the list first: done() may queue new jobs, which must not fail with these. */
     p->jobs = NULL;
     p->jobs_end = &p->jobs;
     while (job != NULL) {
@@ -71,7 +72,7 @@ static void begin_chunk(struct conn *c, struct bulk_job *job)
     ls_chunk_encode(&job->chunk, (uint32_t)job->size, c->version, job->head, sizeof(job->head));
 }
 
-/* What of the current chunk is not written yet. */
+/* The unwritten part of the current chunk. */
 static size_t chunk_pieces(const struct bulk_job *job, struct ls_piece out[JOB_PIECES + 1])
 {
     size_t payload_written = 0;
@@ -103,7 +104,7 @@ static size_t chunk_pieces(const struct bulk_job *job, struct ls_piece out[JOB_P
     return n;
 }
 
-/* They take turns, so that a small one does not wait for one that takes a minute. */
+/* Rotates the jobs after each chunk, so that a small payload does not wait for a huge one. */
 static void end_chunk(struct peer *p)
 {
     struct bulk_job *job = p->jobs;
@@ -120,7 +121,7 @@ static void end_chunk(struct peer *p)
     }
 }
 
-/* Whole chunks between what else is sent, one at a time where the line is slow. */
+/* Queues whole chunks between the other messages; on a slow link only one at a time. */
 static void write_by_main(struct conn *c, struct peer *p)
 {
     struct ls_piece pieces[JOB_PIECES + 1];
@@ -138,7 +139,7 @@ static void write_by_main(struct conn *c, struct peer *p)
     }
 }
 
-/* Writes at the first job; false when the socket takes no more, or is broken. */
+/* Writes a chunk of the first job. False if the socket is full or broken. */
 static bool write_job(struct conn *c, struct peer *p, size_t *total)
 {
     struct ls_piece pieces[JOB_PIECES + 1];
@@ -217,7 +218,7 @@ void ls_bulk_closed(struct conn *c, const char *why)
     }
     ls_debug("bulk connection to %s is closed: %s", p->shown, why);
     if (begun) {
-        /* The receiver has a part of some: whoever sends decides whether to start again. */
+        /* The receiver has part of a payload. The caller decides whether to send it again. */
         ls_bulk_fail(p, LS_E_CLOSED);
         return;
     }
@@ -225,7 +226,7 @@ void ls_bulk_closed(struct conn *c, const char *why)
     p->bulk_retry_us = ls_clock_us() + RETRY_US * p->bulk_fails;
 }
 
-static void go_by_main(struct ls_net *net, struct peer *p)
+static void fall_back_to_main(struct ls_net *net, struct peer *p)
 {
     ls_net_warn(net, p->dial,
                 "no second connection to %s at %s://%s can be opened. Large write-sets use the "
@@ -244,12 +245,12 @@ void ls_bulk_tick(struct ls_net *net, int64_t now_us)
     for (struct peer *p = net->peers; p != NULL; p = p->next) {
         bool up = p->bulk != NULL && p->bulk->state == CONN_UP;
         if (p->bulk_by_main && p->jobs == NULL && now_us >= p->bulk_retry_us) {
-            p->bulk_by_main = false; /* the next one tries again whether it can be dialled */
+            p->bulk_by_main = false; /* the next job tries to dial again */
             p->bulk_fails = 0;
         }
         if (p->jobs != NULL && !up && !p->bulk_by_main && p->main != NULL &&
-            (p->bulk_fails >= TRIES || now_us - p->jobs_since_us > PATIENCE_US)) {
-            go_by_main(net, p);
+            (p->bulk_fails >= TRIES || now_us - p->jobs_since_us > CONNECT_WAIT_US)) {
+            fall_back_to_main(net, p);
         }
         if (p->bulk_by_main && p->main != NULL) {
             write_by_main(p->main, p);

@@ -1,3 +1,4 @@
+/* The bytes of one connection: its receive buffer, frames, writes, and closing it. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
@@ -11,11 +12,12 @@
 #define TURN_BYTES ((size_t)256 << 10)   /* read from one peer per turn of the loop */
 #define IN_HELLO_BYTES ((size_t)4 << 10) /* first buffer of a connection, until it is up */
 #define IN_FIRST_BYTES ((size_t)64 << 10)
-#define IN_KEEP_BYTES ((size_t)1 << 20) /* a larger buffer is given back once it is empty */
-#define GATHER_BYTES ((size_t)64 << 10) /* small messages that wait for ls_net_flush() at most */
-#define DIRECT_BYTES ((size_t)32 << 10) /* payloads from here on are not copied if it can be */
+#define IN_KEEP_BYTES ((size_t)1 << 20) /* a larger buffer is freed once it is empty */
+#define BATCH_BYTES ((size_t)64 << 10)  /* a batch of this size is written before ls_net_flush() */
+/* A payload of this size is offered to the socket in place. */
+#define DIRECT_BYTES ((size_t)32 << 10)
 #define WRITE_PIECES 64
-#define ARRIVING_US 50000 /* between two words about a message that is under way */
+#define ARRIVING_US 50000 /* between two `arriving` callbacks */
 
 struct conn *ls_conn_create(struct ls_net *net, struct ls_tcp *tcp)
 {
@@ -83,7 +85,7 @@ static void main_closed(struct conn *c, struct peer *p, const char *why)
     if (p->parked != NULL) {
         ls_handshake_unpark(p);
     } else if (!c->dropped && !net->isolated) {
-        ls_dial_verdict(net, p);
+        ls_dial_reconnect(net, p);
     }
 }
 
@@ -98,11 +100,11 @@ void ls_conn_close(struct conn *c, const char *why)
     c->state = CONN_CLOSED;
     ls_tcp_close(c->tcp);
     c->tcp = NULL;
-    c->check = NULL; /* nobody waits for its outcome */
+    c->check = NULL; /* its result no longer matters to this connection */
     if (c->why[0] != '\0') {
         why = c->why;
     }
-    /* The endpoint first: a reconnect may be due from below. */
+    /* Update the endpoint first: main_closed() may redial it. */
     if (c->dialled && c->endpoint != NULL) {
         ls_dial_ended(c, was_up, why);
     }
@@ -133,18 +135,18 @@ void ls_conn_break(struct conn *c, const char *why)
     ls_tcp_shutdown(c->tcp);
 }
 
-const char *ls_conn_blamed(const struct conn *c)
+const char *ls_conn_warn_key(const struct conn *c)
 {
-    return c->dialled ? c->host : c->share;
+    return c->dialled ? c->host : c->quota;
 }
 
 /* ---- reading ---- */
 
-/* A peer that breaks the rules, or no peer at all. */
+/* The other side broke the protocol, or is no Lockstep node. */
 static void protocol_error(struct conn *c, const char *why)
 {
     if (!c->quiet) {
-        ls_net_warn(c->net, ls_conn_blamed(c),
+        ls_net_warn(c->net, ls_conn_warn_key(c),
                     "%s %s sent invalid data (%s). The connection is closed. %s",
                     c->state == CONN_UP ? "peer" : "an unidentified host at", c->addr, why,
                     c->state == CONN_UP ? "It is reopened automatically; if this repeats, check "
@@ -197,7 +199,7 @@ static bool is_signal(uint8_t type)
            type == LS_FRAME_APPLIED || type == LS_FRAME_EMPTY || type == LS_FRAME_SST_BYTES;
 }
 
-/* A frame on a connection that is up; its body check was made. */
+/* Handles a frame on a connection that is up. The body's checksum is verified. */
 static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t *body)
 {
     bool bulk = c->purpose == LS_HELLO_BULK;
@@ -222,7 +224,7 @@ static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t
     }
 }
 
-/* Limits of what may come before a connection is up. */
+/* Until a connection is up, only small handshake frames are allowed. */
 static bool fits_state(const struct conn *c, const struct ls_frame *f)
 {
     return c->state == CONN_UP || (f->type >= LS_FRAME_HELLO && f->type <= LS_FRAME_START &&
@@ -239,7 +241,7 @@ void ls_conn_parse(struct conn *c)
         struct ls_frame f;
 
         if (ls_frame_open(head, &f, &err) != LS_OK) {
-            protocol_error(c, ls_handshake_blame(c, err.text));
+            protocol_error(c, ls_handshake_diagnose(c, err.text));
             return;
         }
         if (!fits_state(c, &f)) {
@@ -260,8 +262,9 @@ void ls_conn_parse(struct conn *c)
     }
 }
 
-/* Makes room for more bytes: never more than the bytes that have really come ask for. */
-static bool make_room(struct conn *c)
+/* Makes space in the receive buffer. It grows with the bytes that have arrived, never by a size
+ * that the peer announces. */
+static bool reserve_input(struct conn *c)
 {
     size_t first = c->state == CONN_UP ? IN_FIRST_BYTES : IN_HELLO_BYTES;
     size_t held = c->in_len - c->in_pos;
@@ -302,21 +305,21 @@ static bool make_room(struct conn *c)
 static bool read_some(struct conn *c, size_t max, size_t *got)
 {
     struct ls_error err = {0};
-    size_t room;
+    size_t space;
     enum ls_rc rc;
 
-    if (!make_room(c)) {
+    if (!reserve_input(c)) {
         ls_conn_close(c, "out of memory for the receive buffer");
         return false;
     }
-    room = c->in_capacity - c->in_len;
-    rc = ls_tcp_read(c->tcp, c->in + c->in_len, room < max ? room : max, got, &err);
+    space = c->in_capacity - c->in_len;
+    rc = ls_tcp_read(c->tcp, c->in + c->in_len, space < max ? space : max, got, &err);
     c->in_len += *got;
     c->received_bytes += *got;
     c->net->stats.received_bytes += *got;
     if (rc == LS_OK) {
         ls_conn_parse(c);
-        return c->state != CONN_CLOSED && *got == (room < max ? room : max);
+        return c->state != CONN_CLOSED && *got == (space < max ? space : max);
     }
     if (rc != LS_E_BUSY) {
         bool early = c->state == CONN_HELLO && !c->broken;
@@ -325,7 +328,7 @@ static bool read_some(struct conn *c, size_t max, size_t *got)
     return false;
 }
 
-static void tell_arriving(struct conn *c)
+static void report_arriving(struct conn *c)
 {
     struct ls_net *net = c->net;
     struct ls_frame f;
@@ -350,7 +353,7 @@ static void conn_readable(void *ctx)
     size_t got = 0;
 
     if (c->broken || c->state == CONN_CHECKING || c->state == CONN_PARKED) {
-        /* Reading is off in these states unless the end was forced. */
+        /* Reading is off in these states, so the event means that the socket was shut down. */
         ls_conn_close(c, "ended");
         return;
     }
@@ -367,7 +370,7 @@ static void conn_readable(void *ctx)
         left -= got;
     }
     if (got > 0) {
-        tell_arriving(c);
+        report_arriving(c);
     }
 }
 
@@ -400,8 +403,8 @@ const struct ls_tcp_callbacks ls_conn_callbacks = {
 
 /* ---- writing ---- */
 
-/* Writes the queue and, behind it, more (may be NULL); *more_written of the latter. False: broken.
- */
+/* Writes the queue and then `more` (may be NULL), of which *more_written bytes went out. False if
+ * the connection broke. */
 static bool write_out(struct conn *c, const struct ls_piece *more, size_t more_count,
                       size_t *more_written)
 {
@@ -443,8 +446,8 @@ void ls_conn_flush(struct conn *c)
         if (before > 0 && !write_out(c, NULL, 0, &none)) {
             return;
         }
-        /* More blocks than one write takes, and the socket took all of them: go on. */
-    } while (c->out.bytes > 0 && before - c->out.bytes >= WRITE_PIECES * GATHER_BYTES);
+        /* The queue has more blocks than one write takes, and the socket accepted them all. */
+    } while (c->out.bytes > 0 && before - c->out.bytes >= WRITE_PIECES * BATCH_BYTES);
     c->blocked = c->out.bytes > 0;
     ls_tcp_want_write(c->tcp, c->blocked);
 }
@@ -468,7 +471,7 @@ void ls_conn_signal(struct conn *c, uint8_t type, uint64_t value)
     ls_conn_send(c, frame, ls_signal_encode(type, value, frame, sizeof(frame)));
 }
 
-/* The payload as pieces: calls out the i-th, false when there are no more. */
+/* Gets piece i of the payload. False if there is none. */
 static bool payload_piece(const struct ls_msg *msg, const struct ls_net_payload *payload, size_t i,
                           struct ls_piece *out)
 {
@@ -508,7 +511,7 @@ static size_t payload_bytes(const struct ls_msg *msg, const struct ls_net_payloa
     return total;
 }
 
-/* Copies the payload but for its first skip bytes to the queue. */
+/* Copies the payload to the queue, except for its first `skip` bytes. */
 static bool queue_payload(struct conn *c, const struct ls_msg *msg,
                           const struct ls_net_payload *payload, size_t skip)
 {
@@ -525,7 +528,7 @@ static bool queue_payload(struct conn *c, const struct ls_msg *msg,
     return true;
 }
 
-/* Offers a big payload to the socket from where it lies; returns how much of it is out. */
+/* Offers a large payload to the socket in place. Returns the number of bytes written. */
 static size_t write_direct(struct conn *c, const struct ls_msg *msg,
                            const struct ls_net_payload *payload)
 {
@@ -535,7 +538,7 @@ static size_t write_direct(struct conn *c, const struct ls_msg *msg,
     size_t out = 0;
     size_t n = 0;
 
-    /* A longer queue than one write takes has to leave first. */
+    /* A queue that does not fit into one write must go out first. */
     if (c->blocked || ls_outq_pieces(&c->out, blocks, WRITE_PIECES) == WRITE_PIECES) {
         return 0;
     }
@@ -557,18 +560,18 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
     size_t size = bound + payload_here;
     size_t direct = 0;
     uint32_t payload_size;
-    uint8_t *room;
+    uint8_t *space;
     size_t used;
 
     if (!ls_outq_admits(&c->out, size, c->net->queue_limit_bytes)) {
         return LS_E_BUSY;
     }
-    room = ls_outq_reserve(&c->out, bound);
-    if (room == NULL) {
+    space = ls_outq_reserve(&c->out, bound);
+    if (space == NULL) {
         ls_conn_break(c, "out of memory for the send queue");
         return LS_E_CLOSED;
     }
-    used = ls_wire_message_encode(msg, entries, count, c->version, room, bound, &payload_size);
+    used = ls_wire_message_encode(msg, entries, count, c->version, space, bound, &payload_size);
     if (used == 0) {
         return LS_E_TOOBIG;
     }
@@ -584,7 +587,7 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
         return LS_E_CLOSED;
     }
     ls_outq_note(&c->out, size, c->net->queue_limit_bytes);
-    if (c->out.bytes >= GATHER_BYTES || direct > 0) {
+    if (c->out.bytes >= BATCH_BYTES || direct > 0) {
         ls_conn_flush(c);
     }
     return c->broken ? LS_E_CLOSED : LS_OK;

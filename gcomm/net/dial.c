@@ -1,8 +1,8 @@
-/* Addresses and when to try them.
+/* Addresses and when to dial them.
  *
- * An endpoint is a numeric address; a name gives endpoints each time it is looked up. An endpoint
- * is tried while somebody stands for it (the user's list, the configuration, a peer's gossip) and
- * the node that is known or expected there is not connected, or its connection is stalled.
+ * An endpoint is a numeric address; a name gives endpoints each time it is resolved. An endpoint is
+ * dialled while it has a source (the user's list, the membership, a peer's gossip) and the node
+ * that is known or expected there is not connected, or its connection is stalled.
  *
  * The end of a partition shows only when a SYN gets through, and the kernel repeats one after a
  * second or more. So a member that does not answer gets a fresh SYN every MEMBER_PAUSE_US, from a
@@ -20,16 +20,16 @@
 #define MEMBER_PAUSE_US 200000
 #define ENDPOINTS_MAX 256
 #define NAMES_MAX 64
-#define DIALS_MAX 32              /* under way at once */
-#define GOSSIP_TRIES 50           /* in vain, in a row, before gossip is not believed any more */
-#define NAME_TRIES 20             /* the same for a name: look-ups that led to no node */
-#define REFUSALS_IN_EARNEST 3     /* one may be of the moment: its process was about to end */
-#define LOOKUPS_MAX 2             /* under way at once */
-#define LOOKUP_FAILED_US 3000000  /* between look-ups of a name that gives no address */
-#define LOOKUP_ASTRAY_US 10000000 /* of one that leads to no node: it may have an old address */
-#define LOOKUP_US 60000000        /* and else */
-#define NAMED_US 130000000        /* an endpoint lives so long after its name gave it */
-#define OUTDATED_US 130000000     /* and so long after gossip, once its node is at another one */
+#define DIALS_MAX 32               /* in flight at once */
+#define GOSSIP_TRIES 50            /* consecutive failures before gossip is dropped */
+#define NAME_TRIES 20              /* the same for a name: lookups that led to no node */
+#define REFUSALS_MIN 3             /* one refusal may come from a process that is exiting */
+#define LOOKUPS_MAX 2              /* in flight at once */
+#define LOOKUP_FAILED_US 3000000   /* between lookups of a name that gives no address */
+#define LOOKUP_NO_NODE_US 10000000 /* of one that leads to no node: its address may be old */
+#define LOOKUP_US 60000000         /* of any other name */
+#define NAMED_US 130000000         /* an endpoint's lifetime after its name gave it */
+#define OUTDATED_US 130000000      /* and after gossip, if its node is connected elsewhere */
 
 /* ---- endpoints ---- */
 
@@ -63,29 +63,29 @@ static unsigned sources_of(const struct endpoint *e)
     return e->sources | e->named;
 }
 
-/* The node that was there last; NULL: nobody was, or it is forgotten. */
+/* The node that was last found there; NULL if there was none, or it has left the peer table. */
 static const struct peer *peer_of(struct ls_net *net, const struct endpoint *e)
 {
     return e->has_peer ? ls_peer_find(net, &e->peer) : NULL;
 }
 
-static bool is_kept_out(struct ls_net *net, const struct endpoint *e, int64_t now_us)
+static bool is_dropped(struct ls_net *net, const struct endpoint *e, int64_t now_us)
 {
     const struct peer *p = peer_of(net, e);
-    return p != NULL && now_us < p->kept_out_us;
+    return p != NULL && now_us < p->refused_until_us;
 }
 
-/* The node that was there last is connected, here or elsewhere; or it is this one. */
+/* Whether the endpoint leads to this node, or its node is connected at any address. */
 static bool is_reached(struct ls_net *net, const struct endpoint *e)
 {
     const struct peer *p = peer_of(net, e);
     return e->self || (p != NULL && p->main != NULL);
 }
 
-static bool verdict_wanted(struct ls_net *net, const struct endpoint *e)
+static bool reconnect_wanted(struct ls_net *net, const struct endpoint *e)
 {
     const struct peer *p = peer_of(net, e);
-    return p != NULL && p->verdict_due && strcmp(p->dial, e->addr) == 0;
+    return p != NULL && p->reconnecting && strcmp(p->dial, e->addr) == 0;
 }
 
 static bool replacement_wanted(struct ls_net *net, const struct endpoint *e)
@@ -99,15 +99,15 @@ static bool is_urgent(struct ls_net *net, const struct endpoint *e)
     return (sources_of(e) & SOURCE_MEMBER) != 0 || replacement_wanted(net, e);
 }
 
-/* Its node is connected, and others are told another address of it. */
+/* Whether its node is connected, and is dialled at another address. */
 static bool has_moved(struct ls_net *net, const struct endpoint *e)
 {
     const struct peer *p = peer_of(net, e);
     return p != NULL && p->main != NULL && p->dial[0] != '\0' && strcmp(p->dial, e->addr) != 0;
 }
 
-/* What has become stale. Users' and members' addresses stay, but for those that only a name gave.
- */
+/* Drops stale sources. An address from the user or the membership stays, unless it came only from
+ * resolving a name. */
 static void forget_stale(struct ls_net *net, struct endpoint *e, int64_t now_us)
 {
     if (now_us > e->named_until_us) {
@@ -119,7 +119,7 @@ static void forget_stale(struct ls_net *net, struct endpoint *e, int64_t now_us)
     }
 }
 
-/* Endpoints that nobody stands for any more make room. */
+/* Frees the endpoints that have no source left. */
 static void sweep_endpoints(struct ls_net *net, int64_t now_us)
 {
     struct endpoint **link = &net->endpoints;
@@ -127,7 +127,7 @@ static void sweep_endpoints(struct ls_net *net, int64_t now_us)
     while (*link != NULL) {
         struct endpoint *e = *link;
         forget_stale(net, e, now_us);
-        if (e->conn == NULL && sources_of(e) == 0 && !verdict_wanted(net, e)) {
+        if (e->conn == NULL && sources_of(e) == 0 && !reconnect_wanted(net, e)) {
             *link = e->next;
             free(e);
         } else {
@@ -138,15 +138,15 @@ static void sweep_endpoints(struct ls_net *net, int64_t now_us)
 
 static bool is_wanted(struct ls_net *net, const struct endpoint *e, int64_t now_us)
 {
-    if ((is_reached(net, e) && !replacement_wanted(net, e)) || is_kept_out(net, e, now_us)) {
+    if ((is_reached(net, e) && !replacement_wanted(net, e)) || is_dropped(net, e, now_us)) {
         return false;
     }
-    return verdict_wanted(net, e) || sources_of(e) != 0;
+    return reconnect_wanted(net, e) || sources_of(e) != 0;
 }
 
 /* ---- names ---- */
 
-/* Is a node that is connected at one of the addresses? */
+/* Whether one of the addresses leads to this node or to a connected one. */
 static bool leads_to_node(struct ls_net *net, const struct ls_dns_result *result)
 {
     for (size_t i = 0; i < result->count; i++) {
@@ -167,12 +167,12 @@ static void name_resolved(void *ctx, enum ls_rc rc, const struct ls_dns_result *
     int64_t now_us = ls_clock_us();
 
     n->query = NULL;
-    n->unsure = rc == LS_E_TIMEOUT;
+    n->timed_out = rc == LS_E_TIMEOUT;
     n->found = *result;
     n->fails = leads_to_node(net, result) ? 0 : n->fails + 1;
     n->next_us = now_us + (rc != LS_OK     ? LOOKUP_FAILED_US
                            : n->fails == 0 ? LOOKUP_US
-                                           : LOOKUP_ASTRAY_US);
+                                           : LOOKUP_NO_NODE_US);
     if (n->fails >= NAME_TRIES) {
         n->sources &= ~(unsigned)SOURCE_GOSSIP; /* swept with the next tick */
     }
@@ -258,7 +258,8 @@ void ls_dial_add(struct ls_net *net, const char *text, unsigned source,
     }
 }
 
-/* With the tick only: who is forgotten and named again at once keeps the look-up under way. */
+/* Runs only at a tick, so that a name that is removed and added again keeps its lookup in
+ * flight. */
 static void sweep_names(struct ls_net *net)
 {
     struct name **link = &net->names;
@@ -277,8 +278,8 @@ static void sweep_names(struct ls_net *net)
     }
 }
 
-/* Members are forgotten to be named anew, and some of them again: what their names have given stays
- * until its time is over. */
+/* Removes a source from all endpoints and names. ls_net_set_members() does this and then adds the
+ * members again, so the addresses that members' names resolved to stay until they expire. */
 void ls_dial_forget(struct ls_net *net, unsigned source)
 {
     for (struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
@@ -290,7 +291,7 @@ void ls_dial_forget(struct ls_net *net, unsigned source)
     }
 }
 
-/* The addresses that a name has given are forgotten when their time is over. */
+/* The addresses that a name resolved to stay until they expire. */
 void ls_dial_remove(struct ls_net *net, const char *text, unsigned source)
 {
     struct ls_address a;
@@ -328,7 +329,7 @@ void ls_dial_free(struct ls_net *net)
 bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, struct conn **out,
                      struct ls_error *err)
 {
-    /* Others see the address that we listen at: it is the one that people put into allow lists. */
+    /* Bind to the listening address, because that is the one in the peers' allow lists. */
     const char *from = ls_address_is_any(net->listen.host) ? NULL : net->listen.host;
     struct conn *c;
     struct ls_tcp *tcp;
@@ -351,11 +352,11 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
     return true;
 }
 
-static void tell_unreachable(struct ls_net *net, struct peer *p, const char *why)
+static void report_unreachable(struct ls_net *net, struct peer *p, const char *why)
 {
     char id[LS_NET_SHORT_ID_SIZE];
 
-    p->verdict_due = false;
+    p->reconnecting = false;
     ls_short_id(&p->id, id);
     ls_info("(%s, '%s') reconnecting to peer %s with addr %s://%s failed: %s", net->short_id,
             net->listen_text, id, net->scheme, p->dial, why);
@@ -364,31 +365,32 @@ static void tell_unreachable(struct ls_net *net, struct peer *p, const char *why
     }
 }
 
-/* A name may well give addresses at which no node listens (IPv6 beside IPv4, say): once somebody is
- * connected, these are no news. */
-static bool worth_a_line(const struct ls_net *net, const struct endpoint *e)
+/* A name may resolve to addresses where no node listens (IPv6 beside IPv4, say). Failures at those
+ * are logged only while no peer is connected. */
+static bool is_worth_logging(const struct ls_net *net, const struct endpoint *e)
 {
     return (e->sources & (SOURCE_USER | SOURCE_MEMBER)) != 0 ||
            ((e->named & (SOURCE_USER | SOURCE_MEMBER)) != 0 && net->stats.connections == 0);
 }
 
-/* Nobody's silence: that of a process that stands still, say, ends in a time-out. */
+/* Whether the other side answered and rejected the attempt. Silence is no refusal: a stopped
+ * process, for example, causes a time-out. */
 static bool is_refusal(const struct endpoint *e, const struct conn *c)
 {
-    return c != NULL && !c->undecided && !e->self &&
-           (c->tls_failed || c->stranger != STRANGER_NONE ||
-            (c->greeted && ls_clock_us() < c->deadline_us));
+    return c != NULL && !c->refused_for_now && !e->self &&
+           (c->tls_failed || c->foreign != FOREIGN_NONE ||
+            (c->hello_sent && ls_clock_us() < c->deadline_us));
 }
 
 /* An attempt at e ended without a connection. */
 static void attempt_failed(struct ls_net *net, struct endpoint *e, const struct conn *c,
                            const char *why)
 {
-    bool verdict = verdict_wanted(net, e) && (c == NULL || !c->undecided);
-    struct peer *p = verdict ? ls_peer_find(net, &e->peer) : NULL;
-    uint32_t held_back;
+    bool is_reconnect = reconnect_wanted(net, e) && (c == NULL || !c->refused_for_now);
+    struct peer *p = is_reconnect ? ls_peer_find(net, &e->peer) : NULL;
+    uint32_t suppressed;
 
-    e->stranger = c != NULL ? c->stranger : STRANGER_NONE;
+    e->foreign = c != NULL ? c->foreign : FOREIGN_NONE;
     e->fails++;
     e->refusals = is_refusal(e, c) ? e->refusals + 1 : 0;
     snprintf(e->refusal, sizeof(e->refusal), "%s: %s", e->addr, why);
@@ -398,9 +400,9 @@ static void attempt_failed(struct ls_net *net, struct endpoint *e, const struct 
     }
     e->pause_us = e->pause_us < LS_NET_PAUSE_MAX_US / 2 ? e->pause_us * 2 : LS_NET_PAUSE_MAX_US;
     if (p != NULL) {
-        tell_unreachable(net, p, why);
-    } else if ((c == NULL || !c->quiet) && worth_a_line(net, e) &&
-               ls_net_may_warn(net, e->addr, &held_back)) {
+        report_unreachable(net, p, why);
+    } else if ((c == NULL || !c->quiet) && is_worth_logging(net, e) &&
+               ls_net_may_warn(net, e->addr, &suppressed)) {
         ls_info("(%s, '%s') no connection to %s://%s yet (%s), trying again", net->short_id,
                 net->listen_text, net->scheme, e->addr, why);
     }
@@ -411,14 +413,14 @@ void ls_dial_found(struct conn *c, const struct ls_uuid *id)
     struct endpoint *e = c->endpoint;
     struct peer *missed = NULL;
 
-    if (e->has_peer && !ls_uuid_equal(&e->peer, id) && verdict_wanted(c->net, e)) {
+    if (e->has_peer && !ls_uuid_equal(&e->peer, id) && reconnect_wanted(c->net, e)) {
         missed = ls_peer_find(c->net, &e->peer);
     }
     e->has_peer = true;
     e->peer = *id;
-    e->stranger = STRANGER_NONE;
+    e->foreign = FOREIGN_NONE;
     if (missed != NULL) {
-        tell_unreachable(c->net, missed, "a different node now has that address");
+        report_unreachable(c->net, missed, "a different node now has that address");
     }
 }
 
@@ -506,22 +508,22 @@ void ls_dial_ended(struct conn *c, bool was_up, const char *why)
     }
 }
 
-void ls_dial_verdict(struct ls_net *net, struct peer *p)
+void ls_dial_reconnect(struct ls_net *net, struct peer *p)
 {
     struct endpoint *e = p->dial[0] != '\0' ? ls_dial_endpoint(net, p->dial) : NULL;
 
     if (e == NULL) {
-        return; /* nowhere to try: silence has to tell */
+        return; /* no address to try: a time-out has to detect the failure */
     }
     e->has_peer = true;
     e->peer = p->id;
-    p->verdict_due = true;
+    p->reconnecting = true;
     if (e->conn == NULL) {
         dial(net, e);
     }
 }
 
-static bool greets_somebody(const struct ls_net *net)
+static bool has_handshake_in_flight(const struct ls_net *net)
 {
     for (const struct conn *c = net->conns; c != NULL; c = c->next) {
         if (c->state == CONN_CHECKING || c->state == CONN_HELLO || c->state == CONN_WAIT_START) {
@@ -533,11 +535,12 @@ static bool greets_somebody(const struct ls_net *net)
 
 bool ls_net_has_tried(struct ls_net *net)
 {
-    if (greets_somebody(net)) {
+    if (has_handshake_in_flight(net)) {
         return false;
     }
     for (const struct name *n = net->names; n != NULL; n = n->next) {
-        if ((n->sources & SOURCE_USER) != 0 && (n->query != NULL || n->next_us == 0 || n->unsure)) {
+        if ((n->sources & SOURCE_USER) != 0 &&
+            (n->query != NULL || n->next_us == 0 || n->timed_out)) {
             return false;
         }
     }
@@ -568,10 +571,10 @@ size_t ls_net_strangers(const struct ls_net *net, char *out, size_t size, bool *
     out[0] = '\0';
     *galera = false;
     for (const struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
-        if (e->stranger == STRANGER_NONE || (sources_of(e) & (SOURCE_USER | SOURCE_MEMBER)) == 0) {
+        if (e->foreign == FOREIGN_NONE || (sources_of(e) & (SOURCE_USER | SOURCE_MEMBER)) == 0) {
             continue;
         }
-        *galera = *galera || e->stranger == STRANGER_GALERA;
+        *galera = *galera || e->foreign == FOREIGN_GALERA;
         if (len + strlen(e->addr) + 3 <= size) {
             len += (size_t)snprintf(out + len, size - len, "%s%s", count > 0 ? ", " : "", e->addr);
         }
@@ -582,8 +585,7 @@ size_t ls_net_strangers(const struct ls_net *net, char *out, size_t size, bool *
 
 static bool refuses(const struct endpoint *e)
 {
-    return e->refusals >= REFUSALS_IN_EARNEST &&
-           (sources_of(e) & (SOURCE_USER | SOURCE_MEMBER)) != 0;
+    return e->refusals >= REFUSALS_MIN && (sources_of(e) & (SOURCE_USER | SOURCE_MEMBER)) != 0;
 }
 
 const char *ls_net_refusal(struct ls_net *net)
@@ -606,7 +608,7 @@ bool ls_net_is_refused(const struct ls_net *net)
     return refused && net->stats.connections == 0;
 }
 
-static size_t dials_under_way(const struct ls_net *net)
+static size_t dials_in_flight(const struct ls_net *net)
 {
     size_t n = 0;
 
@@ -617,21 +619,21 @@ static size_t dials_under_way(const struct ls_net *net)
     return n;
 }
 
-/* The one that has been due for longest, NULL: none, or enough are under way. So all of them have
- * their turn while no name server answers. */
+/* The name whose lookup is most overdue, so that each gets a turn while no name server answers.
+ * NULL if none is due, or LOOKUPS_MAX are in flight. */
 static struct name *next_lookup(const struct ls_net *net, int64_t now_us)
 {
     struct name *next = NULL;
-    size_t under_way = 0;
+    size_t in_flight = 0;
 
     for (struct name *n = net->names; n != NULL; n = n->next) {
-        under_way += n->query != NULL;
+        in_flight += n->query != NULL;
         if (n->query == NULL && now_us >= n->next_us &&
             (next == NULL || n->next_us <= next->next_us)) {
             next = n;
         }
     }
-    return under_way < LOOKUPS_MAX ? next : NULL;
+    return in_flight < LOOKUPS_MAX ? next : NULL;
 }
 
 static void look_up(struct ls_net *net, int64_t now_us)
@@ -646,7 +648,7 @@ static void look_up(struct ls_net *net, int64_t now_us)
 
 void ls_dial_tick(struct ls_net *net, int64_t now_us)
 {
-    size_t under_way = dials_under_way(net);
+    size_t in_flight = dials_in_flight(net);
 
     if (net->isolated || net->port == 0) {
         return;
@@ -658,9 +660,9 @@ void ls_dial_tick(struct ls_net *net, int64_t now_us)
         if (!is_wanted(net, e, now_us)) {
             continue;
         }
-        if (e->conn == NULL && now_us >= e->next_us && under_way < DIALS_MAX) {
+        if (e->conn == NULL && now_us >= e->next_us && in_flight < DIALS_MAX) {
             dial(net, e);
-            under_way++;
+            in_flight++;
         } else if (e->conn != NULL && !e->conn->connected && is_urgent(net, e) &&
                    now_us - e->dialled_us >= MEMBER_PAUSE_US) {
             dial_spare(net, e, now_us);

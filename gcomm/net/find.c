@@ -15,8 +15,8 @@ static struct ls_uuid node_at(struct ls_net *net, const char *numeric)
     return ls_uuid_zero;
 }
 
-/* An address that does not answer may be another node's. Only the usual case is let pass: a host
- * with one address of each family, which listens on one. */
+/* An address that does not answer may be another node's. The only exception is the usual case: a
+ * host with one address of each family, which listens on one of them. */
 static struct ls_uuid node_of_name(struct ls_net *net, const struct ls_dns_result *found)
 {
     struct ls_uuid node = ls_uuid_zero;

@@ -1,14 +1,13 @@
-/* From a connected socket to a peer that is up.
+/* The handshake: from a connected socket to a peer that is up.
  *
- * Both sides send HELLO; the node with the smaller uuid then chooses the connection by sending
+ * Both sides send HELLO. The node with the smaller UUID then chooses the connection by sending
  * START on it, and only START makes a main connection up, on both sides. So two nodes that dial
- * each other at the same time agree on one connection, and nothing that was sent on a connection
- * that was up is lost by the choice.
+ * each other at the same time agree on one connection, and the choice loses no message.
  *
- * While a connection of a uuid is up, another one of the same uuid is parked and the first is asked
- * for a sign of life (PING). If there is one, the newcomer is refused: a second way to the same
- * process quietly, another process with that uuid loudly. If not, the newcomer takes its place.
- * It does so at once if the first is known to be stalled (stall.c). */
+ * While a connection of a UUID is up, a second one of that UUID is parked and the first is probed
+ * with a PING. If the first answers, the second is refused: silently if it comes from the same
+ * process, with a warning if it comes from another. Otherwise the second replaces the first. It
+ * does so at once if the first is known to be stalled (stall.c). */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
@@ -46,7 +45,7 @@ static void add_gossip(struct ls_hello *h, const char *addr)
     snprintf(h->peers[h->peer_count++], LS_ADDR_SIZE, "%s", addr);
 }
 
-/* A node that is told its own address would dial itself. */
+/* A peer is not sent its own address, because it would dial itself. */
 static bool leads_to(const struct conn *c, const char *addr)
 {
     return strcmp(c->shown, addr) == 0 ||
@@ -99,7 +98,7 @@ static bool secure(struct conn *c)
     return false;
 }
 
-/* A dialled connection. Bulk and SST go the way of the main connection. */
+/* For a dialled connection. Bulk and SST connections use TLS if the main connection does. */
 static bool wants_tls(const struct conn *c)
 {
     if (c->net->tls == NULL || !c->net->tls_dynamic) {
@@ -143,14 +142,14 @@ static bool is_galera(const uint8_t *b, size_t len)
 static void note_tls_attempt(struct conn *c)
 {
     char key[LS_HOST_SIZE];
-    uint32_t held_back;
+    uint32_t suppressed;
 
     if (c->dialled || c->quiet) {
         return;
     }
     c->quiet = true;
-    snprintf(key, sizeof(key), "tls %s", ls_conn_blamed(c));
-    if (ls_net_may_warn(c->net, key, &held_back)) {
+    snprintf(key, sizeof(key), "tls %s", ls_conn_warn_key(c));
+    if (ls_net_may_warn(c->net, key, &suppressed)) {
         ls_info("Refusing the connection from %s: it uses TLS, and this node does not. With "
                 "socket.dynamic it will retry without TLS. Otherwise set socket.ssl_key, "
                 "socket.ssl_cert and socket.ssl_ca on all nodes or on none",
@@ -158,7 +157,7 @@ static void note_tls_attempt(struct conn *c)
     }
 }
 
-const char *ls_handshake_blame(struct conn *c, const char *why)
+const char *ls_handshake_diagnose(struct conn *c, const char *why)
 {
     size_t len = c->in_len - c->in_pos;
     const uint8_t *b;
@@ -173,34 +172,34 @@ const char *ls_handshake_blame(struct conn *c, const char *why)
                "socket.ssl_ca on all nodes or on none";
     }
     if (is_galera(b, len)) {
-        c->stranger = STRANGER_GALERA;
+        c->foreign = FOREIGN_GALERA;
         return "it speaks Galera's protocol";
     }
     if (!ls_frame_begins(b, len)) {
-        c->stranger = STRANGER_SOMEBODY;
+        c->foreign = FOREIGN_OTHER;
     }
     return why;
 }
 
-/* One line a minute for each thing that is wrong with a host: the words behind the last colon come
- * from a set that strangers cannot enlarge. */
+/* Logs one line a minute for each host and cause. The key uses the text after the last colon, which
+ * comes from a fixed set that a remote host cannot enlarge. */
 static void warn_no_tls(struct conn *c, const char *why)
 {
     char key[LS_HOST_SIZE];
     const char *kind = strrchr(why, ':');
 
-    snprintf(key, sizeof(key), "%s %s", ls_conn_blamed(c), kind != NULL ? kind : why);
+    snprintf(key, sizeof(key), "%s %s", ls_conn_warn_key(c), kind != NULL ? kind : why);
     ls_net_warn(c->net, key, "TLS handshake with %s failed: %s", c->addr, why);
 }
 
-/* A look whether the port is open, or a node that has no place for us in its allow list. */
-static void tell_silent(const struct conn *c)
+/* Logs a connection that sent nothing: a port check, or a node whose allow list lacks this one. */
+static void log_silent(const struct conn *c)
 {
     char key[LS_HOST_SIZE];
-    uint32_t held_back;
+    uint32_t suppressed;
 
-    snprintf(key, sizeof(key), "silent %s", ls_conn_blamed(c));
-    if (ls_net_may_warn(c->net, key, &held_back)) {
+    snprintf(key, sizeof(key), "silent %s", ls_conn_warn_key(c));
+    if (ls_net_may_warn(c->net, key, &suppressed)) {
         ls_info("(%s, '%s') %s connected and disconnected without sending anything (a port check, "
                 "or a node whose allow list lacks this one)",
                 c->net->short_id, c->net->listen_text, c->addr);
@@ -209,14 +208,14 @@ static void tell_silent(const struct conn *c)
 
 const char *ls_handshake_lost(struct conn *c, enum ls_rc rc, const char *why)
 {
-    why = ls_handshake_blame(c, why);
+    why = ls_handshake_diagnose(c, why);
     c->tls_failed = c->dialled && ls_tcp_is_secure(c->tcp);
     if (!c->dialled && !c->quiet && rc == LS_E_PROTO) {
         warn_no_tls(c, why);
     } else if (!c->dialled && !c->quiet && c->in_len == 0 && rc == LS_E_CLOSED) {
-        tell_silent(c);
+        log_silent(c);
     } else if (!c->dialled && !c->quiet) {
-        ls_net_warn(c->net, ls_conn_blamed(c),
+        ls_net_warn(c->net, ls_conn_warn_key(c),
                     "%s disconnected before the end of the handshake (%s). If it is a node, see "
                     "its error log",
                     c->addr, why);
@@ -229,18 +228,18 @@ void ls_handshake_start(struct conn *c)
     if (c->net->allow != NULL && c->net->guard != 0 && c->purpose != LS_HELLO_BULK) {
         ls_allow_check(c);
     } else {
-        ls_handshake_greet(c);
+        ls_handshake_send_hello(c);
     }
 }
 
-void ls_handshake_greet(struct conn *c)
+void ls_handshake_send_hello(struct conn *c)
 {
     if (wants_tls(c) && !secure(c)) {
         return;
     }
     c->state = CONN_HELLO;
     c->deadline_us = ls_clock_us() + c->net->handshake_timeout_us;
-    c->greeted = true;
+    c->hello_sent = true;
     send_hello(c);
 }
 
@@ -272,7 +271,7 @@ void ls_handshake_accepted(void *ctx, struct ls_tcp *tcp)
     }
 }
 
-/* ---- a main connection becomes the connection ---- */
+/* ---- choosing the main connection ---- */
 
 static void learn(struct conn *c, const struct ls_hello *h)
 {
@@ -289,9 +288,9 @@ static void learn(struct conn *c, const struct ls_hello *h)
     }
 }
 
-/* Two nodes that come at the same time to a third, whose HELLO went to each before the other was
- * up, would not hear of each other: whoever is up is told of each newcomer. */
-static void tell_others(const struct conn *newcomer)
+/* Sends all other connected peers a new HELLO. Two nodes that connect to a third at the same time
+ * would otherwise not learn of each other: each got its HELLO before the other was up. */
+static void gossip_to_peers(const struct conn *newcomer)
 {
     for (struct peer *p = newcomer->net->peers; p != NULL; p = p->next) {
         if (p->main != NULL && p->main != newcomer && !p->main->broken) {
@@ -306,7 +305,7 @@ void ls_handshake_gossip(struct conn *c, const uint8_t *body, size_t size)
     struct ls_error err = {0};
 
     if (ls_hello_decode(body, size, &h, &err) != LS_OK || !ls_uuid_equal(&h.id, &c->peer->id)) {
-        ls_net_warn(c->net, ls_conn_blamed(c),
+        ls_net_warn(c->net, ls_conn_warn_key(c),
                     "%s sent an invalid handshake. The connection is closed. Check that only "
                     "Lockstep nodes use this port",
                     c->addr);
@@ -321,7 +320,7 @@ static bool we_choose(const struct ls_net *net, const struct peer *p)
     return ls_uuid_compare(&net->id, &p->id) < 0;
 }
 
-static void take_up(struct conn *c)
+static void bring_up(struct conn *c)
 {
     struct ls_net *net = c->net;
     struct peer *p = c->peer;
@@ -335,7 +334,7 @@ static void take_up(struct conn *c)
     p->main = c;
     p->instance = c->instance;
     p->incarnation = c->incarnation;
-    p->verdict_due = false;
+    p->reconnecting = false;
     p->probe = 0;
     snprintf(p->name, sizeof(p->name), "%s", c->name);
     snprintf(p->dial, sizeof(p->dial), "%s", c->dial);
@@ -347,17 +346,17 @@ static void take_up(struct conn *c)
     if (p->member && p->dial[0] != '\0') {
         ls_dial_add(net, p->dial, SOURCE_MEMBER, &p->id); /* outlasts its name in a partition */
     }
-    tell_others(c);
+    gossip_to_peers(c);
     if (net->guard != 0 && !p->member) {
-        ls_allow_vet(c); /* the list did not count yet when its handshake began */
+        ls_allow_vet(c); /* its handshake may have begun before the list was in force */
     }
     if (net->cb.peer_up != NULL) {
         net->cb.peer_up(net->cb.ctx, &p->id, p->incarnation, p->name, c->shown);
     }
 }
 
-/* Reading was off while it was parked: what has come meanwhile is handled now. */
-static void go_on(struct conn *c)
+/* Resumes reading on a connection that was parked, and handles the frames that it holds. */
+static void resume(struct conn *c)
 {
     if (c->state != CONN_CLOSED && !c->broken) {
         ls_tcp_want_read(c->tcp, true);
@@ -370,10 +369,10 @@ static void choose(struct conn *c)
     if (we_choose(c->net, c->peer)) {
         ls_conn_signal(c, LS_FRAME_START, 0);
         if (!c->broken) {
-            take_up(c);
+            bring_up(c);
         }
     } else if (c->started) {
-        take_up(c);
+        bring_up(c);
     } else {
         c->state = CONN_WAIT_START;
     }
@@ -393,7 +392,7 @@ void ls_handshake_unpark(struct peer *p)
         send_hello(c);
     }
     choose(c);
-    go_on(c);
+    resume(c);
 }
 
 static void park(struct conn *c)
@@ -422,7 +421,7 @@ static void refuse_copy(struct conn *c)
         "a running node has the same UUID %s: the new node was started from a copy of its data "
         "directory. Stop the new node and remove its grastate.dat and lockstep-identity.sst",
         LS_UUID_STR(&c->peer->id));
-    ls_net_warn(c->net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", c->name, c->addr,
+    ls_net_warn(c->net, ls_conn_warn_key(c), "node '%s' at %s is refused: %s", c->name, c->addr,
                 text);
     refuse(c, LS_REFUSED_OTHER, text);
 }
@@ -448,10 +447,10 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
 
 /* ---- HELLO in ---- */
 
-/* What must hold between us and any peer. False: refused and closed. A node that lacks the
- * cluster's format may connect: it has to hear the epoch, or it would form a primary component with
- * other old nodes. The leader refuses to admit it (rule 27). */
-static bool greet(struct conn *c, const struct ls_hello *h)
+/* Checks version, cluster name and UUID. False: the connection was refused and closed. A node that
+ * lacks the cluster's format may connect: it has to learn the epoch, or it would form a primary
+ * component with other old nodes. The leader refuses to admit it (rule 27). */
+static bool check_hello(struct conn *c, const struct ls_hello *h)
 {
     struct ls_net *net = c->net;
     char text[LS_REFUSED_TEXT_SIZE];
@@ -463,7 +462,8 @@ static bool greet(struct conn *c, const struct ls_hello *h)
                  (unsigned)h->version_min, (unsigned)h->version_max, LS_WIRE_VERSION_MIN,
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
-        /* Whoever knows ours is let in where there are no certificates: a stranger is not told. */
+        /* Do not reveal this cluster's name: without TLS, it is all that a node needs to be
+         * admitted. */
         snprintf(
             text, sizeof(text),
             "the cluster names differ, '%.80s' is another cluster: check wsrep_cluster_name and "
@@ -483,13 +483,13 @@ static bool greet(struct conn *c, const struct ls_hello *h)
                  "directory. Stop the copy and remove its grastate.dat and lockstep-identity.sst",
                  LS_UUID_STR(&net->id));
     }
-    ls_net_warn(net, ls_conn_blamed(c), "node '%s' at %s is refused: %s", h->name, c->addr, text);
+    ls_net_warn(net, ls_conn_warn_key(c), "node '%s' at %s is refused: %s", h->name, c->addr, text);
     refuse(c, LS_REFUSED_OTHER, text);
     return false;
 }
 
-/* The host's name is what a server has that was given none. Several such servers on one machine are
- * a test, and the server's suites, which run so, take a warning for a failure. */
+/* A server without wsrep_node_name uses the host's name. Several such servers on one machine are a
+ * test setup, and MariaDB's suites, which run that way, fail on an unexpected warning. */
 static bool unnamed_neighbour(const struct conn *c, const char *name)
 {
     bool here = strncmp(c->host, "127.", 4) == 0 || strcmp(c->host, "::1") == 0;
@@ -513,8 +513,8 @@ static void warn_same_name(struct conn *c, const struct ls_hello *h)
     }
 }
 
-/* Where the peer can be dialled: the number that we use, and the address that it is shown with and
- * that others are told. */
+/* Records the peer's address: the numeric one that this node dials, and the one that is used in
+ * messages and gossip. */
 static void note_address(struct conn *c, const struct ls_hello *h)
 {
     /* A zone ("%eth0") names an interface of the peer's machine, not of ours. */
@@ -583,11 +583,11 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     struct peer *p;
 
     if (ls_hello_decode(body, size, &h, &err) != LS_OK) {
-        ls_net_warn(c->net, ls_conn_blamed(c), "%s is refused: %s", c->addr, err.text);
+        ls_net_warn(c->net, ls_conn_warn_key(c), "%s is refused: %s", c->addr, err.text);
         refuse(c, LS_REFUSED_OTHER, err.text);
         return;
     }
-    if (!greet(c, &h)) {
+    if (!check_hello(c, &h)) {
         return;
     }
     p = ls_peer_get(c->net, &h.id);
@@ -597,7 +597,7 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
                p == NULL ? "too many nodes" : "a different node now has that address");
         return;
     }
-    if (ls_clock_us() < p->kept_out_us) {
+    if (ls_clock_us() < p->refused_until_us) {
         refuse(c, LS_REFUSED_BUSY, "the previous connection was closed a moment ago");
         return;
     }
@@ -621,7 +621,7 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     }
     if (!c->dialled && c->purpose == LS_HELLO_MAIN && p->main != NULL &&
         p->main->instance != c->instance) {
-        /* Our HELLO would let it believe that it is welcome. */
+        /* Withhold our HELLO, which would make the other process believe that it is admitted. */
         c->hello_due = true;
         park(c);
         return;
@@ -639,22 +639,22 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     }
 }
 
-/* The peer has the smaller uuid and has chosen this connection. */
+/* The peer has the smaller UUID and has chosen this connection. */
 static void handle_start(struct conn *c)
 {
     struct peer *p = c->peer;
 
     c->started = true;
     if (p->main != NULL && p->main->instance != c->instance) {
-        park(c); /* two processes with that uuid wanted in at the same time */
+        park(c); /* two processes with that UUID connected at the same time */
         return;
     }
     if (p->main != NULL) {
-        p->main->dropped = true; /* no reconnect: here is the new one */
+        p->main->dropped = true; /* no reconnect: this connection replaces it */
         ls_conn_close(p->main, "the peer has chosen another connection");
     }
     if (c->state == CONN_WAIT_START && p->main == NULL) {
-        take_up(c);
+        bring_up(c);
     }
 }
 
@@ -671,14 +671,14 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
     if (code == LS_REFUSED_SELF && c->endpoint != NULL) {
         c->endpoint->self = true;
     } else if (code == LS_REFUSED_OTHER) {
-        ls_net_warn(c->net, c->dialled ? c->addr : ls_conn_blamed(c),
+        ls_net_warn(c->net, c->dialled ? c->addr : ls_conn_warn_key(c),
                     "the node at %s refuses this node: %s", c->addr, text);
         if (c->endpoint != NULL) {
             c->endpoint->pause_us = LS_NET_PAUSE_REFUSED_US;
         }
-        c->dropped = true; /* asking again soon is no use */
+        c->dropped = true; /* an early retry would be refused too */
     }
-    c->undecided = code == LS_REFUSED_CONNECTED || code == LS_REFUSED_BUSY;
+    c->refused_for_now = code == LS_REFUSED_CONNECTED || code == LS_REFUSED_BUSY;
     c->quiet = true;
     ls_conn_close(c, text);
 }
@@ -692,7 +692,7 @@ void ls_handshake_frame(struct conn *c, const struct ls_frame *f, const uint8_t 
     } else if (f->type == LS_FRAME_START && c->state == CONN_WAIT_START) {
         handle_start(c);
     } else {
-        ls_net_warn(c->net, ls_conn_blamed(c),
+        ls_net_warn(c->net, ls_conn_warn_key(c),
                     "%s sent an invalid handshake. The connection is closed. Check that only "
                     "Lockstep nodes use this port",
                     c->addr);
@@ -706,7 +706,7 @@ static void probe_expired(struct ls_net *net, struct peer *p)
 {
     p->probe = 0;
     if (p->main != NULL && p->parked != NULL) {
-        /* main_closed() lets the parked one go on. */
+        /* main_closed() resumes the parked connection. */
         ls_conn_close(p->main, "it does not answer, and a new connection replaces it");
     }
 }
@@ -722,12 +722,12 @@ static void expire(struct conn *c)
         break;
     case CONN_HELLO:
         if (!c->quiet && !c->dialled && !c->waits) {
-            ls_net_warn(c->net, ls_conn_blamed(c),
+            ls_net_warn(c->net, ls_conn_warn_key(c),
                         "%s connected but sent no handshake in time. The connection is closed. If "
                         "it is a node, check its load and the network",
                         c->addr);
         }
-        ls_conn_close(c, ls_handshake_blame(c, "the handshake timed out"));
+        ls_conn_close(c, ls_handshake_diagnose(c, "the handshake timed out"));
         break;
     default:
         ls_conn_close(c, "the handshake timed out");

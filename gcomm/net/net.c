@@ -1,3 +1,4 @@
+/* The interface of net.h, the peer table and rate-limited warnings. */
 #include "gcomm/net/internal.h"
 
 #include "wsrep/base/assert.h"
@@ -16,7 +17,7 @@
 #define QUEUE_LIMIT_BYTES ((size_t)64 << 20)
 #define TIMEOUT_US 3000000
 #define PING_US 100000
-#define DROP_PAUSE_US 1000000 /* what made us drop a peer may come at once again */
+#define DROP_PAUSE_US 1000000 /* the cause of a drop may return with the next connection */
 
 /* ---- peers ---- */
 
@@ -37,11 +38,10 @@ static bool is_referenced(const struct ls_net *net, const struct peer *p)
             return true;
         }
     }
-    return p->member || p->verdict_due;
+    return p->member || p->reconnecting;
 }
 
-/* Frees one that is of no use any more; how nodes that came once and never again leave the table.
- */
+/* Frees one unreferenced peer. This is how nodes that never return leave a full table. */
 static bool evict_peer(struct ls_net *net)
 {
     for (struct peer **link = &net->peers; *link != NULL; link = &(*link)->next) {
@@ -94,8 +94,7 @@ void ls_short_id(const struct ls_uuid *id, char out[LS_NET_SHORT_ID_SIZE])
 
 /* ---- warnings ---- */
 
-/* The slot of this key, or one that is free for it; NULL: there have been that many others of late.
- */
+/* The slot of this key, or a free one. NULL if all are taken by other recent warnings. */
 static struct warn_slot *find_warn_slot(struct ls_net *net, const char *key, int64_t now_us)
 {
     struct warn_slot *unused = NULL;
@@ -112,51 +111,51 @@ static struct warn_slot *find_warn_slot(struct ls_net *net, const char *key, int
     if (unused != NULL) {
         snprintf(unused->key, sizeof(unused->key), "%s", key);
         unused->until_us = 0;
-        unused->held_back = 0;
+        unused->suppressed = 0;
     }
     return unused;
 }
 
-bool ls_net_may_warn(struct ls_net *net, const char *key, uint32_t *held_back)
+bool ls_net_may_warn(struct ls_net *net, const char *key, uint32_t *suppressed)
 {
     int64_t now_us = ls_clock_us();
     struct warn_slot *slot = find_warn_slot(net, key, now_us);
 
-    *held_back = 0;
+    *suppressed = 0;
     if (slot == NULL) {
-        return false; /* strangers that come from everywhere do not fill the log's disk */
+        return false; /* a flood from many hosts must not fill the error log */
     }
     if (now_us < slot->until_us) {
-        slot->held_back++;
+        slot->suppressed++;
         return false;
     }
-    *held_back = slot->held_back;
+    *suppressed = slot->suppressed;
     slot->until_us = now_us + WARN_US;
-    slot->held_back = 0;
+    slot->suppressed = 0;
     return true;
 }
 
 void ls_net_warn(struct ls_net *net, const char *key, const char *fmt, ...)
 {
     char text[1024];
-    uint32_t held_back;
+    uint32_t suppressed;
     va_list ap;
 
-    if (!ls_net_may_warn(net, key, &held_back)) {
+    if (!ls_net_may_warn(net, key, &suppressed)) {
         return;
     }
     va_start(ap, fmt);
     vsnprintf(text, sizeof(text), fmt, ap);
     va_end(ap);
-    if (held_back > 0) {
+    if (suppressed > 0) {
         ls_warn("(%s, '%s') %s (%u similar warnings were suppressed)", net->short_id,
-                net->listen_text, text, (unsigned)held_back);
+                net->listen_text, text, (unsigned)suppressed);
     } else {
         ls_warn("(%s, '%s') %s", net->short_id, net->listen_text, text);
     }
 }
 
-/* ---- life ---- */
+/* ---- creating and destroying ---- */
 
 static void tick(void *ctx)
 {
@@ -195,7 +194,7 @@ static enum ls_rc parse_addresses(struct ls_net *net, const struct ls_net_option
         return ls_error_wrap(err, rc, "this node's address (wsrep_node_address or base_host)");
     }
     if (ls_address_is_any(a.host)) {
-        return LS_OK; /* says nothing: they use what they see */
+        return LS_OK; /* a wildcard: peers use our source address */
     }
     if (strlen(a.host) >= sizeof(net->advertise_host) - 8) {
         return ls_error_set(err, LS_E_INVAL,
@@ -331,7 +330,7 @@ uint16_t ls_net_port(const struct ls_net *net)
     return net->port;
 }
 
-/* ---- who is to be contacted ---- */
+/* ---- addresses to dial ---- */
 
 void ls_net_know(struct ls_net *net, const char *addr)
 {
@@ -456,7 +455,7 @@ bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_
     return now_us - c->acked_us < limit_us;
 }
 
-/* ---- cutting ---- */
+/* ---- dropping and isolating ---- */
 
 static void cut(struct conn *c, const char *why)
 {
@@ -480,7 +479,7 @@ void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why
     if (p == NULL) {
         return;
     }
-    p->kept_out_us = ls_clock_us() + DROP_PAUSE_US;
+    p->refused_until_us = ls_clock_us() + DROP_PAUSE_US;
     for (struct conn *c = net->conns; c != NULL; c = c->next) {
         if (c->peer == p) {
             cut(c, why);

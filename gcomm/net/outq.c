@@ -1,3 +1,4 @@
+/* A connection's send queue: see outq.h. */
 #include "gcomm/net/outq.h"
 
 #include "wsrep/base/assert.h"
@@ -74,11 +75,11 @@ bool ls_outq_put(struct ls_outq *q, const void *data, size_t len)
         ls_outq_commit(q, here);
     }
     if (here < len) {
-        uint8_t *room = ls_outq_reserve(q, len - here);
-        if (room == NULL) {
+        uint8_t *space = ls_outq_reserve(q, len - here);
+        if (space == NULL) {
             return false;
         }
-        memcpy(room, p + here, len - here);
+        memcpy(space, p + here, len - here);
         ls_outq_commit(q, len - here);
     }
     return true;

@@ -1,4 +1,4 @@
-/* Bytes that wait for a socket: a list of blocks, filled at the tail, written from the head. */
+/* A socket's send queue: a list of blocks, filled at the tail and written from the head. */
 #ifndef LS_NET_OUTQ_H
 #define LS_NET_OUTQ_H
 
@@ -16,22 +16,22 @@ struct ls_outq {
     struct ls_outq_block *tail;
     struct ls_outq_block *spare; /* one emptied block, so that steady traffic allocates nothing */
     size_t bytes;
-    size_t huge;      /* size of the huge message that is in it, 0: none */
+    size_t huge;      /* size of the huge message in the queue; 0: none */
     size_t huge_left; /* bytes from the head to that message's end */
 };
 
-/* size contiguous bytes at the tail, NULL without memory; then ls_outq_commit() says how many of
- * them were used. */
+/* Reserves `size` contiguous bytes at the tail; NULL if memory is out. ls_outq_commit() then gives
+ * the number that were used. */
 uint8_t *ls_outq_reserve(struct ls_outq *q, size_t size);
 void ls_outq_commit(struct ls_outq *q, size_t used);
 bool ls_outq_put(struct ls_outq *q, const void *data, size_t len);
 
-/* Whether a message of size bytes may join what waits, of which there may be limit bytes. A huge
- * one (more than half of limit) is judged by what stands before it, and is on top of the limit for
- * the others until it has left; so there is one at a time, and never more than limit and its size.
- * An empty queue takes everything. */
+/* Whether a message of `size` bytes fits into a queue of at most `limit` bytes. A huge message
+ * (over half the limit) fits if the bytes before it are within the limit, and raises the limit by
+ * its size until it is sent. So there is one at a time, and the queue never exceeds the limit plus
+ * its size. An empty queue admits any message. */
 bool ls_outq_admits(const struct ls_outq *q, size_t size, size_t limit);
-/* The message that was put last had size bytes, of which some may have left already. */
+/* Records that the last message had `size` bytes. Some of them may have been sent already. */
 void ls_outq_note(struct ls_outq *q, size_t size, size_t limit);
 
 /* The first max pieces; returns how many there are. */

@@ -22,7 +22,7 @@ void ls_net_sst_report(struct ls_net *net, const struct ls_uuid *peer, uint64_t 
     }
 }
 
-/* It needs no main connection, so that it comes back after a partition as soon as that does. */
+/* Needs no main connection, so that the SST resumes as soon as a partition heals. */
 bool ls_net_sst_dial(struct ls_net *net, const struct ls_net_sst_id *id, struct ls_error *err)
 {
     struct peer *p = ls_peer_find(net, &id->peer);
@@ -46,7 +46,7 @@ enum ls_rc ls_sst_check(struct conn *c, const struct ls_hello *h, struct ls_erro
     const struct ls_net *net = c->net;
 
     if (c->dialled) {
-        return LS_OK; /* the joiner has answered, so it is the process that asked */
+        return LS_OK; /* the joiner has answered, so it is the process that requested the SST */
     }
     if (net->sst.expects == NULL || c->version < LS_NET_SST_VERSION) {
         return ls_error_set(err, LS_E_INVAL, "it receives no SST on its replication port");

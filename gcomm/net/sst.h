@@ -2,7 +2,7 @@
  * its own for sst.transport=group. The donor dials that one. It passes the allow list, TLS and the
  * handshake like any other, and then leaves this loop for the SST's thread.
  *
- * As in net.h, everything is for the loop's thread. Only peers of wire version 3 take part. */
+ * As in net.h, everything runs on the loop thread. It needs wire version 3 or later. */
 #ifndef LS_NET_SST_H
 #define LS_NET_SST_H
 
@@ -47,8 +47,8 @@ struct ls_net_sst_peer {
 /* False: it is not connected. */
 bool ls_net_sst_peer(struct ls_net *net, const struct ls_uuid *peer, struct ls_net_sst_peer *out);
 
-/* Tells the other side of an SST its size (from the donor) or its progress (from the joiner). It is
- * lost if that peer is not connected. */
+/* Sends the other side of an SST its size (from the donor) or its progress (from the joiner). The
+ * report is discarded if that peer is not connected. */
 void ls_net_sst_report(struct ls_net *net, const struct ls_uuid *peer, uint64_t bytes);
 
 /* One attempt. After true, connected() or not_connected() follows. */

@@ -29,7 +29,7 @@ static bool is_transferring(const struct ls_net *net, const struct peer *p)
 
 /* A replacement restarts every transfer from its first byte. Waiting as long as the transfer has
  * run lets a large write-set finish on a lossy link. */
-static int64_t patience_us(const struct conn *c)
+static int64_t stall_limit_us(const struct conn *c)
 {
     return STALL_US + STALL_ROUND_TRIPS * ls_tcp_round_trip_us(c->tcp) +
            (c->stall.progress_us - c->stall.transfer_us);
@@ -56,7 +56,8 @@ static void sample(struct conn *c, int64_t now_us)
     if (owed && s->owed_us == 0) {
         s->owed_us = now_us;
     }
-    s->stalled = owed && now_us - s->owed_us >= STALL_US && now_us - s->owed_us >= patience_us(c);
+    s->stalled =
+        owed && now_us - s->owed_us >= STALL_US && now_us - s->owed_us >= stall_limit_us(c);
 }
 
 static void check(struct conn *c, int64_t now_us)
