@@ -1,4 +1,4 @@
-/* The rules of certification. README.md of this folder gives them in prose, with the reasons. */
+/* The rules of certification. This folder's README.md gives them in prose, with the reasons. */
 #include "certification/index/index.h"
 
 #include "certification/index/table.h"
@@ -7,20 +7,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Keys whose slots are asked for ahead of the one in work. */
+/* How many keys ahead of the current one slots are prefetched. */
 #define PREFETCH_AHEAD 12u
 
-/* A word of a slot: seqno - base in the upper 46 bits, the key's type as the table's tag, the
- * source's number in the lower 16. So words compare as their seqnos do, and one word with all bits
- * below the seqno set can stand for "up to this seqno". */
+/* A slot's word: seqno - base in the upper 46 bits, the key's type as the table's tag, and the
+ * source's number in the lower 16. So words compare as their seqnos do, and a word with all bits
+ * below the seqno set means "up to this seqno". */
 #define SOURCE_MASK 0xffffu
 #define SEQNO_SHIFT 18
 #define BELOW_SEQNO ((UINT64_C(1) << SEQNO_SHIFT) - 1)
-/* Equals no source, not even itself: the source of a TOI, against which a conflict always counts.
- */
-#define SOURCE_NOBODY 0u
+/* The source of a TOI statement. It equals no source, not even itself, so a conflict with a TOI
+ * statement always counts. */
+#define SOURCE_NONE 0u
 
-/* Key type in the index against key type under test: bit sets of the types in the index. */
+/* For each type of the key under test, the set of types in the index that it conflicts with, and
+ * the set that it depends on. */
 #define BIT(type) (1u << (type))
 static const uint8_t conflict_with[4] = {
     [LS_KEY_SHARED] = BIT(LS_KEY_EXCLUSIVE),
@@ -46,24 +47,24 @@ struct ls_cert {
     struct ls_table table;
     int64_t base;     /* words count from here */
     int64_t position; /* last seqno given */
-    int64_t floor;    /* commit cut, or the start: nothing at or below it counts */
+    int64_t floor;    /* the commit cut, or the start: nothing at or below it counts */
     int64_t barrier;  /* last event that all later ones depend on */
     int64_t view;     /* last view */
     int64_t record;   /* last record of a schema change that passed */
     uint64_t dead;    /* the floor as a word */
     bool optimistic_pa;
     double deps_distance;
-    struct source *sources; /* number i stands at i - 1 */
+    struct source *sources; /* source number i is at index i - 1 */
     uint32_t source_count;
     uint32_t source_cap;
 };
 
-/* One write-set on its way through the rules. */
+/* The certification of one write-set. */
 struct trial {
     const struct ls_ws_view *ws;
     int64_t seqno;
     const struct ls_uuid *source;
-    uint64_t word;   /* what its keys are entered as, if it passes */
+    uint64_t word;   /* the word for its keys, if it passes */
     uint64_t seen;   /* last_seen as a word; all ones when conflicts do not count */
     uint64_t newest; /* highest word depended on */
 };
@@ -100,7 +101,7 @@ static uint32_t word_source(uint64_t word)
 
 static bool source_same(uint64_t a, uint64_t b)
 {
-    return word_source(a) == word_source(b) && word_source(a) != SOURCE_NOBODY;
+    return word_source(a) == word_source(b) && word_source(a) != SOURCE_NONE;
 }
 
 /* ---- sources ---- */
@@ -109,7 +110,7 @@ static uint32_t source_add(struct ls_cert *c, const struct ls_uuid *uuid, int64_
 {
     if (c->source_count == c->source_cap) {
         if (c->source_cap == SOURCE_MASK) {
-            return SOURCE_NOBODY; /* conflicts count where they need not: strict, never wrong */
+            return SOURCE_NONE; /* may add needless conflicts, but never misses one */
         }
         c->source_cap =
             c->source_cap == 0 ? 15 : c->source_cap * 2 + 1; /* 2^n - 1: ends at the mask */
@@ -120,8 +121,8 @@ static uint32_t source_add(struct ls_cert *c, const struct ls_uuid *uuid, int64_
     return ++c->source_count;
 }
 
-/* The number of a source that originates seqno. Numbers are used again once everything that their
- * source wrote is at or below the floor, where nobody looks. */
+/* The number of the source of seqno. A number is reused once everything that its source wrote is at
+ * or below the floor, where it no longer counts. */
 static uint32_t source_number(struct ls_cert *c, const struct ls_uuid *uuid, int64_t seqno)
 {
     struct source *unused = NULL;
@@ -145,10 +146,11 @@ static uint32_t source_number(struct ls_cert *c, const struct ls_uuid *uuid, int
 
 /* ---- keys ---- */
 
-/* The REFERENCE word of a key holds the last writer; the last one of any *other* source is kept in
- * a slot of its own, under this hash. References do not exclude each other, so the last writer may
- * be the source under test and hide one that it has not seen. For the other types this cannot be:
- * whoever writes an UPDATE or EXCLUSIVE has seen all of those before. */
+/* The REFERENCE word of a key holds the last writer. The last writer of any *other* source is kept
+ * in a slot of its own, under this hash. References do not conflict with each other, so the last
+ * writer may be the source under test, and hide one that it has not seen. That cannot happen with
+ * the other types: a write-set that passes with UPDATE or EXCLUSIVE has seen all earlier ones of
+ * other sources. */
 static struct ls_hash128 other_reference(const struct ls_hash128 *hash)
 {
     return (struct ls_hash128){.lo = hash->lo, .hi = ~hash->hi};
@@ -176,9 +178,9 @@ static uint64_t conflict_word(const struct ls_cert *c, const struct trial *t,
     return word > t->seen ? word : 0;
 }
 
-/* False: a conflict, and why. Words at or below the floor are not told apart here: they are not
- * above last_seen, so they make no conflict, and a dependency on them is one on the floor. That is
- * why it does not matter when they are purged. */
+/* False on a conflict, which `why` describes. Words at or below the floor need no special case:
+ * they are not above last_seen, so they cause no conflict, and a dependency on them is one on the
+ * floor. That is why it does not matter when they are purged. */
 static bool test_key(const struct ls_cert *c, struct trial *t, const struct ls_ws_key *key,
                      struct ls_cert_conflict *why)
 {
@@ -262,7 +264,7 @@ static bool has(const struct ls_ws_view *ws, uint32_t flag)
 }
 
 /* An open streaming transaction is a key of its own, written by each fragment and read by the next.
- * It needs no end: when all its fragments are below the cut, nobody has to wait for them. */
+ * It needs no removal: once all its fragments are below the cut, nothing has to wait for them. */
 static struct ls_hash128 streaming_key(const struct trial *t)
 {
     uint8_t bytes[sizeof(struct ls_uuid) + sizeof(uint64_t)];
@@ -331,7 +333,7 @@ static int64_t depends_at_least(const struct ls_cert *c, const struct trial *t)
     return min_i64(depends, t->seqno - 1);
 }
 
-/* A sender cannot have seen its own write-set; whoever says so is faulty. */
+/* A sender cannot have seen its own write-set; one that claims so is faulty. */
 static bool last_seen_in_range(const struct ls_cert *c, const struct trial *t)
 {
     int64_t last_seen = t->ws->header.last_seen;
@@ -356,12 +358,11 @@ static void trial_pass(struct ls_cert *c, const struct trial *t, struct ls_cert_
         max_i64(depends_at_least(c, t), min_i64(word_seqno(c, t->newest), t->seqno - 1));
     c->deps_distance = (double)(t->seqno - out->depends_on);
     if (has(t->ws, LS_WS_ROLLBACK)) {
-        c->barrier = t->seqno; /* takes the locks of its fragments away */
+        c->barrier = t->seqno; /* it releases the locks of its fragments */
         return;
     }
-    /* What comes after a statement waits for it whatever its keys say: it may lock tables that it
-     * does not name (the parents of a foreign key), and an applier cannot make another one give
-     * way. */
+    /* Everything after a TOI statement waits for it, whatever the keys say: it may lock tables that
+     * it does not name (the parents of a foreign key), and one applier cannot abort another. */
     if (has(t->ws, LS_WS_PA_UNSAFE | LS_WS_ISOLATION)) {
         c->barrier = t->seqno;
     }
@@ -369,7 +370,7 @@ static void trial_pass(struct ls_cert *c, const struct trial *t, struct ls_cert_
         c->record = c->barrier = t->seqno;
     }
     if (t->seqno <= c->floor) {
-        return; /* preloaded, and counts for nothing already */
+        return; /* preloaded, and already at or below the floor */
     }
     enter_keys(c, t);
     if (is_to_be_continued(t->ws)) {
@@ -402,14 +403,14 @@ static struct trial trial_begin(struct ls_cert *c, int64_t seqno, const struct l
         .ws = ws,
         .seqno = seqno,
         .source = source,
-        .word = word_make(c, seqno, toi ? SOURCE_NOBODY : source_number(c, source, seqno)),
+        .word = word_make(c, seqno, toi ? SOURCE_NONE : source_number(c, source, seqno)),
         .seen = UINT64_MAX,
         .newest = 0,
     };
 }
 
-/* Dead slots also go when their segment is full and somebody needs the place. Sweeping is for the
- * memory that nobody asks for, and need not hurry. */
+/* Dead slots are also dropped when their segment is full. Sweeping only frees the memory of
+ * segments that get no new keys, so it can be slow. */
 #define SWEEP_PER_CUT 4096u
 #define SWEEP_PER_WRITESET 4u
 
@@ -477,7 +478,7 @@ void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source)
     struct ls_hash128 hash = admission_key(source);
 
     if (c->position > c->floor) {
-        enter_key(c, &hash, LS_KEY_UPDATE, word_make(c, c->position, SOURCE_NOBODY));
+        enter_key(c, &hash, LS_KEY_UPDATE, word_make(c, c->position, SOURCE_NONE));
     }
 }
 

@@ -6,22 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A segment that would need more places than this is split. 48 KiB: stays in the second-level cache
- * while it is rebuilt, and below malloc's threshold for mapping memory. */
+/* A segment that would need more slots than this is split. At 48 KiB it stays in the second-level
+ * cache while it is rebuilt, and below malloc's threshold for mapping memory. */
 #define SEGMENT_CAP 2048u
 #define SEGMENT_CAP_MIN 16u
 #define DEPTH_MAX 24u
-/* Full at 7/8, rebuilt to 7/10: every key is moved about four times in a life of growth. */
+/* Full at 7/8, rebuilt to 3/4, so a key is moved only a few times while the table grows. */
 #define FULL(count, cap) (8u * (count) > 7u * (cap))
 #define CAP_FOR(count) (4u * (count) / 3u)
 /* Two halves are merged when together they fill less than half of a segment. */
 #define MERGE_COUNT (SEGMENT_CAP * 7u / 20u)
-/* Free places behind the last one in use after a rebuild; the very last stays free for ever. */
+/* Free slots after the last used one, following a rebuild. The very last always stays free. */
 #define SLACK(cap) (16u + (cap) / 64u)
 
 static void *must_alloc(void *p)
 {
-    /* A verdict that this node cannot reach would set it apart from the others. */
+    /* A node that continued without a certification result would diverge. */
     LS_ASSERT(p != NULL);
     return p;
 }
@@ -31,7 +31,7 @@ static uint64_t hash_lo(const struct ls_hash128 *hash)
     return hash->lo != 0 ? hash->lo : 1;
 }
 
-/* Rises with lo, so that hash order is the order of places. */
+/* The home slot. It rises with lo, so slots are in hash order. */
 static uint32_t home(uint64_t lo, uint32_t cap)
 {
     return (uint32_t)(((lo >> 32) * cap) >> 32);
@@ -43,12 +43,12 @@ static size_t dir_index(const struct ls_table *t, uint64_t hi)
 }
 
 /* How many directory entries point at the segment. */
-static size_t dir_span(const struct ls_table *t, const struct ls_segment *seg)
+static size_t dir_span(const struct ls_table *t, const struct ls_table_segment *seg)
 {
     return (size_t)1 << (t->depth - seg->depth);
 }
 
-static void dir_set(struct ls_table *t, size_t index, struct ls_segment *seg)
+static void dir_set(struct ls_table *t, size_t index, struct ls_table_segment *seg)
 {
     size_t span = dir_span(t, seg);
     size_t first = index & ~(span - 1);
@@ -63,12 +63,12 @@ static bool slot_dead(const struct ls_slot *s, uint64_t dead)
     return s->word <= dead;
 }
 
-/* First place whose hash is not below lo. */
-static uint32_t seek(const struct ls_segment *seg, uint64_t lo)
+/* The first slot whose hash is not below lo. */
+static uint32_t seek(const struct ls_table_segment *seg, uint64_t lo)
 {
     uint32_t i = home(lo, seg->cap);
 
-    while (seg->slots[i].lo - 1 < lo - 1) { /* a free place, 0 - 1, is not below anything */
+    while (seg->slots[i].lo - 1 < lo - 1) { /* a free slot, 0 - 1, is not below anything */
         i++;
     }
     return i;
@@ -88,7 +88,8 @@ static struct ls_slot *scratch_reserve(struct ls_table *t, int which, size_t cou
 }
 
 /* Copies the live slots of seg, in order, to scratch `which`. */
-static uint32_t collect(struct ls_table *t, int which, const struct ls_segment *seg, uint64_t dead)
+static uint32_t collect(struct ls_table *t, int which, const struct ls_table_segment *seg,
+                        uint64_t dead)
 {
     struct ls_slot *out = scratch_reserve(t, which, (size_t)seg->count + seg->count / 2);
     uint32_t n = 0;
@@ -102,7 +103,8 @@ static uint32_t collect(struct ls_table *t, int which, const struct ls_segment *
 }
 
 /* Gives seg a fresh array with these n slots, which are in order. */
-static void fill(struct ls_table *t, struct ls_segment *seg, const struct ls_slot *from, uint32_t n)
+static void fill(struct ls_table *t, struct ls_table_segment *seg, const struct ls_slot *from,
+                 uint32_t n)
 {
     uint32_t cap = CAP_FOR(n) > SEGMENT_CAP_MIN ? CAP_FOR(n) : SEGMENT_CAP_MIN;
     uint32_t next = 0;
@@ -129,16 +131,16 @@ static void fill(struct ls_table *t, struct ls_segment *seg, const struct ls_slo
     }
 }
 
-static struct ls_segment *segment_create(struct ls_table *t, uint32_t depth)
+static struct ls_table_segment *segment_create(struct ls_table *t, uint32_t depth)
 {
-    struct ls_segment *seg = must_alloc(calloc(1, sizeof(*seg)));
+    struct ls_table_segment *seg = must_alloc(calloc(1, sizeof(*seg)));
 
     seg->depth = depth;
     t->bytes += sizeof(*seg);
     return seg;
 }
 
-static void segment_destroy(struct ls_table *t, struct ls_segment *seg)
+static void segment_destroy(struct ls_table *t, struct ls_table_segment *seg)
 {
     t->bytes -= sizeof(*seg) + seg->alloc * sizeof(struct ls_slot);
     t->count -= seg->count;
@@ -162,8 +164,8 @@ static void dir_double(struct ls_table *t)
 /* The n live slots of the segment at `index` are in scratch 0. */
 static void split(struct ls_table *t, size_t index, uint32_t n)
 {
-    struct ls_segment *low = t->dir[index];
-    struct ls_segment *high;
+    struct ls_table_segment *low = t->dir[index];
+    struct ls_table_segment *high;
     struct ls_slot *from = t->scratch[0];
     struct ls_slot *out = scratch_reserve(t, 1, n);
     uint64_t bit = (uint64_t)1 << (63 - low->depth);
@@ -189,10 +191,10 @@ static void split(struct ls_table *t, size_t index, uint32_t n)
     dir_set(t, index + dir_span(t, high), high);
 }
 
-/* Drops what is dead and makes room for more. */
+/* Drops the dead slots, and resizes or splits the segment. */
 static void rebuild(struct ls_table *t, size_t index, uint64_t dead)
 {
-    struct ls_segment *seg = t->dir[index];
+    struct ls_table_segment *seg = t->dir[index];
     uint32_t n = collect(t, 0, seg, dead);
 
     if (CAP_FOR(n) > SEGMENT_CAP && seg->depth < DEPTH_MAX) {
@@ -205,8 +207,8 @@ static void rebuild(struct ls_table *t, size_t index, uint64_t dead)
 /* Merges the segment at `index` with its other half if both have become small. */
 static void merge(struct ls_table *t, size_t index, uint64_t dead)
 {
-    struct ls_segment *seg = t->dir[index];
-    struct ls_segment *other;
+    struct ls_table_segment *seg = t->dir[index];
+    struct ls_table_segment *other;
     struct ls_slot *a, *b, *out, *merged;
     uint32_t n_a, n_b;
 
@@ -237,7 +239,7 @@ static void merge(struct ls_table *t, size_t index, uint64_t dead)
 
 void ls_table_init(struct ls_table *t)
 {
-    *t = (struct ls_table){.bytes = sizeof(struct ls_segment *)};
+    *t = (struct ls_table){.bytes = sizeof(struct ls_table_segment *)};
     t->dir = must_alloc(malloc(sizeof(*t->dir)));
     t->dir[0] = segment_create(t, 0);
     fill(t, t->dir[0], NULL, 0);
@@ -248,7 +250,7 @@ void ls_table_free(struct ls_table *t)
     size_t size = (size_t)1 << t->depth;
 
     for (size_t i = 0; i < size;) {
-        struct ls_segment *seg = t->dir[i];
+        struct ls_table_segment *seg = t->dir[i];
         i += dir_span(t, seg);
         segment_destroy(t, seg);
     }
@@ -259,7 +261,7 @@ void ls_table_free(struct ls_table *t)
 
 void ls_table_prefetch(const struct ls_table *t, const struct ls_hash128 *hash)
 {
-    const struct ls_segment *seg = t->dir[dir_index(t, hash->hi)];
+    const struct ls_table_segment *seg = t->dir[dir_index(t, hash->hi)];
     const char *slot = (const char *)&seg->slots[home(hash_lo(hash), seg->cap)];
 
     __builtin_prefetch(slot);
@@ -268,7 +270,7 @@ void ls_table_prefetch(const struct ls_table *t, const struct ls_hash128 *hash)
 
 bool ls_table_find(const struct ls_table *t, const struct ls_hash128 *hash, uint64_t words[LS_TAGS])
 {
-    const struct ls_segment *seg = t->dir[dir_index(t, hash->hi)];
+    const struct ls_table_segment *seg = t->dir[dir_index(t, hash->hi)];
     uint64_t lo = hash_lo(hash);
     bool any = false;
 
@@ -282,9 +284,9 @@ bool ls_table_find(const struct ls_table *t, const struct ls_hash128 *hash, uint
     return any;
 }
 
-/* Makes a place at `at` by moving the rest of its chain one to the right. False when the array ends
+/* Frees the slot `at` by moving the rest of its chain one to the right. False if the array ends
  * before the chain does. */
-static bool open_place(struct ls_segment *seg, uint32_t at)
+static bool open_slot(struct ls_table_segment *seg, uint32_t at)
 {
     uint32_t end = at;
 
@@ -305,7 +307,7 @@ uint64_t ls_table_enter(struct ls_table *t, const struct ls_hash128 *hash, uint6
 
     for (;;) {
         size_t index = dir_index(t, hash->hi);
-        struct ls_segment *seg = t->dir[index];
+        struct ls_table_segment *seg = t->dir[index];
         uint32_t at = seek(seg, lo);
 
         for (; seg->slots[at].lo == lo; at++) {
@@ -316,7 +318,7 @@ uint64_t ls_table_enter(struct ls_table *t, const struct ls_hash128 *hash, uint6
                 return before;
             }
         }
-        if (FULL(seg->count + 1, seg->cap) || !open_place(seg, at)) {
+        if (FULL(seg->count + 1, seg->cap) || !open_slot(seg, at)) {
             rebuild(t, index, dead);
             continue;
         }
@@ -327,7 +329,7 @@ uint64_t ls_table_enter(struct ls_table *t, const struct ls_hash128 *hash, uint6
     }
 }
 
-static uint32_t count_live(const struct ls_segment *seg, uint64_t dead)
+static uint32_t count_live(const struct ls_table_segment *seg, uint64_t dead)
 {
     uint32_t live = 0;
 
@@ -348,7 +350,7 @@ void ls_table_sweep(struct ls_table *t, uint64_t dead, uint64_t slots)
     }
     t->credit += slots;
     while (t->credit >= t->dir[t->cursor]->alloc) {
-        struct ls_segment *seg = t->dir[t->cursor];
+        struct ls_table_segment *seg = t->dir[t->cursor];
         size_t span;
 
         t->credit -= seg->alloc;

@@ -140,8 +140,8 @@ static enum ls_rc parse_query(const char *p, size_t len, struct ls_cluster_url *
     return LS_OK;
 }
 
-/* What stands behind a slash says nothing, as with Galera. But hosts that got there by mistake must
- * not be lost without a word: without any the address bootstraps a new cluster. */
+/* A path after the hosts is ignored, as in Galera. But hosts that are in it by mistake must cause
+ * an error: an address without hosts bootstraps a new cluster. */
 static bool hides_hosts(const char *path, size_t len, bool has_others)
 {
     return memchr(path, ',', len) != NULL || (len > 2 && strncmp(path, "//", 2) == 0) ||
@@ -203,7 +203,7 @@ enum ls_rc ls_cluster_url_load(const char *url, struct ls_provider_options *opti
     if (rc != LS_OK) {
         return rc;
     }
-    /* Once more: base_port may be among the address's own options. */
+    /* Parse again, because base_port may be among the address's own options. */
     ls_provider_options_get(options, &settings);
     struct hosts h = {.url = out, .default_port = settings.peer_port};
     rc = parse(url, &h, err);

@@ -1,3 +1,4 @@
+/* Derives the replication engine's options from the user's, and waits for a primary component. */
 #include "gcomm/options/engine_options.h"
 
 #include "wsrep/base/logger.h"
@@ -10,7 +11,7 @@
 /* Galera bootstraps or joins even with pc.wait_prim_timeout=PT0S: it first announces itself for up
  * to 3 s, and checks the limit only every 0.5 s. */
 #define WAIT_PRIM_MIN_US 3500000
-#define SUSPECT_MIN_US 300000 /* three heartbeats of whoever leads, with its own options */
+#define SUSPECT_MIN_US 300000 /* three heartbeats of the leader, whose options may differ */
 #define MAX_PENDING 1024
 #define MAX_PENDING_BYTES (64u << 20)
 
@@ -81,9 +82,9 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
                                          .password_file = s->tls_password_file};
 }
 
-/* Pacemaker decides nothing while an action is under way: the others are not started before the
- * start of this node has ended, and it would wait for them until the action's time-out, which an
- * operator may have had block the resource. (The peer waits as long.) */
+/* Whether the wait has a time limit. Pacemaker decides nothing while an action is in flight, so it
+ * starts no other node before this start has ended. Without a limit this node would wait until the
+ * action's time-out, which may be configured to block the resource. Galera waits equally long. */
 static bool is_limited(const struct ls_provider_settings *s)
 {
     if (s->wait_prim_timeout_given) {
@@ -98,10 +99,10 @@ static bool is_limited(const struct ls_provider_settings *s)
     return true;
 }
 
-/* A server that was started before the others must still be there when they come, also when it has
- * lost its disk: systemd does not start again what ended with an error. Only whom somebody at its
- * addresses refuses, and who never was a member, has a mistake in its configuration. */
-static bool is_hopeful(struct ls_engine *e)
+/* A node that was started first must still be running when the other nodes arrive, even if it has
+ * lost its disk: systemd does not restart a server that exited with an error. Only a node that was
+ * never a member, and is refused at one of its addresses, has a configuration error. */
+static bool should_keep_waiting(struct ls_engine *e)
 {
     return ls_log_last(ls_engine_log(e)).index != 0 || !ls_engine_is_refused(e);
 }
@@ -115,7 +116,7 @@ enum ls_rc ls_settings_wait_primary(const struct ls_provider_settings *s, struct
 
     while (rc == LS_E_TIMEOUT) {
         int64_t left_us = due_us - ls_clock_us();
-        if (left_us <= 0 && (limited || !is_hopeful(e))) {
+        if (left_us <= 0 && (limited || !should_keep_waiting(e))) {
             break;
         }
         rc = ls_engine_wait_primary(e, left_us > 0 && left_us < POLL_US ? left_us : POLL_US, err);

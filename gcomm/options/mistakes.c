@@ -41,7 +41,7 @@ void ls_option_warn_if_repeated(const struct ls_options *o, const struct ls_opti
     }
 }
 
-/* What a template leaves of a variable without a value, or a person writes for "none". */
+/* What a template leaves of a variable without a value, or a user writes for "none". */
 static bool means_unset(const char *value)
 {
     int64_t whole;

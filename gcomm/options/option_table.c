@@ -9,10 +9,11 @@
 
 /* One row per option: name, type, flags, initial value, range, choices.
  *
- * DYN and what is refused on a running node follow a live Galera 26.4.23; what later ones have
- * besides is known, and not shown. UNUSED marks what tunes a mechanism that Lockstep does not have:
- * such a value is checked and shown, and does nothing. LAX and UNSETTABLE mark options with which
- * Galera starts although the value is invalid here: that is a warning, and the default stays. */
+ * DYN, and what is refused on a running node, follow a live Galera 26.4.23. The options that later
+ * versions add are accepted, and not shown. UNUSED marks an option that tunes a mechanism that
+ * Lockstep does not have: its value is checked and shown, and has no effect. LAX and UNSETTABLE
+ * mark options with which Galera starts although the value is invalid here: that is a warning, and
+ * the default stays. */
 #define DYN LS_OPT_DYNAMIC
 #define UNUSED LS_OPT_UNUSED
 #define HIDDEN LS_OPT_HIDDEN

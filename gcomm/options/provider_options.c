@@ -27,8 +27,9 @@ struct ls_provider_options {
     uint16_t published_port; /* node_port, where it is forwarded to the listening port; 0: none */
     bool node_port_probed, node_port_unused;
     bool listen_default;
-    bool size_given; /* gcache.size, at the start: scripts later set all the options that they read
-                      */
+    /* Whether gcache.size was given at the start. A later setting does not count, because scripts
+     * set all the options that they have read. */
+    bool size_given;
 };
 
 /* ---- checks that need more than a type and a range ---- */
@@ -92,7 +93,7 @@ static enum ls_rc check_addr(const char *name, const char *value, struct ls_erro
     return LS_OK;
 }
 
-/* Addresses are made of it, so it must be valid as a host and as a setting of its own. */
+/* Addresses are built from it, so it must be valid both as a host and as a setting of its own. */
 static enum ls_rc check_host(const char *name, const char *value, struct ls_error *err)
 {
     char text[LS_SETTING_ADDR_SIZE];
@@ -137,8 +138,8 @@ static enum ls_rc check_value(const char *name, const char *value, struct ls_err
     return LS_OK;
 }
 
-/* Whoever asks for encryption must not get a cluster that talks in the clear. Galera takes a key or
- * a certificate as such a wish, too. */
+/* A user who asks for encryption must never get a plaintext cluster. As in Galera, a key or a
+ * certificate alone also turns TLS on. */
 static bool wants_tls(const struct ls_options *o)
 {
     if (ls_options_is_set(o, "socket.ssl")) {
@@ -209,7 +210,7 @@ static enum ls_rc derive_listen_addr(struct ls_provider_options *po, struct ls_e
         return LS_E_NOMEM;
     }
     if (addr.port == 0) {
-        return LS_OK; /* any free port: nobody can be told yet */
+        return LS_OK; /* any free port: it is not known yet */
     }
     snprintf(text, sizeof(text), "%u", (unsigned)addr.port);
     return ls_options_set_default(o, "base_port", text, err);
@@ -433,11 +434,11 @@ void ls_provider_options_set_hook(struct ls_provider_options *po, ls_option_hook
     ls_mutex_unlock(&po->change_lock);
 }
 
-static void put_back(struct ls_provider_options *po, const char *name, const char *before)
+static void restore_value(struct ls_provider_options *po, const char *name, const char *before)
 {
     ls_mutex_lock(&po->lock);
     if ((ls_options_find(po->options, name)->flags & LS_OPT_TRIGGER) == 0) {
-        /* it was valid before, and only a lack of memory can keep it from coming back */
+        /* The old value was valid, so this fails only if memory is out. */
         ls_options_set(po->options, name, before, LS_OPT_START, NULL, NULL);
     }
     ls_mutex_unlock(&po->lock);
@@ -467,14 +468,14 @@ static enum ls_rc set_pair(struct ls_provider_options *po, const struct ls_optio
             rc = po->hook(po->hook_ctx, pair->name, pair->value, err);
         }
         if (rc != LS_OK) {
-            put_back(po, pair->name, before);
+            restore_value(po, pair->name, before);
         }
     }
     free(before);
     return rc;
 }
 
-/* Before the first is set: an invalid one leaves all as they were. */
+/* Checks all pairs before the first is set, so that an invalid one changes nothing. */
 static enum ls_rc check_all(struct ls_provider_options *po, const char *text, struct ls_error *err)
 {
     struct ls_option_pair pair;

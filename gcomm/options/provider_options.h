@@ -31,8 +31,8 @@ struct ls_provider_settings {
     uint16_t peer_port;  /* of the hosts that the cluster address names without one */
     bool listen_default; /* gmcast.listen_addr names no host */
     char listen_addr[LS_SETTING_ADDR_SIZE]; /* "tcp://host:port" or "ssl://host:port" */
-    char advertise[LS_SETTING_ADDR_SIZE];   /* "host:port" others reach us by, "" when unknown */
-    bool tls;                               /* wanted; the files may still be of no use */
+    char advertise[LS_SETTING_ADDR_SIZE];   /* "host:port" for the peers; "" when unknown */
+    bool tls;                               /* requested; the files are not checked yet */
     bool tls_dynamic;
     char tls_key[LS_SETTING_PATH_SIZE];
     char tls_cert[LS_SETTING_PATH_SIZE];
@@ -65,8 +65,8 @@ struct ls_provider_settings {
     double fc_factor;
     int64_t fc_time_limit_us; /* 0: none */
     bool fc_single_primary;
-    char disabled_file[LS_SETTING_PATH_SIZE]; /* while it is there another node is to lead; "": none
-                                               */
+    /* While this file exists, another node should lead; "": none. */
+    char disabled_file[LS_SETTING_PATH_SIZE];
 
     int64_t suspect_us;
     int64_t inactive_us;
@@ -99,8 +99,8 @@ void ls_provider_options_destroy(struct ls_provider_options *po);
 enum ls_rc ls_provider_options_load(struct ls_provider_options *po, const char *text,
                                     struct ls_error *err);
 
-/* At connect: the options of the cluster address (cluster_url.h). As above, but unknown names are
- * only warned of, as Galera does not look at them either. */
+/* At connect: the options of the cluster address (cluster_url.h). As above, but an unknown name is
+ * only a warning, because Galera does not check them either. */
 enum ls_rc ls_provider_options_load_url(struct ls_provider_options *po, const char *text,
                                         struct ls_error *err);
 
@@ -109,10 +109,10 @@ enum ls_rc ls_provider_options_load_url(struct ls_provider_options *po, const ch
 enum ls_rc ls_provider_options_set(struct ls_provider_options *po, const char *text,
                                    struct ls_error *err);
 
-/* Called for every option that ls_provider_options_set() changed, with the value in force already,
- * and for triggers (pc.bootstrap, gmcast.isolate, gmcast.peer_addr, evs.evict, socket.ssl_reload).
- * A failure takes the value back and becomes the answer. At most one call at a time. Set it before
- * options can be set from other threads. */
+/* Called for every option that ls_provider_options_set() changed, with the new value already in
+ * force, and for triggers (such as pc.bootstrap, gmcast.isolate and socket.ssl_reload). A failure
+ * restores the old value, and is returned to the caller. At most one call runs at a time. Set the
+ * hook before other threads can set options. */
 typedef enum ls_rc (*ls_option_hook)(void *ctx, const char *name, const char *value,
                                      struct ls_error *err);
 void ls_provider_options_set_hook(struct ls_provider_options *po, ls_option_hook hook, void *ctx);

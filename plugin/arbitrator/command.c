@@ -246,7 +246,7 @@ enum ls_rc ls_arbitrator_config_file(struct ls_arbitrator_command *c, struct ls_
     return c->cfg == NULL ? LS_OK : read_config(c, NULL, err);
 }
 
-/* ---- the whole ---- */
+/* ---- defaults and checks ---- */
 
 static void drop(char **at)
 {

@@ -14,13 +14,13 @@ struct ls_arbitrator_command {
     char *log;     /* NULL: stderr, or syslog as a daemon */
     char *workdir; /* as given; NULL: the default */
     char *cfg;
-    char *sst; /* NULL: a lasting member; else ask for this state transfer, see it through, end */
+    char *sst; /* NULL: a permanent member; else request this SST, wait for it, and exit */
     char *donor;
     bool daemon;
 };
 
-/* Prints help or version and exits with 0 when asked for them; errors of the command line are
- * printed and end the process with 1, as garbd's do. */
+/* Prints the help or the version and exits with 0 if asked to. An error in the command line is
+ * printed and exits with 1, as in garbd. */
 void ls_arbitrator_command_line(struct ls_arbitrator_command *c, int argc, char **argv);
 
 /* Reads the format of wsrep/service/config.h; text is changed. What the command line gave stays. Of

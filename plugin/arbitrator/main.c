@@ -1,8 +1,7 @@
 /* lockstep-arbitrator, also called garbd: a member that votes and holds no data (rule 15).
  *
- * Exit status: 0 after TERM or INT, 1 when it could not start, was evicted, or can no longer keep
- * what it acknowledged. With --sst: 0 when the state transfer is complete, 1 whatever else ends it.
- */
+ * Exit status: 0 after TERM or INT; 1 if it could not start, was evicted, or can no longer keep
+ * what it acknowledged. With --sst: 0 if the SST is complete, else 1. */
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log.h"
 #include "gcomm/options/cluster_url.h"
@@ -19,8 +18,8 @@
 #include <string.h>
 
 #define DEFAULT_DIR "/var/lib/lockstep"
-#define GUEST_LOG_BYTES (16u << 20)
-#define HIGHEST_PROTOCOL 127 /* never the lowest one of the group */
+#define SST_LOG_BYTES (16u << 20)
+#define HIGHEST_PROTOCOL 127 /* so that it is never the cluster's lowest */
 
 struct arbitrator {
     struct ls_arbitrator_command command;
@@ -35,7 +34,7 @@ struct arbitrator {
 
 /* Read by the signal thread; one arbitrator a process. */
 static _Atomic(struct ls_engine *) running;
-static atomic_bool ending;
+static atomic_bool stopping;
 
 static void on_signal(void *ctx, enum ls_service_signal signal)
 {
@@ -46,7 +45,7 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
     if (signal == LS_SERVICE_END) {
         ls_info("Received a signal to stop: leaving the cluster");
         ls_service_notify("STOPPING=1");
-        atomic_store(&ending, true);
+        atomic_store(&stopping, true);
         if (e != NULL) {
             ls_engine_leave(e);
         }
@@ -67,8 +66,9 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
 
 /* ---- start ---- */
 
-/* Each cluster has a directory of its own below the default one, so that one machine can be the
- * arbitrator of several. Who only asks for a backup has nothing to keep, and may be anybody. */
+/* Each cluster has its own directory below the default one, so that one machine can be the
+ * arbitrator of several. A run with --sst has nothing to keep, and may be started by any user, so
+ * it gets a temporary directory. */
 static enum ls_rc choose_dir(struct arbitrator *a, struct ls_error *err)
 {
     const char *base = getenv("STATE_DIRECTORY"); /* systemd's StateDirectory= */
@@ -89,13 +89,13 @@ static enum ls_rc choose_dir(struct arbitrator *a, struct ls_error *err)
     } else {
         path = NULL;
     }
-    if (path != NULL && a->command.sst != NULL) { /* beside the vote of one that is no guest */
-        char *guest = NULL;
-        if (asprintf(&guest, "%s/sst", path) < 0) {
-            guest = NULL;
+    if (path != NULL && a->command.sst != NULL) { /* apart from a permanent arbitrator's vote */
+        char *sst_dir = NULL;
+        if (asprintf(&sst_dir, "%s/sst", path) < 0) {
+            sst_dir = NULL;
         }
         free(path);
-        path = guest;
+        path = sst_dir;
     }
     a->dir = path != NULL ? ls_service_absolute(path) : NULL;
     free(path);
@@ -179,9 +179,9 @@ static enum ls_rc join_cluster(struct arbitrator *a, struct ls_error *err)
     o.no_data = 1;
     if (a->command.sst != NULL) {
         o.weight = 0;
-        o.log_bytes = GUEST_LOG_BYTES;
+        o.log_bytes = SST_LOG_BYTES;
     }
-    o.recv_queue_limit = UINT32_MAX; /* it applies nothing, so nobody waits for it */
+    o.recv_queue_limit = UINT32_MAX; /* it applies nothing, so it never triggers flow control */
     o.chore = once_a_second;
     o.chore_ctx = a;
     rc = ls_engine_create(&o, &state, &a->engine, err);
@@ -197,21 +197,21 @@ static enum ls_rc join_cluster(struct arbitrator *a, struct ls_error *err)
     rc = ls_engine_connect(a->engine, peers, a->url.count, false, false, err);
     if (rc == LS_OK) {
         atomic_store(&running, a->engine);
-        if (atomic_load(&ending)) { /* told before there was anything to leave */
+        if (atomic_load(&stopping)) { /* the signal came before there was a cluster to leave */
             ls_engine_leave(a->engine);
         }
     }
     return rc;
 }
 
-static bool told_to_end(void *ctx)
+static bool is_stopping(void *ctx)
 {
-    return atomic_load(&ending);
+    return atomic_load(&stopping);
 }
 
-/* ---- life ---- */
+/* ---- running ---- */
 
-static void tell_status(const struct arbitrator *a, char last[sizeof(a->member.status)])
+static void notify_status(const struct arbitrator *a, char last[sizeof(a->member.status)])
 {
     char line[sizeof(a->member.status) + 16];
 
@@ -222,7 +222,7 @@ static void tell_status(const struct arbitrator *a, char last[sizeof(a->member.s
     }
 }
 
-/* Until the stream ends. */
+/* Follows the stream until it ends, and returns the exit status. */
 static int serve(struct arbitrator *a)
 {
     struct ls_stream_event ev;
@@ -236,15 +236,15 @@ static int serve(struct arbitrator *a)
         } else if (rc != LS_E_INTERRUPTED) {
             break;
         }
-        ls_arbitrator_member_tend(&a->member);
+        ls_arbitrator_member_tick(&a->member);
         if (a->member.sst_over && !leaving) {
             leaving = true;
             ls_engine_leave(a->engine);
         }
-        tell_status(a, last);
+        notify_status(a, last);
     }
     if (a->command.sst == NULL) {
-        return atomic_load(&ending) ? 0 : 1;
+        return atomic_load(&stopping) ? 0 : 1;
     }
     if (!a->member.sst_over) {
         ls_warn("The arbitrator exits before the SST that it requested has finished. Treat the "
@@ -271,11 +271,11 @@ static int run(struct arbitrator *a, struct ls_error *err)
     }
     ls_service_background_ready();
     ls_service_notify("READY=1\nSTATUS=looking for the cluster");
-    if (a->command.sst != NULL) { /* who waits for a backup wants to hear that there is none */
+    if (a->command.sst != NULL) { /* a backup job must fail rather than wait for ever */
         a->settings.wait_prim_timeout_given = true;
     }
-    rc = ls_settings_wait_primary(&a->settings, a->engine, told_to_end, a, err);
-    return rc == LS_OK || told_to_end(a) ? serve(a) : 1;
+    rc = ls_settings_wait_primary(&a->settings, a->engine, is_stopping, a, err);
+    return rc == LS_OK || is_stopping(a) ? serve(a) : 1;
 }
 
 static void clean_up(struct arbitrator *a)

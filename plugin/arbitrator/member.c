@@ -29,7 +29,7 @@ void ls_arbitrator_member_init(struct ls_arbitrator_member *m, struct ls_engine 
     free(stats);
 }
 
-/* ---- who is there ---- */
+/* ---- membership ---- */
 
 static void set_status(struct ls_arbitrator_member *m, bool primary)
 {
@@ -46,19 +46,19 @@ static struct ls_member *self(struct ls_arbitrator_member *m)
     return (struct ls_member *)ls_config_find(&m->config, &m->id);
 }
 
-static void let_in(struct ls_arbitrator_member *m, const struct ls_log_pos *joined)
+static void on_admitted(struct ls_arbitrator_member *m, const struct ls_log_pos *joined)
 {
     m->joined = *joined;
     m->in_view = true;
     m->asked_state = 0;
-    m->sst_sent = false; /* what was not ordered by now is lost with the component that was */
+    m->sst_sent = false; /* a request that was not ordered is lost with the previous component */
 }
 
-/* ---- a state transfer ---- */
+/* ---- an SST ---- */
 
 static bool waits_for_donor(const struct ls_arbitrator_member *m)
 {
-    return m->donor_is != LS_DONOR_NONE && !m->sst_over;
+    return m->donor_state != LS_DONOR_NONE && !m->sst_over;
 }
 
 static void fail_transfer(struct ls_arbitrator_member *m, const char *why)
@@ -84,14 +84,15 @@ static void end_transfer(struct ls_arbitrator_member *m, int64_t result)
 
 static void choose_donor(struct ls_arbitrator_member *m, const struct ls_member *donor)
 {
-    m->donor_is = LS_DONOR_CHOSEN;
+    m->donor_state = LS_DONOR_CHOSEN;
     m->donor = donor->id;
     m->donor_incarnation = donor->incarnation;
     m->donor_joined = donor->joined_index;
 }
 
-/* The same process as when it was chosen: one that was started again knows nothing of it. */
-static void look_after_donor(struct ls_arbitrator_member *m)
+/* Checks that the donor is still the process that was chosen: a restarted one knows nothing of the
+ * SST. */
+static void check_donor(struct ls_arbitrator_member *m)
 {
     const struct ls_member *donor = ls_config_find(&m->config, &m->donor);
 
@@ -102,23 +103,24 @@ static void look_after_donor(struct ls_arbitrator_member *m)
         fail_transfer(m, "The donor has left the cluster before the state transfer was complete");
     } else if (donor->joined_index != m->donor_joined) {
         m->donor_joined = donor->joined_index;
-        m->donor_is = LS_DONOR_BACK;
+        m->donor_state = LS_DONOR_READMITTED;
     }
 }
 
-/* What the donor's report means for the transfer. Whoever comes back reports JOINED, with a mark
- * while it gives; an end without a component was told to nobody. */
-static void hear_donor(struct ls_arbitrator_member *m, const struct ls_member_state *s)
+/* Interprets the donor's state report. A donor that is admitted again reports JOINED, with
+ * `desynced` set if it is still donating. If the SST ended while it was non-primary, no node has
+ * learned the result. */
+static void take_donor_state(struct ls_arbitrator_member *m, const struct ls_member_state *s)
 {
     if (!waits_for_donor(m) || !ls_uuid_equal(&s->id, &m->donor)) {
         return;
     }
     if (s->state == LS_NODE_DONOR && !s->desynced) {
-        m->donor_is = LS_DONOR_GIVES;
+        m->donor_state = LS_DONOR_SENDING;
     } else if (s->state == LS_NODE_JOINED && !s->desynced) {
-        if (m->donor_is == LS_DONOR_GIVES) {
+        if (m->donor_state == LS_DONOR_SENDING) {
             end_transfer(m, s->seqno);
-        } else if (m->donor_is == LS_DONOR_BACK) {
+        } else if (m->donor_state == LS_DONOR_READMITTED) {
             fail_transfer(m, "The state transfer ended while the donor was non-primary, so only "
                              "the donor's error log has the result");
         }
@@ -127,13 +129,13 @@ static void hear_donor(struct ls_arbitrator_member *m, const struct ls_member_st
 
 /* ---- the stream ---- */
 
-/* One that goes on where it was brings all that came of the entries in between, and what was said
- * about a transfer; another one does not. */
+/* A stream that resumes from the log delivers all entries in between, including the reports about
+ * an SST. Any other stream starts from a new configuration, and those reports are lost. */
 static void connected(struct ls_arbitrator_member *m, const struct ls_stream_event *ev)
 {
-    bool goes_on = ev->from_log && m->config.count > 0;
+    bool resumes = ev->from_log && m->config.count > 0;
 
-    if (!goes_on) {
+    if (!resumes) {
         m->config = *ev->config;
         m->known_upto = ev->joined.index;
         if ((m->sst_sent || waits_for_donor(m)) && !m->sst_over) {
@@ -143,7 +145,7 @@ static void connected(struct ls_arbitrator_member *m, const struct ls_stream_eve
                 "longer than the write-set log of the other nodes reaches back (gcache.size)");
         }
     }
-    let_in(m, &ev->joined);
+    on_admitted(m, &ev->joined);
     ls_engine_log_view(ev->config, &m->id, true);
     set_status(m, true);
 }
@@ -151,20 +153,20 @@ static void connected(struct ls_arbitrator_member *m, const struct ls_stream_eve
 static void take_state(struct ls_arbitrator_member *m, const struct ls_entry *e)
 {
     struct ls_member_state s;
-    struct ls_member *who;
+    struct ls_member *member;
 
     if (ls_member_state_decode(e->payload, e->size, &s, NULL) != LS_OK) {
-        return; /* the nodes say so in their logs */
+        return; /* the data nodes log it */
     }
-    who = (struct ls_member *)ls_config_find(&m->config, &s.id);
-    if (who == NULL || who->incarnation != s.incarnation) {
+    member = (struct ls_member *)ls_config_find(&m->config, &s.id);
+    if (member == NULL || member->incarnation != s.incarnation) {
         return;
     }
-    hear_donor(m, &s);
-    if (ls_node_state_counts(who->state, s.state)) {
-        who->state = s.state;
+    take_donor_state(m, &s);
+    if (ls_node_state_counts(member->state, s.state)) {
+        member->state = s.state;
     }
-    if (who == self(m)) {
+    if (member == self(m)) {
         m->asked_state = 0;
     }
 }
@@ -176,16 +178,17 @@ static void take_config(struct ls_arbitrator_member *m, const struct ls_entry *e
 
     m->config = *c;
     if (me != NULL && me->incarnation == m->incarnation && me->joined_index == e->index) {
-        let_in(m, &(struct ls_log_pos){.index = e->index, .seqno = e->seqno});
+        on_admitted(m, &(struct ls_log_pos){.index = e->index, .seqno = e->seqno});
     }
     if (e->flags & LS_EF_SEQNO) {
         ls_engine_log_view(c, &m->id, true);
     }
     set_status(m, true);
-    look_after_donor(m);
+    check_donor(m);
 }
 
-/* Every member makes the same choice; ours is for the log and for whom to wait. */
+/* Every member chooses the same donor. The arbitrator needs the choice for its log, and to know
+ * which node to wait for. */
 static void take_request(struct ls_arbitrator_member *m, const struct ls_entry *e)
 {
     struct ls_sst_request r;
@@ -197,7 +200,7 @@ static void take_request(struct ls_arbitrator_member *m, const struct ls_entry *
     }
     bool ours = ls_uuid_equal(&r.joiner, &m->id);
     if (ours && waits_for_donor(m)) {
-        return; /* asked twice, since the first request was slow: its donor is the answer to both */
+        return; /* a repeat of a slow request: the first one's donor serves both */
     }
     rc = ls_donor_choose(&m->config, NULL, &ls_uuid_zero, &r, &choice);
     ls_info("%s", choice.line);
@@ -225,7 +228,7 @@ static void take_entry(struct ls_arbitrator_member *m, const struct ls_stream_ev
     m->delivered = e->index;
     ls_engine_delivered(m->engine, e->index);
     if (e->index <= m->known_upto && e->index != m->joined.index) {
-        return; /* CONNECTED brought what came of it */
+        return; /* CONNECTED already included its effect */
     }
     if (e->type == LS_ENTRY_CONFIG) {
         take_config(m, e, ev->config);
@@ -262,9 +265,9 @@ bool ls_arbitrator_member_take(struct ls_arbitrator_member *m, struct ls_stream_
     return more;
 }
 
-/* ---- what is due ---- */
+/* ---- reports and requests ---- */
 
-/* Lost with the component if it goes: CONNECTED starts over. */
+/* A report is lost if the component ends first. The next CONNECTED starts again. */
 static void report_state(struct ls_arbitrator_member *m, enum ls_node_state state)
 {
     if (ls_engine_submit_state(m->engine, state, false, m->joined.seqno) == LS_OK) {
@@ -272,8 +275,8 @@ static void report_state(struct ls_arbitrator_member *m, enum ls_node_state stat
     }
 }
 
-/* "method:address" or "method" alone, of which the donor's server gets the two, the second one
- * maybe empty, with a NUL between and behind them. */
+/* m->sst is "method:address" or only "method". The donor's server gets the method and the address,
+ * which may be empty, each followed by a NUL. */
 static void request_transfer(struct ls_arbitrator_member *m)
 {
     struct ls_sst_request r = {.joiner = m->id, .position = {.seqno = LS_SEQNO_UNDEFINED}};
@@ -290,9 +293,9 @@ static void request_transfer(struct ls_arbitrator_member *m)
     }
     snprintf(r.donors, sizeof(r.donors), "%s", m->donors != NULL ? m->donors : "");
     r.request = text;
-    bool nothing =
-        strcmp(text, WSREP_STATE_TRANSFER_TRIVIAL) == 0; /* is wanted: no address either */
-    r.request_size = len + (colon != NULL || nothing ? 1 : 2);
+    /* A trivial SST has no address. */
+    bool trivial = strcmp(text, WSREP_STATE_TRANSFER_TRIVIAL) == 0;
+    r.request_size = len + (colon != NULL || trivial ? 1 : 2);
     buf = ls_sst_request_make(&r, &size);
     LS_ASSERT(buf != NULL); /* the command line bounds it */
     m->sst_sent = ls_engine_submit_control(m->engine, LS_ENTRY_SST_REQUEST, buf, size) == LS_OK;
@@ -300,16 +303,16 @@ static void request_transfer(struct ls_arbitrator_member *m)
     free(text);
 }
 
-void ls_arbitrator_member_tend(struct ls_arbitrator_member *m)
+void ls_arbitrator_member_tick(struct ls_arbitrator_member *m)
 {
     const struct ls_member *me = self(m);
 
     if (!m->in_view || me == NULL || m->delivered < m->joined.index) {
         return;
     }
-    if (m->sst != NULL) { /* a guest: it never votes */
+    if (m->sst != NULL) { /* with --sst it never votes */
         bool due = !m->sst_sent && ls_clock_us() >= m->sst_retry_us;
-        if (due && m->donor_is == LS_DONOR_NONE && !m->sst_over) {
+        if (due && m->donor_state == LS_DONOR_NONE && !m->sst_over) {
             request_transfer(m);
         }
         return;

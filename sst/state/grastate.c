@@ -16,7 +16,7 @@
 #include <strings.h>
 
 #define FILE_NAME "grastate.dat"
-#define MAX_FILE_BYTES 65536 /* ours have 120; people add comments */
+#define MAX_FILE_BYTES 65536 /* ours have 120 bytes; operators add comments */
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
@@ -200,8 +200,9 @@ enum ls_rc ls_grastate_parse(const char *text, size_t size, struct ls_grastate *
     return parse(&r, text, size, err);
 }
 
-/* The file shows no position because of a statement of the history that the database is of. */
-static bool is_of_ddl(const struct ls_grastate *saved, const struct ls_gtid *given)
+/* Whether the file shows no position because of an interrupted DDL with the database's cluster
+ * state UUID. */
+static bool has_interrupted_ddl(const struct ls_grastate *saved, const struct ls_gtid *given)
 {
     return ls_uuid_is_zero(&saved->position.uuid) && !ls_uuid_is_zero(&saved->ddl.uuid) &&
            given != NULL && given->seqno >= 0 && ls_uuid_equal(&given->uuid, &saved->ddl.uuid);
@@ -209,7 +210,7 @@ static bool is_of_ddl(const struct ls_grastate *saved, const struct ls_gtid *giv
 
 bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given)
 {
-    return is_of_ddl(saved, given);
+    return has_interrupted_ddl(saved, given);
 }
 
 struct ls_gtid ls_grastate_start_position(const struct ls_grastate *saved,
@@ -252,8 +253,8 @@ struct ls_saved_state {
     char path[PATH_MAX];
     struct ls_grastate state;   /* the last one set */
     struct ls_grastate written; /* what the file shows */
-    unsigned unsafe;            /* nested marks */
-    struct ls_gtid ddl;         /* what one of them is for, zero uuid: not for a statement */
+    unsigned unsafe;            /* depth of nested marks */
+    struct ls_gtid ddl;         /* the DDL that is marked; zero UUID: none, or an SST */
     struct ls_ddl_files ddl_files;
     bool corrupt;
     char never_path[PATH_MAX + sizeof(LS_FIRST_START_FILE)];
@@ -263,9 +264,9 @@ struct ls_saved_state {
     struct ls_grastate found; /* what it showed */
 };
 
-/* A disk that is full has no room for a second file, and is a reason for a node to diverge: what
- * shows no position is written over what is there, which takes none. What a crash leaves of that
- * shows none either. */
+/* Writes the file in place. A full disk has no space for a second file, and is itself a cause of
+ * divergence, which must be recorded. This is used only for a state without a position, so a write
+ * that is torn by a crash shows no position either. */
 static enum ls_rc overwrite(const char *path, const char *text, size_t len)
 {
     enum ls_rc rc;
@@ -338,8 +339,9 @@ static bool same_state(const struct ls_grastate *a, const struct ls_grastate *b)
            (ls_uuid_is_zero(&a->ddl.uuid) || a->ddl_files.seqno == b->ddl_files.seqno);
 }
 
-/* What the file has to show now. In a statement the data are those of the position all the same;
- * else they are given up, and no cluster is to be founded on what a death leaves of them. */
+/* Writes what the file must show now. While marked, it shows no position. During a DDL the data is
+ * still the cluster's, so safe_to_bootstrap stays. Otherwise the data is being discarded, and no
+ * cluster may be bootstrapped from what a crash leaves of it. */
 static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
 {
     struct ls_grastate g = s->state;
@@ -353,7 +355,7 @@ static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
     return same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
 }
 
-/* What a crash or a disk leaves, and an editor does not: no text at all, or NUL bytes. */
+/* Damage that a crash or a disk causes, and an editor does not: no text at all, or NUL bytes. */
 static bool is_crash_damage(const char *text, size_t size)
 {
     return !ls_text_is_utf16(text, size) &&
@@ -530,8 +532,8 @@ static enum ls_rc mark(struct ls_saved_state *s, const struct ls_gtid *ddl,
     if (files.seqno > s->ddl_files.seqno) {
         s->ddl_files = files;
     }
-    /* A transfer of the whole state is more than a statement; of two of these the later one counts:
-     * the other is through. */
+    /* An SST's mark overrides a DDL's. Of two DDLs the later one counts, because the earlier one
+     * has finished. */
     if (s->unsafe == 1 || ls_uuid_is_zero(&ddl->uuid) ||
         (!ls_uuid_is_zero(&s->ddl.uuid) && ddl->seqno > s->ddl.seqno)) {
         s->ddl = *ddl;

@@ -1,3 +1,4 @@
+/* Writes and removes gvwstate.dat: see gvwstate.h. */
 #include "sst/state/gvwstate.h"
 
 #include "wsrep/base/assert.h"

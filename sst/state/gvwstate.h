@@ -1,8 +1,8 @@
-/* gvwstate.dat: the members of the current primary view, for people and tools.
+/* gvwstate.dat: the members of the current primary view, for operators and tools.
  *
- * Written for each primary view and removed by a graceful leave, so that a file left over tells of
- * a crash. Lockstep itself does not read it: who this node is and whom it waits for stand with the
- * log (gcomm/log/identity.h). */
+ * It is written for each primary view and removed by a graceful leave, so a leftover file indicates
+ * a crash. Lockstep does not read it: this node's identity and the members that it waits for are
+ * stored with the log (gcomm/log/identity.h). */
 #ifndef LS_STATE_GVWSTATE_H
 #define LS_STATE_GVWSTATE_H
 

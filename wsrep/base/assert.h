@@ -1,8 +1,8 @@
 /* Assertions that stay on in every build.
  *
- * They guard our own invariants: a replica that has lost one must not go on writing. Bytes from a
- * peer, a disk or a user get an error instead (base/error.h). The report goes through the log sink
- * first, so that it stands in the server's error log. */
+ * They guard our own invariants: a node that has violated one must stop writing. Bytes from a peer,
+ * a disk or a user get an error instead (error.h). The report goes through the log sink first, so
+ * that it appears in the server's error log. */
 #ifndef LS_BASE_ASSERT_H
 #define LS_BASE_ASSERT_H
 

@@ -1,28 +1,28 @@
-/* One table of error codes for the whole house, and a text that grows on the way up.
+/* The error codes of all modules, and an error text to which callers add context.
  *
- * A function that can fail returns enum ls_rc and, where the caller will show the reason to a
- * person, takes a struct ls_error (may be NULL) in which it says what failed. Callers add context
- * with ls_error_wrap(). Nothing is allocated. */
+ * A function that can fail returns enum ls_rc. If the reason is shown to a user, it also takes a
+ * struct ls_error (may be NULL), in which it describes the failure. Callers add context with
+ * ls_error_wrap(). Nothing is allocated. */
 #ifndef LS_BASE_ERROR_H
 #define LS_BASE_ERROR_H
 
 enum ls_rc {
     LS_OK = 0,
     LS_E_NOMEM,       /* allocation failed */
-    LS_E_INVAL,       /* a caller or a user gave something that cannot be */
+    LS_E_INVAL,       /* an invalid argument or setting */
     LS_E_IO,          /* the operating system refused an I/O call */
     LS_E_NOSPC,       /* disk or quota full */
     LS_E_NOFILES,     /* no descriptor is free, in this process or on the machine */
     LS_E_CORRUPT,     /* checksum or structure of stored bytes is wrong */
-    LS_E_PROTO,       /* a peer sent what it must not send */
+    LS_E_PROTO,       /* a peer broke the protocol */
     LS_E_VERSION,     /* no common version */
     LS_E_TOOBIG,      /* over a limit */
     LS_E_NOTFOUND,    /* no such thing */
     LS_E_EXISTS,      /* there is one already */
     LS_E_BUSY,        /* try again later */
     LS_E_TIMEOUT,     /* a time limit passed */
-    LS_E_INTERRUPTED, /* somebody cancelled the wait */
-    LS_E_CLOSED,      /* the other side, or we, have closed */
+    LS_E_INTERRUPTED, /* another thread cancelled the wait */
+    LS_E_CLOSED,      /* closed by either side */
     LS_E_NOT_PRIMARY, /* no quorum */
     LS_E_UNKNOWN,     /* the outcome is not known and cannot be known now */
     LS_E__COUNT
@@ -40,7 +40,7 @@ const char *ls_rc_name(enum ls_rc rc);
 enum ls_rc ls_error_set(struct ls_error *err, enum ls_rc code, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
-#ifdef __clang_analyzer__ /* which does not look into error.c: that is what it returns */
+#ifdef __clang_analyzer__ /* which does not see error.c: show it the return value */
 #define ls_error_set(err, code, ...) (ls_error_set((err), (code), __VA_ARGS__), (code))
 #endif
 

@@ -1,5 +1,5 @@
-/* Hashes: XXH3, 64 and 128 bits. Good against accidents, not against an enemy; who is let in is
- * the business of TLS. */
+/* Hashes: XXH3, 64 and 128 bits. They detect accidental damage and are no defence against an
+ * attacker; TLS authenticates the peers. */
 #ifndef LS_BASE_HASH_H
 #define LS_BASE_HASH_H
 
@@ -18,13 +18,13 @@ static inline bool ls_hash128_equal(struct ls_hash128 a, struct ls_hash128 b)
 }
 
 uint64_t ls_hash64(const void *data, size_t len);
-/* With a secret seed, one who never sees a hash can only guess that of the bytes he chose. Seed 0
- * is none. */
+/* With a secret seed, a user who never sees a hash can only guess the hash of chosen bytes. Seed 0
+ * is the same as no seed. */
 uint64_t ls_hash64_seeded(const void *data, size_t len, uint64_t seed);
 struct ls_hash128 ls_hash128_of(const void *data, size_t len);
 struct ls_hash128 ls_hash128_seeded(const void *data, size_t len, uint64_t seed);
 
-/* The 64-bit hash of several pieces as if they stood in one buffer. */
+/* The 64-bit hash of the concatenation of the pieces. */
 struct ls_piece {
     const void *data;
     size_t len;

@@ -39,7 +39,7 @@ void ls_logger_write(enum ls_logger_level level, const char *fmt, ...)
     va_start(ap, fmt);
     vsnprintf(text, sizeof(text), fmt, ap);
     va_end(ap);
-    /* Names and reasons of other nodes stand in them, and must not look like lines of ours. */
+    /* A line may contain text from other nodes, which must not be able to forge further lines. */
     for (char *p = text; *p != '\0'; p++) {
         *p = ls_text_is_control(*p) ? ' ' : *p;
     }

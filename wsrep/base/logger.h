@@ -1,7 +1,7 @@
 /* The log sink of the process. Levels have the numbers of the wsrep API's log levels.
  *
- * Until somebody installs a sink, lines go to stderr (the server's logger must not be called before
- * the provider's init). Any thread may log. A line carries no prefix, and control characters in it
+ * Until a sink is installed, lines go to stderr (the server's logger must not be called before the
+ * provider's init). Any thread may log. A line carries no prefix, and control characters in it
  * become blanks. */
 #ifndef LS_BASE_LOGGER_H
 #define LS_BASE_LOGGER_H

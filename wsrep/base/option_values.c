@@ -112,7 +112,7 @@ static bool parse_iso_period(const char *p, double *us)
 {
     static const struct {
         char unit;
-        bool time; /* stands behind the T */
+        bool time; /* comes after the T */
         double seconds;
     } parts[] = {{'Y', false, 365 * 86400.0},
                  {'M', false, 30 * 86400.0},

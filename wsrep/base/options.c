@@ -16,7 +16,7 @@
 struct option {
     const struct ls_option_def *def;
     char *text; /* NULL: no value */
-    bool set;   /* by somebody, not only initialised */
+    bool set;   /* explicitly, not only by its initial value */
     union {
         bool b;
         int64_t i; /* also SIZE, and PERIOD in microseconds */
@@ -54,7 +54,7 @@ static struct option *find_option(const struct ls_options *o, const char *name)
     return NULL;
 }
 
-/* What would be right, for an error text. */
+/* Describes the valid values, for an error text. */
 static const char *describe_expectation(const struct ls_option_def *def, char *buf, size_t size)
 {
     static const char *const kinds[] = {
@@ -161,8 +161,8 @@ static char *copy_text(const struct ls_option_def *def, const char *text)
     return copy;
 }
 
-/* What text would make of it, as *next, which borrows the text. *changed: something that is not so
- * already. */
+/* Checks text, and builds the resulting option in *next, which borrows the text. *changed: the
+ * value differs from the current one. */
 static enum ls_rc check_option(const struct option *opt, const char *text,
                                enum ls_option_phase phase, struct option *next, bool *changed,
                                struct ls_error *err)
@@ -445,7 +445,7 @@ static bool is_shown(const struct option *opt)
            ((opt->def->flags & LS_OPT_QUIET) == 0 || opt->set);
 }
 
-/* Room for text with every separator escaped, so that what is shown can be set again. */
+/* Appends text with every separator escaped, so that the shown value can be set again. */
 static char *append_escaped(char *p, const char *text)
 {
     for (; *text != '\0'; text++) {

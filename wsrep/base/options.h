@@ -28,7 +28,7 @@ enum ls_option_type {
 enum ls_option_flag {
     LS_OPT_DYNAMIC = 1, /* may be changed on a running node */
     LS_OPT_HIDDEN = 2,  /* never shown */
-    LS_OPT_QUIET = 4,   /* shown only once somebody set it */
+    LS_OPT_QUIET = 4,   /* shown only once it has been set */
     LS_OPT_TRIGGER = 8, /* setting it does something; no value is kept */
     LS_OPT_UNUSED = 16, /* known and checked, without effect in Lockstep */
     /* For the owner of the set: which invalid values it forgives at start. */
@@ -63,14 +63,14 @@ const struct ls_option_def *ls_options_find(const struct ls_options *o, const ch
 /* The name that a misspelt one probably means; NULL: none is close. */
 const char *ls_options_nearest(const struct ls_options *o, const char *name);
 
-/* Sets one option. To the value that it has: always succeeds. *changed (may be NULL) tells whether
- * the value is another one now (always true for a trigger). Errors: LS_E_NOTFOUND no such option,
- * LS_E_INVAL bad value or not changeable now; the text names option, value and what would be right.
- */
+/* Sets one option. Setting the current value always succeeds. *changed (may be NULL): the value has
+ * changed; always true for a trigger. LS_E_NOTFOUND: no such option. LS_E_INVAL: an invalid value,
+ * or the option cannot be changed in this phase. The text names the option, the value and the valid
+ * values. */
 enum ls_rc ls_options_set(struct ls_options *o, const char *name, const char *value,
                           enum ls_option_phase phase, bool *changed, struct ls_error *err);
 
-/* Whether ls_options_set() would do it; the same errors. */
+/* Whether ls_options_set() would succeed, with the same errors. */
 enum ls_rc ls_options_check(const struct ls_options *o, const char *name, const char *value,
                             enum ls_option_phase phase, struct ls_error *err);
 
@@ -105,7 +105,7 @@ int64_t ls_options_get_period_us(const struct ls_options *o, const char *name);
 double ls_options_get_double(const struct ls_options *o, const char *name);
 const char *ls_options_get_text(const struct ls_options *o, const char *name); /* any type */
 bool ls_options_has_value(const struct ls_options *o, const char *name);
-/* Somebody set it, be it to the initial value. */
+/* Whether it was set explicitly, even to its initial value. */
 bool ls_options_is_set(const struct ls_options *o, const char *name);
 
 /* All options in the order of their names. */

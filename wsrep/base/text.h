@@ -1,17 +1,18 @@
-/* Text that people or other nodes have given. */
+/* Helpers for text from users and from other nodes. */
 #ifndef LS_BASE_TEXT_H
 #define LS_BASE_TEXT_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* As much of text as fits, with its NUL, cut between two characters (UTF-8): half a one makes
- * whoever reads it elsewhere take all of its text for invalid. size > 0. */
+/* Copies as much of text as fits, with a NUL. It cuts between UTF-8 characters, because a partial
+ * one makes a reader reject the whole text. size > 0. */
 void ls_text_copy(char *out, size_t size, const char *text);
 
-/* One that begins a line or speaks to a terminal: nothing for log lines and status variables. */
+/* A control character, which could break a line or control a terminal. Log lines and status
+ * variables must not contain one. */
 bool ls_text_is_control(char c);
-/* A letter or digit of ASCII, or one of others. */
+/* An ASCII letter or digit, or a character of `others`. */
 bool ls_text_is_word(char c, const char *others);
 
 /* Cuts the next line out of the NUL-terminated text at *cursor, in place, and moves *cursor behind

@@ -11,8 +11,8 @@
 #define LS_UUID_STR_SIZE 37 /* 36 characters and the NUL */
 #define LS_GTID_STR_SIZE 58
 #define LS_SEQNO_UNDEFINED ((int64_t)-1)
-/* No cluster reaches it with an index, a term, an epoch, a seqno: a larger one from outside is not
- * believed, so that none can overflow when it is counted on. */
+/* No real index, term, epoch or seqno reaches this. A larger one from outside is rejected, so that
+ * counting on from it cannot overflow. */
 #define LS_COUNT_MAX (INT64_MAX / 2)
 
 struct ls_uuid {
@@ -33,13 +33,13 @@ bool ls_uuid_is_zero(const struct ls_uuid *a);
 /* A version 4 (random) uuid from the given generator. */
 struct ls_uuid ls_uuid_generate(struct ls_prng *prng);
 
-/* A version 7 uuid (RFC 9562): the time in front, so that uuids sort as they were made. */
+/* A version 7 UUID (RFC 9562). It begins with the time, so UUIDs sort in order of creation. */
 struct ls_uuid ls_uuid_generate_timed(struct ls_prng *prng, int64_t wall_ms);
 
 /* Writes 36 characters and a NUL to out (LS_UUID_STR_SIZE bytes), returns out. */
 char *ls_uuid_format(const struct ls_uuid *u, char *out);
 
-/* Reads exactly 36 characters at s (what follows is not looked at). False if they are no uuid. */
+/* Parses exactly 36 characters at s and ignores what follows. False if they are no UUID. */
 bool ls_uuid_parse(const char *s, struct ls_uuid *out);
 
 /* "uuid:seqno" both ways. Parsing wants the whole string. */

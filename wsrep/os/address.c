@@ -1,3 +1,4 @@
+/* Parses, formats and classifies addresses: see address.h. */
 #include "wsrep/os/address.h"
 
 #include "wsrep/base/text.h"
@@ -44,7 +45,7 @@ static bool host_chars_valid(const char *s, size_t len)
     return true;
 }
 
-/* Where the host lies in s, and where its port, if any (NULL: none). */
+/* Finds the host and the port (NULL: none) in s. Returns the reason if s is invalid, else NULL. */
 static const char *split(const char *s, size_t len, const char **host, size_t *host_len,
                          const char **port)
 {

@@ -1,4 +1,4 @@
-/* Addresses as text: splitting and joining, no look-ups. IPv6 literals stand in brackets. */
+/* Addresses as text: splitting and joining, without lookups. IPv6 literals are in brackets. */
 #ifndef LS_OS_ADDRESS_H
 #define LS_OS_ADDRESS_H
 
@@ -33,8 +33,8 @@ bool ls_address_format(const char *host, uint16_t port, char *out, size_t size);
 
 /* An IPv4 or IPv6 literal (without brackets). */
 bool ls_address_is_numeric(const char *host);
-/* What one machine has for itself: an IPv4 address, and of IPv6 the whole network of 64 bits, from
- * which it may take any. out as large as host's. */
+/* The addresses that one machine can use: an IPv4 address itself, or the /64 network of an IPv6
+ * address. `out` must be as large as host's buffer. */
 void ls_address_machine(const char *host, char *out, size_t size);
 /* 0.0.0.0, ::, "" or "*". */
 bool ls_address_is_any(const char *host);

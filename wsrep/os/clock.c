@@ -1,3 +1,4 @@
+/* Clocks and random numbers of the kernel: see clock.h. */
 #include "wsrep/os/clock.h"
 
 #include "wsrep/base/assert.h"

@@ -1,4 +1,4 @@
-/* Monotonic time, the only clock in the house besides the date in a log line. */
+/* Clocks and random seeds. Time-outs and intervals use only the monotonic clock. */
 #ifndef LS_OS_CLOCK_H
 #define LS_OS_CLOCK_H
 

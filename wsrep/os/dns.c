@@ -1,6 +1,6 @@
-/* Each look-up has a thread of its own, and not one of the loop's pool: it takes half a minute when
- * no name server answers, and cannot be ended. Nothing else may have to wait for that, the end of
- * the loop included: a cancelled look-up is left to itself. */
+/* Resolves each name on a thread of its own, not in the loop's pool: a lookup takes half a minute
+ * when no name server answers, and cannot be interrupted. Nothing may wait for that, not even the
+ * loop's destruction, so a cancelled lookup's thread is detached. */
 #include "wsrep/os/dns.h"
 
 #include "wsrep/os/address.h"
@@ -16,14 +16,14 @@
 
 enum query_state {
     QUERY_RUNNING,
-    QUERY_FINISHED,  /* the loop has the query */
-    QUERY_ABANDONED, /* the thread has it */
+    QUERY_FINISHED,  /* the loop owns the query */
+    QUERY_ABANDONED, /* the thread owns it */
 };
 
 struct ls_dns_query {
     void (*done)(void *ctx, enum ls_rc rc, const struct ls_dns_result *result, const char *why);
     void *ctx;
-    atomic_int state; /* enum query_state: who gets there first decides */
+    atomic_int state; /* enum query_state; the first thread to change it decides */
     ls_thread thread;
     struct ls_async *finished;
     char host[LS_HOST_SIZE];
@@ -116,8 +116,8 @@ enum ls_rc ls_dns_resolve(struct ls_loop *loop, const char *host, uint16_t port,
     return LS_OK;
 }
 
-/* A thread is left behind that runs our code: the library stays in memory when the server unloads
- * it. In a program of its own there is nothing to keep. */
+/* Keeps the library mapped when the server unloads it, because a detached thread still runs its
+ * code. A standalone program has nothing to keep. */
 static void keep_library(void)
 {
     Dl_info self;

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_DNS_MAX 32 /* addresses of one name that are looked at */
+#define LS_DNS_MAX 32 /* at most this many addresses of a name are used */
 
 struct ls_dns_query;
 
@@ -18,16 +18,16 @@ struct ls_dns_result {
     char addr[LS_DNS_MAX][LS_TCP_ADDR_SIZE]; /* numeric "host:port" */
 };
 
-/* All addresses of host, each with the port. done() follows once, never from inside, unless the
- * query is cancelled; rc is LS_OK with count >= 1, LS_E_TIMEOUT when no name server could say, or
- * LS_E_NOTFOUND; why has it in words (valid during the call). A host
- * that is numeric already needs no name server and comes back as it is. */
+/* Resolves all addresses of host, each with the port. Unless the query is cancelled, done() is
+ * called once, never from inside this call. rc is LS_OK with count >= 1, LS_E_TIMEOUT if no name
+ * server answered, or LS_E_NOTFOUND; `why` is the reason, valid during the call. A numeric host
+ * needs no name server and is returned unchanged. */
 enum ls_rc ls_dns_resolve(struct ls_loop *loop, const char *host, uint16_t port,
                           void (*done)(void *ctx, enum ls_rc rc, const struct ls_dns_result *result,
                                        const char *why),
                           void *ctx, struct ls_dns_query **out);
-/* No callback any more, and nobody waits for what is under way. Not after done() was called. What
- * is not cancelled must be done before the loop is destroyed. */
+/* Cancels the callback, without waiting for the lookup. Must not be called after done(). Every
+ * query must be done or cancelled before the loop is destroyed. */
 void ls_dns_cancel(struct ls_dns_query *q);
 
 #endif

@@ -1,3 +1,4 @@
+/* Files and directories over POSIX and Linux calls: see file.h. */
 #include "wsrep/os/file.h"
 
 #include "wsrep/base/assert.h"
@@ -230,7 +231,7 @@ enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what
                             (unsigned long long)(to - from), what);
     }
     if (rc != LS_OK && ftruncate(fd, st.st_size) != 0) {
-        return rc; /* the first error says more than this one */
+        return rc; /* the first error is the useful one */
     }
     return rc;
 }
@@ -594,7 +595,7 @@ enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *
 {
     enum ls_rc rc;
     char *buf;
-    size_t room;
+    size_t capacity;
     uint64_t length = 0;
     int fd;
 
@@ -618,14 +619,13 @@ enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *
         ls_file_close(fd);
         return rc;
     }
-    /* Files of /proc say 0 and hold more, so the cap is what is read; one byte more would be seen.
-     */
-    room = length > 0 ? (size_t)length : cap;
-    buf = malloc(room + 1);
+    /* Files in /proc report size 0 but have content, so up to `cap` bytes of those are read. */
+    capacity = length > 0 ? (size_t)length : cap;
+    buf = malloc(capacity + 1);
     if (buf == NULL) {
         rc = ls_error_set(err, LS_E_NOMEM, "out of memory while reading %s", path);
     } else {
-        rc = ls_file_read_at(fd, buf, room, 0, size, path, err);
+        rc = ls_file_read_at(fd, buf, capacity, 0, size, path, err);
     }
     ls_file_close(fd);
     if (rc != LS_OK) {
@@ -652,20 +652,20 @@ static int compare_names(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static enum ls_rc list_add(struct ls_file_list *list, size_t *room, const char *name,
+static enum ls_rc list_add(struct ls_file_list *list, size_t *capacity, const char *name,
                            struct ls_error *err)
 {
     char *copy = strdup(name);
 
-    if (copy != NULL && list->count == *room) {
-        size_t more = *room == 0 ? 16 : *room * 2;
+    if (copy != NULL && list->count == *capacity) {
+        size_t more = *capacity == 0 ? 16 : *capacity * 2;
         char **bigger = realloc(list->names, more * sizeof(*bigger));
         if (bigger == NULL) {
             free(copy);
             copy = NULL;
         } else {
             list->names = bigger;
-            *room = more;
+            *capacity = more;
         }
     }
     if (copy == NULL) {
@@ -679,7 +679,7 @@ enum ls_rc ls_file_list_dir(const char *dir, const char *prefix, const char *suf
                             struct ls_file_list *out, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
-    size_t room = 0;
+    size_t capacity = 0;
     DIR *d = opendir(dir); /* close-on-exec by itself */
 
     out->names = NULL;
@@ -699,7 +699,7 @@ enum ls_rc ls_file_list_dir(const char *dir, const char *prefix, const char *suf
             break;
         }
         if (name_fits(entry->d_name, prefix, suffix)) {
-            rc = list_add(out, &room, entry->d_name, err);
+            rc = list_add(out, &capacity, entry->d_name, err);
         }
     }
     closedir(d);

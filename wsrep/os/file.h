@@ -13,14 +13,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_BOOT_ID_SIZE 40 /* 36 characters, NUL, room */
+#define LS_BOOT_ID_SIZE 40 /* 36 characters, NUL, padding */
 
 enum ls_file_flag {
     LS_FILE_READ = 0,   /* read only */
     LS_FILE_WRITE = 1,  /* read and write */
     LS_FILE_CREATE = 2, /* create if missing, mode 0660 less umask */
     LS_FILE_NEW = 4,    /* with CREATE: LS_E_EXISTS when it is there */
-    LS_FILE_EMPTY = 8,  /* cut to no bytes */
+    LS_FILE_EMPTY = 8,  /* truncate to 0 bytes */
 };
 
 /* LS_E_NOTFOUND when missing, LS_E_EXISTS with NEW, LS_E_IO for the rest. *fd is -1 on failure. */
@@ -33,29 +33,29 @@ enum ls_rc ls_file_read_at(int fd, void *buf, size_t size, uint64_t offset, size
                            const char *what, struct ls_error *err);
 enum ls_rc ls_file_write_at(int fd, const void *data, size_t size, uint64_t offset,
                             const char *what, struct ls_error *err);
-/* The pieces one behind the other, in one system call where the kernel takes them at once. */
+/* Writes the pieces consecutively, in one system call if the kernel accepts them at once. */
 enum ls_rc ls_file_write_pieces_at(int fd, const struct ls_piece *pieces, size_t count,
                                    uint64_t offset, const char *what, struct ls_error *err);
 enum ls_rc ls_file_size(int fd, uint64_t *size, const char *what, struct ls_error *err);
 enum ls_rc ls_file_set_size(int fd, uint64_t size, const char *what, struct ls_error *err);
 
 /* Reserves disk blocks for the bytes [from, to) and grows the file to `to`, so that a later write
- * there cannot meet a full disk. LS_E_NOSPC when there is no room: the file is then as it was.
- * On Btrfs that holds only for a file that was empty at its first reservation. */
+ * there cannot meet a full disk. LS_E_NOSPC if the disk is full; the file is then unchanged. On
+ * Btrfs that holds only for a file that was empty at its first reservation. */
 enum ls_rc ls_file_allocate(int fd, uint64_t from, uint64_t to, const char *what,
                             struct ls_error *err);
 
 /* The file is on Btrfs, and got no such reservation. */
 bool ls_file_lacks_reservation(const char *path);
 
-/* What a write to the file system of this directory may still take. */
+/* The free space on the file system of this directory, for an unprivileged user. */
 enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error *err);
 
 /* The same, and the size of that file system. */
 enum ls_rc ls_file_space(const char *dir, uint64_t *free_bytes, uint64_t *total_bytes,
                          struct ls_error *err);
 
-/* Everything on the file system of this directory, whoever wrote it. */
+/* Syncs the whole file system of this directory, including other processes' writes. */
 enum ls_rc ls_file_sync_all(const char *dir, struct ls_error *err);
 enum ls_rc ls_file_sync_data(int fd, const char *what, struct ls_error *err);
 /* Whatever is read from the file next comes from the disk. After a sync that failed, memory may
@@ -63,7 +63,7 @@ enum ls_rc ls_file_sync_data(int fd, const char *what, struct ls_error *err);
 enum ls_rc ls_file_reread(int fd, const char *what, struct ls_error *err);
 /* Makes creations, renames and removals in the directory durable. */
 enum ls_rc ls_file_sync_dir(const char *dir, struct ls_error *err);
-/* The same where no descriptor may be free later. */
+/* The same in two steps, for a caller that may find no free descriptor later. */
 enum ls_rc ls_file_open_dir(const char *dir, int *fd, struct ls_error *err);
 enum ls_rc ls_file_sync_open_dir(int fd, const char *dir, struct ls_error *err);
 
@@ -72,7 +72,7 @@ enum ls_rc ls_file_sync_open_dir(int fd, const char *dir, struct ls_error *err);
 enum ls_rc ls_file_map(int fd, size_t size, const uint8_t **out, const char *what,
                        struct ls_error *err);
 void ls_file_unmap(const uint8_t *map, size_t size);
-/* A part of a mapping is read soon: the disk is asked for it, and nobody waits. */
+/* Starts reading a part of a mapping from the disk, without waiting for it. */
 void ls_file_read_ahead(const uint8_t *at, size_t size);
 /* The same for a part of a file. */
 void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
@@ -84,9 +84,9 @@ void ls_file_drop_mapped(const uint8_t *map, size_t size);
  * a write error they stay, and the next sync on any other descriptor still reports it. */
 void ls_file_evict(const char *path);
 
-/* Exclusive advisory lock, held until the descriptor is closed; LS_E_BUSY when another has had it
- * for a second. A lock can outlive its owner for a moment: in a child between fork and exec, in a
- * process that looks through /proc. */
+/* Takes an exclusive advisory lock, held until the descriptor is closed. LS_E_BUSY if another
+ * process holds it for a second. The wait is needed because a lock can briefly outlive its owner:
+ * in a child between fork and exec, or in a process that scans /proc. */
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err);
 /* The same, but shared. NFS grants no exclusive lock on a file that is open only for reading. */
 enum ls_rc ls_file_lock_shared(int fd, const char *what, struct ls_error *err);
@@ -98,12 +98,11 @@ bool ls_file_has_lost_name(int fd, const char *path);
  * unknown. */
 uint64_t ls_file_fingerprint(int fd);
 
-/* It is below the directory dir, whatever links lead there. False also when one of them is not
- * there. */
+/* Whether path is below the directory dir, after resolving links. False if either is missing. */
 bool ls_file_is_below(const char *path, const char *dir);
 /* Both names lead to the same file or directory. */
 bool ls_file_is_same(const char *a, const char *b);
-/* Something of this name is there, whatever it is. */
+/* Whether a file of any type has this name. */
 bool ls_file_exists(const char *path);
 /* A regular file that has an execute bit. */
 bool ls_file_is_program(const char *path);
@@ -112,7 +111,7 @@ bool ls_file_is_program(const char *path);
 enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err);
 /* Links are followed; one that leads nowhere is an error. */
 enum ls_rc ls_file_is_dir(const char *path, bool *is_dir, struct ls_error *err);
-/* Every user of this machine may read it, as far as its own mode says. */
+/* Whether its own mode lets every user of this machine read it. */
 bool ls_file_is_public(const char *path);
 /* LS_E_NOTFOUND when missing. */
 enum ls_rc ls_file_unlink(const char *path, struct ls_error *err);
@@ -127,7 +126,7 @@ enum ls_rc ls_file_replace(const char *path, const void *data, size_t size, stru
 enum ls_rc ls_file_read_small(const char *path, size_t cap, char **out, size_t *size,
                               struct ls_error *err);
 
-/* Names (without the directory) that begin and end so, sorted by byte value. */
+/* The names (without the directory) that have this prefix and suffix, sorted by byte value. */
 struct ls_file_list {
     char **names;
     size_t count;

@@ -1,3 +1,4 @@
+/* Opens listening sockets and accepts on them without an event loop: see listen.h. */
 #include "wsrep/os/listen.h"
 
 #include "wsrep/base/hash.h"
@@ -41,7 +42,7 @@ static int open_listener(const struct addrinfo *a, int backlog, int v6_only)
     return fd;
 }
 
-/* The first that can be had, of one family or of any. */
+/* Listens at the first usable address of this family; AF_UNSPEC: of any. */
 static int open_first(const struct addrinfo *list, int family, int backlog)
 {
     int fd = -1;
@@ -72,7 +73,7 @@ static enum ls_rc bind_any(const char *host, uint16_t port, int backlog, int *ou
                             "cannot listen on '%s:%u': %s. Give an address of this machine", host,
                             (unsigned)port, gai_strerror(rc));
     }
-    /* IPv6's "all" takes both, where the machine has it; what comes first in the list is IPv4's. */
+    /* Prefer the IPv6 wildcard, which accepts both families. The list has IPv4's first. */
     *out = all ? open_first(list, AF_INET6, backlog) : -1;
     if (*out < 0) {
         *out = open_first(list, AF_UNSPEC, backlog);

@@ -1,5 +1,4 @@
-/* Listening sockets, for tcp.h and for those whose loop is a library's own (the health endpoint).
- */
+/* Listening sockets, for tcp.h and for programs that use a library's loop (the health endpoint). */
 #ifndef LS_OS_LISTEN_H
 #define LS_OS_LISTEN_H
 
@@ -32,7 +31,7 @@ int ls_listen_accept(int fd, int timeout_ms);
 /* Sends the text to a fresh connection, as far as it takes it at once, and closes it. */
 void ls_listen_answer(int connection, const char *text, size_t size);
 
-/* Ends both directions of a connection that somebody else owns and will close. */
+/* Shuts down a connection that another thread or library owns and will close. */
 void ls_listen_break(int connection);
 
 #endif

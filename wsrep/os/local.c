@@ -1,4 +1,4 @@
-/* Tells this machine's addresses from others: see local.h. */
+/* Finds which of a host's addresses belong to this machine: see local.h. */
 #include "wsrep/os/local.h"
 
 #include "wsrep/os/address.h"

@@ -1,3 +1,4 @@
+/* The event loop over libuv: see loop.h. */
 #include "wsrep/os/loop.h"
 
 #include "wsrep/base/assert.h"
@@ -12,12 +13,12 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-/* Wake-ups are ours and not uv_async's: that one takes two system calls for each, whether the loop
- * sleeps or not, and its loop spins for as long as the sender is not run again.
+/* Wake-ups do not use uv_async: it costs two system calls each, even if the loop is awake, and its
+ * loop spins while the sender is descheduled.
  *
- * A sender sets `pending` and then looks whether the loop is about to sleep; the loop says that it
- * is and then looks at `pending`. One of them sees the other: either the sender writes to wake_fd,
- * or the loop does not sleep. So who sends to a busy loop makes no system call. */
+ * A sender sets `pending` and then reads `sleeping`; the loop sets `sleeping` and then reads
+ * `pending`. At least one of them sees the other's store: either the sender writes to wake_fd, or
+ * the loop does not sleep. So waking a busy loop needs no system call. */
 struct ls_loop {
     uv_loop_t uv; /* first, see ls_loop_note_awake() */
     uv_poll_t waker;
@@ -41,7 +42,7 @@ struct ls_async {
     struct ls_async *next;
     struct ls_loop *loop;
     atomic_bool sent;
-    bool dead; /* destroyed while callbacks are made: freed behind them */
+    bool dead; /* destroyed during dispatch, and freed after it */
     void (*woken)(void *ctx);
     void *ctx;
 };
@@ -129,7 +130,7 @@ static void after_poll(uv_check_t *handle)
     reap_asyncs(loop);
 }
 
-/* after_poll() looks at what was sent. */
+/* Only drains wake_fd; after_poll() runs the callbacks. */
 static void waker_readable(uv_poll_t *handle, int status, int events)
 {
     struct ls_loop *loop = (struct ls_loop *)handle->loop;
@@ -187,7 +188,7 @@ enum ls_rc ls_loop_create(struct ls_loop **out, struct ls_error *err)
     loop->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     rc = loop->wake_fd >= 0 ? init_handles(loop, err)
                             : ls_error_errno(err, errno, "cannot create an event loop");
-    if (rc == LS_OK) { /* later the process may have no thread to give, and libuv would end it */
+    if (rc == LS_OK) { /* start the pool early: libuv aborts if it cannot create a thread */
         rc = ls_loop_work(loop, start_pool, start_pool, NULL);
     }
     if (rc != LS_OK) {
@@ -220,7 +221,7 @@ void ls_loop_destroy(struct ls_loop *loop)
     if (loop == NULL) {
         return;
     }
-    /* done() of work under way may create objects, so look again until nothing is left. */
+    /* done() of work in flight may create objects, so repeat until nothing is left. */
     do {
         uv_walk(&loop->uv, close_leftover, loop);
         uv_run(&loop->uv, UV_RUN_DEFAULT);
@@ -310,13 +311,13 @@ void ls_async_send(struct ls_async *a)
     struct ls_loop *loop = a->loop;
     uint64_t one = 1;
     ssize_t n;
-    int e = errno; /* it may be a signal handler's caller's */
+    int e = errno; /* a signal handler must preserve it */
 
     atomic_store(&a->sent, true);
     if (!atomic_exchange(&loop->pending, true) && atomic_load(&loop->sleeping)) {
         do {
             n = write(loop->wake_fd, &one, sizeof(one));
-        } while (n < 0 && errno == EINTR); /* EAGAIN: it is full, which wakes as well */
+        } while (n < 0 && errno == EINTR); /* EAGAIN: it is full, so the loop wakes anyway */
     }
     errno = e;
 }

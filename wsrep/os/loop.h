@@ -1,11 +1,11 @@
 /* The event loop (libuv): timers, wake-ups from other threads, work off the loop's thread.
  *
- * A loop belongs to the thread that runs it. Every function is for that thread (or for any one
+ * A loop belongs to the thread that runs it. Call every function on that thread (or on any one
  * thread before the loop runs and after it has stopped), except ls_async_send(), which any thread
  * and even a signal handler may call.
  *
- * Objects are freed by their destroy function, at the latest by ls_loop_destroy(); a destroyed
- * object calls back no more. Callbacks may destroy any object, their own included. */
+ * Objects are freed by their destroy function, at the latest by ls_loop_destroy(). A destroyed
+ * object makes no further callback. Callbacks may destroy any object, including their own. */
 #ifndef LS_OS_LOOP_H
 #define LS_OS_LOOP_H
 
@@ -19,7 +19,7 @@ struct ls_async;
 struct ls_hook;
 
 enum ls_rc ls_loop_create(struct ls_loop **out, struct ls_error *err);
-/* Waits for work that is under way off the thread; everything the loop still owns is freed. */
+/* Waits for work in flight off the thread, and frees everything that the loop still owns. */
 void ls_loop_destroy(struct ls_loop *loop);
 
 /* Runs until ls_loop_stop(); may be called again. */
@@ -40,9 +40,9 @@ enum ls_rc ls_async_create(struct ls_loop *loop, void (*woken)(void *ctx), void 
 void ls_async_send(struct ls_async *a);
 void ls_async_destroy(struct ls_async *a);
 
-/* ---- the end of a turn: called just before the loop waits for the system again, that is after the
- * timers, wake-ups and I/O callbacks of the turn; the place to flush what they gathered. Hooks run
- * in no order that one may rely on. ---- */
+/* ---- the end of a turn ----
+ * A hook runs just before the loop polls again, after the turn's timers, wake-ups and I/O
+ * callbacks. It is the place to flush what they batched. The order of hooks is unspecified. */
 enum ls_rc ls_hook_create(struct ls_loop *loop, void (*turn_end)(void *ctx), void *ctx,
                           struct ls_hook **out);
 

@@ -1,3 +1,4 @@
+/* The process, its ancestors, and running its program as a child: see process.h. */
 #include "wsrep/os/process.h"
 
 #include "wsrep/os/clock.h"
@@ -17,7 +18,7 @@
 
 #define ANCESTORS_MAX 64
 #define ARGUMENTS_MAX ((size_t)1 << 20)
-#define LOOK_MS 100
+#define POLL_MS 100
 #define EXIT_DENIED 126 /* as shells report it */
 
 void ls_process_abort(void)
@@ -29,8 +30,9 @@ void ls_process_abort(void)
     dfl.sa_handler = SIG_DFL;
     setrlimit(RLIMIT_CORE, &none);
     sigaction(SIGABRT, &dfl, NULL);
-    if (getpid() == 1) { /* a container's: the kernel spares it its own signals, and abort() would
-                            end in a fault, which the server reports as a bug */
+    /* PID 1 of a container is immune to its own signals. abort() would end in a fault, which the
+     * server reports as a bug. */
+    if (getpid() == 1) {
         _exit(128 + SIGABRT);
     }
     abort();
@@ -53,8 +55,8 @@ void ls_process_raise_files(void)
     }
 }
 
-/* The name of a process and its parent, from /proc. The name stands in brackets and may hold any
- * character, brackets too: the last one ends it (proc(5)). */
+/* Reads a process's name and parent from /proc. The name is in parentheses and may contain any
+ * character, so the last ')' ends it (proc(5)). */
 static bool read_stat(pid_t pid, char *line, size_t size, const char **name, pid_t *parent)
 {
     char path[32];
@@ -88,7 +90,7 @@ bool ls_process_started_by(const char *name)
     const char *found;
     pid_t parent = getppid();
 
-    /* Bounded: while we look, processes end and their numbers are used again. */
+    /* Bounded, because processes exit and their PIDs are reused during the walk. */
     for (int i = 0; i < ANCESTORS_MAX && parent > 0; i++) {
         if (!read_stat(parent, line, sizeof(line), &found, &parent)) {
             return false;
@@ -117,7 +119,7 @@ bool ls_process_arguments(char ***args, size_t *count)
     }
     text[len] = '\0';
     for (size_t at = 0; at < len; at += strlen(text + at) + 1) {
-        (*args)[n++] = text + at; /* the first one is where all of them stand */
+        (*args)[n++] = text + at; /* args[0] is the buffer that holds them all */
     }
     *count = n;
     return true;
@@ -136,9 +138,9 @@ const char *ls_process_directory(char *out, size_t size)
     return getcwd(out, size);
 }
 
-/* In the child, where only what is safe behind fork() in a process with threads may be called. */
-static _Noreturn void become(const char *const argv[], const char *dir, const char *input,
-                             int output, pid_t parent)
+/* Runs in the child of a threaded process, so it may make only async-signal-safe calls. */
+static _Noreturn void exec_self(const char *const argv[], const char *dir, const char *input,
+                                int output, pid_t parent)
 {
     sigset_t none;
     int source = open(input, O_RDONLY);
@@ -149,7 +151,7 @@ static _Noreturn void become(const char *const argv[], const char *dir, const ch
     if (getppid() == parent && source >= 0 && dup2(source, STDIN_FILENO) >= 0 &&
         dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
         if (dir != NULL && chdir(dir) != 0) {
-            errno = 0; /* it is gone or closed to us: only relative paths need it */
+            errno = 0; /* missing or inaccessible: only relative paths need it */
         }
         execv("/proc/self/exe", (char *const *)(uintptr_t)argv);
         if (errno == EACCES || errno == EPERM) {
@@ -164,24 +166,24 @@ static int64_t now_ms(void)
     return ls_clock_us() / 1000;
 }
 
-static int wait_for(pid_t child, const char *output, bool (*told)(const char *output),
+static int wait_for(pid_t child, const char *output, bool (*has_result)(const char *output),
                     int64_t grace_ms)
 {
-    int64_t told_ms = -1;
+    int64_t result_ms = -1;
     int status = -1;
     pid_t ended;
 
     while ((ended = waitpid(child, &status, WNOHANG)) == 0 || (ended < 0 && errno == EINTR)) {
-        if (told_ms < 0 && told(output)) {
-            told_ms = now_ms();
+        if (result_ms < 0 && has_result(output)) {
+            result_ms = now_ms();
         }
-        if (told_ms >= 0 && now_ms() - told_ms >= grace_ms) {
+        if (result_ms >= 0 && now_ms() - result_ms >= grace_ms) {
             kill(child, SIGKILL);
             while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
             }
             return LS_PROCESS_KILLED;
         }
-        ls_thread_sleep(LOOK_MS * 1000);
+        ls_thread_sleep(POLL_MS * 1000);
     }
     if (ended != child || !WIFEXITED(status)) {
         return -1;
@@ -190,13 +192,13 @@ static int wait_for(pid_t child, const char *output, bool (*told)(const char *ou
 }
 
 int ls_process_run_self(const char *const argv[], const char *output,
-                        bool (*told)(const char *output), int64_t grace_ms)
+                        bool (*has_result)(const char *output), int64_t grace_ms)
 {
-    return ls_process_run_self_on(argv, "/dev/null", output, told, grace_ms);
+    return ls_process_run_self_on(argv, "/dev/null", output, has_result, grace_ms);
 }
 
 int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
-                           bool (*told)(const char *output), int64_t grace_ms)
+                           bool (*has_result)(const char *output), int64_t grace_ms)
 {
     int fd = open(output, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     pid_t parent = getpid(), child;
@@ -207,18 +209,18 @@ int ls_process_run_self_on(const char *const argv[], const char *input, const ch
         free(manager);
         return -1;
     }
-    unsetenv("NOTIFY_SOCKET"); /* what the other one says of itself is not said of us */
+    unsetenv("NOTIFY_SOCKET"); /* systemd must not take the child's messages for ours */
     const char *dir = getenv("PWD");
     child = fork();
     if (child == 0) {
-        become(argv, dir, input, fd, parent);
+        exec_self(argv, dir, input, fd, parent);
     }
     if (manager != NULL) {
         setenv("NOTIFY_SOCKET", manager, 1);
     }
     free(manager);
     close(fd);
-    return child > 0 ? wait_for(child, output, told, grace_ms) : -1;
+    return child > 0 ? wait_for(child, output, has_result, grace_ms) : -1;
 }
 
 bool ls_process_host_is(const char *name)

@@ -1,4 +1,4 @@
-/* The process as a whole: it is the server's, so there is little to do here. */
+/* Operations on the whole process. There are few, because the process is the server's. */
 #ifndef LS_OS_PROCESS_H
 #define LS_OS_PROCESS_H
 
@@ -6,19 +6,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Ends the process by SIGABRT without leaving a core file: for states in which the server cannot go
- * on and no bug is to be looked for. */
+/* Aborts with SIGABRT and without a core file: for states in which the server cannot continue and
+ * there is no bug to investigate. */
 _Noreturn void ls_process_abort(void);
 
-/* SIGTERM was sent and waits: the server takes it only when its start is through, so that a long
- * wait during the start has to look by itself. */
+/* Whether a SIGTERM is pending. The server handles it only after its start is complete, so a long
+ * wait during the start must check for it. */
 bool ls_process_term_pending(void);
 
-/* As many open files as this process may have at most, for a program of our own. */
+/* Raises the limit of open files to its maximum. For standalone programs. */
 void ls_process_raise_files(void);
 
-/* This process was started, however indirectly, by one whose name begins so: its parent, the parent
- * of that, and so on. False where /proc does not tell. */
+/* Whether the name of an ancestor of this process begins with `name`. False if /proc does not show
+ * it. */
 bool ls_process_started_by(const char *name);
 
 /* The arguments that this process was started with; NULL-terminated, for
@@ -29,20 +29,20 @@ void ls_process_arguments_free(char **args);
 /* The working directory, in out; NULL if it is unknown. */
 const char *ls_process_directory(char *out, size_t size);
 
-/* Runs the program of this process once more with these arguments (NULL-terminated), its output in
- * a file, and waits for it. It starts in $PWD, where the shell started this process, and ends with
- * us. Once `told` finds in the output what is to be known, it has `grace_ms` to end by itself, and
- * is killed then. Its exit status, LS_PROCESS_KILLED or LS_PROCESS_DENIED; -1: it could not be run,
- * or died otherwise. */
+/* Runs this process's program again with these arguments (NULL-terminated), with its output in a
+ * file, and waits for it. The child starts in $PWD, where the shell started this process, and is
+ * killed if this process exits. Once `has_result` finds the result in the output, the child has
+ * `grace_ms` to exit, and is then killed. Returns its exit status, LS_PROCESS_KILLED or
+ * LS_PROCESS_DENIED; -1 if it could not be run, or crashed. */
 #define LS_PROCESS_KILLED (-2)
 #define LS_PROCESS_DENIED (-3) /* the kernel refused the exec: permissions, AppArmor or SELinux */
 int ls_process_run_self(const char *const argv[], const char *output,
-                        bool (*told)(const char *output), int64_t grace_ms);
+                        bool (*has_result)(const char *output), int64_t grace_ms);
 /* The same with the file `input` as its standard input. */
 int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
-                           bool (*told)(const char *output), int64_t grace_ms);
+                           bool (*has_result)(const char *output), int64_t grace_ms);
 
-/* The machine has this name. */
+/* Whether this is the machine's host name. */
 bool ls_process_host_is(const char *name);
 
 #endif

@@ -1,3 +1,4 @@
+/* Non-blocking TCP connections and listeners on the event loop: see tcp.h. */
 #include "wsrep/os/tcp.h"
 
 #include "wsrep/base/assert.h"
@@ -29,9 +30,9 @@ struct ls_tcp {
     bool want_read;
     bool want_write;
     int armed;         /* events that the watcher waits for; 0: stopped */
-    int connect_errno; /* connect() failed at once; told from the loop */
+    int connect_errno; /* connect() failed at once; reported from the loop */
     struct ls_tls_session *tls;
-    uv_idle_t *more; /* with tls: bytes are held that the socket does not announce */
+    uv_idle_t *more; /* with tls: runs while buffered bytes wait, which poll does not show */
     const struct ls_tcp_callbacks *cb;
     void *ctx;
     char peer[LS_TCP_ADDR_SIZE];
@@ -74,7 +75,7 @@ bool ls_sockaddr_format(const struct sockaddr *sa, socklen_t len, char *host, si
 
 static void set_option(int fd, int level, int name, int value)
 {
-    /* A refusal costs comfort, not correctness. */
+    /* A failure is ignored: correctness depends on none of these options. */
     (void)setsockopt(fd, level, name, &value, sizeof(value));
 }
 
@@ -86,9 +87,10 @@ static void set_options(int fd)
     set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, 5);
     set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, 4);
     set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, LS_TCP_DEAD_MS);
-    /* On a lossy link what is sent again is lost again: 200 ms, 400, 800 and so on would be as if
-     * the peer were gone, for all that wait behind it. Not a shorter first one (TCP_RTO_MIN_US): at
-     * 50 ms gcomm/core/placement.c does not see that the leader's link is lossy. */
+    /* On a lossy link retransmissions are lost too. With exponential backoff (200 ms, 400, 800,
+     * ...) the peer would seem gone to all the messages queued behind. Do not shorten the first
+     * time-out (TCP_RTO_MIN_US): at 50 ms gcomm/core/placement.c does not detect that the leader's
+     * link is lossy. */
     set_option(fd, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, 1);
 }
 
@@ -109,8 +111,8 @@ int64_t ls_tcp_round_trip_us(const struct ls_tcp *t)
 
 /* ---- connections ---- */
 
-/* A socket that looks for a free port of its own may find the very one that it dials (TCP's
- * simultaneous open): then it talks to itself, and nobody listens there. */
+/* The kernel may pick the dialled port as the source port. If nothing listens there, the socket
+ * then connects to itself (TCP's simultaneous open). */
 static bool is_connected_to_itself(int fd)
 {
     struct sockaddr_storage local;
@@ -173,7 +175,7 @@ static void poll_event(uv_poll_t *handle, int status, int events)
         t->armed = status < 0 ? 0 : t->armed;
         connect_finished(t);
     } else if (status < 0) {
-        /* The socket has an error, which stopped the watcher: reading tells which. */
+        /* The socket has an error, which stopped the watcher. The read reports it. */
         t->armed = 0;
         t->cb->readable(t->ctx);
     } else {
@@ -184,8 +186,8 @@ static void poll_event(uv_poll_t *handle, int status, int events)
     }
 }
 
-/* Once a turn. (A timer that starts itself without delay has libuv 1.44 call it again at once, and
- * nobody else's turn comes.) */
+/* Runs once per turn. A timer that restarts itself without delay would not do: libuv 1.44 runs it
+ * again at once, which starves all other handles. */
 static void more_event(uv_idle_t *idle)
 {
     struct ls_tcp *t = idle->data;
@@ -225,7 +227,7 @@ static void update_poll(struct ls_tcp *t)
     }
 }
 
-/* Takes the descriptor over, also on failure. */
+/* Takes ownership of the descriptor, also on failure. */
 static struct ls_tcp *tcp_create(struct ls_loop *loop, int fd)
 {
     struct ls_tcp *t = calloc(1, sizeof(*t));
@@ -272,7 +274,7 @@ static bool is_loopback(const struct sockaddr_storage *ss)
                                     : IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr);
 }
 
-/* The port is left to connect(), which may give one that is in use towards somebody else. */
+/* Leaves the port to connect(), which can reuse one that is in use towards another address. */
 static void bind_source(int fd, const char *from, const struct sockaddr_storage *to)
 {
     struct sockaddr_storage ss;
@@ -331,7 +333,7 @@ void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, v
     update_poll(t);
 }
 
-/* Takes the session over, also on failure. It may be NULL, which is a failure. */
+/* Takes ownership of the session, also on failure. A NULL session is a failure. */
 static bool use_session(struct ls_tcp *t, struct ls_tls_session *session)
 {
     t->more = session != NULL ? calloc(1, sizeof(*t->more)) : NULL;
@@ -462,7 +464,7 @@ enum ls_rc ls_tcp_write(struct ls_tcp *t, const struct ls_piece *pieces, size_t 
     if (rc != LS_OK) {
         shutdown(t->fd, SHUT_RDWR);
     } else if (t->tls != NULL) {
-        update_poll(t); /* what it waits for may be another thing now */
+        update_poll(t); /* TLS may now wait for another event */
     }
     return rc;
 }
@@ -656,7 +658,7 @@ static void listener_event(uv_poll_t *handle, int status, int events)
     }
 }
 
-/* Takes the descriptor over, also on failure. */
+/* Takes ownership of the descriptor, also on failure. */
 static enum ls_rc listener_create(struct ls_loop *loop, int fd, uint16_t port,
                                   void (*accepted)(void *ctx, struct ls_tcp *tcp), void *ctx,
                                   struct ls_tcp_listener **out, struct ls_error *err)

@@ -1,11 +1,11 @@
-/* TCP on the event loop: listen, connect, read, write. The only sockets of the house.
+/* TCP on the event loop: listen, connect, read, write.
  *
  * Addresses are text: "192.0.2.1:4567", "[2001:db8::1]:4567" (wsrep/os/address.h). Sockets are
- * non-blocking, close-on-exec, without Nagle's delay, with keepalive, and give up a peer that has
- * taken nothing for LS_TCP_DEAD_MS. All functions are for the loop's thread.
+ * non-blocking and close-on-exec, with keepalive and without Nagle's delay. A connection fails if
+ * its peer accepts nothing for LS_TCP_DEAD_MS. Call all functions on the loop's thread.
  *
- * The layer buffers nothing: reading and writing are attempts that say how much they moved, so the
- * owner decides what to keep and how long to serve one peer. */
+ * This layer buffers nothing: a read or write returns how many bytes it moved, so the owner decides
+ * what to keep and how long to serve one peer. */
 #ifndef LS_OS_TCP_H
 #define LS_OS_TCP_H
 
@@ -44,53 +44,54 @@ enum ls_rc ls_tcp_listen(struct ls_loop *loop, const char *host, uint16_t port,
 /* For a listener at 0.0.0.0: a second one, for IPv6, with the same port and callback. */
 enum ls_rc ls_tcp_listen_ipv6(const struct ls_tcp_listener *ipv4, struct ls_tcp_listener **out,
                               struct ls_error *err);
-/* From accepted(): no more are taken for so long; they wait in the kernel. */
+/* Stops accepting for `ms`; new connections wait in the kernel. May be called from accepted(). */
 void ls_tcp_listener_pause(struct ls_tcp_listener *l, unsigned ms);
 uint16_t ls_tcp_listener_port(const struct ls_tcp_listener *l);
 void ls_tcp_listener_close(struct ls_tcp_listener *l); /* NULL is allowed */
 
 /* ---- connections ---- */
-/* Starts connecting to a numeric address "host:port". connected() follows, never from inside. from:
- * a numeric address of this machine that the other side is to see, where it can be (of one family
- * with addr, on loopback like it or not); NULL: any. */
+/* Starts connecting to a numeric address "host:port". connected() follows, never from inside this
+ * call. `from` is the numeric source address, or NULL for any. It is ignored unless it has addr's
+ * family, and both or neither are loopback addresses. */
 enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *from,
                           const struct ls_tcp_callbacks *cb, void *ctx, struct ls_tcp **out,
                           struct ls_error *err);
 void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, void *ctx);
 
-/* From here on what is read and written goes through TLS; before the first byte of either, once
- * connected. accepted: the other side has dialled. The handshake is part of the first reads and
- * writes; LS_E_PROTO from them says in words why there is none. */
+/* Turns TLS on. Call it once connected, before the first byte is read or written. accepted: the
+ * other side has dialled. The handshake is part of the first reads and writes; if it fails, they
+ * return LS_E_PROTO with the reason. */
 enum ls_rc ls_tcp_secure(struct ls_tcp *t, struct ls_tls *tls, bool accepted, struct ls_error *err);
 bool ls_tcp_is_secure(const struct ls_tcp *t);
-/* Packets that the network has lost, ours or the other side's, as far as it shows; may fall a
- * little, when one was only late. */
+/* Packets lost in either direction, as far as the kernel can see. The count may fall a little when
+ * a packet turns out to be only late. */
 uint32_t ls_tcp_lost_packets(const struct ls_tcp *t);
-/* Whether the other machine owes an acknowledgement, which its kernel gives also for a process that
- * stands still; and how much it has acknowledged so far. False when that is not known. */
+/* Whether the other machine owes an acknowledgement; false if that is unknown. Its kernel also
+ * acknowledges for a stopped process. *acked_bytes: how much it has acknowledged so far. */
 bool ls_tcp_awaits_ack(const struct ls_tcp *t, uint64_t *acked_bytes);
 /* The kernel's smoothed round-trip time; 0 when it is not known. */
 int64_t ls_tcp_round_trip_us(const struct ls_tcp *t);
-/* Looks without taking: LS_OK and the first byte, or as ls_tcp_read(). Before ls_tcp_secure(). */
+/* Peeks at the first byte; errors as for ls_tcp_read(). Only before ls_tcp_secure(). */
 enum ls_rc ls_tcp_peek(struct ls_tcp *t, uint8_t *first, struct ls_error *err);
 
 /* Up to size bytes; *got > 0 with LS_OK. LS_E_BUSY: nothing there now; LS_E_CLOSED: the other side
  * has closed; LS_E_IO: broken. */
 enum ls_rc ls_tcp_read(struct ls_tcp *t, void *buf, size_t size, size_t *got, struct ls_error *err);
-/* What the socket takes now of the pieces, in order; *written may be anything from 0 to all, with
- * LS_OK. LS_E_CLOSED or LS_E_IO: broken, readable() will follow so that one place cleans up. */
+/* Writes as much of the pieces as the socket accepts, in order. With LS_OK, *written may be
+ * anything from 0 to all. LS_E_CLOSED or LS_E_IO: the connection is broken, and readable() follows,
+ * so that one place cleans up. */
 enum ls_rc ls_tcp_write(struct ls_tcp *t, const struct ls_piece *pieces, size_t count,
                         size_t *written, struct ls_error *err);
 /* Reading is on from the start, writing off. */
 void ls_tcp_want_read(struct ls_tcp *t, bool on);
 void ls_tcp_want_write(struct ls_tcp *t, bool on);
 
-/* Ends both directions now; readable() follows, and reading says LS_E_CLOSED. For code that must
- * not be called back at once. */
+/* Shuts down both directions. readable() follows, and the read returns LS_E_CLOSED. For code that
+ * must not be called back at once. */
 void ls_tcp_shutdown(struct ls_tcp *t);
-/* The other side reads the end of the data; reading here goes on. Not with TLS. */
+/* Shuts down the sending direction only. Not with TLS. */
 void ls_tcp_end_writing(struct ls_tcp *t);
-/* The other side may take nothing for longer than LS_TCP_DEAD_MS: for a process on this machine. */
+/* Lifts the limit of LS_TCP_DEAD_MS, for a connection to a process on this machine. */
 void ls_tcp_never_time_out(struct ls_tcp *t);
 /* Makes ls_tcp_close() discard unsent data and reset the connection at once. A FIN would wait
  * behind that data for the retransmission timer. */
@@ -106,8 +107,8 @@ struct ls_tcp_detached *ls_tcp_detach(struct ls_tcp *t);
 struct ls_tcp *ls_tcp_attach(struct ls_loop *loop, struct ls_tcp_detached *d);
 void ls_tcp_detached_close(struct ls_tcp_detached *d); /* any thread; NULL is allowed */
 
-/* Numeric addresses of the two ends, "host:port"; of the peer alone without port: IPv4 addresses
- * that came over an IPv6 socket are given as IPv4. */
+/* The peer's numeric address, as "host:port" and as the bare host. An IPv4 address that came over
+ * an IPv6 socket is given as IPv4. */
 const char *ls_tcp_peer(const struct ls_tcp *t);
 const char *ls_tcp_peer_host(const struct ls_tcp *t);
 

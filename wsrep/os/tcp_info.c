@@ -1,5 +1,5 @@
-/* What the kernel knows of a connection. Apart from tcp.c, since the kernel's own header, which has
- * all of struct tcp_info, does not go with glibc's. */
+/* Reads TCP_INFO. This is apart from tcp.c because the kernel's header, which has the complete
+ * struct tcp_info, conflicts with glibc's. */
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <stdint.h>
@@ -16,7 +16,7 @@ uint32_t ls_tcp_info_lost(int fd)
     if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) != 0) {
         return 0;
     }
-    /* What was sent again for nothing, since an answer took its time, comes back as a DSACK. */
+    /* A retransmission that was needless, because the ACK was only late, is reported by a DSACK. */
     if (info.tcpi_total_retrans > info.tcpi_dsack_dups) {
         lost = info.tcpi_total_retrans - info.tcpi_dsack_dups;
     }
@@ -30,9 +30,9 @@ bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
 
     (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);
     *acked_bytes = info.tcpi_bytes_acked;
-    /* A closed window is an answer: its process does not read. That a probe of it gets none says
-     * nothing, Linux answers two a second at most (tcp_invalid_ratelimit). With an open one, probes
-     * stand for what cannot leave for want of a route. */
+    /* A zero window is an answer: the peer's process does not read. An unanswered probe of it
+     * proves nothing, because Linux answers at most two a second (tcp_invalid_ratelimit). With an
+     * open window, probes mean that data cannot be sent for lack of a route. */
     return info.tcpi_snd_wnd > 0 && (info.tcpi_unacked > 0 || info.tcpi_probes > 0);
 }
 

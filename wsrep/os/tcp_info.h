@@ -1,11 +1,12 @@
+/* For tcp.c only: the kernel's statistics of a connection. */
 #ifndef LS_OS_TCP_INFO_H
 #define LS_OS_TCP_INFO_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Packets that this side had to send again, and those that came out of order, as they do when the
- * other side has to. May fall a little. 0: not known. */
+/* Packets that this side retransmitted, plus those that arrived out of order, as they do when the
+ * other side retransmits. May fall a little. 0: unknown. */
 uint32_t ls_tcp_info_lost(int fd);
 /* See ls_tcp_awaits_ack(). */
 bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes);

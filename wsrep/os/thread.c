@@ -1,3 +1,4 @@
+/* Threads, mutexes and condition variables over pthreads: see thread.h. */
 #include "wsrep/os/thread.h"
 
 #include "wsrep/base/assert.h"
@@ -145,6 +146,6 @@ unsigned ls_thread_cpu_count(void)
 {
     cpu_set_t set;
 
-    /* It fails only on a machine with more CPUs than the set has room for. */
+    /* It fails only on a machine with more CPUs than the set can hold. */
     return sched_getaffinity(0, sizeof(set), &set) == 0 ? (unsigned)CPU_COUNT(&set) : CPU_SETSIZE;
 }

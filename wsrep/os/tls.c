@@ -1,3 +1,4 @@
+/* Loads the node's key, certificate and CA into an OpenSSL context: see tls.h. */
 #include "wsrep/os/tls.h"
 
 #include "wsrep/base/logger.h"
@@ -22,12 +23,12 @@
 
 struct ls_tls {
     struct ls_tls_files files; /* own copies, NULL: not given */
-    ls_mutex lock;             /* of the rest */
+    ls_mutex lock;             /* guards the fields below */
     SSL_CTX *ctx;
-    struct ls_tls_end end;
+    struct ls_tls_expiry expiry;
 };
 
-/* The first of OpenSSL's reasons, in its words; empties its queue. */
+/* The text of the first error in OpenSSL's queue. Empties the queue. */
 static const char *openssl_reason(void)
 {
     unsigned long code = ERR_peek_error();
@@ -99,9 +100,10 @@ static enum ls_rc explain_password(const char *key, const struct password_reques
                         key, request->file);
 }
 
-/* OpenSSL's own list has finite fields of up to 8192 bits: a stranger may ask for one, and each
- * time the loop's thread would be busy for as long as with thirty signatures. The first list that
- * the library has: post-quantum since 3.5, and curves of NIST alone where only FIPS is let in. */
+/* Restricts the key exchange groups. OpenSSL's default list has finite fields of up to 8192 bits.
+ * Any host may request one, and each time the loop's thread would be busy for as long as with
+ * thirty signatures. The first list that the library supports is used: post-quantum since 3.5, and
+ * only NIST's curves in FIPS mode. */
 static bool take_groups(SSL_CTX *ctx)
 {
     static const char *const lists[] = {"X25519MLKEM768:X25519:P-256:P-384", "X25519:P-256:P-384",
@@ -115,8 +117,8 @@ static bool take_groups(SSL_CTX *ctx)
     return taken;
 }
 
-/* Suites of TLS 1.3 are set. A list of older ones, as Galera's configuration may have it, is
- * checked and has no effect; anything else is a mistake. */
+/* Sets the suites of TLS 1.3. A list of older ciphers, as in a Galera configuration, is checked and
+ * has no effect. Anything else is an error. */
 static enum ls_rc take_cipher(SSL_CTX *ctx, const char *cipher, struct ls_error *err)
 {
     if (cipher == NULL || SSL_CTX_set_ciphersuites(ctx, cipher) == 1) {
@@ -152,7 +154,8 @@ static enum ls_rc take_key_pair(SSL_CTX *ctx, const struct ls_tls_files *files,
     SSL_CTX_set_default_passwd_cb_userdata(ctx, NULL);
     int reason = taken ? 0 : ERR_GET_REASON(ERR_peek_last_error());
     bool mismatch = reason == X509_R_KEY_VALUES_MISMATCH || reason == X509_R_KEY_TYPE_MISMATCH;
-    /* A key of another kind than the certificate's is taken, and then there is no certificate. */
+    /* OpenSSL accepts a key of another type than the certificate's, but then has no certificate for
+     * it. */
     if (mismatch || (taken && SSL_CTX_check_private_key(ctx) != 1)) {
         ERR_clear_error();
         return ls_error_set(err, LS_E_INVAL,
@@ -172,8 +175,8 @@ static enum ls_rc take_key_pair(SSL_CTX *ctx, const struct ls_tls_files *files,
     return LS_OK;
 }
 
-/* Without an authority the nodes share one certificate, the first of its file: those behind it,
- * with which it can be checked elsewhere, would let in everybody for whom they have signed. */
+/* Without a CA the nodes share one certificate, and only the first of its file is trusted. Trusting
+ * the chain behind it would admit every certificate that those CAs have signed. */
 static enum ls_rc take_ca(SSL_CTX *ctx, const struct ls_tls_files *files, struct ls_error *err)
 {
     if (files->ca == NULL) {
@@ -186,34 +189,34 @@ static enum ls_rc take_ca(SSL_CTX *ctx, const struct ls_tls_files *files, struct
                             "(%s); give a PEM file that the server's user may read",
                             files->ca, openssl_reason());
     }
-    /* An intermediate authority, or a certificate that all nodes share, may be the anchor. */
+    /* An intermediate CA, or a certificate that all nodes share, may be the trust anchor. */
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_PARTIAL_CHAIN);
     return LS_OK;
 }
 
-/* Told where the file is named, and not only by all the others. */
-static void tell_end(const struct ls_tls_files *files, const struct ls_tls_end *end)
+/* Logs an expiry on the node that has the file, so that not only its peers report it. */
+static void log_expiry(const struct ls_tls_files *files, const struct ls_tls_expiry *expiry)
 {
-    int64_t left_s = end->at_s - ls_clock_wall_ms() / 1000;
-    const char *what = end->authority ? "CA certificate" : "certificate";
-    const char *file = end->authority && files->ca != NULL ? files->ca : files->cert;
+    int64_t left_s = expiry->at_s - ls_clock_wall_ms() / 1000;
+    const char *what = expiry->is_ca ? "CA certificate" : "certificate";
+    const char *file = expiry->is_ca && files->ca != NULL ? files->ca : files->cert;
 
     if (left_s < 0) {
         ls_logger_write(LS_LOGGER_ERROR,
                         "the %s %s ('%s') has expired: other nodes refuse this one. Replace the "
                         "file and run FLUSH SSL (restart instead if this is an arbitrator, or a "
                         "server that is still starting)",
-                        what, end->whose, file);
+                        what, expiry->subject, file);
     } else if (left_s < EXPIRY_WARN_DAYS * DAY_S) {
         ls_warn("the %s %s ('%s') expires in %d days. After that this node cannot open new "
                 "connections. Replace the file and run FLUSH SSL (restart instead if this is an "
                 "arbitrator)",
-                what, end->whose, file, (int)(left_s / DAY_S));
+                what, expiry->subject, file, (int)(left_s / DAY_S));
     }
 }
 
-static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct ls_tls_end *end,
-                       struct ls_error *err)
+static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
+                       struct ls_tls_expiry *expiry, struct ls_error *err)
 {
     const char *const paths[] = {files->key, files->cert, files->ca, files->password_file};
     enum ls_rc rc = LS_OK;
@@ -230,7 +233,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
         return ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
     }
     SSL_CTX_set_min_proto_version(ctx, TLS1_3_VERSION);
-    /* Frames know their length, so a cut is seen without TLS's own goodbye. */
+    /* Frames carry their length, so truncation is detected without TLS's close_notify. */
     SSL_CTX_set_options(ctx, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_NO_RENEGOTIATION);
     SSL_CTX_set_mode(ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                               SSL_MODE_RELEASE_BUFFERS);
@@ -239,7 +242,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
     /* Connections are few and long: nothing is resumed. */
     SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_num_tickets(ctx, 0);
-    SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, ls_tls_note_verdict);
+    SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, ls_tls_on_verify);
     rc = take_groups(ctx)
              ? take_cipher(ctx, files->cipher, err)
              : ls_error_set(err, LS_E_INVAL,
@@ -260,8 +263,8 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct l
                 "with it. Run chmod o= on the file",
                 files->key);
     }
-    ls_tls_find_end(ctx, end);
-    tell_end(files, end);
+    ls_tls_find_expiry(ctx, expiry);
+    log_expiry(files, expiry);
     *out = ctx;
     return LS_OK;
 }
@@ -302,7 +305,7 @@ enum ls_rc ls_tls_create(const struct ls_tls_files *files, struct ls_tls **out,
                           "connections in a network that only the nodes can reach",
                           tls->files.key == NULL ? "socket.ssl_key" : "socket.ssl_cert");
     } else {
-        rc = load(&tls->files, &tls->ctx, &tls->end, err);
+        rc = load(&tls->files, &tls->ctx, &tls->expiry, err);
     }
     if (rc != LS_OK) {
         ls_tls_destroy(tls);
@@ -327,8 +330,8 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
 {
     SSL_CTX *ctx;
     SSL_CTX *before;
-    struct ls_tls_end end;
-    enum ls_rc rc = load(&tls->files, &ctx, &end, err);
+    struct ls_tls_expiry expiry;
+    enum ls_rc rc = load(&tls->files, &ctx, &expiry, err);
 
     if (rc != LS_OK) {
         return rc;
@@ -336,7 +339,7 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
     ls_mutex_lock(&tls->lock);
     before = tls->ctx;
     tls->ctx = ctx;
-    tls->end = end;
+    tls->expiry = expiry;
     ls_mutex_unlock(&tls->lock);
     SSL_CTX_free(before);
     return LS_OK;
@@ -345,19 +348,19 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
 int64_t ls_tls_end_s(struct ls_tls *tls)
 {
     ls_mutex_lock(&tls->lock);
-    int64_t at_s = tls->end.at_s;
+    int64_t at_s = tls->expiry.at_s;
     ls_mutex_unlock(&tls->lock);
     return at_s;
 }
 
 void ls_tls_tell_end(struct ls_tls *tls)
 {
-    struct ls_tls_end end;
+    struct ls_tls_expiry expiry;
 
     ls_mutex_lock(&tls->lock);
-    end = tls->end;
+    expiry = tls->expiry;
     ls_mutex_unlock(&tls->lock);
-    tell_end(&tls->files, &end);
+    log_expiry(&tls->files, &expiry);
 }
 
 SSL *ls_tls_new_ssl(struct ls_tls *tls)

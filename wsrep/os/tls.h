@@ -1,7 +1,7 @@
-/* TLS for the connections of wsrep/os/tcp.h (OpenSSL 3): the node's certificate and key, and whom
- * it believes. TLS 1.3 only, and both sides show a certificate that the other's CA has signed.
- * Names in certificates are not compared with addresses: the CA is the cluster's own, and whoever
- * it has signed for is in. */
+/* TLS for the connections of wsrep/os/tcp.h (OpenSSL 3): the node's certificate and key, and the CA
+ * that it trusts. TLS 1.3 only, and both sides present a certificate that the other's CA has
+ * signed. Names in certificates are not compared with addresses: the CA is the cluster's own, and
+ * any certificate that it has signed is admitted. */
 #ifndef LS_OS_TLS_H
 #define LS_OS_TLS_H
 
@@ -15,7 +15,7 @@ struct ls_tls;
 struct ls_tls_files {
     const char *key;
     const char *cert;          /* with the chain behind it, if there is one */
-    const char *ca;            /* not given: cert, which then is its own authority */
+    const char *ca;            /* not given: cert itself is the only trusted certificate */
     const char *cipher;        /* suites of TLS 1.3 separated by colons, or none: OpenSSL's */
     const char *password_file; /* of the key: its first line */
 };
@@ -25,14 +25,14 @@ enum ls_rc ls_tls_create(const struct ls_tls_files *files, struct ls_tls **out,
                          struct ls_error *err);
 void ls_tls_destroy(struct ls_tls *tls); /* NULL is allowed; sessions may live on */
 
-/* Reads the files again, for connections from now on; those that stand are not touched. On failure
- * what was in force stays. Any thread. */
+/* Reads the files again, for new connections; open ones are not affected. On failure the previous
+ * certificates stay in force. Any thread. */
 enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err);
 
-/* When the certificate that we show, or one that signed for it, expires (Unix time); INT64_MAX: not
- * known. Any thread. */
+/* When this node's certificate, or a CA in its chain, expires (Unix time); INT64_MAX: unknown. Any
+ * thread. */
 int64_t ls_tls_end_s(struct ls_tls *tls);
-/* A line in the log when that is soon, or was. The files are looked at when they are read, too. */
+/* Logs a line if that is soon or past. The same check runs whenever the files are read. */
 void ls_tls_tell_end(struct ls_tls *tls);
 
 #endif

@@ -10,17 +10,17 @@
 
 #define LS_TLS_READ_BUFFER ((size_t)64 << 10) /* ciphertext of one recv() */
 
-/* What of the certificate that we show, and of those that signed for it, ends first. */
-struct ls_tls_end {
-    int64_t at_s;    /* Unix time */
-    bool authority;  /* not our own certificate */
-    char whose[160]; /* its subject */
+/* The certificate that expires first, of this node's own and the CAs in its chain. */
+struct ls_tls_expiry {
+    int64_t at_s; /* Unix time */
+    bool is_ca;   /* it is a CA's certificate */
+    char subject[160];
 };
-void ls_tls_find_end(SSL_CTX *ctx, struct ls_tls_end *out); /* in tls_expiry.c */
+void ls_tls_find_expiry(SSL_CTX *ctx, struct ls_tls_expiry *out); /* in tls_expiry.c */
 
-/* A connection under the files of now; NULL: no memory. */
+/* A connection with the current certificates; NULL: no memory. */
 SSL *ls_tls_new_ssl(struct ls_tls *tls);
-/* OpenSSL's callback: the peer's certificate is good, or not. In tls_session.c. */
-int ls_tls_note_verdict(int good, X509_STORE_CTX *store);
+/* OpenSSL's verify callback: records a refused certificate for the error text (tls_session.c). */
+int ls_tls_on_verify(int good, X509_STORE_CTX *store);
 
 #endif

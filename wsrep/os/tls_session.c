@@ -1,3 +1,4 @@
+/* One TLS session over OpenSSL, and the reasons for its failure: see tls_session.h. */
 #include "wsrep/os/tls_session.h"
 
 #include "wsrep/os/tls_internal.h"
@@ -18,14 +19,15 @@ struct ls_tls_session {
     bool read_needs_write;
     bool write_needs_read;
     bool has_more;
-    struct ls_error lost; /* what has ended it: OpenSSL forbids to go on; code LS_OK: nothing */
+    /* The error that ended the session, or LS_OK. OpenSSL forbids further calls after one. */
+    struct ls_error error;
     int fd;
-    char refused[160];   /* whose certificate was refused */
-    char authority[160]; /* for the sake of whose; "": its own */
+    char refused[160];    /* subject of the refused certificate */
+    char refused_ca[160]; /* subject of the CA that caused it; "": the certificate itself */
 };
 
 /* ---- the socket, for OpenSSL ----
- * Its own would raise SIGPIPE in a process whose signals are not ours. */
+ * OpenSSL's own socket BIO would raise SIGPIPE, and the signals belong to the server. */
 
 static int socket_fd(BIO *bio)
 {
@@ -102,7 +104,7 @@ static BIO *socket_bio(int fd)
     return bio;
 }
 
-/* ---- life ---- */
+/* ---- creating and freeing ---- */
 
 struct ls_tls_session *ls_tls_session_create(struct ls_tls *tls, int fd, bool accepted)
 {
@@ -137,9 +139,9 @@ void ls_tls_session_free(struct ls_tls_session *s)
     }
 }
 
-/* ---- what went wrong ---- */
+/* ---- errors ---- */
 
-/* The alert with which the other side has refused us, as a reason; NULL: none, or none of these. */
+/* Explains the alert with which the peer refused our certificate; NULL for any other error. */
 static const char *refusal_of_ours(int reason)
 {
     switch (reason) {
@@ -161,8 +163,8 @@ static const char *refusal_of_ours(int reason)
     }
 }
 
-/* The connection keeps no certificate that it has refused. */
-int ls_tls_note_verdict(int good, X509_STORE_CTX *store)
+/* Records the subjects here, because the connection does not keep a refused certificate. */
+int ls_tls_on_verify(int good, X509_STORE_CTX *store)
 {
     SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
     struct ls_tls_session *s = ssl != NULL ? SSL_get_app_data(ssl) : NULL;
@@ -171,16 +173,16 @@ int ls_tls_note_verdict(int good, X509_STORE_CTX *store)
 
     if (good == 0 && s != NULL && cert != NULL) {
         X509_NAME_oneline(X509_get_subject_name(cert), s->refused, (int)sizeof(s->refused));
-        s->authority[0] = '\0';
+        s->refused_ca[0] = '\0';
         if (at != NULL && X509_STORE_CTX_get_error_depth(store) > 0) {
-            X509_NAME_oneline(X509_get_subject_name(at), s->authority, (int)sizeof(s->authority));
+            X509_NAME_oneline(X509_get_subject_name(at), s->refused_ca, (int)sizeof(s->refused_ca));
         }
     }
     return good;
 }
 
-/* Who does not speak TLS is told so by the bytes of a fatal alert (RFC 8446, 6: protocol_version),
- * which OpenSSL does not send. A node knows them (gcomm/net/handshake.c). */
+/* Sends a fatal alert (RFC 8446, 6: protocol_version) to a peer that does not speak TLS, which
+ * OpenSSL does not do. A node recognises these bytes (gcomm/net/handshake.c). */
 static void send_alert(const struct ls_tls_session *s)
 {
     static const uint8_t alert[] = {21, 3, 3, 0, 2, 2, 70};
@@ -191,15 +193,15 @@ static void send_alert(const struct ls_tls_session *s)
 static enum ls_rc explain(struct ls_tls_session *s, struct ls_error *err)
 {
     int reason = ERR_GET_REASON(ERR_peek_error());
-    long verdict = SSL_get_verify_result(s->ssl);
+    long result = SSL_get_verify_result(s->ssl);
     const char *refusal = refusal_of_ours(reason);
     const char *text = ERR_reason_error_string(ERR_peek_error());
 
     ERR_clear_error();
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED) {
         return ls_error_set(err, LS_E_PROTO, "its certificate (%s%s%s) is refused: %s", s->refused,
-                            s->authority[0] != '\0' ? "; the problem is in its CA " : "",
-                            s->authority, X509_verify_cert_error_string(verdict));
+                            s->refused_ca[0] != '\0' ? "; the problem is in its CA " : "",
+                            s->refused_ca, X509_verify_cert_error_string(result));
     }
     if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
         return ls_error_set(err, LS_E_PROTO, "it presented no certificate");
@@ -221,13 +223,13 @@ static enum ls_rc explain(struct ls_tls_session *s, struct ls_error *err)
     return ls_error_set(err, LS_E_PROTO, "TLS failed: %s", text != NULL ? text : "no reason given");
 }
 
-static enum ls_rc tell_lost(const struct ls_tls_session *s, struct ls_error *err)
+static enum ls_rc return_error(const struct ls_tls_session *s, struct ls_error *err)
 {
-    return ls_error_set(err, s->lost.code, "%s", s->lost.text);
+    return ls_error_set(err, s->error.code, "%s", s->error.text);
 }
 
-/* After a call that did not do what it should: n is what it returned. LS_E_BUSY: try again once the
- * socket is readable, or writable if *needs_write. */
+/* Handles a failed call that returned n. LS_E_BUSY: try again once the socket is readable, or
+ * writable if *needs_write. */
 static enum ls_rc failed(struct ls_tls_session *s, int n, bool *needs_write, struct ls_error *err)
 {
     int saved = errno;
@@ -244,19 +246,19 @@ static enum ls_rc failed(struct ls_tls_session *s, int n, bool *needs_write, str
     case SSL_ERROR_SYSCALL:
         ERR_clear_error();
         if (saved != 0) {
-            ls_error_set(&s->lost, LS_E_IO, "%s", strerror(saved));
-            return tell_lost(s, err);
+            ls_error_set(&s->error, LS_E_IO, "%s", strerror(saved));
+            return return_error(s, err);
         }
         break;
     default:
-        explain(s, &s->lost);
-        return tell_lost(s, err);
+        explain(s, &s->error);
+        return return_error(s, err);
     }
-    ls_error_set(&s->lost, LS_E_CLOSED, "the other side closed the connection%s",
+    ls_error_set(&s->error, LS_E_CLOSED, "the other side closed the connection%s",
                  SSL_is_init_finished(s->ssl)
                      ? ""
                      : " during the TLS handshake; check that it uses TLS (socket.ssl_key)");
-    return tell_lost(s, err);
+    return return_error(s, err);
 }
 
 /* ---- moving bytes ---- */
@@ -269,8 +271,8 @@ enum ls_rc ls_tls_session_read(struct ls_tls_session *s, void *buf, size_t size,
     *got = 0;
     s->read_needs_write = false;
     s->has_more = false;
-    if (s->lost.code != LS_OK) {
-        return tell_lost(s, err);
+    if (s->error.code != LS_OK) {
+        return return_error(s, err);
     }
     /* One call gives one record at most, whatever the socket has. */
     while (*got < size) {
@@ -287,14 +289,14 @@ enum ls_rc ls_tls_session_read(struct ls_tls_session *s, void *buf, size_t size,
     if (*got == 0) {
         return rc;
     }
-    /* An end behind these bytes is told by the next call, which the socket need not ask for. */
-    s->has_more = s->lost.code != LS_OK || (*got == size && SSL_has_pending(s->ssl) == 1);
+    /* An error after these bytes is reported by the next call, which no socket event may prompt. */
+    s->has_more = s->error.code != LS_OK || (*got == size && SSL_has_pending(s->ssl) == 1);
     return LS_OK;
 }
 
-/* The next bytes to go out in one record, from skip on; copied together when they lie apart. */
+/* The bytes for the next record, from `skip` on. Small pieces are copied together into `buffer`. */
 static const void *next_record(const struct ls_piece *pieces, size_t count, size_t skip,
-                               uint8_t room[RECORD_BYTES], size_t *len)
+                               uint8_t buffer[RECORD_BYTES], size_t *len)
 {
     size_t i = 0;
 
@@ -310,42 +312,42 @@ static const void *next_record(const struct ls_piece *pieces, size_t count, size
         size_t n = pieces[i].len - skip;
         n = n < RECORD_BYTES - *len ? n : RECORD_BYTES - *len;
         if (n > 0) {
-            memcpy(room + *len, (const uint8_t *)pieces[i].data + skip, n);
+            memcpy(buffer + *len, (const uint8_t *)pieces[i].data + skip, n);
         }
         *len += n;
         skip = 0;
     }
-    return room;
+    return buffer;
 }
 
-/* The other side was gone when we wrote; who refuses our certificate says so before it goes. */
-static enum ls_rc told_before(struct ls_tls_session *s, struct ls_error *err)
+/* A write found the peer gone. If it refused our certificate, it has sent an alert first. */
+static enum ls_rc read_alert(struct ls_tls_session *s, struct ls_error *err)
 {
     uint8_t byte;
     size_t n;
 
     if (SSL_read_ex(s->ssl, &byte, 1, &n) != 1 && SSL_get_error(s->ssl, 0) == SSL_ERROR_SSL) {
-        explain(s, &s->lost);
+        explain(s, &s->error);
     }
-    return tell_lost(s, err);
+    return return_error(s, err);
 }
 
 enum ls_rc ls_tls_session_write(struct ls_tls_session *s, const struct ls_piece *pieces,
                                 size_t count, size_t *written, struct ls_error *err)
 {
-    uint8_t room[RECORD_BYTES];
+    uint8_t buffer[RECORD_BYTES];
     bool needs_write = true;
     enum ls_rc rc = LS_OK;
 
     *written = 0;
     s->write_needs_read = false;
-    if (s->lost.code != LS_OK) {
-        return tell_lost(s, err);
+    if (s->error.code != LS_OK) {
+        return return_error(s, err);
     }
     while (rc == LS_OK) {
         size_t len;
         size_t n = 0;
-        const void *data = next_record(pieces, count, *written, room, &len);
+        const void *data = next_record(pieces, count, *written, buffer, &len);
         if (len == 0) {
             return LS_OK;
         }
@@ -359,7 +361,7 @@ enum ls_rc ls_tls_session_write(struct ls_tls_session *s, const struct ls_piece 
         }
     }
     if (rc != LS_E_BUSY) {
-        return rc == LS_E_IO ? told_before(s, err) : rc;
+        return rc == LS_E_IO ? read_alert(s, err) : rc;
     }
     s->write_needs_read = !needs_write;
     return LS_OK;

@@ -15,18 +15,18 @@ struct ls_tls_session;
 struct ls_tls_session *ls_tls_session_create(struct ls_tls *tls, int fd, bool accepted);
 void ls_tls_session_free(struct ls_tls_session *s); /* NULL is allowed */
 
-/* As ls_tcp_read() and ls_tcp_write(). LS_E_PROTO: this cannot become, or is no longer, a TLS
- * connection; the text is whole and says whose fault it is. Unsent bytes must be offered again,
- * first and in the same order. */
+/* As ls_tcp_read() and ls_tcp_write(). LS_E_PROTO: the handshake or the session has failed; the
+ * text is complete and says which side is at fault. Unsent bytes must be offered again, first and
+ * in the same order. */
 enum ls_rc ls_tls_session_read(struct ls_tls_session *s, void *buf, size_t size, size_t *got,
                                struct ls_error *err);
 enum ls_rc ls_tls_session_write(struct ls_tls_session *s, const struct ls_piece *pieces,
                                 size_t count, size_t *written, struct ls_error *err);
 
-/* What the last read and the last write need from the socket, where it is not the obvious. */
+/* Whether the last read waits for the socket to be writable, and the last write for input. */
 bool ls_tls_session_read_needs_write(const struct ls_tls_session *s);
 bool ls_tls_session_write_needs_read(const struct ls_tls_session *s);
-/* The last read was given all it asked for, and there is more that the socket will not announce. */
+/* Whether a read has more to return (bytes or an error) that no socket event will announce. */
 bool ls_tls_session_has_more(const struct ls_tls_session *s);
 
 #endif

@@ -11,7 +11,8 @@
 
 static int ready_fd = -1;
 
-/* The starter: goes when the service says that it runs, or with the status of one that ended. */
+/* The parent: exits when the service reports that it is ready, or with the status of a child that
+ * has exited. */
 static _Noreturn void wait_for_child(pid_t child, int fd)
 {
     char byte;
@@ -44,9 +45,8 @@ enum ls_rc ls_service_background(const char *dir, struct ls_error *err)
     }
     close(fds[0]);
     ready_fd = fds[1];
-    /* A second fork would only keep a terminal that is opened later from becoming ours: we open
-     * none.
-     */
+    /* No second fork: it would only keep a terminal that is opened later from becoming the
+     * controlling one, and we open none. */
     setsid();
     umask(027);
     if (chdir(dir) != 0) {
@@ -69,7 +69,7 @@ void ls_service_background_ready(void)
     }
     close(null);
     if (write(ready_fd, "r", 1) != 1) {
-        /* the starter is gone: nobody waits */
+        /* the parent has exited, so nothing waits for this */
     }
     close(ready_fd);
     ready_fd = -1;

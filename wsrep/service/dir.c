@@ -26,7 +26,7 @@ enum ls_rc ls_service_own_dir(const char *path, struct ls_error *err)
         memcpy(part, path, i);
         part[i] = '\0';
         if (mkdir(part, 0750) != 0 && errno != EEXIST && errno != EROFS && errno != EACCES) {
-            break; /* judged below, whatever the reason was */
+            break; /* stat() below reports it, whatever the reason */
         }
     }
     if (stat(path, &st) != 0) {

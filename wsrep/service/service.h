@@ -31,11 +31,12 @@ enum ls_rc ls_service_signals_start(void (*fn)(void *ctx, enum ls_service_signal
 
 /* ---- background ---- */
 
-/* Forks: returns in the child, which leads a session of its own, in directory dir. The parent waits
- * for ls_service_background_ready() and ends with status 0; when the child ends before that, with
- * the child's status, its messages on the common stderr. */
+/* Forks, and returns in the child, which leads a new session in the directory dir. The parent waits
+ * for ls_service_background_ready() and exits with status 0. If the child exits before that, the
+ * parent exits with the child's status, and the child's messages are on their common stderr. */
 enum ls_rc ls_service_background(const char *dir, struct ls_error *err);
-/* Lets the parent go, gives up stdin, stdout and stderr. Nothing when not in the background. */
+/* Lets the parent exit, and redirects stdin, stdout and stderr to /dev/null. Does nothing in the
+ * foreground. */
 void ls_service_background_ready(void);
 
 /* ---- readiness ---- */
@@ -45,8 +46,8 @@ void ls_service_notify(const char *state);
 
 /* ---- directory ---- */
 
-/* Makes path and what lies above it (mode 0750) if missing; LS_E_IO with a text for people when it
- * cannot be made, is no directory, or cannot be written to. */
+/* Creates path and its parents (mode 0750) if missing. LS_E_IO with a text for the user if it
+ * cannot be created, is no directory, or is not writable. */
 enum ls_rc ls_service_own_dir(const char *path, struct ls_error *err);
 
 /* A new empty directory below $TMPDIR (if that is absolute) or /var/tmp, its path from malloc, for

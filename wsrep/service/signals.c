@@ -5,8 +5,8 @@
 #include <signal.h>
 #include <stddef.h>
 
-static void (*tell)(void *ctx, enum ls_service_signal signal);
-static void *tell_ctx;
+static void (*handler)(void *ctx, enum ls_service_signal signal);
+static void *handler_ctx;
 
 static sigset_t ours(void)
 {
@@ -26,7 +26,7 @@ static void *wait_for_signals(void *arg)
 
     for (;;) {
         if (sigwait(&set, &number) == 0) {
-            tell(tell_ctx, number == SIGHUP ? LS_SERVICE_RELOAD : LS_SERVICE_END);
+            handler(handler_ctx, number == SIGHUP ? LS_SERVICE_RELOAD : LS_SERVICE_END);
         }
     }
     return NULL;
@@ -40,8 +40,8 @@ enum ls_rc ls_service_signals_start(void (*fn)(void *ctx, enum ls_service_signal
 
     pthread_sigmask(SIG_BLOCK, &set, NULL);
     signal(SIGPIPE, SIG_IGN);
-    tell = fn;
-    tell_ctx = ctx;
+    handler = fn;
+    handler_ctx = ctx;
     if (!ls_thread_start(&thread, "ls-signals", wait_for_signals, NULL)) {
         return ls_error_set(err, LS_E_NOMEM,
                             "cannot create a thread: check the limits on processes and memory");

@@ -139,7 +139,7 @@ int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash)
     return -1;
 }
 
-static enum ls_rc make_room(struct ls_keyset *s)
+static enum ls_rc reserve_entry(struct ls_keyset *s)
 {
     if (s->count == s->cap) {
         uint64_t cap = (uint64_t)s->cap * 2;
@@ -174,7 +174,7 @@ enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint6
     if (s->count >= max_count) {
         return LS_E_TOOBIG;
     }
-    rc = make_room(s);
+    rc = reserve_entry(s);
     if (rc != LS_OK) {
         return rc;
     }

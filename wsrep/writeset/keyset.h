@@ -1,7 +1,7 @@
 /* The keys of a write-set under construction: wire form in one buffer, each entry once.
  *
- * Up to LS_KEYSET_SCAN entries a repeated one is found by looking at all of them; from there on by
- * a small open-addressing table of positions. */
+ * Up to LS_KEYSET_SCAN entries, a duplicate is found by a linear scan; beyond that, by a small
+ * open-addressing table of positions. */
 #ifndef LS_WRITESET_KEYSET_H
 #define LS_WRITESET_KEYSET_H
 

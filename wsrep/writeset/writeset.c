@@ -209,8 +209,8 @@ size_t ls_ws_encode(struct ls_ws_builder *b, const struct ls_ws_header *header,
     LS_ASSERT((header->flags & ~(uint32_t)LS_WS_FLAGS_ALL) == 0);
     LS_ASSERT(header->last_seen >= LS_WS_NOTHING_SEEN);
     if (b->keys.count == 0) {
-        /* Only the entry that every write-set has. The first ones need no memory, so this cannot
-         * fail, and every size that was checked had room for it. */
+        /* Add the entry that every write-set has. This cannot fail: the first entries are
+         * preallocated, and every size check has counted this one. */
         struct ls_ws_key server = {.hash = ls_key_hash_root(), .type = LS_KEY_REFERENCE};
         enum ls_rc rc = ls_keyset_add(&b->keys, &server, 1);
         LS_ASSERT(rc == LS_OK);
@@ -262,7 +262,7 @@ static enum ls_rc check_header(const struct ls_ws_view *v, struct ls_error *err)
             h->flags);
     }
     if ((h->flags & ddl_rollback) == ddl_rollback) {
-        /* The server would look at the first flag only and execute the statement. */
+        /* The server would check only the first flag, and execute the statement. */
         return ls_error_set(err, LS_E_PROTO,
                             "write-set is marked as both a TOI statement and a rollback: its "
                             "origin node is faulty");

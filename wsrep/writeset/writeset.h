@@ -1,16 +1,16 @@
-/* Write-sets: what one transaction, fragment or TOI sends to everybody.
+/* Write-sets: what one transaction, fragment or TOI statement sends to all nodes.
  *
- * Layout (version 1, little endian) is specified in format.h: a header (version, flags,
- * last_seen, trx and connection id, pa_range, counts and sizes), the keys as 128-bit hashes with
- * type and prefix information, then the ordered data as one buffer, then the unordered data. The
- * source (node uuid) is the entry's origin. Decoders take bytes from peers: they check all and
- * never assert.
+ * The layout (version 1, little endian) is specified in format.h: a header (version, flags,
+ * last_seen, transaction and connection id, pa_range, counts and sizes), the keys as 128-bit hashes
+ * with type and depth, then the ordered data as one buffer, then the unordered data. The source
+ * (node UUID) is the log entry's origin. The decoder gets bytes from peers: it checks everything
+ * and never asserts.
  *
- * Keys: a key of parts p1..pn gives n index entries, one for every prefix, each a cumulative hash;
- * prefixes shorter than the full key are REFERENCE, the full key has the type given; an empty key
- * (no parts) collides with everything: each write-set also has the zero-part "server" entry, type
- * REFERENCE, or the given type for an explicit empty key. The same entry twice: the strongest type
- * counts (contract 3.3). */
+ * A key of parts p1..pn gives n index entries, one for every prefix, each a cumulative hash.
+ * Prefixes shorter than the full key are REFERENCE; the full key has the given type. An empty key
+ * (no parts) conflicts with everything: each write-set also has the zero-part "server" entry, of
+ * type REFERENCE, or of the given type for an explicit empty key. If an entry is added twice, the
+ * stronger type counts (contract 3.3). */
 #ifndef LS_WRITESET_WRITESET_H
 #define LS_WRITESET_WRITESET_H
 
@@ -57,9 +57,9 @@ static inline bool ls_ws_is_fragment(uint32_t flags)
     return (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
 }
 
-/* last_seen of one that saw nothing yet (LS_SEQNO_UNDEFINED). */
+/* last_seen of a node that has committed nothing yet (LS_SEQNO_UNDEFINED). */
 #define LS_WS_NOTHING_SEEN ((int64_t)-1)
-/* No write-set is larger, whatever is configured (repl.max_ws_size has the same top). */
+/* No write-set is larger, whatever is configured. It is also the maximum of repl.max_ws_size. */
 #define LS_WS_MAX_SIZE 0x7fffffffu
 /* What pa_range normally is: no limit beyond the dependencies that the keys show. */
 #define LS_WS_PA_RANGE_MAX 0xffffu
@@ -88,18 +88,18 @@ void ls_ws_builder_destroy(struct ls_ws_builder *b);
 /* Back to empty, keeps memory (bounded) for the next fragment or transaction. */
 void ls_ws_builder_reset(struct ls_ws_builder *b);
 
-/* parts as (pointer, length) pieces, count 0 is the key that collides with everything. Copies what
- * it needs. LS_E_TOOBIG when the write-set would pass max_size, LS_E_INVAL for a type that is none
- * or more than 255 parts. After an error the write-set is not complete: reset the builder. A TOI
- * gives its keys as LS_KEY_EXCLUSIVE. */
+/* Adds a key of `count` parts, and keeps no reference to them. A key without parts conflicts with
+ * everything. LS_E_TOOBIG: the write-set would exceed max_size. LS_E_INVAL: an invalid type, or
+ * more than 255 parts. After an error the write-set is incomplete: reset the builder. A TOI
+ * statement adds its keys as LS_KEY_EXCLUSIVE. */
 enum ls_rc ls_ws_add_key(struct ls_ws_builder *b, const struct ls_piece *parts, size_t count,
                          enum ls_key_type type);
 /* Appends to the ordered (apply) or unordered data; copies. */
 enum ls_rc ls_ws_add_data(struct ls_ws_builder *b, const void *data, size_t len, bool ordered);
-/* Header included; stays over resets. */
+/* The size includes the header. It is kept across resets. */
 void ls_ws_set_max_size(struct ls_ws_builder *b, uint64_t max_size);
 
-/* Index entries so far (prefixes and the server entry are some), 0 before the first key. */
+/* The number of index entries, including prefixes and the server entry; 0 before the first key. */
 size_t ls_ws_key_count(const struct ls_ws_builder *b);
 /* The position of the entry with this hash, which is then in *out; -1: there is none. */
 int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *hash,
@@ -119,8 +119,8 @@ size_t ls_ws_encode(struct ls_ws_builder *b, const struct ls_ws_header *header,
  * sent, and the pieces stay where they are. */
 void ls_ws_patch_last_seen(struct ls_ws_builder *b, int64_t last_seen);
 
-/* Gives the memory of the data back, for who has copied what ls_ws_encode() gave. The sizes can
- * still be asked for; nothing else may follow but a reset. */
+/* Frees the data, once the caller has copied the pieces of ls_ws_encode(). The sizes can still be
+ * read; otherwise only a reset may follow. */
 void ls_ws_drop_data(struct ls_ws_builder *b);
 
 /* ---- reading ---- */

@@ -90,7 +90,7 @@ void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter)
     }
 }
 
-/* After an outage of all nobody has said yet that its data are complete: then voters are asked. */
+/* After a full outage no node has reported complete data yet, so the voting members are asked. */
 static bool is_asked(const struct ls_member *m)
 {
     return !m->no_data && (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
@@ -107,8 +107,8 @@ static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c
     return n;
 }
 
-/* The error with most votes, of several the one with the lowest hash, and how many the next one
- * has. */
+/* The error with the most votes; of several, the one with the lowest hash. *next is the count of
+ * the runner-up. */
 static uint32_t strongest_error(const struct ls_ballot *b, const struct ls_config *c,
                                 uint64_t *value, uint32_t *next)
 {

@@ -16,13 +16,13 @@ struct ls_vote {
     bool is_result;
     int64_t seqno;
     uint64_t value;
-    struct ls_uuid writer; /* of rows, when it is gone: they are in its database; else zero */
+    struct ls_uuid writer; /* the origin of the rows if it is gone, since it has them; else zero */
 };
 
 bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w);
 enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err);
 
-/* What an error is called in a vote: never LS_VOTE_SUCCESS. */
+/* An error's value in a vote: never LS_VOTE_SUCCESS. */
 uint64_t ls_vote_of_error(const void *text, size_t size);
 
 #define LS_VOTE_HIDDEN_SIZE 40
@@ -50,14 +50,15 @@ bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint6
  * it to the vote, and else success. error 0: it has succeeded. */
 uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
 
-/* Members with complete data are asked; who has voted and left counts as well. The value with most
- * votes wins, success when it has as many as any error, and with `enough` (gcs.vote_policy, 0: off)
- * votes in any case. False while votes that are missing could still change it; once it is `late`,
- * nobody is waited for who donates or catches up, and of the others those of a majority will do. */
+/* Decides a vote. Members with complete data are asked; a node that has voted and left counts too.
+ * The value with the most votes wins. Success wins a tie with any error, and always wins with
+ * `enough` votes (gcs.vote_policy; 0: off). False while missing votes could still change the
+ * outcome. Once the vote is `late`, nodes that donate or catch up are not waited for, and answers
+ * from a majority of the rest are enough. */
 bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
                       bool late, uint64_t *value);
 
-/* What a node with an error knows of its own fate. */
+/* What a node with an error knows about whether it will stay in the cluster. */
 struct ls_ballot_standing {
     int64_t asked_us; /* when the vote began, or this node was last admitted if that is later */
     bool unjudged;    /* another seqno has a result that this node has not been compared with */

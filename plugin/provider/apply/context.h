@@ -13,37 +13,41 @@
 
 struct ls_provider;
 
+/* One vote, as this node sees it. */
 struct ls_voting {
     struct ls_ballot ballot;
-    int64_t since_us; /* when it was first heard of */
-    bool failed;      /* `own` is its error here; else it is not applied yet, or had none */
+    int64_t since_us; /* when this node first learned of it */
+    bool failed;      /* `own` is this node's error; else it is not applied yet, or had none */
     uint64_t own;
-    struct ls_uuid writer; /* of what failed here */
-    bool asks;             /* and that needs a result */
-    uint32_t looks;        /* of ls_votes_ask_again() at it */
-    bool awaited;          /* for which a thread waits */
-    bool answered;         /* the log may have our vote soon */
+    struct ls_uuid writer; /* the origin of the write-set that failed here */
+    bool asks;             /* this node has started the vote, and needs a result */
+    uint32_t visits;       /* how often ls_votes_ask_again() has visited it */
+    bool awaited;          /* a thread waits for the result */
+    bool answered;         /* this node's vote may be on its way to the log */
     bool decided;
     uint64_t result;
-    uint64_t result_index; /* where the log has it */
-    bool marks;            /* it holds the mark in grastate.dat until it is judged */
-    bool judged;           /* what came of it here was compared with the result */
+    uint64_t result_index; /* the log index of the result */
+    bool marks;            /* it holds the DDL mark in grastate.dat until it is compared */
+    bool compared;         /* this node's outcome was compared with the result */
 };
 
 /* Guarded by the provider's `lock`, but for `next`. */
 struct ls_votes {
-    _Atomic int64_t next; /* the lowest seqno that is to be looked at once it is applied here:
-                             somebody asks, or there is a result; INT64_MAX: none */
-    /* What is at or below `before` was applied by an earlier process, or is in a copy. What came of
-     * it is what this member has said, if anything. It knew the results up to this index. */
+    /* The lowest seqno that needs action once it is applied here, because a node asks about it or
+     * it has a result. INT64_MAX: none. */
+    _Atomic int64_t next;
+    /* Write-sets at or below `before` were applied by an earlier process, or came with an SST. This
+     * process does not know their outcomes. It takes the votes of the member `by` (this node, or
+     * the donor) for its own, and success if there is none. That member knew the results up to the
+     * log index `known_upto`. */
     int64_t before;
     struct ls_uuid by;
     uint64_t known_upto;
     int64_t excused_upto;    /* no result up to it counts against the recovery source */
     uint64_t recovery_index; /* of another node's RECOVERED entry that is still queued; 0: none */
-    int64_t forgotten_upto;  /* what came of some of them here is not known any more */
+    int64_t forgotten_upto;  /* up to this seqno, this node may have forgotten its outcome */
     struct ls_voting *held;  /* in no order */
-    size_t count, room;
+    size_t count, capacity;
 };
 
 struct ls_apply_context {
@@ -56,8 +60,8 @@ struct ls_apply_context {
     /* Write-sets up to it may have been applied before a crash. Written by the applier that holds
      * the barrier item. */
     int64_t reapply_upto;
-    /* The same for the table of a CREATE TABLE ... SELECT, also in a copy (ctas.h). INT64_MAX from
-     * an SST until the log has this node's word that it has ended. */
+    /* The same for the table of a CREATE TABLE ... SELECT, which an SST may also bring (ctas.h).
+     * INT64_MAX from an SST until this node's report of its end is in the log. */
     _Atomic int64_t tables_upto;
     _Atomic int exits_owed; /* appliers that the server has told to exit */
 };

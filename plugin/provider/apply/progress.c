@@ -6,14 +6,15 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
-/* Several threads report. Who stores an old position last sees that it is old, and stores again. */
+/* Several threads report. A thread that stores an outdated position notices that, and stores
+ * again. */
 void ls_progress_report(struct ls_provider *p, struct ls_engine *e)
 {
     int64_t position, unlogged;
 
     do {
         if (atomic_load(&p->state.inconsistent)) {
-            return; /* numbers pass, but nothing is applied any more */
+            return; /* seqnos still advance, but nothing is applied */
         }
         position = ls_monitor_position(&p->apply_order);
         int64_t limit = ls_pending_limit(&p->pending, &p->apply_order);
@@ -51,7 +52,8 @@ void ls_progress_committed(struct ls_provider *p, int64_t seqno)
     }
 }
 
-/* As with what is applied: a pause that nobody ends would stop the cluster. */
+/* Repeats for the same reason: flow control that an outdated length keeps on would stall the
+ * cluster. */
 void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
 {
     uint64_t length;

@@ -19,11 +19,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KEPT 32                /* write-sets whose votes are kept when they are over */
-#define LOST_LIMIT_US 10000000 /* the wait for a primary component that was lost in a vote */
-#define LOOK_US 500000
+#define KEPT 32                /* finished votes that are kept */
+#define LOST_LIMIT_US 10000000 /* the wait for a primary component that was lost during a vote */
+#define POLL_US 500000
 #define ASKED_AT_ONCE 8
-#define LOOKS_TO_ASK 5 /* one in so many asks again */
+#define VISITS_TO_ASK 5 /* one call of ls_votes_ask_again() in this many asks */
 
 void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
 {
@@ -34,7 +34,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
     p->apply->votes.forgotten_upto = 0;
     p->apply->votes.recovery_index = 0;
     p->apply->votes.excused_upto = ls_ddl_mark_interrupted(p);
-    p->apply->votes.count = 0; /* what still matters is in the log, and comes again */
+    p->apply->votes.count = 0; /* votes that still matter are delivered again from the log */
     atomic_store(&p->apply->votes.next, INT64_MAX);
     ls_mutex_unlock(&p->lock);
 }
@@ -51,7 +51,7 @@ void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uu
     ls_mutex_unlock(&p->lock);
 }
 
-/* ---- what is held; `lock` is held as well ---- */
+/* ---- the table of votes; `lock` is held ---- */
 
 static struct ls_voting *find(struct ls_provider *p, int64_t seqno)
 {
@@ -65,10 +65,11 @@ static struct ls_voting *find(struct ls_provider *p, int64_t seqno)
 
 static bool is_over(const struct ls_voting *v)
 {
-    return v->decided && v->judged && !v->awaited;
+    return v->decided && v->compared && !v->awaited;
 }
 
-/* In the place of the oldest one that is over, when there are many; else there is room made. */
+/* Starts a vote. Once there are KEPT, it replaces the oldest finished one; otherwise the table
+ * grows. */
 static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
 {
     struct ls_votes *all = &p->apply->votes;
@@ -80,9 +81,9 @@ static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
             v = at;
         }
     }
-    if (v == NULL && all->count == all->room) {
-        all->room = all->room == 0 ? KEPT : 2 * all->room;
-        all->held = realloc(all->held, all->room * sizeof(*all->held));
+    if (v == NULL && all->count == all->capacity) {
+        all->capacity = all->capacity == 0 ? KEPT : 2 * all->capacity;
+        all->held = realloc(all->held, all->capacity * sizeof(*all->held));
         LS_ASSERT(all->held != NULL);
     }
     if (v == NULL) {
@@ -90,13 +91,14 @@ static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
     } else if (v->ballot.seqno > all->forgotten_upto) {
         all->forgotten_upto = v->ballot.seqno;
     }
-    /* What came of it here may be forgotten. Then it is no answer to who has only read in the log
-     * that it failed everywhere; who has found nothing there asks again. */
+    /* This node may have forgotten its own outcome. Then it must not answer a node that has only
+     * read in the log that the write-set failed everywhere. A node that has found no result there
+     * asks again. */
     bool forgotten = seqno <= all->forgotten_upto;
     *v = (struct ls_voting){.ballot = {.seqno = seqno},
                             .since_us = ls_clock_us(),
                             .answered = forgotten || seqno <= all->before,
-                            .judged = forgotten};
+                            .compared = forgotten};
     return v;
 }
 
@@ -107,21 +109,21 @@ static struct ls_voting *find_or_begin(struct ls_provider *p, int64_t seqno)
     return v != NULL ? v : begin(p, seqno);
 }
 
-/* What came of it here, once it is applied. */
+/* This node's outcome of the write-set, once it is applied. */
 static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v)
 {
-    uint64_t said = LS_VOTE_SUCCESS;
+    uint64_t value = LS_VOTE_SUCCESS;
 
     if (v->failed) {
         return v->own;
     }
     if (v->ballot.seqno <= p->apply->votes.before) {
-        ls_ballot_get(&v->ballot, &p->apply->votes.by, &said);
+        ls_ballot_get(&v->ballot, &p->apply->votes.by, &value);
     } else if (!v->decided || v->result != LS_VOTE_SUCCESS) {
-        said = ls_ballot_hidden_answer(&v->ballot,
-                                       ls_outcomes_error(&p->apply->outcomes, v->ballot.seqno));
+        value = ls_ballot_hidden_answer(&v->ballot,
+                                        ls_outcomes_error(&p->apply->outcomes, v->ballot.seqno));
     }
-    return said;
+    return value;
 }
 
 static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
@@ -132,8 +134,8 @@ static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
     return !known && v->ballot.seqno > p->apply->votes.excused_upto && own_value(p, v) != v->result;
 }
 
-/* A node asks and answers in the order of seqnos, and not behind a question of its own. Otherwise
- * two nodes could vote each other out. */
+/* A node asks and answers in seqno order, and not past an open question of its own. Otherwise two
+ * nodes could vote each other out. */
 static bool follows_own_question(const struct ls_provider *p, const struct ls_voting *v)
 {
     for (size_t i = 0; i < p->apply->votes.count; i++) {
@@ -157,7 +159,7 @@ static void note_next(struct ls_provider *p)
 
     for (size_t i = 0; i < p->apply->votes.count; i++) {
         const struct ls_voting *v = &p->apply->votes.held[i];
-        if ((is_asked(p, v) || (v->decided && !v->judged && !v->awaited)) &&
+        if ((is_asked(p, v) || (v->decided && !v->compared && !v->awaited)) &&
             v->ballot.seqno < next) {
             next = v->ballot.seqno;
         }
@@ -165,7 +167,7 @@ static void note_next(struct ls_provider *p)
     atomic_store(&p->apply->votes.next, next);
 }
 
-/* ---- */
+/* ---- answering, and comparing with the result ---- */
 
 static void submit(struct ls_provider *p, const struct ls_vote *vote)
 {
@@ -181,8 +183,9 @@ static void submit(struct ls_provider *p, const struct ls_vote *vote)
     }
 }
 
-/* One write-set that is applied here and was to be looked at; false: there is none. */
-static bool look_at_one(struct ls_provider *p, int64_t applied)
+/* Answers the vote at `next`, or compares this node with its result, if that write-set is applied.
+ * False if there is nothing to do. */
+static bool settle_next(struct ls_provider *p, int64_t applied)
 {
     struct ls_vote own = {.seqno = 0};
     bool outvoted = false, releases = false;
@@ -193,7 +196,7 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
         own.seqno = v->ballot.seqno;
         own.value = own_value(p, v);
         outvoted = v->decided && is_outvoted(p, v);
-        v->judged = v->judged || v->decided;
+        v->compared = v->compared || v->decided;
         v->answered = true;
         releases = v->marks && v->decided;
         v->marks = v->marks && !releases;
@@ -214,20 +217,21 @@ static bool look_at_one(struct ls_provider *p, int64_t applied)
 
 void ls_votes_applied(struct ls_provider *p)
 {
-    /* The position has moved, or `next` has: of two threads one sees both. */
+    /* One thread moves the position and another moves `next`. The fence lets at least one of them
+     * see both. */
     atomic_thread_fence(memory_order_seq_cst);
     while (atomic_load_explicit(&p->apply->votes.next, memory_order_relaxed) <=
                ls_monitor_position(&p->apply_order) &&
            !atomic_load(&p->state.inconsistent) &&
-           look_at_one(p, ls_monitor_position(&p->apply_order))) {
+           settle_next(p, ls_monitor_position(&p->apply_order))) {
     }
 }
 
-/* ---- the log says something ---- */
+/* ---- votes in the log ---- */
 
 /* `lock` is held. */
-static void tell(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
-                 bool first)
+static void log_vote(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
+                     bool first)
 {
     int at_index = ls_config_index_of(&p->cluster.config, &e->sub.origin);
     struct ls_gtid at = {.uuid = p->cluster.group, .seqno = v->seqno};
@@ -237,7 +241,7 @@ static void tell(struct ls_provider *p, const struct ls_entry *e, const struct l
         snprintf(value, sizeof(value), "error %016llx", (unsigned long long)v->value);
     }
     if (e->index <= p->apply->votes.known_upto) {
-        return; /* an earlier process has told it */
+        return; /* an earlier process has logged it */
     }
     if (v->is_result) {
         ls_info("Vote on %s: the result: %s. Winner: %016llx", ls_gtid_format(&at, gtid), value,
@@ -255,8 +259,8 @@ static void tell(struct ls_provider *p, const struct ls_entry *e, const struct l
             (unsigned long long)v->value, value);
 }
 
-/* Of rows: who wrote them has them, also where it gives its state to another one, stands still for
- * that and cannot say so. Else one that lacks a row could take it back from everybody. `lock` is
+/* Counts the origin of the rows as having them if it cannot answer, as when it is paused as a
+ * donor. Otherwise one node that lacks a row could undo the write-set for all nodes. `lock` is
  * held. */
 static void count_silent_writer(struct ls_provider *p, struct ls_voting *v)
 {
@@ -267,7 +271,8 @@ static void count_silent_writer(struct ls_provider *p, struct ls_voting *v)
     }
 }
 
-/* Who wrote the rows has not voted, and will: or it is gone soon, and counts as having them. */
+/* Whether the origin of the rows has yet to vote. It will, or it will soon be gone and count as
+ * having them. */
 static bool writer_is_awaited(const struct ls_provider *p, const struct ls_voting *v)
 {
     const struct ls_member *m = ls_config_find(&p->cluster.config, &v->writer);
@@ -282,25 +287,26 @@ static bool may_overrule(const struct ls_provider *p, const struct ls_voting *ow
     struct ls_ballot_standing s = {.asked_us = own->since_us, .unproven = all->recovery_index != 0};
 
     for (size_t i = 0; i < all->count; i++) {
-        s.unjudged = s.unjudged || (all->held[i].decided && !all->held[i].judged);
+        s.unjudged = s.unjudged || (all->held[i].decided && !all->held[i].compared);
     }
     return !atomic_load(&p->state.inconsistent) && ls_ballot_may_overrule(&s, ls_clock_us());
 }
 
-/* A vote is in the log. Whether the result is certain with it, which every member then has ordered;
- * who asks again has missed it. `lock` is held. */
+/* Counts a vote from the log. True if this node should submit *result: the outcome has become
+ * certain, which makes every member submit it, or a node that asks again has missed it. `lock` is
+ * held. */
 static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls_voting *v,
                       const struct ls_vote *vote, struct ls_vote *result)
 {
     bool again = ls_ballot_get(&v->ballot, &e->sub.origin, NULL);
-    bool past =
-        e->index < p->cluster.known_upto; /* it will be asked again, if there is no result */
+    /* A vote from before this connection is asked again if it has no result. */
+    bool past = e->index < p->cluster.known_upto;
 
     if (!again) {
-        tell(p, e, vote, v->ballot.count == 0);
+        log_vote(p, e, vote, v->ballot.count == 0);
         ls_ballot_add(&v->ballot, &e->sub.origin, vote->value);
     }
-    if (!ls_uuid_is_zero(&vote->writer)) { /* it is gone, and has it */
+    if (!ls_uuid_is_zero(&vote->writer)) { /* the origin is gone, and counts as having the rows */
         ls_ballot_add(&v->ballot, &vote->writer, LS_VOTE_SUCCESS);
     }
     v->answered = past || (v->answered && !again);
@@ -312,8 +318,8 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     if (late) {
         count_silent_writer(p, v);
     }
-    /* Without those who do not answer, an error is for them to find certain who have it: they know
-     * whose rows these are. */
+    /* Without the nodes that do not answer, only a node that has the error may declare it the
+     * result: only such a node knows the origin of the rows. */
     return ls_ballot_decide(&v->ballot, &p->cluster.config, p->settings.vote_policy, late,
                             &result->value) &&
            (!late || result->value == LS_VOTE_SUCCESS ||
@@ -337,7 +343,7 @@ void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
     if (!vote.is_result) {
         certain = take_vote(p, e, v, &vote, &result);
     } else if (!v->decided) {
-        tell(p, e, &vote, false);
+        log_vote(p, e, &vote, false);
         v->decided = true;
         v->result = vote.value;
         v->result_index = e->index;
@@ -389,12 +395,12 @@ void ls_votes_skip(struct ls_provider *p, int64_t seqno)
     v->failed = true;
     v->own = v->result;
     ls_mutex_unlock(&p->lock);
-    submit(p, &own); /* a node that copies this database reads in the log what came of it here */
+    submit(p, &own); /* a joiner that gets this database finds its outcome in the log */
 }
 
-/* ---- it failed here ---- */
+/* ---- a write-set that failed on this node ---- */
 
-/* An error that this node has, or its earlier process had, and that nobody has decided on. */
+/* Whether this node, or its earlier process, has an error on which there is no result yet. */
 static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
 {
     bool earlier = ls_uuid_equal(&p->apply->votes.by, &p->cluster.self) &&
@@ -403,8 +409,8 @@ static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
     return !v->decided && (v->asks || earlier) && own_value(p, v) != LS_VOTE_SUCCESS;
 }
 
-/* Who wrote it says himself what came of it: he may have had to replay it, and then it may have
- * failed there, too. Once he is gone he counts as having it. */
+/* The origin reports its own outcome: it may have had to replay the transaction, which may have
+ * failed too. Once it is gone, it counts as having the rows. */
 void ls_votes_ask_again(struct ls_provider *p)
 {
     struct ls_vote open[ASKED_AT_ONCE];
@@ -420,7 +426,7 @@ void ls_votes_ask_again(struct ls_provider *p)
             continue;
         }
         bool gone = !ls_uuid_is_zero(&v->writer) && !ls_engine_sees(e, &v->writer);
-        if (++v->looks % LOOKS_TO_ASK == 0 || gone) {
+        if (++v->visits % VISITS_TO_ASK == 0 || gone) {
             open[count++] = (struct ls_vote){.seqno = v->ballot.seqno,
                                              .value = own_value(p, v),
                                              .writer = gone ? v->writer : ls_uuid_zero};
@@ -434,18 +440,19 @@ void ls_votes_ask_again(struct ls_provider *p)
 
 bool ls_votes_left_open(struct ls_provider *p)
 {
-    bool open = false, unsaid = false;
+    bool open = false, unlogged = false;
 
     ls_mutex_lock(&p->lock);
     for (size_t i = 0; i < p->apply->votes.count; i++) {
         const struct ls_voting *v = &p->apply->votes.held[i];
         if (needs_result(p, v)) {
             open = true;
-            unsaid = unsaid || (!v->marks && !ls_ballot_get(&v->ballot, &p->cluster.self, NULL));
+            unlogged =
+                unlogged || (!v->marks && !ls_ballot_get(&v->ballot, &p->cluster.self, NULL));
         }
     }
     ls_mutex_unlock(&p->lock);
-    if (unsaid) {
+    if (unlogged) {
         ls_fatal_diverge(p, "a write-set failed on this node, which disconnected before the "
                             "cluster could vote on it");
     }
@@ -465,12 +472,13 @@ static bool await_result(struct ls_provider *p, int64_t seqno)
             (lost && now_us - lost_us > LOST_LIMIT_US)) {
             return false;
         }
-        ls_cond_wait_until(&p->changed, &p->lock, now_us + LOOK_US);
+        ls_cond_wait_until(&p->changed, &p->lock, now_us + POLL_US);
     }
     return true;
 }
 
-/* One that was started again answers for itself: it may have failed to apply its own. */
+/* An origin that was restarted answers for itself: it may have failed to apply its own
+ * write-set. */
 static bool was_restarted(const struct ls_provider *p, const struct ls_failure *f)
 {
     const struct ls_member *m = ls_config_find(&p->cluster.config, &f->writer);
@@ -486,7 +494,7 @@ static void note_error(struct ls_provider *p, const struct ls_failure *f)
     v->failed = true;
     v->own = ls_vote_of_error(f->error->ptr, f->error->len);
     v->writer = was_restarted(p, f) ? ls_uuid_zero : f->writer;
-    v->judged = v->judged || f->again;
+    v->compared = v->compared || f->again;
 }
 
 static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *decided)
@@ -507,15 +515,15 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     bool accepted =
         *decided ? v->result == v->own : f->statement || ls_link_is_closing(p->link.state);
     v->awaited = false;
-    v->judged = *decided;
+    v->compared = *decided;
     v->marks = f->statement && !*decided;
     note_next(p);
     ls_mutex_unlock(&p->lock);
     return accepted;
 }
 
-/* Disks that fill up alike are no reason to take back what was acknowledged. */
-static bool is_want_of_room(const struct ls_provider *p, const wsrep_buf_t *error)
+/* Disks that fill up on all nodes alike are no reason to undo an acknowledged commit. */
+static bool is_out_of_space(const struct ls_provider *p, const wsrep_buf_t *error)
 {
     static const char *const codes[] = {"Error_code: 1021;", "Error_code: 1026;",
                                         "Error_code: 1114;"}; /* disk, file or table is full */
@@ -538,11 +546,11 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     at.uuid = p->cluster.group;
     note_error(p, f);
     ls_mutex_unlock(&p->lock);
-    if (f->again) { /* which does not speak against what the others have */
+    if (f->again) { /* a failure to re-apply says nothing about the other nodes' data */
         return true;
     }
-    /* A statement has freed what it took, and is as well off failed everywhere. */
-    if (!f->statement && is_want_of_room(p, f->error)) {
+    /* A failed DDL has freed its space again, so it may just as well fail on all nodes. */
+    if (!f->statement && is_out_of_space(p, f->error)) {
         ls_fatal_diverge(
             p, "a write-set could not be applied because this node's disk or table is full");
         return false;

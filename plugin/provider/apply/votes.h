@@ -15,38 +15,38 @@ struct ls_provider;
 struct ls_failure {
     int64_t seqno;
     const wsrep_buf_t *error;
-    struct ls_uuid writer; /* zero: a statement, or our own */
-    uint64_t incarnation;  /* of its process */
-    bool statement;        /* in total order, not rows */
-    bool again;            /* it may have run here before, and fail for that alone */
+    struct ls_uuid writer; /* the origin; zero for a TOI statement or a local write-set */
+    uint64_t incarnation;  /* of the origin's process */
+    bool statement;        /* a TOI statement, not rows */
+    bool again;            /* it is re-applied, and may fail for that reason alone */
 };
 
 /* At each connection: what is applied so far counts as done by an earlier process, which knew the
  * log up to this index. */
 void ls_votes_start(struct ls_provider *p, uint64_t known_upto);
-/* The database is that of a donor as of this position; the copy began at this index. */
+/* After an SST: the database is the donor's as of this position. The SST began at this index. */
 void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uuid *donor,
                      uint64_t index);
 /* [D] */
 void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e);
-/* [D] For an LS_ENTRY_SST_REQUEST: its votes without a result were those of a database that it
- * discards. */
+/* [D] For an LS_ENTRY_SST_REQUEST: retracts the joiner's votes that have no result, because it
+ * discards the database that they describe. */
 void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
-/* After the apply order has moved: answers who asks, leaves when the group has decided otherwise.
- */
+/* Called after the apply position has moved. Answers open votes, and leaves the cluster if a result
+ * contradicts this node's outcome. */
 void ls_votes_applied(struct ls_provider *p);
-/* Whether the group has decided that this write-set, which is not applied yet, failed. */
+/* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
 /* Such a write-set is not applied, and counts as having failed here too. */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
-/* It failed here, and holds the commit order. Waits until the group has decided; true: it failed
- * for the group. Else the node leaves. */
+/* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
+ * it failed for the cluster too. Otherwise this node leaves. */
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f);
-/* The last view is here. Whether a question of this node has no answer yet: then it ends without a
- * position, as by a crash, and finds its vote in the log when it is back. */
+/* Called at the last view. Whether a vote that this node started has no result yet. The node then
+ * stops without a position, as after a crash, and finds its vote in the log when it returns. */
 bool ls_votes_left_open(struct ls_provider *p);
-/* Five times a second, [loop]: a vote may have been lost with a leader, or a process with its
- * question open. */
+/* [loop] Five times a second: repeats open votes. A vote may have been lost with a leader, or a
+ * process may have exited with its vote open. */
 void ls_votes_ask_again(struct ls_provider *p);
 
 #endif
