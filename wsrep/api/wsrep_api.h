@@ -1,9 +1,9 @@
-/* The wsrep provider interface, version 26: what MariaDB 10.11 and a provider say to each other.
+/* The wsrep provider interface, version 26, between MariaDB 10.11 and a provider.
  *
- * These are our own declarations of a binary interface. Names, values and byte offsets are given by
- * the server; test/unit/test_api_layout.c holds every one of them against the measured layout. LP64
- * only. What each call must do, from which thread, and what the server makes of its result is in
- * plugin/provider; this header is types and nothing else, and includes nothing of the house. */
+ * These are our own declarations of a binary interface. The server dictates names, values and byte
+ * offsets; test/unit/test_api_layout.c checks each against the measured layout. LP64 only.
+ * plugin/provider documents what each call must do, on which thread, and how the server uses its
+ * result. This header has only types, and includes no other header of the project. */
 #ifndef LS_API_WSREP_API_H
 #define LS_API_WSREP_API_H
 
@@ -274,7 +274,7 @@ typedef wsrep_cb_status_t (*wsrep_synced_cb_t)(void *app_ctx);
 struct wsrep_init_args {
     void *app_ctx;
     const char *node_name;
-    const char *node_address;  /* where others reach us; may be empty */
+    const char *node_address;  /* where the other nodes reach this one; may be empty */
     const char *node_incoming; /* where clients reach us */
     const char *data_dir;      /* ends with a slash */
     const char *options;
@@ -313,7 +313,7 @@ struct wsrep_st {
     wsrep_status_t (*disconnect)(wsrep_t *self);
     wsrep_status_t (*recv)(wsrep_t *self, void *recv_ctx);
 
-    /* the way of a transaction */
+    /* transactions */
     wsrep_status_t (*assign_read_view)(wsrep_t *self, wsrep_ws_handle_t *handle,
                                        const wsrep_gtid_t *view);
     wsrep_status_t (*certify)(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
@@ -360,7 +360,7 @@ struct wsrep_st {
     void (*stats_free)(wsrep_t *self, struct wsrep_stats_var *vars);
     void (*stats_reset)(wsrep_t *self);
 
-    /* holding still */
+    /* pause and desync */
     wsrep_seqno_t (*pause)(wsrep_t *self);
     wsrep_status_t (*resume)(wsrep_t *self);
     wsrep_status_t (*desync)(wsrep_t *self);

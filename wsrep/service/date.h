@@ -1,4 +1,4 @@
-/* Dates for people, in the machine's time zone. */
+/* Dates for users, in the machine's time zone. */
 #ifndef LS_SERVICE_DATE_H
 #define LS_SERVICE_DATE_H
 

@@ -41,8 +41,8 @@ void ls_apply_item_done(struct ls_provider *p, struct ls_item *item)
 
 static void finish(struct ls_provider *p, struct ls_remote *r)
 {
-    /* What the server has ordered itself has left already; what it gave up must pass all the same
-     * (trap 13). */
+    /* If the server has ordered it, it has left the commit order already. One that the server
+     * abandoned must still pass (trap 13). */
     if (!r->left) {
         ls_monitor_pass(&p->commit_order, r->seqno);
     }
@@ -193,10 +193,11 @@ enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, i
     return rc;
 }
 
-/* Of one that failed certification the server only notes the position, for which InnoDB writes its
- * redo log inside of the commit order: longer than several commits take. A later write-set brings a
- * position of its own, so the database has the right one whenever all is applied. A failed fragment
- * is never passed over: it rolls its transaction back. */
+/* For a write-set that failed certification the server only stores the position. InnoDB writes its
+ * redo log for that inside the commit order, which takes longer than several commits. So it is
+ * skipped if a later write-set will store its own position: the database has the right one whenever
+ * everything is applied. A failed fragment is never skipped, because it rolls its transaction
+ * back. */
 static bool is_superseded(struct ls_provider *p, const struct ls_item *item)
 {
     return !item->pass && !item->stream && atomic_load(&p->delivered_writeset) > item->seqno;
@@ -261,7 +262,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     item->pass = item->pass && !is_voted_down(p, item);
     follow_change(p, recv_ctx, item);
     if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
-        !atomic_load(&p->state.inconsistent)) { /* else a vote was lost, which has been told */
+        !atomic_load(&p->state.inconsistent)) { /* else a lost vote has logged it */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }

@@ -20,7 +20,7 @@ struct ls_remote {
     struct ls_log_pin *pin; /* of its payload, or NULL */
     struct ls_uuid writer;
     uint64_t incarnation; /* of its process */
-    bool statement;       /* in total order, not rows */
+    bool statement;       /* a TOI statement, not rows */
     struct ls_remote_toi toi;
     bool voted; /* the server has passed an error */
     bool left;  /* commit order was left */

@@ -148,7 +148,7 @@ static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
 }
 
 /* Waits a moment for news. *index: 0 at first. `lock` is held, and released meanwhile. */
-static void look(struct ls_provider *p, int64_t seqno, uint64_t *index)
+static void wait_for_news(struct ls_provider *p, int64_t seqno, uint64_t *index)
 {
     ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LOOK_US);
     const struct ls_held *h = ls_clearances_find(&p->apply->clearances, seqno);
@@ -168,7 +168,7 @@ static enum ls_clearance_state await(struct ls_provider *p, int64_t seqno,
 
     while (ls_clearances_state(&p->apply->clearances, seqno) < least && is_primary(p) &&
            !atomic_load(&p->state.inconsistent)) {
-        look(p, seqno, &index);
+        wait_for_news(p, seqno, &index);
     }
     return ls_clearances_state(&p->apply->clearances, seqno);
 }
@@ -238,7 +238,7 @@ enum ls_clearance_state ls_clearance_await_final(struct ls_provider *p, void *re
             p->apply->show_cut_off(p, recv_ctx);
             ls_mutex_lock(&p->lock);
         } else {
-            look(p, seqno, &index);
+            wait_for_news(p, seqno, &index);
         }
     }
     enum ls_clearance_state state = ls_clearances_state(all, seqno);

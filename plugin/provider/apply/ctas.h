@@ -11,9 +11,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* A copy of these binary log events in which the table to be made replaces one of its name, for
- * free(); NULL: there is none in them, they can be applied as they are. Bytes of any kind are
- * borne. */
+/* Returns a copy of these binary log events, for free(), in which CREATE TABLE replaces an existing
+ * table. NULL: they create no table, and can be applied unchanged. The events may be any bytes. */
 void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size);
 /* Whether these events create a table. */
 bool ls_ctas_is_in(const void *events, size_t size);

@@ -58,7 +58,7 @@ void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
     ls_outcome_failed(p, seqno, ER_UNKNOWN_ERROR, false);
 }
 
-static void tell_mismatch(struct ls_provider *p, const struct ls_outcome *o)
+static void log_mismatch(struct ls_provider *p, const struct ls_outcome *o)
 {
     ls_info(
         "DDL at seqno %lld failed on node %s with error %u, but not on every node, so the nodes "
@@ -101,7 +101,7 @@ bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e)
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (news && o.kind == LS_OUTCOME_MISMATCH) {
-        tell_mismatch(p, &o);
+        log_mismatch(p, &o);
     } else if (news) {
         queue_recovery(p, e);
     }

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#define ONE 1000 /* transaction */
-/* After each of these an eighth is forgotten: half of all in half a second. */
-#define FORGET_US 100000
-#define FORGET_ALL 100     /* of them */
-#define FEW (50 * ONE)     /* so many say little yet */
-#define ALL_LOST_US 300000 /* the wait if nobody could commit */
+#define ONE 1000 /* one transaction */
+/* The counts decay by an eighth in each such period: by half in about half a second. */
+#define DECAY_US 100000
+#define DECAY_ALL 100      /* periods after which they are zero */
+#define FEW (50 * ONE)     /* added to the total, because a few samples mean little */
+#define ALL_LOST_US 300000 /* the wait if every transaction lost */
 /* No delay until one transaction in this many fails. Below that, retries waste little, and delaying
  * them would only raise the 99th percentile of the latency. */
 #define CONTENDED_ONE_IN 20
@@ -24,12 +24,12 @@ void ls_backoff_destroy(struct ls_backoff *b)
     ls_mutex_destroy(&b->lock);
 }
 
-static void forget(struct ls_backoff *b, int64_t now_us)
+static void decay(struct ls_backoff *b, int64_t now_us)
 {
-    int64_t times = (now_us - b->forgot_us) / FORGET_US;
+    int64_t times = (now_us - b->decayed_us) / DECAY_US;
 
-    b->forgot_us += times * FORGET_US;
-    if (times >= FORGET_ALL) {
+    b->decayed_us += times * DECAY_US;
+    if (times >= DECAY_ALL) {
         b->committed = b->lost = 0;
         return;
     }
@@ -44,7 +44,7 @@ int64_t ls_backoff_count(struct ls_backoff *b, bool lost, int64_t now_us)
     int64_t wait_us = 0;
 
     ls_mutex_lock(&b->lock);
-    forget(b, now_us);
+    decay(b, now_us);
     if (lost) {
         b->lost += ONE;
         int64_t all = b->lost + b->committed + FEW;

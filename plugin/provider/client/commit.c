@@ -126,12 +126,12 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
         return WSREP_NODE_FAIL;
     }
     if (type == WSREP_DATA_ANNOTATION) {
-        return WSREP_OK; /* text for people that nothing depends on: not sent */
+        return WSREP_OK; /* an annotation has no effect, and is not sent */
     }
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = ls_ws_add_data(trx->builder, data[i].ptr, data[i].len, type == WSREP_DATA_ORDERED);
     }
-    /* The server does not look at this result when it commits: certify has to fail (trap 26). */
+    /* The server ignores this result when it commits, so certify has to fail (trap 26). */
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
     }
@@ -167,9 +167,9 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         if (trx->fragment) {
             return WSREP_TRX_FAIL; /* certainly not committed, and the server asks for a rollback */
         }
-        /* The outcome is unknown. When the server had aborted the transaction itself it turns
-         * CONN_FAIL into "deadlock", which says "not committed": NODE_FAIL it passes on (rule 5).
-         */
+        /* The outcome is unknown. If the server has aborted the transaction itself, it turns
+         * CONN_FAIL into a deadlock error, which would claim "not committed". It passes NODE_FAIL
+         * on (rule 5). */
         return aborted ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
     case LS_TRX_ABORTED:
         return WSREP_CONN_FAIL;
@@ -210,7 +210,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
 }
 
 /* If an applier also wants its table, the server may forget such a transaction: it neither takes it
- * through the commit order nor releases it. So the server is not told the seqno. */
+ * through the commit order nor releases it. So the seqno passes here, and the server does not get
+ * it. */
 static void retire(struct ls_provider *p, struct ls_trx *trx, wsrep_trx_meta_t *meta)
 {
     ls_submit_clear_meta(meta);
@@ -251,16 +252,16 @@ wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_w
                                     const wsrep_seq_cb_t *seq_cb)
 {
     wsrep_status_t rc = ls_commit_certify(self, conn, handle, flags, meta);
-    /* The place in the order is known when certify returns; it is early enough for the caller, who
-     * uses the call to let the next one of a group in. */
+    /* The seqno is known when certify returns. That is early enough for the server, which uses the
+     * callback to release the next transaction of a commit group. */
     if (seq_cb != NULL && seq_cb->fn != NULL && meta->gtid.seqno != WSREP_SEQNO_UNDEFINED) {
         seq_cb->fn(seq_cb->ctx);
     }
     return rc;
 }
 
-/* Asked inside of the commit order's lock. */
-static bool must_give_way(void *arg)
+/* Called with the commit order's lock held. */
+static bool is_bf_aborted(void *arg)
 {
     struct ls_trx *trx = arg;
     ls_mutex_lock(&trx->lock);
@@ -277,7 +278,7 @@ static bool wait_with_locks(struct ls_provider *p, struct ls_trx *trx)
     int64_t waiter;
 
     while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
-                           must_give_way, trx) == LS_E_TIMEOUT) {
+                           is_bf_aborted, trx) == LS_E_TIMEOUT) {
         if (ls_locked_is_deadlock(p, trx->seqno, &waiter)) {
             ls_mutex_lock(&trx->lock);
             bool failed = trx->state == LS_TRX_FAILED;
@@ -301,7 +302,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
-        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, must_give_way, trx);
+        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, is_bf_aborted, trx);
         its_turn = true;
     }
     ls_server_wait_end();
@@ -328,10 +329,10 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     return rc;
 }
 
-/* A replay that failed (the server tells an error of a local transaction in no other case): the
- * server has rolled it back and written a dummy in its place. When the others have the same error
- * it counts nowhere, as if it had lost a conflict. ls_commit_replay() says so, and the server
- * comes by once more to leave. */
+/* Puts a failed replay to the vote; the server passes an error of a local transaction in no other
+ * case. It has rolled the transaction back and written a dummy in its place. If the other nodes
+ * have the same error, no node commits it, as if it had failed certification. ls_commit_replay()
+ * reports that, and the server calls once more to leave the commit order. */
 static bool is_voted_down(struct ls_provider *p, struct ls_trx *trx, const wsrep_buf_t *error)
 {
     struct ls_failure f = {.seqno = trx->seqno, .error = error};
@@ -351,10 +352,10 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
     bool failed = error != NULL && error->len > 0 && trx->state == LS_TRX_COMMITTING;
 
     if (trx->state != LS_TRX_COMMITTING && trx->state != LS_TRX_LEAVING) {
-        /* With log_bin the server says so for all that it writes: also for what a sequence did in
-         * the transaction, and for what a savepoint has taken back beside a temporary table. The
-         * transaction itself has had its place, or will have it. (galera-4 takes the server down.)
-         */
+        /* With log_bin the server makes this call for everything that it writes: also for a
+         * sequence's changes in the transaction, and for a rollback to a savepoint beside a
+         * temporary table. The transaction itself passes the commit order at another time.
+         * (galera-4 aborts the server here.) */
         return WSREP_OK;
     }
     if (failed && is_voted_down(p, trx, error)) {
@@ -435,9 +436,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     return rc;
 }
 
-/* Lets the seqno through for a transaction that the server gave up in a state in which it has not
- * run the commit order itself. */
-static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
+/* Passes the seqno of a transaction that the server has abandoned without taking it through the
+ * commit order. */
+static void pass_abandoned(struct ls_provider *p, struct ls_trx *trx)
 {
     if (trx->state == LS_TRX_CERTIFIED || trx->state == LS_TRX_MUST_REPLAY ||
         trx->state == LS_TRX_REPLAYING || trx->state == LS_TRX_COMMITTING) {
@@ -448,10 +449,11 @@ static void pass_given_up(struct ls_provider *p, struct ls_trx *trx)
     ls_monitor_pass(&p->apply_order, trx->seqno);
 }
 
-/* The next one in the order is awake, and all behind it wait for it to commit, which takes some 10
- * us. Where processors are short it would come after this thread has answered its client, and read
- * the next statement. Not earlier than here: others wait for this one's rows as well. */
-static void let_next_commit(void)
+/* Yields the CPU to the next transaction in the commit order. That one is awake, and all later ones
+ * wait for its commit, which takes about 10 us. On a CPU-saturated machine it would otherwise run
+ * only after this thread has answered its client and read the next statement. Yielding earlier
+ * would be wrong: other transactions also wait for this one's row locks. */
+static void yield_to_next(void)
 {
     void *connection = ls_server_leave_connection();
 
@@ -459,7 +461,7 @@ static void let_next_commit(void)
     ls_server_enter_connection(connection);
 }
 
-/* It was aborted, or has failed, because of what another node has written. */
+/* Whether it was BF-aborted or failed certification. */
 static bool has_lost(const struct ls_trx *trx)
 {
     return trx->state != LS_TRX_COMMITTED &&
@@ -495,10 +497,10 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
         ls_monitor_pass(&p->apply_order, trx->seqno);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
         if (trx->awaited) {
-            let_next_commit();
+            yield_to_next();
         }
     } else if (trx->seqno != LS_SEQNO_UNDEFINED && !trx->retired) {
-        pass_given_up(p, trx);
+        pass_abandoned(p, trx);
         ls_progress_applied(p);
     }
     if (streaming) {
@@ -606,8 +608,8 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         return WSREP_TRX_FAIL;
     }
     if (rc == WSREP_OK && trx->state == LS_TRX_REPLAYING) {
-        /* It had no rows, as after ROLLBACK TO SAVEPOINT: the server is through with it, and does
-         * not come into the order for that. */
+        /* It had no rows, as after ROLLBACK TO SAVEPOINT. The server has finished it without
+         * entering the commit order. */
         wsrep_buf_t no_error = {NULL, 0};
         enter_local(p, trx);
         leave_local(p, trx, &no_error);

@@ -4,8 +4,8 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* What stands at the end of out[0, len) for a space: its length, or 0. `next` is the byte that
- * follows: 00 02 09 is the end of another character before 02 09, not 00 02 before a 09. */
+/* The length of the space that ends out[0, len), or 0. `next` is the byte that follows: 00 02 09 is
+ * the end of another character before 02 09, not 00 02 before a 09. */
 static size_t blank_at_end(enum ls_pad_space kind, const uint8_t *out, size_t len, int next)
 {
     const uint8_t *end = out + len;
@@ -27,8 +27,8 @@ static size_t blank_at_end(enum ls_pad_space kind, const uint8_t *out, size_t le
     return first || second || third ? 2 : 0;
 }
 
-/* What closes up where a space was may be one, too: without looking at that the result would depend
- * on how many there were. */
+/* The bytes that meet where a space was removed may form another one. It is removed too, or the
+ * result would depend on the number of spaces. */
 size_t ls_pad_space_drop(enum ls_pad_space kind, const uint8_t *key, size_t len, uint8_t *out)
 {
     size_t kept = 1;

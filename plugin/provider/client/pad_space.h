@@ -19,9 +19,9 @@ enum ls_pad_space {
     LS_PAD_SPACE_KINDS
 };
 
-/* Writes the key, whose first byte is the number of its index, without such spaces to `out`, where
- * there is room for `len` bytes. Returns the new length: `len` when there were none. Keys that
- * differ in spaces only come out the same, wherever in them the spaces are. */
+/* Writes the key, whose first byte is the number of its index, without such spaces to `out`, which
+ * holds `len` bytes. Returns the new length: `len` if there were none. Keys that differ only in
+ * spaces give the same result, wherever the spaces are. */
 size_t ls_pad_space_drop(enum ls_pad_space kind, const uint8_t *key, size_t len, uint8_t *out);
 
 #endif

@@ -10,15 +10,15 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-/* After the leave nothing more is applied, whatever was delivered. */
+/* Once the node has left, nothing more is applied, whatever was delivered. */
 static bool ends_wait(void *arg)
 {
     struct ls_provider *p = arg;
     return atomic_load(&p->gate.went_on) || atomic_load(&p->state.phase) == LS_PHASE_CLOSED;
 }
 
-/* The last seqno that was delivered before the delivery thread stood still. */
-static int64_t wait_standing(struct ls_provider *p)
+/* Waits until the delivery thread is parked, and returns the last seqno that it delivered. */
+static int64_t wait_parked(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     while (p->gate.pause != LS_PAUSE_OFF && p->delivery->running &&
@@ -30,8 +30,8 @@ static int64_t wait_standing(struct ls_provider *p)
     return atomic_load(&p->delivered_seqno);
 }
 
-/* Once all that was delivered is applied nobody is left who could abort anybody: from here on the
- * delivery thread stands, whatever comes. */
+/* Once everything delivered is applied, no applier is left that could BF-abort a transaction. From
+ * then on the delivery thread stays parked, whatever arrives. */
 static bool is_drained(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
@@ -68,13 +68,13 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
         ls_node_drop_engine(p);
     }
     do {
-        int64_t upto = wait_standing(p);
+        int64_t upto = wait_parked(p);
         ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this node can pause");
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
     mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
-    /* The server takes exactly -1 for a failure: a node without position has nothing to hold. */
+    /* The server treats exactly -1 as a failure, so a node without a position returns 0. */
     return seqno < 0 ? 0 : seqno;
 }
 
@@ -90,17 +90,17 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
     ls_mutex_unlock(&p->lock);
     if (was) {
         ls_info("Provider resumed");
-        ls_state_check_sync(p); /* what came in as it began was not asked for */
+        ls_state_check_sync(p); /* SYNCED is not announced during a pause */
     }
     return WSREP_OK;
 }
 
-/* The server takes a desync that failed for none, and no resync follows. What was announced for it
- * may be ordered all the same: then somebody has to take it back. */
-static void give_up_desync(struct ls_provider *p)
+/* The server does not call resync after a failed desync. But the state that was announced for it
+ * may still be ordered, so this function revokes it. */
+static void revoke_desync(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    if (p->state.desyncs > 0) { /* the loss of the component has taken it back already */
+    if (p->state.desyncs > 0) { /* else the loss of the component has reset it */
         p->state.desyncs--;
     }
     bool back = atomic_load(&p->state.phase) >= LS_PHASE_JOINED && p->state.desyncs == 0 &&
@@ -125,7 +125,7 @@ static wsrep_status_t wait_for_donor_phase(struct ls_provider *p)
     bool ok = atomic_load(&p->state.phase) == LS_PHASE_DONOR;
     ls_mutex_unlock(&p->lock);
     if (!ok) {
-        give_up_desync(p);
+        revoke_desync(p);
     }
     return ok ? WSREP_OK : WSREP_CONN_FAIL;
 }

@@ -42,7 +42,7 @@ enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, 
     return LS_OK;
 }
 
-/* The engine's thread, at the last moment before the bytes go out: a later last_seen means fewer
+/* On the replication engine's thread, just before the bytes are sent: a later last_seen means fewer
  * false conflicts (contract 3.3). */
 static void before_send(struct ls_submission *s)
 {
@@ -54,7 +54,7 @@ static void before_send(struct ls_submission *s)
         seen = ls_streams_last_seen(&p->streams, trx, seen);
     }
     seen = ls_table_fence_limit_seen(p, trx, seen);
-    if (atomic_load(&p->state.inconsistent)) { /* numbers pass, and nothing is applied any more */
+    if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
     ls_ws_patch_last_seen(trx->builder, seen);
@@ -67,7 +67,7 @@ static void before_send(struct ls_submission *s)
         atomic_fetch_add(&p->streams.open, 1);
     }
     atomic_fetch_sub(&p->counters.send_now, 1);
-    bool victim = trx->aborted; /* too late to be taken back */
+    bool victim = trx->aborted; /* too late to withdraw it */
     if (victim) {
         atomic_fetch_add(&p->gate.victims, 1);
     }
@@ -170,7 +170,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sent = false;
 }
 
-/* The queue as the new one finds it. */
+/* Samples the send queue as a new write-set finds it. */
 static void sample_send_queue(struct ls_counters *c)
 {
     uint64_t now = atomic_fetch_add(&c->send_now, 1);
@@ -231,8 +231,9 @@ static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool canc
     return rc;
 }
 
-/* Waits until it has left the engine's queue, or is aborted in there: sent, it would keep the rows
- * that an applier waits for until its verdict comes. True: it was taken back. */
+/* Waits until the write-set has left the replication engine's queue, or is BF-aborted there. If it
+ * were then sent, it would keep the rows that an applier waits for until it is certified. True: it
+ * was withdrawn. */
 static bool is_withdrawn(struct ls_provider *p, struct ls_trx *trx)
 {
     ls_mutex_lock(&trx->lock);

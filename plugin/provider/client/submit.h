@@ -14,8 +14,8 @@ struct ls_provider;
 /* Adds the server's keys to a builder, with the given type. */
 enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, size_t count,
                               enum ls_key_type type);
-/* Sends and waits until the transaction is decided; its state tells the outcome. Returns LS_OK,
- * or why nothing was sent (the state is then ABORTED). */
+/* Sends the write-set and waits until the transaction is decided; its state gives the outcome.
+ * Returns LS_OK, or why nothing was sent (the state is then ABORTED). */
 enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_t flags,
                               uint64_t trx_id, bool cancellable);
 void ls_submit_fill_meta(struct ls_provider *p, const struct ls_trx *trx, uint64_t trx_id,

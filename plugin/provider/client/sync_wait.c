@@ -38,10 +38,10 @@ static enum ls_rc causal_point(struct ls_provider *p, int64_t deadline_us, int64
         return LS_E_NOT_PRIMARY;
     }
     int64_t left = deadline_us < 0 ? -1 : deadline_us - ls_clock_us();
-    /* Committed, so in our log. Its delivery is not waited for: that stands still in a pause, and
-     * what only the group's own entries are ahead of needs nobody. */
+    /* The index is committed, so it is in our log. Do not wait for its delivery: that stops during
+     * a pause, and a read need not wait if only the cluster's own entries are ahead of it. */
     enum ls_rc rc = ls_engine_read_index(e, deadline_us >= 0 && left < 0 ? 0 : left, &index, seqno);
-    if (rc == LS_OK && *seqno < 0) { /* purged since: then a later one will do as well */
+    if (rc == LS_OK && *seqno < 0) { /* purged meanwhile: a later seqno is just as correct */
         *seqno = atomic_load(&p->delivered_seqno);
     }
     ls_node_drop_engine(p);
@@ -69,13 +69,13 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
         rc = ls_monitor_wait(&p->apply_order, seqno, deadline_us, NULL, NULL);
     }
     if (atomic_load(&p->state.inconsistent)) {
-        return WSREP_CONN_FAIL; /* numbers pass, but nothing is applied any more */
+        return WSREP_CONN_FAIL; /* seqnos still advance, but nothing is applied */
     }
     return rc == LS_OK ? WSREP_OK : rc == LS_E_TIMEOUT ? WSREP_TRX_MISSING : WSREP_CONN_FAIL;
 }
 
-/* Called inside the commit order as well, with upto one below the own seqno (trap 15): waits for
- * numbers below only, never for its own. */
+/* Also called inside the commit order, with upto one below the caller's own seqno (trap 15). So it
+ * must never wait for more than upto. */
 static wsrep_status_t wait_upto(struct ls_provider *p, const wsrep_gtid_t *upto, int timeout_s)
 {
     struct ls_uuid uuid = ls_uuid_from_wsrep(&upto->uuid);

@@ -70,7 +70,7 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
 }
 
 /* The server does not call to_execute_end for it: its seqno passes here. */
-static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls_rc why)
+static wsrep_status_t fail_start(struct ls_provider *p, struct ls_trx *toi, enum ls_rc why)
 {
     if (toi->state == LS_TRX_FAILED) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
@@ -82,7 +82,7 @@ static wsrep_status_t give_up(struct ls_provider *p, struct ls_trx *toi, enum ls
     return why == LS_E_TOOBIG ? WSREP_SIZE_EXCEEDED : WSREP_CONN_FAIL;
 }
 
-/* An applier treats it then as on the other nodes. */
+/* Hands the statement to an applier, which treats it as on the other nodes. */
 static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
 {
     struct ls_engine *e = ls_node_use_engine(p);
@@ -126,7 +126,7 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
                                 WSREP_UNDEFINED_TRX_ID, false);
     }
     if (rc != LS_OK || toi->state != LS_TRX_CERTIFIED) {
-        (void)give_up(p, toi, rc);
+        (void)fail_start(p, toi, rc);
     } else if (hand_over(p, toi)) {
         seqno = toi->seqno;
     } else { /* the connection has ended */
@@ -244,8 +244,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
-    /* The others execute it, whatever was killed here: the server, which protects a statement from
-     * KILL from now on, would end one that was killed before, and take its error for one to ignore
+    /* The other nodes execute it even if it was killed here. The server protects a statement from
+     * KILL from now on, but would abort one that was killed earlier, and ignore its error
      * (wsrep_ignore_apply_errors). */
     if (ls_server_forget_kill()) {
         ls_info("Ignoring KILL for the DDL statement with seqno %lld: it was already replicated, "
@@ -274,8 +274,8 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
                                 WSREP_UNDEFINED_TRX_ID, false);
     }
-    wsrep_status_t status =
-        rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, meta) : give_up(p, toi, rc);
+    wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, meta)
+                                                                          : fail_start(p, toi, rc);
     if (status != WSREP_OK) {
         ls_trx_remove(&p->client->tois, toi);
     }
@@ -324,8 +324,8 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     return status;
 }
 
-/* An error that the server hides is still put to the
- * vote if no applier can be expected to have it: then this node alone has changed, or has not. */
+/* An error that the server hides is still put to the vote if no applier can be expected to have it:
+ * then this node alone has changed, or has not. */
 static void compare_outcome(struct ls_provider *p, int64_t seqno, unsigned code,
                             const wsrep_buf_t *error)
 {
@@ -344,7 +344,7 @@ static void compare_outcome(struct ls_provider *p, int64_t seqno, unsigned code,
         ls_streams_statement_succeeded(&p->streams, seqno);
     }
     if (passed || own) {
-        /* A lost vote is told in the log. The client gets the statement's error. */
+        /* A lost vote is logged. The client gets the statement's error. */
         ls_votes_accept(p, &(struct ls_failure){.seqno = seqno,
                                                 .error = passed ? error : &hidden,
                                                 .statement = true});

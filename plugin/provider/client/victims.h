@@ -1,5 +1,5 @@
-/* Remembers who BF-aborted a transaction until the server releases it. This is apart from the
- * transaction's context, because one that has only read or locked rows has none. */
+/* Remembers the seqno that BF-aborted a transaction, until the server releases it. This is apart
+ * from the transaction's context, because one that has only read or locked rows has none. */
 #ifndef LS_PROVIDER_CLIENT_VICTIMS_H
 #define LS_PROVIDER_CLIENT_VICTIMS_H
 

@@ -74,8 +74,7 @@ struct server_plugin {
     unsigned maturity;
 };
 
-/* As another plugin of the same server was made: the one whose symbols are there in any with wsrep.
- */
+/* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
 static bool layout_is_known(void)
 {
     const int *size = ls_symbols.plugin_size;
@@ -155,11 +154,11 @@ static bool has_binary_log(void)
     return ls_symbols.has_binlog != NULL && *ls_symbols.has_binlog;
 }
 
-/* Prepared transactions come into the engine's log in any order. After a crash the server commits
- * those of them that its binary log has, and takes the last one for its position: also when the
- * engine's log ends before one in between was prepared, and then no replay brings that one back.
- * When each is on the disk before it is in the binary log, none is missing. Without a binary log
- * the server looks for such gaps itself. */
+/* Prepared transactions reach the redo log in any order. After a crash the server commits those
+ * that its binary log has, and takes the last one as its position. It does so even if the redo log
+ * ends before an earlier one was prepared, and then nothing re-applies that one. If each is on disk
+ * before it is in the binary log, none can be missing. Without a binary log the server checks for
+ * such gaps itself. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb)
 {
     if (!has_binary_log() || innodb->flush_at_commit == NULL) {

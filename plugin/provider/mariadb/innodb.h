@@ -17,24 +17,22 @@ struct ls_innodb {
     unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
-/* Looks where the server keeps it; at init, while nobody else changes the lists of plugins. */
+/* Finds the settings. Call it at init, while no other thread changes the lists of plugins. */
 void ls_innodb_find(struct ls_innodb *innodb);
 
-/* Before a write-set is applied by this thread's connection, which is the server's own. When an
- * ordered write-set has to wait for a lock the storage engine ends the transactions that are in its
- * way, but not those that get there while it waits. It looks for them again when the wait times
- * out, which is no error for such a connection: after 2 s from here on, instead of
- * innodb_lock_wait_timeout, 50 s. */
+/* Shortens the lock wait timeout of this thread's connection, an applier's or a replay's, to 2 s.
+ * When an ordered write-set has to wait for a lock, InnoDB aborts the transactions that are in its
+ * way, but not those that get there during the wait. It checks again when the wait times out, which
+ * is no error for such a connection. By default that takes innodb_lock_wait_timeout, 50 s. */
 void ls_innodb_look_again(const struct ls_innodb *innodb);
 
-/* innodb_strict_mode of this thread's connection. False: the server does not tell. */
+/* innodb_strict_mode of this thread's connection. False: it cannot be read from this server. */
 bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on);
 /* Returns whether that has changed it. */
 bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on);
 
-/* innodb_flush_log_at_timeout as it is now: after so many seconds the storage engine has on disk
- * what was committed, also without a flush at commit. Of a server that does not tell, 1 s is
- * assumed. */
+/* The current innodb_flush_log_at_timeout: after this many seconds a commit is on disk, even
+ * without a flush at commit. 1 s is assumed if the setting was not found. */
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
 
 /* Syncs the redo log. After a TOI statement the server writes its position there, and syncs that

@@ -8,8 +8,8 @@
 #ifndef LS_PROVIDER_MARIADB_INNODB_PURGE_H
 #define LS_PROVIDER_MARIADB_INNODB_PURGE_H
 
-/* From here on such a thread that finds itself killed is brought back. Once the server's engines
- * are up, as often as one likes; nothing in other programs. */
+/* From now on, a purge thread that finds itself killed is revived. Call it once the storage engines
+ * are up; it may be repeated, and does nothing in other programs. */
 void ls_innodb_purge_guard(void);
 
 #endif

@@ -47,7 +47,7 @@ static inline bool ls_key_shape_has(const struct ls_key_shape *shape, enum ls_sp
 bool ls_key_shape_is_cut(const struct ls_key_shape *shape, size_t len);
 
 /* Writes the key, whose first byte is the number of its index, without trailing spaces to `out`,
- * which has room for `len` bytes. Returns the new length: `len` when there were none. */
+ * which holds `len` bytes. Returns the new length: `len` if there were none. */
 size_t ls_key_shape_trim(const struct ls_key_shape *shape, const uint8_t *key, size_t len,
                          uint8_t *out);
 

@@ -18,16 +18,16 @@
 struct ls_ready {
     ls_mutex lock;
     bool ours;
-    bool refusing; /* we have turned it off */
+    bool refusing; /* the provider has turned wsrep_ready off */
 };
 
 void ls_ready_init(struct ls_ready *r);
 void ls_ready_destroy(struct ls_ready *r);
-/* After the server was told that it is synced. */
+/* After the server's synced callback. */
 void ls_ready_take(struct ls_ready *r);
 /* Before the server is shown a view that is not primary. */
 void ls_ready_give_back(struct ls_ready *r);
-/* With each verdict of the engine. */
+/* With each report of the replication engine on whether this node has quorum. */
 void ls_ready_follow(struct ls_ready *r, bool minority);
 
 #endif

@@ -70,7 +70,8 @@ static const char *resolved(const struct paths *paths, const char *arg)
 static bool is_dropped(const char *arg)
 {
     static const char *const names[] = {"wsrep-new-cluster",
-                                        "log-error"}; /* none has a value apart */
+                                        /* None takes its value as a separate argument. */
+                                        "log-error"};
     char name[64];
     size_t len = strcspn(arg, "=");
 
@@ -89,7 +90,7 @@ static bool is_dropped(const char *arg)
     return false;
 }
 
-/* The last one that it tells: "uuid:seqno", and perhaps ",domain-server-sequence" behind it. */
+/* The last position in the output: "uuid:seqno", perhaps followed by ",domain-server-sequence". */
 static bool find_position(char *text, struct ls_gtid *out)
 {
     char *at = NULL;
@@ -116,7 +117,7 @@ static bool read_position(const char *output, struct ls_gtid *out)
     return found;
 }
 
-static bool has_told(const char *output)
+static bool has_position(const char *output)
 {
     struct ls_gtid position;
 
@@ -189,8 +190,8 @@ static bool shows_corruption(const char *errors)
     return found && strstr(errors, "start-up parameter") == NULL;
 }
 
-/* A child that gave up its start shows that this server will, too, and an SST would then replace
- * good data for nothing. Corruption is the exception: there an SST is the cure. */
+/* If the child aborted its start, this server will too, and an SST would replace good data for
+ * nothing. Corruption is the exception: an SST fixes that. */
 static enum ls_rc check_aborted(const char *output, struct ls_error *err)
 {
     static const char mark[] = "[ERROR] ";
@@ -230,7 +231,7 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
     char output[PATH_MAX];
     struct ls_gtid found;
     static const char *const options[] = {"--wsrep-recover"};
-    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_told};
+    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_position};
 
     /* An open storage engine has locked its files. */
     if (ls_symbols.engines_up == NULL || ls_recover_storage_is_open()) {

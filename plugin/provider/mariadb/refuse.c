@@ -19,7 +19,7 @@
 
 /* How the session has locked a table. */
 enum lock {
-    UNKNOWN = 1 << 0, /* this server does not tell */
+    UNKNOWN = 1 << 0, /* it cannot be read from this server */
     UNLOCKED = 1 << 1,
     READ = 1 << 2,
     WRITE_ALIAS = 1 << 3, /* under another name only */
@@ -126,7 +126,7 @@ static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, un
 static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_key_t *keys,
                                  size_t count, char reason[REASON_SIZE])
 {
-    /* Where the server does not tell, the statements of a dump must still pass. */
+    /* If the locks cannot be read, the statements of a dump must still pass. */
     const unsigned by_name = WRITE | WRITE_TWICE | UNKNOWN;
     const size_t new_name = count > 1 ? 1 : 0; /* ALTER TABLE's first key, in case it renames */
     const size_t opened = ls_statement_opens_others(text->str, text->length) ? count : 1;
@@ -156,7 +156,7 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     return true;
 }
 
-/* Of this thread's connection; NULL: the server does not tell. */
+/* The statement of this thread's connection; NULL: it cannot be read from this server. */
 static const struct ls_server_text *statement(void)
 {
     void *connection = ls_server_connection();

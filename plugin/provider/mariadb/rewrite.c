@@ -9,7 +9,7 @@
 #include <zlib.h>
 
 /* A TOI write-set begins with a format description, which ends with a byte for binlog_checksum and
- * room for a checksum. */
+ * space for a checksum. */
 #define CHECKSUM_CRC32 1
 #define VARIABLES_SIZE_AT (LS_EVENT_HEADER + 11) /* u16; the status variables follow it */
 #define VARIABLES_AT (VARIABLES_SIZE_AT + 2)

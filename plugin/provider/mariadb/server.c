@@ -275,8 +275,8 @@ void ls_server_follow_rollback(void)
 }
 
 /* A transaction that is released in this state is in after_commit() of the server's wsrep-lib,
- * which holds the lock; nobody can abort it any more, whatever happens while it is free. Others may
- * be released without. */
+ * which holds the lock. It can no longer be aborted, whatever happens while the lock is free. In
+ * other states it may be released without the lock. */
 void *ls_server_leave_connection(void)
 {
     void *connection = ls_server_connection();

@@ -1,15 +1,16 @@
-/* What the wsrep interface cannot ask or tell the server, done through the server's own symbols
- * (symbols.h). A call whose symbols are missing does nothing. */
+/* What the wsrep interface cannot do, done through the server's own symbols (symbols.h). A call
+ * whose symbols are missing does nothing. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_H
 #define LS_PROVIDER_MARIADB_SERVER_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Sets wsrep_ready: while it is off statements get error 1047. False: it was so, or there is none.
- */
+/* Sets wsrep_ready: while it is off, statements get error 1047. False: it had that value already,
+ * or cannot be set. */
 bool ls_server_set_ready(bool ready);
-/* wsrep_restart_slave: an asynchronous replica that 1047 has stopped goes on with the next view. */
+/* wsrep_restart_slave: an asynchronous replica that error 1047 stopped resumes with the next
+ * view. */
 bool ls_server_restarts_replica(void);
 /* Whether the SQL thread of an asynchronous replica runs. It never waits, so the answer can be
  * unknown: for a moment, or for good unless ls_server_shows_replicas(). */
@@ -29,12 +30,12 @@ unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */
-/* What systemd shows of the service (`systemctl status`); nothing without systemd. */
+/* Sets the text of `systemctl status`. Does nothing without systemd. */
 void ls_server_tell_manager(const char *status);
-/* A start that takes its time is not to be ended by systemd for the next minute. */
+/* Extends systemd's start timeout by a minute. */
 void ls_server_extend_start(void);
-/* For who waits on a thread of the server: a signal that it has no ears for yet, its shutdown, or
- * KILL of this connection. */
+/* Whether a wait on a server's thread should end: a signal is pending that the server does not
+ * handle yet, the server is shutting down, or this connection was killed. */
 bool ls_server_told_to_end(void);
 bool ls_server_is_killed(void); /* this thread's connection */
 /* Session state of this thread's connection. */
@@ -51,32 +52,32 @@ bool ls_server_can_close_connection(void); /* and release its locks, as below */
 void ls_server_release_locks(void *connection);
 /* Sets the error of this thread's TOI statement: 1180 with this text. False: it cannot be set. */
 bool ls_server_fail_statement(const char *reason);
-/* This thread's connection goes on although it was killed; false: it was not. */
+/* Clears the kill flag of this thread's connection. False: it was not killed. */
 bool ls_server_forget_kill(void);
-/* The same for another one, whose thread does not end meanwhile; false also when the server ends.
- */
+/* The same for another connection, whose thread must not exit meanwhile. Also false during a
+ * shutdown. */
 bool ls_server_revive(void *connection);
-/* For each row that a client changes. What a statement that fails has done, or ROLLBACK TO
- * SAVEPOINT takes back, has to leave the row events, too. Without a binary log of its own the
- * server forgets that: its binlog is no part of the transaction (MDEV-16509), and nobody tells it.
- * The others then get rows that this server does not have. Made a part of the statement and of the
- * transaction now, it does what it does with log_bin. Doing so again is nothing. */
+/* Call it for each row that a client changes. The changes of a failed statement, and those undone
+ * by ROLLBACK TO SAVEPOINT, must also leave the row events. Without log_bin the server misses that,
+ * because its binlog does not take part in the transaction (MDEV-16509) and is not notified. The
+ * other nodes would then get rows that this node does not have. This call registers the binlog with
+ * the statement and the transaction, so it behaves as with log_bin. Repeating it has no effect. */
 void ls_server_follow_rollback(void);
 /* The error with which a kill or a time-out has ended its statement; 0: none of these. */
 unsigned ls_server_kill_error(void);
-bool ls_server_gtid_mode(void); /* the server numbers transactions by the group's order */
+bool ls_server_gtid_mode(void); /* the server's GTIDs follow the cluster's order */
 /* wsrep_gtid_domain_id. False without wsrep_gtid_mode. */
 bool ls_server_gtid_domain(uint32_t *domain);
 /* What SET GLOBAL wsrep_gtid_domain_id does. False: this server does not allow it. */
 bool ls_server_set_gtid_domain(uint32_t domain);
-/* For a wait inside of release(), where the server holds the lock of the connection whose thread
- * this is: KILL, the list of processes and whoever else looks at the connection would wait as well.
- * Gives the lock back; NULL: it is not known to be held, and stays as it is. */
+/* Releases the lock of this thread's connection, for a wait inside release(), where the server
+ * holds it. KILL, the process list and anything else that inspects the connection would otherwise
+ * wait too. NULL: the lock is not known to be held, and is left alone. */
 void *ls_server_leave_connection(void);
 void ls_server_enter_connection(void *connection);
-/* Around what a client waits for here: with thread_handling=pool-of-threads the server lets another
- * thread run meanwhile. It has few, and else they would all stand still for each other's commits.
- */
+/* Around a client's wait in the provider. With thread_handling=pool-of-threads the server then runs
+ * another thread meanwhile. The pool has few, which would otherwise all stall on each other's
+ * commits. */
 void ls_server_wait_begin(void);
 void ls_server_wait_end(void);
 

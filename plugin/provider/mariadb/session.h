@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 enum ls_command {
-    LS_COMMAND_UNKNOWN,      /* this server does not tell */
+    LS_COMMAND_UNKNOWN,      /* it cannot be read from this server */
     LS_COMMAND_CREATE_TABLE, /* checks the account's rights on the sequences of the table late */
     LS_COMMAND_ALTER_TABLE,  /* likewise, and the session's alter_algorithm; also for an index */
     LS_COMMAND_MAINTAIN,     /* OPTIMIZE, REPAIR, ANALYZE: the sequences; errors are rows */
@@ -22,21 +22,22 @@ void ls_session_find(void);
 
 /* As the server has parsed it, whatever its text looks like. */
 enum ls_command ls_session_command(void);
-/* The same for CREATE TABLE, and cheap. False if this server does not tell. */
+/* The same for CREATE TABLE, and cheap. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
 unsigned ls_session_error(void);
-/* Tells it from the statements of the triggers and functions that it calls. NULL: unknown. */
+/* Identifies the statement, as against those of the triggers and functions that it calls. NULL:
+ * unknown. */
 const void *ls_session_statement(void);
 /* False only if that statement has ended, and has changed no row that a rollback cannot restore.
  * The server ends a TOI statement as soon as one inside it ends, and has noted no change then. */
 bool ls_session_may_have_changed_rows(const void *statement);
-/* Where it keeps wsrep_on. NULL: this server does not tell. */
+/* The address of the session's wsrep_on. NULL: it was not found. */
 char *ls_session_replicates(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
-/* The session's, or else the server's default. NULL: this server does not tell. */
+/* The session's, or else the server's default. NULL: it cannot be read from this server. */
 const char *ls_session_time_zone(bool own);
 
 #endif

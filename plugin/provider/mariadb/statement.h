@@ -48,8 +48,8 @@ bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_na
 bool ls_statement_names_definer(const char *text, size_t len);
 
 /* Whether it is ALTER TABLE ... EXCHANGE PARTITION. Without autocommit the server reads the table
- * with a lock, waits for that with another transaction of the same statement, and nobody may
- * interrupt what all others execute as well. */
+ * with a lock, and then waits for that lock in another transaction of the same statement. Nothing
+ * may interrupt it, because all other nodes execute the statement too. */
 bool ls_statement_exchanges(const char *text, size_t len);
 
 /* Whether it looks up columns of tables that its certification keys do not name: it defines a view,

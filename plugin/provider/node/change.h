@@ -16,8 +16,8 @@ void ls_change_destroy(struct ls_provider *p);
 /* An SST has replaced the database. No donor gives one during a change. */
 void ls_change_forget(struct ls_provider *p);
 /* This node joins with a database at `position`. foreign: neither a donor nor an earlier process of
- * this node is known to have brought it there, so it may be a backup from the middle of a change.
- */
+ * this node is known to have brought it there, so it may be a backup from the middle of a
+ * change. */
 void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign);
 /* This node bootstraps, so its tables count. */
 void ls_change_bootstrapped(struct ls_provider *p);

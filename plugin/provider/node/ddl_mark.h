@@ -1,6 +1,6 @@
-/* The `ddl:` line of grastate.dat (rule 22). It stands from before a TOI statement begins until the
- * node has proof that it has ended as on the other nodes. A start that finds it trusts neither the
- * database nor its position, whatever that is. */
+/* The `ddl:` line of grastate.dat (rule 22). It is there from before a TOI statement begins until
+ * the node has proof that it has ended as on the other nodes. A start that finds it trusts neither
+ * the database nor its position, whatever that is. */
 #ifndef LS_PROVIDER_NODE_DDL_MARK_H
 #define LS_PROVIDER_NODE_DDL_MARK_H
 

@@ -15,7 +15,7 @@
 #define LEAVE_BEFORE_ABORT_US 3000000
 #define FINAL_BEFORE_END_US 10000000 /* the server may be stuck with the disk */
 #define FLUSH_MARGIN_US 2000000
-#define FLUSH_LIMIT_US 30000000 /* what it lacks then comes from the others' logs */
+#define FLUSH_LIMIT_US 30000000 /* what is unflushed by then is recovered by IST */
 
 static void leave(struct ls_provider *p)
 {
@@ -32,7 +32,7 @@ static void leave(struct ls_provider *p)
     }
 }
 
-/* text: what people and the server's suites look for. */
+/* text: what operators and MariaDB's suites search for. */
 static void leave_different(struct ls_provider *p, const char *text)
 {
     ls_saved_state_mark_corrupt(p->data.saved,
@@ -142,7 +142,7 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
     if (!p->data.intact) {
         ls_saved_state_mark_corrupt(p->data.saved, NULL);
     }
-    /* People and the server's suites look for these words. */
+    /* Operators and MariaDB's suites search for these words. */
     ls_logger_write(
         LS_LOGGER_FATAL,
         "Will never receive state. Need to abort. %s. %s Fix the cause, which the lines above or "

@@ -12,19 +12,19 @@ static bool is_closed(const struct ls_provider *p)
 /* A transaction that is BF-aborted after it was sent keeps its locks until it is certified.
  * Delivery must therefore continue while a pause drains, or the applier that aborted it would
  * wait forever. Likewise an applier that waits for a vote needs the votes. `lock` is held. */
-static bool must_go_on(const struct ls_provider *p)
+static bool must_deliver(const struct ls_provider *p)
 {
     return (p->gate.pause == LS_PAUSE_DRAINING || p->gate.dumping) &&
            (atomic_load(&p->gate.victims) > 0 || atomic_load(&p->gate.votes_awaited) > 0);
 }
 
-/* While the delivery thread is parked nothing new starts to apply, and local transactions wait
- * in certify. The cluster goes on: the replication engine acknowledges new entries, and they
- * wait in the log. */
+/* While the delivery thread is parked nothing new starts to apply, and local transactions wait in
+ * certify. The cluster continues: the replication engine acknowledges new entries, and they wait in
+ * the log. */
 bool ls_gate_pass(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    while (is_closed(p) && !ls_link_is_closing(p->link.state) && !must_go_on(p)) {
+    while (is_closed(p) && !ls_link_is_closing(p->link.state) && !must_deliver(p)) {
         if (!p->gate.parked) {
             p->gate.parked = true;
             ls_cond_broadcast(&p->changed);
@@ -40,7 +40,7 @@ bool ls_gate_pass(struct ls_provider *p)
         atomic_store(&p->gate.went_on, true);
     }
     ls_mutex_unlock(&p->lock);
-    if (again) { /* pause() waits for what was delivered so far, which is not the last any more */
+    if (again) { /* pause() waits for a seqno that is no longer the last delivered */
         ls_monitor_kick_all(&p->commit_order);
         ls_monitor_kick_all(&p->apply_order);
     }
@@ -64,7 +64,7 @@ void ls_gate_go_on(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
-/* Without an entry there is nothing that would bring the delivery thread back to its gate. */
+/* Wakes the delivery thread, which would otherwise return to the gate only with the next entry. */
 void ls_gate_look_again(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);

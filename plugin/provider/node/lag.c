@@ -10,10 +10,10 @@
 
 #include <stdio.h>
 
-#define BACK_SHARE 2 /* back when the queue is shorter than the limit divided by this */
+#define BACK_SHARE 2 /* it returns when its queue is at most the limit divided by this */
 
-/* It gives its state to a joiner: it has no choice, and says nothing of its speed. `lock` is held.
- */
+/* Whether the member is a donor. It is then desynced by necessity, which says nothing about its
+ * speed. `lock` is held. */
 static bool donates(const struct ls_provider *p, const struct ls_uuid *id)
 {
     for (size_t i = 0; i < p->cluster.transfer_count; i++) {
@@ -24,9 +24,10 @@ static bool donates(const struct ls_provider *p, const struct ls_uuid *id)
     return false;
 }
 
-/* Who is a joiner or a donor is not counted: it is in nobody's way. `lock` is held. */
-static struct ls_lag_others look_at_others(const struct ls_provider *p, struct ls_engine *e,
-                                           int64_t applied)
+/* Counts the other nodes. Joiners and donors are left out, because they throttle no node. `lock` is
+ * held. */
+static struct ls_lag_others count_others(const struct ls_provider *p, struct ls_engine *e,
+                                         int64_t applied)
 {
     struct ls_lag_others o = {0};
 
@@ -63,7 +64,7 @@ static void leave_flow_control(struct ls_provider *p, const char *why)
             why, (unsigned long long)length);
 }
 
-static void come_back(struct ls_provider *p)
+static void rejoin_flow_control(struct ls_provider *p)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
 
@@ -90,15 +91,15 @@ void ls_lag_watch(struct ls_provider *p)
     if (e == NULL) {
         return;
     }
-    bool asks = ls_engine_asks_pause(e);
-    ls_engine_watch_applied(e, asks || atomic_load(&p->stall.stands));
+    bool triggers = ls_engine_asks_pause(e);
+    ls_engine_watch_applied(e, triggers || atomic_load(&p->stall.stands));
     ls_mutex_lock(&p->lock);
-    struct ls_lag_others others = look_at_others(p, e, applied);
-    bool stuck = ls_lag_is_stuck(&p->state.lag, asks, applied, &others);
+    struct ls_lag_others others = count_others(p, e, applied);
+    bool stuck = ls_lag_is_stuck(&p->state.lag, triggers, applied, &others);
     bool leave = stuck && takes_part(p) && p->settings.fc_time_limit_us > 0;
     ls_mutex_unlock(&p->lock);
     ls_node_drop_engine(p);
-    atomic_store(&p->stall.triggers, asks);
+    atomic_store(&p->stall.triggers, triggers);
     atomic_store(&p->stall.others_past, others.beyond > 0 ? applied + 1 : 0);
     if (leave) {
         snprintf(why, sizeof(why),
@@ -121,7 +122,7 @@ void ls_lag_check(struct ls_provider *p)
     ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
     int index = ls_config_index_of(&p->cluster.config, &p->cluster.self);
-    struct ls_lag_others others = look_at_others(p, e, applied);
+    struct ls_lag_others others = count_others(p, e, applied);
     bool slow = ls_lag_is_slow(&p->state.lag, stats.fc_asked_ns, p->settings.fc_time_limit_us,
                                index > 0 ? (uint32_t)index : 0);
     bool leave = slow && takes_part(p) && ls_lag_may_leave(&others, stats.log_full);
@@ -134,6 +135,6 @@ void ls_lag_check(struct ls_provider *p)
         leave_flow_control(p, stats.log_full ? "the disk of its write-set log is nearly full"
                                              : "it applies too slowly");
     } else if (back) {
-        come_back(p);
+        rejoin_flow_control(p);
     }
 }

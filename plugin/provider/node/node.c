@@ -28,7 +28,7 @@ struct ls_engine *ls_node_use_engine(struct ls_provider *p)
 
 void ls_node_drop_engine(struct ls_provider *p)
 {
-    /* The lock is only needed when somebody waits to take the engine down. */
+    /* The lock is needed only if a thread waits to destroy the replication engine. */
     if (atomic_fetch_sub(&p->link.engine_users, 1) == 1 && atomic_load(&p->link.engine) == NULL) {
         ls_mutex_lock(&p->lock);
         ls_cond_broadcast(&p->changed);

@@ -65,16 +65,16 @@ struct ls_server_args { /* what init gave; constant afterwards */
     struct ls_gtid start_position;
 };
 
-/* Who donates to whom, as every member sees it. Guarded by `lock`. */
+/* A donor and its joiner, as every member sees them. Guarded by `lock`. */
 struct ls_transfer {
     struct ls_uuid donor;
     uint64_t donor_incarnation;
     struct ls_uuid joiner;
     uint64_t joiner_incarnation;
-    bool begun; /* the donor has said that it is one */
+    bool begun; /* the donor has reported its state DONOR */
 };
 
-/* What was missed comes from the group's log, see ist.c. Guarded by `lock`. */
+/* The progress of an IST (ist.c). Guarded by `lock`. */
 struct ls_ist {
     bool running;
     int64_t base; /* the seqno that the database had */

@@ -23,9 +23,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A new leader gives the one before time to have stopped saying so: what that one has said last may
- * be repeated for LS_HEALTH_WRITER_FRESH_US (plugin/health/sampler.h), and the heartbeat on which
- * it relied was a heartbeat older than its question (gcomm/core/lease.c). */
+/* A new leader waits this long before it claims to be the writer, so that the previous one has
+ * stopped claiming it. That node's last answer may be repeated for LS_HEALTH_WRITER_FRESH_US
+ * (plugin/health/sampler.h), and it relied on a heartbeat that was up to one interval old
+ * (gcomm/core/lease.c). */
 #define WRITER_HOLD_US 250000
 
 LS_EXPORT int lockstep_health_port_v1(unsigned port);
@@ -83,7 +84,7 @@ static void more(struct text *t, const char *fmt, ...)
     }
 }
 
-/* Begins a value. The one before ends with its NUL, for which there is always room. */
+/* Begins a value. The previous one ends with its NUL, for which there is always space. */
 static void begin(struct text *t, const char *name)
 {
     LS_ASSERT(t->out->count < LOCKSTEP_STATUS_VARS);
@@ -114,7 +115,7 @@ static void add_members(struct text *t, const struct ls_members *all)
     }
 }
 
-/* Synced, or a donor that no other server with data could stand in for. */
+/* Synced, or a donor that no other data node could replace. */
 static bool may_be_written(const struct ls_config *c, const struct ls_member *me)
 {
     bool alone = me->state == LS_NODE_DONOR;
@@ -125,8 +126,8 @@ static bool may_be_written(const struct ls_config *c, const struct ls_member *me
     return alone || me->state == LS_NODE_SYNCED;
 }
 
-/* At most one node of a primary component at a time: its leader, that has a majority behind it now,
- * has been it for a while, and can be written to. */
+/* True on at most one node of a primary component at a time: its leader, if that has a majority
+ * now, has led for a while, and accepts writes. */
 static bool is_writer(const struct ls_engine_stats *s, const struct ls_config *c,
                       const struct ls_uuid *self)
 {

@@ -17,10 +17,10 @@
 
 #define VARS_MAX 96
 #define TEXT_BYTES (LS_MAX_MEMBERS * (LS_INCOMING_SIZE + 1) + 4096)
-#define REPL_PROTOCOL 11 /* of Galera's write-sets and group channel: what we take the place of */
+#define REPL_PROTOCOL 11 /* the Galera protocol version that Lockstep reports in its place */
 #define GCS_PROTOCOL 6
 
-/* One answer; the array is handed out, the rest lives as long. */
+/* The result of one call. The array is returned, and the rest lives as long as it does. */
 struct answer {
     struct wsrep_stats_var vars[VARS_MAX];
     size_t count;
@@ -121,8 +121,7 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
     s->segment = p->settings.segment;
     ls_mutex_unlock(&p->lock);
     if (s->engine.stands_still && s->phase > LS_PHASE_OPEN) {
-        s->phase =
-            LS_PHASE_OPEN; /* as without a primary component: the view to say so cannot come */
+        s->phase = LS_PHASE_OPEN; /* as when non-primary: that view cannot be delivered */
     }
     take_orders(p, s);
 }
@@ -185,8 +184,8 @@ static void add_orders(struct ls_provider *p, const struct snapshot *s, struct a
     add_double(a, "commit_window", share(atomic_load(&c->commit_window_sum), enters));
 }
 
-/* Who has left flow control is out of rotation by its state: what looks at that (ProxySQL) takes a
- * donor for good that nobody has desynced (wsrep_desync). */
+/* A node that has left flow control reports Joined, which takes it out of rotation. ProxySQL would
+ * treat a donor as usable unless wsrep_desync is set. */
 static int local_state(const struct ls_provider *p, enum ls_phase phase, bool lags)
 {
     if (atomic_load(&p->state.inconsistent)) {
