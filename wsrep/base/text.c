@@ -25,6 +25,28 @@ void ls_text_copy(char *out, size_t size, const char *text)
     out[len] = '\0';
 }
 
+size_t ls_text_decode_utf8(const void *text, size_t left, uint32_t *code)
+{
+    static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
+    const uint8_t *p = text;
+    size_t size = p[0] < 0x80 ? 1 : p[0] < 0xc0 ? 0 : p[0] < 0xe0 ? 2 : p[0] < 0xf0 ? 3 : 4;
+
+    if (size == 0 || size > left || p[0] > 0xf4) {
+        return 0;
+    }
+    *code = size == 1 ? p[0] : p[0] & (0xffU >> (size + 1));
+    for (size_t i = 1; i < size; i++) {
+        if ((p[i] & 0xc0) != 0x80) {
+            return 0;
+        }
+        *code = *code << 6 | (p[i] & 0x3fU);
+    }
+    if (*code < smallest[size] || *code > 0x10ffff || (*code >= 0xd800 && *code <= 0xdfff)) {
+        return 0;
+    }
+    return size;
+}
+
 bool ls_text_is_control(char c)
 {
     return (uint8_t)c < 0x20 || c == 0x7f;

@@ -4,10 +4,17 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /* Copies as much of text as fits, with a NUL. It cuts between UTF-8 characters, because a partial
  * one makes a reader reject the whole text. size > 0. */
 void ls_text_copy(char *out, size_t size, const char *text);
+
+/* Decodes the UTF-8 character (RFC 3629) that the `left` bytes at text begin with; left > 0.
+ * Returns its size, or 0 if it is invalid, overlong, a surrogate or cut off. It reads no further
+ * than the first byte that does not fit, such as a NUL. */
+#define LS_TEXT_UTF8_MAX_BYTES 4
+size_t ls_text_decode_utf8(const void *text, size_t left, uint32_t *code);
 
 /* A control character, which could break a line or control a terminal. Log lines and status
  * variables must not contain one. */

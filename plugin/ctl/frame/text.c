@@ -214,29 +214,6 @@ void ls_ctl_buf_shell(struct ls_ctl_buf *b, const char *word)
     ls_ctl_buf_add(b, "'");
 }
 
-/* Returns the size of the UTF-8 character at text (RFC 3629), or 0 if there is none. */
-static size_t decode(const char *text, size_t left, uint32_t *code)
-{
-    static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-    const unsigned char *p = (const unsigned char *)text;
-    size_t size = p[0] < 0x80 ? 1 : p[0] < 0xc0 ? 0 : p[0] < 0xe0 ? 2 : p[0] < 0xf0 ? 3 : 4;
-
-    if (size == 0 || size > left || p[0] > 0xf4) {
-        return 0;
-    }
-    *code = size == 1 ? p[0] : p[0] & (0xffU >> (size + 1));
-    for (size_t i = 1; i < size; i++) {
-        if ((p[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-        *code = *code << 6 | (p[i] & 0x3fU);
-    }
-    if (*code < smallest[size] || *code > 0x10ffff || (*code >= 0xd800 && *code <= 0xdfff)) {
-        return 0;
-    }
-    return size;
-}
-
 static bool controls_terminal(uint32_t code)
 {
     return code < 0x20 || (code >= 0x7f && code < 0xa0) || (code >= 0x2028 && code <= 0x202e) ||
@@ -248,7 +225,7 @@ static void add_valid(struct ls_ctl_buf *b, const char *text, size_t size, bool 
     ls_ctl_buf_bytes(b, "", 0);
     for (size_t at = 0; at < size;) {
         uint32_t code = 0;
-        size_t n = decode(text + at, size - at, &code);
+        size_t n = ls_text_decode_utf8(text + at, size - at, &code);
 
         if (n == 0 || (for_terminal && controls_terminal(code))) {
             ls_ctl_buf_add(b, "\\x%02x", (unsigned char)text[at++]);
@@ -270,7 +247,7 @@ size_t ls_ctl_text_width(const char *text)
 
     for (size_t at = 0; at < size;) {
         uint32_t code = 0;
-        size_t n = decode(text + at, size - at, &code);
+        size_t n = ls_text_decode_utf8(text + at, size - at, &code);
         int columns = n > 0 ? wcwidth((wchar_t)code) : -1;
 
         width += columns >= 0 ? (size_t)columns : 1;

@@ -252,18 +252,12 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
 static bool put_label_text(struct line *l, bool utf8, const uint8_t *bytes, size_t len)
 {
     for (size_t i = 0; i < len;) {
-        unsigned c = bytes[i++];
-        size_t more = c < 0x80 ? 0 : c < 0xe0 ? 1 : c < 0xf0 ? 2 : 3;
-        if (more > 0 && (!utf8 || more > len - i)) {
+        uint32_t c = 0;
+        size_t size = ls_text_decode_utf8(bytes + i, len - i, &c);
+        if (size == 0 || (size > 1 && !utf8) || !put_character(l, c)) {
             return false;
         }
-        c &= more > 0 ? 0x3fU >> more : 0x7fU;
-        for (; more > 0; more--) {
-            c = c << 6 | (bytes[i++] & 0x3fU);
-        }
-        if (!put_character(l, c)) {
-            return false;
-        }
+        i += size;
     }
     return true;
 }

@@ -45,17 +45,10 @@ struct line {
 /* The length of the printable UTF-8 character at s, of the three bytes that names allow; or 0. */
 static size_t character_length(const uint8_t *s, size_t left)
 {
-    if (s[0] < 0x80) {
-        return ls_text_is_control((char)s[0]) || s[0] == 0 ? 0 : 1;
-    }
-    size_t len = s[0] >= 0xe0 ? 3 : 2;
-    if (s[0] < 0xc2 || s[0] > 0xef || len > left || (s[1] & 0xc0) != 0x80 ||
-        (s[len - 1] & 0xc0) != 0x80) {
-        return 0;
-    }
-    bool control_or_overlong = (s[0] == 0xc2 || s[0] == 0xe0) && s[1] < 0xa0;
-    bool surrogate = s[0] == 0xed && s[1] >= 0xa0;
-    return control_or_overlong || surrogate ? 0 : len;
+    uint32_t code = 0;
+    size_t len = ls_text_decode_utf8(s, left, &code);
+
+    return code < ' ' || (code >= 0x7f && code < 0xa0) || code > 0xffff ? 0 : len;
 }
 
 static void put_bytes(struct line *l, const void *bytes, size_t size)

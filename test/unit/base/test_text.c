@@ -67,12 +67,39 @@ static void the_nearest_name_is_offered(void **state)
     assert_null(ls_text_nearer(huge, NULL, "x"));
 }
 
+static void utf8_is_decoded_strictly(void **state)
+{
+    static const struct {
+        const char *text;
+        size_t size;
+        uint32_t code;
+    } valid[] = {{"a", 1, 'a'},
+                 {"\xc2\x80", 2, 0x80},
+                 {"\xed\x9f\xbf", 3, 0xd7ff},
+                 {"\xf4\x8f\xbf\xbf", 4, 0x10ffff}};
+    static const char *const invalid[] = {"\x80",         "\xc1\xbf",         "\xe0\x9f\xbf",
+                                          "\xed\xa0\x80", "\xf0\x8f\xbf\xbf", "\xf4\x90\x80\x80",
+                                          "\xff",         "\xe2\x82"};
+    uint32_t code;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
+        assert_int_equal(ls_text_decode_utf8(valid[i].text, valid[i].size, &code), valid[i].size);
+        assert_int_equal(code, valid[i].code);
+    }
+    for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
+        assert_int_equal(ls_text_decode_utf8(invalid[i], LS_TEXT_UTF8_MAX_BYTES, &code), 0);
+    }
+    assert_int_equal(ls_text_decode_utf8("\xc2\x80", 1, &code), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lines_end_in_any_way),
         cmocka_unit_test(blanks_and_quotes_are_removed),
         cmocka_unit_test(utf16_is_recognised),
+        cmocka_unit_test(utf8_is_decoded_strictly),
         cmocka_unit_test(the_nearest_name_is_offered),
     };
 
