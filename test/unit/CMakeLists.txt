@@ -12,6 +12,7 @@ add_test(NAME migrate_switch COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_migrate_sw
 add_test(NAME expect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_expect.sh)
 ls_test(test_writeset SOURCES writeset/test_writeset.c LINK ls_writeset PkgConfig::CMOCKA)
 ls_test(test_options SOURCES base/test_options.c LINK ls_base PkgConfig::CMOCKA)
+ls_test(test_sql SOURCES base/test_sql.c LINK ls_base PkgConfig::CMOCKA)
 ls_test(test_text SOURCES base/test_text.c LINK ls_base PkgConfig::CMOCKA)
 ls_test(test_grastate SOURCES sst/test_grastate.c LINK ls_state PkgConfig::CMOCKA)
 ls_test(test_grastate_files SOURCES sst/test_grastate_files.c log/fixture.c LINK ls_state ls_log PkgConfig::CMOCKA)

@@ -1,14 +1,13 @@
-/* A tokenizer for MariaDB's default sql_mode, and the few rules of ALTER TABLE that change.h
- * needs. */
+/* The few rules of ALTER TABLE that change.h needs, in MariaDB's default sql_mode. */
 #include "plugin/ctl/alter/change.h"
 
+#include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define BLANKS " \t\r\n\f\v"
 #define PLAIN "Run it as a plain ALTER TABLE, which pauses commits on all nodes while it runs"
 
 struct token {
@@ -23,77 +22,35 @@ struct span {
     const struct token *at, *end;
 };
 
-static bool is_name_byte(char c)
-{
-    return ls_text_is_word(c, "_$") || (unsigned char)c >= 0x80;
-}
-
-/* The length with both quotes; 0 if the closing one is missing. */
-static size_t quoted_size(const char *s)
-{
-    for (size_t i = 1; s[i] != '\0'; i++) {
-        if (s[i] == '\\' && s[0] != '`' && s[i + 1] != '\0') {
-            i++;
-        } else if (s[i] == s[0] && s[++i] != s[0]) {
-            return i;
-        }
-    }
-    return 0;
-}
-
-/* NULL at a comment that does not end, or that the server would execute. */
-static const char *skip_blanks(const char *s)
-{
-    for (;;) {
-        s += strspn(s, BLANKS);
-        if (s[0] == '#' || (s[0] == '-' && s[1] == '-' && (unsigned char)s[2] <= ' ')) {
-            s += strcspn(s, "\n");
-        } else if (s[0] == '/' && s[1] == '*') {
-            const char *end = strstr(s + 2, "*/");
-            if (end == NULL || s[2] == '!' || (s[2] == 'M' && s[3] == '!')) {
-                return NULL;
-            }
-            s = end + 2;
-        } else {
-            return s;
-        }
-    }
-}
-
-static size_t token_size(const char *s)
-{
-    size_t size = 0;
-
-    if (strchr("`'\"", *s) != NULL) {
-        return quoted_size(s);
-    }
-    while (is_name_byte(s[size])) {
-        size++;
-    }
-    return size > 0 ? size : 1;
-}
-
-/* Returns what is wrong, or NULL. */
+/* Drops blanks and comments. Returns what is wrong, or NULL. */
 static const char *tokenize(const char *s, struct token *tokens, size_t *count)
 {
+    const char *end = s + strlen(s);
+    bool spaced = false;
     int depth = 0;
 
-    for (const char *at; (at = skip_blanks(s)) != NULL;) {
-        if (*at == '\0') {
-            return depth == 0 ? NULL : "its parentheses do not match";
+    while (s < end) {
+        struct ls_sql_token t = ls_sql_token_at(s, end, LS_SQL_BACKSLASH_ESCAPES);
+        bool dropped = t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT;
+
+        if (t.kind == LS_SQL_EXECUTABLE || (t.kind == LS_SQL_COMMENT && t.unclosed)) {
+            return "a comment is not closed, or is an executable one (/*! ... */). Write it "
+                   "without";
         }
-        size_t size = token_size(at);
-        if (size == 0) {
+        if (t.unclosed) {
             return "a quote is not closed";
         }
-        if (*at == ')' && --depth < 0) {
-            return "its parentheses do not match";
+        if (*s == ')' && --depth < 0) {
+            break;
         }
-        tokens[(*count)++] = (struct token){at, size, depth, at != s};
-        depth += *at == '(';
-        s = at + size;
+        if (!dropped) {
+            tokens[(*count)++] = (struct token){s, t.size, depth, spaced};
+        }
+        spaced = dropped;
+        depth += *s == '(';
+        s += t.size;
     }
-    return "a comment is not closed, or is an executable one (/*! ... */). Write it without";
+    return depth == 0 ? NULL : "its parentheses do not match";
 }
 
 /* The span begins with these words, separated by blanks. If so, they are consumed. */
@@ -366,9 +323,11 @@ void ls_alter_change_free(struct ls_alter_change *c)
 
 static size_t name_size(const char *s)
 {
-    size_t size = s[0] == '`' ? quoted_size(s) : strcspn(s, ".");
-
-    return s[0] == '`' && size == 2 ? 0 : size;
+    if (s[0] != '`') {
+        return strcspn(s, ".");
+    }
+    struct ls_sql_token t = ls_sql_token_at(s, s + strlen(s), LS_SQL_BACKSLASH_ESCAPES);
+    return t.unclosed || t.size == 2 ? 0 : t.size;
 }
 
 bool ls_alter_split_name(const char *text, char **db, char **table)

@@ -1,5 +1,7 @@
-/* A small SQL scanner that classifies a statement by its leading words. */
+/* Classifies a statement by its leading words. */
 #include "plugin/provider/mariadb/statement.h"
+
+#include "wsrep/base/sql.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -7,20 +9,13 @@
 
 struct words {
     const char *at, *end;
-    char word[LS_STATEMENT_WORD_SIZE]; /* the last one; longer ones are cut off, and are none that
-                                          count */
+    char
+        word[LS_STATEMENT_WORD_SIZE]; /* the last one; a longer one is cut off, and is no keyword */
 };
 
 static bool is_word(char c)
 {
     return isalnum((unsigned char)c) || c == '_';
-}
-
-static void skip_to(struct words *w, const char *mark)
-{
-    const char *found = memmem(w->at, (size_t)(w->end - w->at), mark, strlen(mark));
-
-    w->at = found != NULL ? found + strlen(mark) : w->end;
 }
 
 static bool begins(const struct words *w, const char *mark)
@@ -30,36 +25,20 @@ static bool begins(const struct words *w, const char *mark)
     return (size_t)(w->end - w->at) >= len && memcmp(w->at, mark, len) == 0;
 }
 
-/* A comment that servers execute is text like any other, after its version. */
-static bool skip_comment(struct words *w)
+/* The session's sql_mode is not known, and the quotes among the leading words hold names. */
+static struct ls_sql_token peek(const struct words *w)
 {
-    if (begins(w, "/*!") || begins(w, "/*M!")) {
-        skip_to(w, "!");
-        while (w->at < w->end && isdigit((unsigned char)*w->at)) {
-            w->at++;
-        }
-    } else if (begins(w, "/*")) {
-        skip_to(w, "*/");
-    } else if (begins(w, "#") || begins(w, "-- ")) {
-        skip_to(w, "\n");
-    } else {
-        return false;
-    }
-    return true;
+    return ls_sql_token_at(w->at, w->end, LS_SQL_BACKSLASH_PLAIN);
 }
 
-/* Names in quotes are no keywords. */
+/* Moves to the next possible keyword, past quotes and comments. The content of an executable
+ * comment counts. A byte beyond ASCII separates keywords, because latin1 has a blank there. */
 static bool next_word(struct words *w)
 {
     size_t len = 0;
 
     while (w->at < w->end && !is_word(*w->at)) {
-        if (!skip_comment(w)) {
-            char quote[] = {*w->at++, '\0'};
-            if (strchr("`'\"", quote[0]) != NULL) {
-                skip_to(w, quote);
-            }
-        }
+        w->at += *w->at == '$' || (*w->at & 0x80) != 0 ? 1 : peek(w).size;
     }
     for (; w->at < w->end && is_word(*w->at); w->at++) {
         if (len < sizeof(w->word) - 1) {
@@ -83,7 +62,7 @@ static bool is(const struct words *w, const char *word)
     return strcasecmp(w->word, word) == 0;
 }
 
-/* What it does, also behind SET STATEMENT variable=value FOR. */
+/* Moves to the verb, also after SET STATEMENT variable=value FOR. */
 static bool first_word(struct words *w)
 {
     bool found = next_word(w);
@@ -96,28 +75,19 @@ static bool first_word(struct words *w)
     return found;
 }
 
-/* One name, bare or in quotes; the next one begins behind it. A quote inside is doubled. */
+/* One name, bare or in quotes. The end of an executable comment may come before it. */
 static bool next_name(struct words *w, const char **name, size_t *len)
 {
-    while (w->at < w->end && (isspace((unsigned char)*w->at) || begins(w, "*/") ||
-                              begins(w, "/*") || begins(w, "#") || begins(w, "-- "))) {
-        if (!skip_comment(w)) {
-            w->at += begins(w, "*/") ? 2 : 1;
-        }
+    struct ls_sql_token t = peek(w);
+
+    while (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT || t.kind == LS_SQL_EXECUTABLE ||
+           begins(w, "*/")) {
+        w->at += t.kind == LS_SQL_MARK ? 2 : t.size;
+        t = peek(w);
     }
     *name = w->at;
-    if (w->at < w->end && strchr("`'\"", *w->at) != NULL && *w->at != '\0') {
-        char quote[] = {*w->at, '\0'};
-        while (begins(w, quote)) {
-            w->at++;
-            skip_to(w, quote);
-        }
-    } else {
-        while (w->at < w->end && (is_word(*w->at) || *w->at == '$' || (*w->at & 0x80) != 0)) {
-            w->at++;
-        }
-    }
-    *len = (size_t)(w->at - *name);
+    *len = t.kind == LS_SQL_WORD || t.kind == LS_SQL_QUOTED ? t.size : 0;
+    w->at += *len;
     return *len > 0;
 }
 
@@ -135,7 +105,7 @@ static bool skip_mark(struct words *w, const char *mark)
     return true;
 }
 
-/* Behind the word DEFINER: "= user@host", where both may be keywords. */
+/* After the word DEFINER: "= user@host", where both may be keywords. */
 static void skip_definer(struct words *w)
 {
     const char *name;
@@ -356,7 +326,7 @@ bool ls_statement_exchanges(const char *text, size_t len)
     return false;
 }
 
-/* Moves behind the next word if it is this one. */
+/* Moves past the next word if it is this one. */
 static bool skip_word(struct words *w, const char *word)
 {
     struct words ahead = *w;

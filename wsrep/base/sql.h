@@ -1,0 +1,33 @@
+/* Splits SQL text into tokens, by MariaDB's lexical rules. It knows no keywords, and the text may
+ * be any bytes. */
+#ifndef LS_BASE_SQL_H
+#define LS_BASE_SQL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum ls_sql_kind {
+    LS_SQL_END,        /* no text is left; its size is 0 */
+    LS_SQL_BLANK,      /* white space */
+    LS_SQL_COMMENT,    /* with its delimiters, but without a line's end */
+    LS_SQL_EXECUTABLE, /* the opening and version of a comment whose content the server executes */
+    LS_SQL_WORD,       /* ASCII letters and digits, '_', '$', and all bytes beyond ASCII */
+    LS_SQL_QUOTED,     /* in `, ' or ", with the quotes; a quote inside is doubled */
+    LS_SQL_MARK,       /* any other byte */
+};
+
+/* Whether a backslash escapes the next byte between ' or ". It does unless sql_mode has
+ * NO_BACKSLASH_ESCAPES, or makes the text a name (ANSI_QUOTES). */
+enum ls_sql_backslash { LS_SQL_BACKSLASH_ESCAPES, LS_SQL_BACKSLASH_PLAIN };
+
+struct ls_sql_token {
+    enum ls_sql_kind kind;
+    size_t size;
+    bool unclosed; /* the text ends inside this quote or comment */
+};
+
+/* The token that [at, end) begins with. */
+struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
+                                    enum ls_sql_backslash backslash);
+
+#endif
