@@ -35,7 +35,7 @@ struct ls_action *core_act(struct ls_core *c, enum ls_action_type type)
 
 struct ls_msg *core_send(struct ls_core *c, const struct ls_uuid *to, enum ls_msg_type type)
 {
-    struct ls_msg *m = &c->unheard;
+    struct ls_msg *m = &c->unsent;
 
     /* Who is isolated is not heard, also while its connections last: what it makes of being alone
      * (another epoch, with pc.ignore_quorum) would hold up those it has left. */

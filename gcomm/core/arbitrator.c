@@ -22,7 +22,7 @@ void core_arbitrator_start_fetch(struct ls_core *c, const struct ls_uuid *arbitr
         p->heard_us = c->now_us; /* by the host, before this core took messages */
     }
     c->epoch.fetch_from = *arbitrator;
-    core_epoch_reform(c);
+    core_epoch_force(c);
 }
 
 void core_arbitrator_tick(struct ls_core *c)
@@ -32,7 +32,7 @@ void core_arbitrator_tick(struct ls_core *c)
     }
     if (!ls_uuid_is_zero(&c->leader_id)) {
         c->epoch.fetch_from = ls_uuid_zero;
-    } else if (c->epoch.reform_until_us == 0) {
+    } else if (c->epoch.force_until_us == 0) {
         core_members_failed(c, "not bootstrapping: the arbitrator's newer commits could not be "
                                "fetched, see above. If you stop the arbitrator and bootstrap "
                                "again, they will be lost");
@@ -56,7 +56,7 @@ bool core_arbitrator_is_all_that_is_left(const struct ls_core *c)
         if (!is_heard(c, p)) {
             continue;
         }
-        if (core_epoch_may_be_whole(c, p)) {
+        if (core_epoch_may_have_data(c, p)) {
             return false;
         }
         arbitrator |= m->no_data != 0;

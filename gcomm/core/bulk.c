@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static struct staged *staged_find(struct ls_core *c, const struct ls_sub_id *sub)
+static struct bulk_payload *payload_find(struct ls_core *c, const struct ls_sub_id *sub)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
         if (ls_sub_id_equal(&c->bulk.payloads[i].sub, sub)) {
@@ -27,28 +27,28 @@ static struct staged *staged_find(struct ls_core *c, const struct ls_sub_id *sub
     return NULL;
 }
 
-static struct staged *staged_get(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size,
-                                 uint64_t hash)
+static struct bulk_payload *payload_get(struct ls_core *c, const struct ls_sub_id *sub,
+                                        uint32_t size, uint64_t hash)
 {
-    struct staged *s = staged_find(c, sub);
+    struct bulk_payload *s = payload_find(c, sub);
 
     if (s != NULL) {
         return s->size == size && s->hash == hash ? s : NULL;
     }
     if (c->bulk.count == c->bulk.cap) {
         size_t cap = c->bulk.cap == 0 ? 8 : 2 * c->bulk.cap;
-        struct staged *grown = realloc(c->bulk.payloads, cap * sizeof(*grown));
+        struct bulk_payload *grown = realloc(c->bulk.payloads, cap * sizeof(*grown));
         LS_ASSERT(grown != NULL);
         c->bulk.payloads = grown;
         c->bulk.cap = cap;
     }
     LS_ASSERT(c->bulk.payloads != NULL);
     s = &c->bulk.payloads[c->bulk.count++];
-    *s = (struct staged){.sub = *sub, .size = size, .hash = hash, .since_us = c->now_us};
+    *s = (struct bulk_payload){.sub = *sub, .size = size, .hash = hash, .since_us = c->now_us};
     return s;
 }
 
-static void drop_payload(struct ls_core *c, struct staged *s)
+static void drop_payload(struct ls_core *c, struct bulk_payload *s)
 {
     if (s->here) {
         core_act(c, LS_ACT_DROP_PAYLOAD)->u.sub = s->sub;
@@ -56,13 +56,13 @@ static void drop_payload(struct ls_core *c, struct staged *s)
     }
 }
 
-static void staged_drop(struct ls_core *c, size_t i)
+static void payload_remove(struct ls_core *c, size_t i)
 {
     drop_payload(c, &c->bulk.payloads[i]);
     c->bulk.payloads[i] = c->bulk.payloads[--c->bulk.count];
 }
 
-static bool is_held_by(const struct staged *s, const struct ls_uuid *id)
+static bool is_held_by(const struct bulk_payload *s, const struct ls_uuid *id)
 {
     for (uint32_t i = 0; i < s->holder_count; i++) {
         if (ls_uuid_equal(&s->holders[i], id)) {
@@ -74,14 +74,14 @@ static bool is_held_by(const struct staged *s, const struct ls_uuid *id)
 
 bool core_bulk_is_held(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
 {
-    const struct staged *s = staged_find(c, sub);
+    const struct bulk_payload *s = payload_find(c, sub);
 
     return s != NULL && is_held_by(s, by);
 }
 
 void core_bulk_lost(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *by)
 {
-    struct staged *s = staged_find(c, sub);
+    struct bulk_payload *s = payload_find(c, sub);
 
     for (uint32_t i = 0; s != NULL && i < s->holder_count; i++) {
         if (ls_uuid_equal(&s->holders[i], by)) {
@@ -95,7 +95,7 @@ void core_bulk_lost(struct ls_core *c, const struct ls_sub_id *sub, const struct
  * most of them in the next moment: it would go twice to who is sent it with the entry now. */
 bool core_bulk_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to)
 {
-    const struct staged *s = staged_find(c, sub);
+    const struct bulk_payload *s = payload_find(c, sub);
     const struct peer *origin = core_peers_find(c, &sub->origin);
 
     return s != NULL && s->index != 0 && !s->late && !is_held_by(s, to) &&
@@ -113,14 +113,14 @@ static bool is_done(const struct ls_core *c, const struct ls_sub_id *sub)
     return false;
 }
 
-static void add_holder(struct staged *s, const struct ls_uuid *id)
+static void add_holder(struct bulk_payload *s, const struct ls_uuid *id)
 {
     if (!is_held_by(s, id) && s->holder_count < LS_MAX_MEMBERS) {
         s->holders[s->holder_count++] = *id;
     }
 }
 
-static bool holders_are_majority(struct ls_core *c, const struct staged *s,
+static bool holders_are_majority(struct ls_core *c, const struct bulk_payload *s,
                                  const struct ls_config *config)
 {
     uint32_t sum = 0;
@@ -138,9 +138,9 @@ bool core_bulk_is_of_member(const struct ls_core *c, const struct ls_sub_id *sub
     return origin != NULL && origin->incarnation == sub->incarnation;
 }
 
-static void order_if_held(struct ls_core *c, struct staged *s)
+static void order_if_held(struct ls_core *c, struct bulk_payload *s)
 {
-    if (c->role != LS_ROLE_LEADER || !s->by_origin || s->index != 0 || !s->here ||
+    if (c->role != LS_ROLE_LEADER || !s->submitted || s->index != 0 || !s->here ||
         !core_bulk_is_of_member(c, &s->sub) || !holders_are_majority(c, s, &c->old) ||
         (c->pending_index != 0 && !holders_are_majority(c, s, &c->latest))) {
         return;
@@ -149,7 +149,7 @@ static void order_if_held(struct ls_core *c, struct staged *s)
                         NULL);
 }
 
-static void send_held(struct ls_core *c, const struct staged *s, const struct ls_uuid *to)
+static void send_held(struct ls_core *c, const struct bulk_payload *s, const struct ls_uuid *to)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_HELD);
 
@@ -164,8 +164,8 @@ static void send_held(struct ls_core *c, const struct staged *s, const struct ls
 
 /* HELD without a size is not about holding. From the leader: what of this one? `low` tells whether
  * the leader has it. From the origin: I know nothing of it, forget it. */
-void core_bulk_send_about(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
-                          bool here)
+void core_bulk_send_status(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
+                           bool here)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_HELD);
 
@@ -177,7 +177,7 @@ void core_bulk_send_about(struct ls_core *c, const struct ls_sub_id *sub, const 
 }
 
 /* The leader counts, and the origin need not send it again. */
-static void tell_held(struct ls_core *c, const struct staged *s)
+static void report_held(struct ls_core *c, const struct bulk_payload *s)
 {
     if (!ls_uuid_is_zero(&c->leader_id) && c->role != LS_ROLE_LEADER) {
         send_held(c, s, &c->leader_id);
@@ -189,7 +189,7 @@ static void tell_held(struct ls_core *c, const struct staged *s)
 
 void core_bulk_on_held_event(struct ls_core *c, const struct ls_event *ev)
 {
-    struct staged *s = staged_find(c, &ev->u.held.sub);
+    struct bulk_payload *s = payload_find(c, &ev->u.held.sub);
 
     if (s != NULL && s->here) {
         return; /* once more: what is in the log may be truncated, and is needed again then */
@@ -198,14 +198,14 @@ void core_bulk_on_held_event(struct ls_core *c, const struct ls_event *ev)
         core_act(c, LS_ACT_DROP_PAYLOAD)->u.sub = ev->u.held.sub;
         return;
     }
-    s = staged_get(c, &ev->u.held.sub, ev->u.held.size, ev->u.held.payload_hash);
+    s = payload_get(c, &ev->u.held.sub, ev->u.held.size, ev->u.held.payload_hash);
     if (s == NULL) {
         core_act(c, LS_ACT_DROP_PAYLOAD)->u.sub = ev->u.held.sub;
         return;
     }
     s->here = true;
     add_holder(s, &c->me.id);
-    tell_held(c, s);
+    report_held(c, s);
     order_if_held(c, s);
 }
 
@@ -213,19 +213,20 @@ void core_bulk_forget(struct ls_core *c, const struct ls_sub_id *sub)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
         if (ls_sub_id_equal(&c->bulk.payloads[i].sub, sub) && c->bulk.payloads[i].index == 0) {
-            staged_drop(c, i);
+            payload_remove(c, i);
         }
     }
 }
 
 /* The origin, which holds it, asks for its place in the order. */
-void core_bulk_asked(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size, uint64_t hash)
+void core_bulk_submitted(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size,
+                         uint64_t hash)
 {
-    struct staged *s = staged_get(c, sub, size, hash);
+    struct bulk_payload *s = payload_get(c, sub, size, hash);
 
     if (s != NULL) {
         s->here |= ls_uuid_equal(&sub->origin, &c->me.id); /* as the submission's own bytes */
-        s->by_origin = true;
+        s->submitted = true;
         add_holder(s, &sub->origin);
         order_if_held(c, s);
     }
@@ -233,7 +234,7 @@ void core_bulk_asked(struct ls_core *c, const struct ls_sub_id *sub, uint32_t si
 
 void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    struct staged *s;
+    struct bulk_payload *s;
 
     if (ls_uuid_equal(&m->u.submit.sub.origin, &c->me.id)) {
         core_submit_own_held(c, p, m);
@@ -247,7 +248,7 @@ void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m
         ls_config_find(&c->latest, &m->u.submit.sub.origin) == NULL) {
         return;
     }
-    s = staged_find(c, &m->u.submit.sub);
+    s = payload_find(c, &m->u.submit.sub);
     if (s != NULL && s->index != 0) {
         add_holder(s, &p->id);
         c->leader.append_due = true; /* its entry waits for that */
@@ -255,7 +256,7 @@ void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m
     if (is_done(c, &m->u.submit.sub)) {
         return;
     }
-    s = staged_get(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
+    s = payload_get(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
     if (s != NULL) {
         add_holder(s, &p->id);
         order_if_held(c, s);
@@ -272,7 +273,7 @@ void core_bulk_origin_gone(struct ls_core *c, const struct ls_config *config)
         bool gone = m == NULL ? ls_config_find(&c->latest, &sub->origin) == NULL
                               : m->incarnation > sub->incarnation;
         if (c->bulk.payloads[i].index == 0 && gone) {
-            staged_drop(c, i);
+            payload_remove(c, i);
         }
     }
 }
@@ -280,11 +281,11 @@ void core_bulk_origin_gone(struct ls_core *c, const struct ls_config *config)
 /* An origin that took the component for lost has told its clients that it does not know what became
  * of what it sent. They have looked, and may have written it again: what was not ordered by now
  * must not be. */
-void core_bulk_forgotten(struct ls_core *c, const struct ls_uuid *origin)
+void core_bulk_withdraw(struct ls_core *c, const struct ls_uuid *origin)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
         if (ls_uuid_equal(&c->bulk.payloads[i].sub.origin, origin)) {
-            c->bulk.payloads[i].by_origin = false;
+            c->bulk.payloads[i].submitted = false;
         }
     }
 }
@@ -293,7 +294,7 @@ void core_bulk_forgotten(struct ls_core *c, const struct ls_uuid *origin)
 void core_bulk_peer_up(struct ls_core *c, const struct ls_uuid *id)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
-        struct staged *s = &c->bulk.payloads[i];
+        struct bulk_payload *s = &c->bulk.payloads[i];
         if (s->index != 0 && !s->late &&
             (ls_uuid_equal(&s->sub.origin, id) || !is_held_by(s, id))) {
             s->late = true;
@@ -304,16 +305,16 @@ void core_bulk_peer_up(struct ls_core *c, const struct ls_uuid *id)
 
 static void ordered_tick(struct ls_core *c, size_t i)
 {
-    struct staged *s = &c->bulk.payloads[i];
-    int64_t way_us = BULK_TRANSIT_US + (int64_t)(s->size / 5);
+    struct bulk_payload *s = &c->bulk.payloads[i];
+    int64_t transit_us = BULK_TRANSIT_US + (int64_t)(s->size / 5);
 
-    way_us = way_us < BULK_TRANSIT_MAX_US ? way_us : BULK_TRANSIT_MAX_US;
-    if (!s->late && c->now_us - s->ordered_us > way_us) {
+    transit_us = transit_us < BULK_TRANSIT_MAX_US ? transit_us : BULK_TRANSIT_MAX_US;
+    if (!s->late && c->now_us - s->ordered_us > transit_us) {
         s->late = true;
         c->leader.append_due = true;
     }
     if (s->index <= c->commit && (s->late || c->role != LS_ROLE_LEADER)) {
-        staged_drop(c, i);
+        payload_remove(c, i);
     }
 }
 
@@ -322,18 +323,18 @@ static void ordered_tick(struct ls_core *c, size_t i)
 void core_bulk_tick(struct ls_core *c)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
-        struct staged *s = &c->bulk.payloads[i];
+        struct bulk_payload *s = &c->bulk.payloads[i];
         if (s->index != 0) {
             ordered_tick(c, i);
         } else if (ls_uuid_equal(&s->sub.origin, &c->me.id)) {
             continue;
-        } else if (c->role != LS_ROLE_LEADER || !s->by_origin) {
+        } else if (c->role != LS_ROLE_LEADER || !s->submitted) {
             if (c->now_us - s->since_us > BULK_LIMIT_US) {
-                staged_drop(c, i);
+                payload_remove(c, i);
             }
         } else if (c->now_us - s->since_us > BULK_ASK_US && c->now_us - s->asked_us > BULK_ASK_US) {
             s->asked_us = c->now_us;
-            core_bulk_send_about(c, &s->sub, &s->sub.origin, s->here);
+            core_bulk_send_status(c, &s->sub, &s->sub.origin, s->here);
         }
     }
 }
@@ -344,7 +345,7 @@ void core_bulk_report(struct ls_core *c)
     for (size_t i = 0; i < c->bulk.count; i++) {
         if (c->bulk.payloads[i].here && c->bulk.payloads[i].index == 0 &&
             !ls_uuid_equal(&c->bulk.payloads[i].sub.origin, &c->me.id)) {
-            tell_held(c, &c->bulk.payloads[i]);
+            report_held(c, &c->bulk.payloads[i]);
         }
     }
 }
@@ -364,14 +365,14 @@ uint64_t core_bulk_bytes(const struct ls_core *c)
 void core_bulk_new_term(struct ls_core *c)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
-        struct staged *s = &c->bulk.payloads[i];
-        s->by_origin = false;
+        struct bulk_payload *s = &c->bulk.payloads[i];
+        s->submitted = false;
         s->late = true;
         s->holder_count = 0;
         if (s->here) {
             add_holder(s, &c->me.id);
         } else if (s->index == 0) {
-            staged_drop(c, i); /* only hearsay of the last term */
+            payload_remove(c, i); /* only hearsay of the last term */
         }
     }
 }
@@ -388,7 +389,7 @@ void core_bulk_appended(struct ls_core *c, const struct ls_entry *e)
 {
     core_bulk_loaded(c, e);
     if (e->flags & LS_EF_BIG) {
-        struct staged *st = staged_find(c, &e->sub);
+        struct bulk_payload *st = payload_find(c, &e->sub);
         if (st != NULL) {
             st->index = e->index;
             st->ordered_us = c->now_us;
@@ -414,24 +415,24 @@ void core_bulk_truncated(struct ls_core *c, uint64_t index)
 void core_bulk_committed(struct ls_core *c, uint64_t index)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
-        struct staged *s = &c->bulk.payloads[i];
+        struct bulk_payload *s = &c->bulk.payloads[i];
         if (s->index == 0 || s->index > index) {
             continue;
         }
         if (c->role == LS_ROLE_LEADER && !s->late) {
             drop_payload(c, s); /* others may still say that they hold it */
         } else {
-            staged_drop(c, i);
+            payload_remove(c, i);
         }
     }
 }
 
-void core_bulk_unknown(struct ls_core *c)
+void core_bulk_drop_own(struct ls_core *c)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
         if (ls_uuid_equal(&c->bulk.payloads[i].sub.origin, &c->me.id) &&
             c->bulk.payloads[i].index == 0) {
-            staged_drop(c, i);
+            payload_remove(c, i);
         }
     }
 }

@@ -116,7 +116,7 @@ struct ls_config {
     int64_t view;         /* number of the last server view; 1 is the first of a history */
     uint8_t is_view;      /* this entry is a view that the server sees (and takes a seqno) */
     uint8_t is_bootstrap; /* first of its epoch */
-    uint8_t bare;         /* this history was founded by a node that had nothing */
+    uint8_t from_empty;   /* this history was founded by a node that had nothing */
     uint16_t format;      /* version that records of the group may use (rule 27) */
     int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
     struct ls_view_link previous; /* the view before that; only with view_seqno */

@@ -28,8 +28,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STANDSTILL_US 100000 /* between two steps: more means that this process was stalled */
-#define WOKEN_US 1000000     /* messages that waited meanwhile are read by then */
+#define STALL_US 100000        /* between two steps: more means that this process was stalled */
+#define STALL_DRAIN_US 1000000 /* messages that waited meanwhile are read by then */
 #define TERM_LEAP_MAX (UINT64_C(1) << 32) /* more elections than a node can have missed */
 
 void ls_core_params_default(struct ls_core_params *p)
@@ -119,7 +119,7 @@ void ls_core_destroy(struct ls_core *core)
 }
 
 /* Somebody who is no member speaks as one: a leader tells it. */
-static bool is_stranger(struct ls_core *c, struct peer *p)
+static bool refuse_nonmember(struct ls_core *c, struct peer *p)
 {
     if (c->role != LS_ROLE_LEADER || core_peers_is_member(c, &p->id)) {
         return false;
@@ -145,7 +145,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_reach_on_message(p, m);
         return;
     }
-    if (leads && core_epoch_is_no_concern(c, p)) {
+    if (leads && core_epoch_ignores_leader(c, p)) {
         return;
     }
     p->heard_us = c->now_us;
@@ -157,17 +157,17 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_follower_on_append(c, from, m, ev->u.message.payload_here);
         break;
     case LS_MSG_ACK:
-        if (!is_stranger(c, p)) {
+        if (!refuse_nonmember(c, p)) {
             core_leader_on_ack(c, p, m);
         }
         break;
     case LS_MSG_NACK:
-        if (!is_stranger(c, p)) {
+        if (!refuse_nonmember(c, p)) {
             core_leader_on_nack(c, p, m);
         }
         break;
     case LS_MSG_VOTE_REQ:
-        if (!is_stranger(c, p)) {
+        if (!refuse_nonmember(c, p)) {
             core_election_on_vote_req(c, from, m);
         }
         break;
@@ -181,12 +181,12 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_election_on_entries(c, from, m);
         break;
     case LS_MSG_SUBMIT:
-        if (!is_stranger(c, p)) {
+        if (!refuse_nonmember(c, p)) {
             core_submit_on_message(c, p, m);
         }
         break;
     case LS_MSG_HELD:
-        if (!is_stranger(c, p)) {
+        if (!refuse_nonmember(c, p)) {
             core_bulk_on_held(c, p, m);
         }
         break;
@@ -214,7 +214,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         if (m->term == c->term && c->role == LS_ROLE_FOLLOWER &&
             ls_uuid_equal(from, &c->leader_id) && core_quorum_is_voter(&c->old, &c->me.id) &&
             core_election_may_campaign(c) &&
-            (c->woken_us == 0 || c->now_us - c->woken_us > WOKEN_US)) {
+            (c->resumed_us == 0 || c->now_us - c->resumed_us > STALL_DRAIN_US)) {
             core_election_campaign(c, true);
         }
         break;
@@ -238,9 +238,9 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
 
 /* A host that stood still (a stopped process, a machine with more to do than it can) has heard
  * nobody meanwhile, and that is nobody's silence: what came in waits to be read. */
-static void discount_standstill(struct ls_core *c)
+static void discount_stall(struct ls_core *c)
 {
-    int64_t lost = c->now_us - c->stepped_us - STANDSTILL_US;
+    int64_t lost = c->now_us - c->stepped_us - STALL_US;
     bool first = c->stepped_us == 0;
 
     c->stepped_us = c->now_us;
@@ -248,7 +248,7 @@ static void discount_standstill(struct ls_core *c)
         return;
     }
     if (lost > c->params.election_min_us) {
-        c->woken_us = c->now_us;
+        c->resumed_us = c->now_us;
     }
     c->follower.leader_heard_us += lost;
     c->quorum_seen_us += lost;
@@ -275,7 +275,7 @@ static void on_tick(struct ls_core *c)
     if (c->role != LS_ROLE_LEFT) {
         core_members_tick(c);
         core_member_requests_tick(c);
-        core_epoch_reform_tick(c);
+        core_epoch_force_tick(c);
         core_epoch_split_brain_tick(c);
         core_ddl_recovery_tick(c);
         core_read_index_tick(c);
@@ -298,18 +298,18 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     if (event->now_us > c->now_us) {
         c->now_us = event->now_us;
     }
-    discount_standstill(c);
+    discount_stall(c);
     switch (event->type) {
     case LS_EV_TICK:
         on_tick(c);
         break;
     case LS_EV_BOOTSTRAP:
         core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
-                             event->u.bootstrap.bare != 0, event->u.bootstrap.format);
+                             event->u.bootstrap.from_empty != 0, event->u.bootstrap.format);
         break;
     case LS_EV_JOIN:
         core_members_start_join(c, event->u.join.need_state != 0);
-        core_ddl_recovery_start(c, event->u.join.half != 0);
+        core_ddl_recovery_start(c, event->u.join.interrupted_ddl != 0);
         if (!ls_uuid_is_zero(&event->u.join.fetch_from)) {
             core_arbitrator_start_fetch(c, &event->u.join.fetch_from);
         }
@@ -329,14 +329,14 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_ARRIVING:
         core_peers_on_arriving(c, &event->u.arriving.from, event->u.arriving.type);
         break;
-    case LS_EV_RESENT:
-        core_placement_resent(c, &event->u.id);
+    case LS_EV_RETRANSMITTED:
+        core_placement_retransmitted(c, &event->u.id);
         break;
     case LS_EV_SUBMIT:
         core_early_vote_on_submit(c, event);
         core_submit_on_event(c, event);
         break;
-    case LS_EV_GIVE_UP:
+    case LS_EV_CANCEL:
         core_submit_on_cancel(c, event->u.submit.id);
         break;
     case LS_EV_PAYLOAD_HELD:
@@ -365,12 +365,12 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_PARAMS:
         c->params = event->u.params;
         break;
-    case LS_EV_REFORM:
+    case LS_EV_FORCE_PRIMARY:
         if (c->primary) {
             core_log(c, LS_LOGGER_INFO,
                      "pc.bootstrap has no effect: this node is in a primary component already");
         } else {
-            core_epoch_reform(c);
+            core_epoch_force(c);
         }
         break;
     case LS_EV_WEIGHT:
@@ -419,11 +419,11 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     for (int i = 0; i < 2; i++) {
         out->pending += (uint32_t)(core->submit.windows[i].next - core->submit.windows[i].low);
     }
-    out->staged = core->bulk.count;
+    out->buffered = core->bulk.count;
     out->read_lease = core_read_lease_is_held(core);
-    out->twin = false;
+    out->split_brain = false;
     for (uint32_t i = 0; i < core->peer_count && core->role == LS_ROLE_LEADER; i++) {
-        out->twin |= core->peers[i].twin_told;
+        out->split_brain |= core->peers[i].split_brain_logged;
     }
     out->leader_since_us = core->leader.since_us;
     out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
@@ -448,14 +448,14 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
 }
 
 /* One whose progress we do not know yet in this term may need all. */
-static bool pins(const struct ls_core *c, const struct peer *p, uint64_t given_up)
+static bool pins(const struct ls_core *c, const struct peer *p, uint64_t min_match)
 {
     return core_peers_is_member(c, &p->id) &&
-           (p->progress.match == 0 || p->progress.match >= given_up);
+           (p->progress.match == 0 || p->progress.match >= min_match);
 }
 
 /* A majority holds what stands at `index`, by configurations old and new. */
-static bool is_held_by_most(const struct ls_core *c, uint64_t index)
+static bool is_held_by_quorum(const struct ls_core *c, uint64_t index)
 {
     const struct ls_config *configs[] = {&c->old, &c->latest};
 
@@ -475,7 +475,7 @@ static bool is_held_by_most(const struct ls_core *c, uint64_t index)
     return true;
 }
 
-uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up)
+uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match)
 {
     struct ls_log_pos at_cut;
     uint64_t needed = core->commit;
@@ -491,12 +491,12 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up)
         needed = at_cut.index + 1;
     }
     if (core->role == LS_ROLE_LEADER) {
-        if (!is_held_by_most(core, given_up)) {
-            given_up = 0; /* nothing is ordered without somebody who lacks it */
+        if (!is_held_by_quorum(core, min_match)) {
+            min_match = 0; /* nothing is ordered without somebody who lacks it */
         }
         for (uint32_t i = 0; i < core->peer_count; i++) {
             const struct peer *p = &core->peers[i];
-            if (pins(core, p, given_up) && p->progress.match + 1 < needed) {
+            if (pins(core, p, min_match) && p->progress.match + 1 < needed) {
                 needed = p->progress.match > core->base.index ? p->progress.match + 1
                                                               : core->base.index + 1;
             }

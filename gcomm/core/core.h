@@ -78,7 +78,7 @@ struct ls_core_params {
     uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's counts */
     uint8_t ignore_quorum; /* pc.ignore_quorum: go on with whoever is left */
     uint8_t ignore_sb;     /* pc.ignore_sb: go on when exactly half is left */
-    uint8_t short_of_room; /* so is the disk of the log here, or memory */
+    uint8_t low_on_space;  /* so is the disk of the log here, or memory */
     uint8_t unwilling; /* would not be written to (read_only): hands leadership over if it can */
     uint8_t isolated;  /* gmcast.isolate: nobody is seen or heard from now on. What would be
                           accepted until the usual silence is over could not be kept */
@@ -128,20 +128,20 @@ enum ls_event_type {
     LS_EV_MESSAGE,
     LS_EV_PEER_UP,
     LS_EV_PEER_DOWN,
-    LS_EV_ARRIVING,     /* more of a long message has come in, which is not complete yet */
-    LS_EV_RESENT,       /* the network has lost something on its way to the peer, or from it */
-    LS_EV_SUBMIT,       /* order this payload (payload borrowed for the step) */
-    LS_EV_GIVE_UP,      /* the local submission is not waited for any more and, if it is not yet in
-                           the log, need not be ordered */
-    LS_EV_PAYLOAD_HELD, /* a big payload of another origin is complete here */
-    LS_EV_LOG_HELD,     /* the log is durable up to index (only with sync_majority) */
-    LS_EV_DELIVERED,    /* certified here up to index: verdicts are known */
-    LS_EV_APPLIED,      /* min(applied seqno, last_seen of unfinished local submissions) */
-    LS_EV_READ,         /* rule 25: answer with LS_ACT_READ_READY */
-    LS_EV_PARAMS,       /* options changed */
-    LS_EV_REFORM,       /* not primary: make the members now seen a primary component (rule 17) */
-    LS_EV_WEIGHT,       /* pc.weight: the quorum weight of this node from now on */
-    LS_EV_EVICT,        /* remove this member and keep it out; zero: forget all that were */
+    LS_EV_ARRIVING,      /* more of a long message has come in, which is not complete yet */
+    LS_EV_RETRANSMITTED, /* the network has lost something on its way to the peer, or from it */
+    LS_EV_SUBMIT,        /* order this payload (payload borrowed for the step) */
+    LS_EV_CANCEL,        /* the local submission is not waited for any more and, if it is not yet in
+                             the log, need not be ordered */
+    LS_EV_PAYLOAD_HELD,  /* a big payload of another origin is complete here */
+    LS_EV_LOG_HELD,      /* the log is durable up to index (only with sync_majority) */
+    LS_EV_DELIVERED,     /* certified here up to index: verdicts are known */
+    LS_EV_APPLIED,       /* min(applied seqno, last_seen of unfinished local submissions) */
+    LS_EV_READ,          /* rule 25: answer with LS_ACT_READ_READY */
+    LS_EV_PARAMS,        /* options changed */
+    LS_EV_FORCE_PRIMARY, /* not primary: make the members now seen a primary component (rule 17) */
+    LS_EV_WEIGHT,        /* pc.weight: the quorum weight of this node from now on */
+    LS_EV_EVICT,         /* remove this member and keep it out; zero: forget all that were */
     LS_EV_FLUSH,
     LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
     LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
@@ -157,12 +157,12 @@ struct ls_event {
         struct {
             struct ls_uuid group; /* uuid of the history; a new one or the one of the position */
             int64_t seqno;        /* go on after it: 0 for a new history */
-            uint8_t bare;         /* a new one, of a node that has nothing */
+            uint8_t from_empty;   /* a new one, of a node that has nothing */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
         } bootstrap;
         struct {
-            uint8_t need_state; /* ask for a snapshot whatever the log says */
-            uint8_t half;       /* but when nobody else can, be the origin: ddl_recovery.c */
+            uint8_t need_state;      /* ask for a snapshot whatever the log says */
+            uint8_t interrupted_ddl; /* but when nobody else can, be the origin: ddl_recovery.c */
             /* Not zero: this arbitrator has newer commits than a node that was to bootstrap. The
              * node forces a primary component with them, or leaves (rule 36). */
             struct ls_uuid fetch_from;
@@ -215,8 +215,9 @@ enum ls_action_type {
     LS_ACT_RESET,      /* drop the whole log, start behind pos with context */
     LS_ACT_PERSIST,    /* make term and vote durable, now */
     LS_ACT_SEND,
-    LS_ACT_SPREAD,  /* send the big payload of own submission id to peer, on the bulk connection */
-    LS_ACT_COMMIT,  /* everything up to index is decided: deliver */
+    LS_ACT_SEND_PAYLOAD, /* send the big payload of own submission id to peer, on the bulk
+                            connection */
+    LS_ACT_COMMIT,       /* everything up to index is decided: deliver */
     LS_ACT_WELCOME, /* we are members: how the state comes. Before any COMMIT of this membership */
     LS_ACT_NONPRIMARY,   /* quorum lost: view of the members still seen. Pending submissions end
                             unknown */
@@ -252,9 +253,9 @@ struct ls_action {
             struct ls_log_pos base;
             const void *context; /* owned by the core until actions_done */
             size_t context_size;
-            uint8_t parted; /* the database has what the group never committed: whatever its
+            uint8_t diverged; /* the database has what the group never committed: whatever its
                                position, it is no part of the new history */
-            uint8_t fate;   /* enum ls_data_fate */
+            uint8_t fate;     /* enum ls_data_fate */
         } reset;
         struct {
             uint64_t term;
@@ -267,7 +268,7 @@ struct ls_action {
         struct {
             struct ls_uuid to;
             uint64_t id;
-        } spread;
+        } send_payload;
         struct {
             uint8_t from_log;
             uint8_t fate; /* enum ls_data_fate */
@@ -337,9 +338,9 @@ struct ls_core_status {
     int64_t unbacked_us;            /* since a majority was known to follow who leads here */
     int64_t cut;                    /* in the log up to last */
     uint32_t pending;               /* own submissions not yet committed */
-    size_t staged;                  /* big payloads that are known of and not yet ordered */
+    size_t buffered;                /* big payloads that are known of and not yet ordered */
     bool read_lease;                /* this node holds one (rule 32) */
-    bool twin;                      /* leader: another primary component has this cluster's name */
+    bool split_brain;               /* leader: another primary component has this cluster's name */
     int64_t leader_since_us;        /* leader: since when; */
     int64_t sure_until_us;          /* until when nobody else leads, for sure; 0: not sure */
     int64_t behind_us;              /* how long ago the leader had committed what is not here yet */
@@ -380,7 +381,7 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
 /* Lowest index that others may still need from this log: pins it against purge. Where room is
  * short, one that lacks what stands at `given_up` does not count: the others would soon wait for it
  * (P4), and it can take a copy. 0: all count. */
-uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t given_up);
+uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match);
 
 /* Rule 32, for readers on other threads: the index with which LS_EV_READ would be answered at once.
  * That holds until the time `until_us`, and until an action of the next step is performed. */

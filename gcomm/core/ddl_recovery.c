@@ -14,11 +14,11 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 
-#define PATIENCE_US 30000000 /* for somebody better */
+#define SOURCE_WAIT_US 30000000 /* for somebody better */
 
-void core_ddl_recovery_start(struct ls_core *c, bool half)
+void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
 {
-    c->ddl.interrupted = half;
+    c->ddl.interrupted = interrupted_ddl;
     c->ddl.chosen = false;
     c->ddl.since_us = c->now_us;
 }
@@ -28,7 +28,7 @@ void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m)
 {
     p->join.heard = true;
     p->join.heard_need_state = m->u.join.need_state != 0;
-    p->join.heard_ddl_interrupted = (m->flags & LS_JOIN_HALF) != 0;
+    p->join.heard_ddl_interrupted = (m->flags & LS_JOIN_INTERRUPTED_DDL) != 0;
 }
 
 /* Somebody else leads: one origin is enough. */
@@ -45,7 +45,7 @@ bool core_ddl_recovery_is_eligible(const struct ls_core *c)
     return c->ddl.interrupted && core_quorum_votes(c, &c->me.id);
 }
 
-static bool is_there(struct ls_core *c, const struct ls_uuid *id)
+static bool has_asked_to_join(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
 
@@ -53,24 +53,24 @@ static bool is_there(struct ls_core *c, const struct ls_uuid *id)
 }
 
 /* How long this member keeps us from being the origin. */
-static int64_t patience_us(struct ls_core *c, const struct ls_uuid *id)
+static int64_t wait_us(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
 
-    if (!is_there(c, id) || !p->join.heard_need_state) {
-        return PATIENCE_US; /* it may be whole, or is */
+    if (!has_asked_to_join(c, id) || !p->join.heard_need_state) {
+        return SOURCE_WAIT_US; /* it may be whole, or is */
     }
-    return p->join.heard_ddl_interrupted && ls_uuid_compare(id, &c->me.id) < 0 ? 2 * PATIENCE_US
+    return p->join.heard_ddl_interrupted && ls_uuid_compare(id, &c->me.id) < 0 ? 2 * SOURCE_WAIT_US
                                                                                : 0;
 }
 
 /* False: somebody can be the origin, or may come who can. */
-static bool nobody_else(struct ls_core *c, const struct ls_config *config)
+static bool has_no_better_source(struct ls_core *c, const struct ls_config *config)
 {
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         if (m->role == LS_MEMBER_VOTER && !m->no_data && !ls_uuid_equal(&m->id, &c->me.id) &&
-            c->now_us - c->ddl.since_us < patience_us(c, &m->id)) {
+            c->now_us - c->ddl.since_us < wait_us(c, &m->id)) {
             return false;
         }
     }
@@ -78,7 +78,7 @@ static bool nobody_else(struct ls_core *c, const struct ls_config *config)
 }
 
 /* Who needs state stands in no election and goes on naming a leader that is gone. */
-static bool is_led(const struct ls_core *c)
+static bool has_live_leader(const struct ls_core *c)
 {
     return !ls_uuid_is_zero(&c->leader_id) &&
            c->now_us - c->follower.leader_heard_us <= c->params.suspect_us;
@@ -90,9 +90,9 @@ void core_ddl_recovery_tick(struct ls_core *c)
         core_ddl_recovery_yield(c); /* chosen, it adopted a log that says that it was removed */
         return;
     }
-    if (!c->need_state || c->primary || is_led(c) || c->role == LS_ROLE_LEFT ||
-        !core_quorum_majority(c, is_there) || !nobody_else(c, &c->old) ||
-        !nobody_else(c, &c->latest)) {
+    if (!c->need_state || c->primary || has_live_leader(c) || c->role == LS_ROLE_LEFT ||
+        !core_quorum_majority(c, has_asked_to_join) || !has_no_better_source(c, &c->old) ||
+        !has_no_better_source(c, &c->latest)) {
         return;
     }
     core_log(c, LS_LOGGER_WARN,

@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-void core_ddl_recovery_start(struct ls_core *c, bool half);
+void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl);
 void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m);
 void core_ddl_recovery_yield(struct ls_core *c);
 bool core_ddl_recovery_is_eligible(const struct ls_core *c);

@@ -27,31 +27,31 @@
 #include <string.h>
 
 #define JITTER_HALF_LIFE_US 10000000
-#define CONTEST_US 40000 /* between two attempts to stand, at first */
-#define CONTEST_DOUBLINGS 5
-#define CONTEST_BACKED_OFF 3 /* attempts after which the next may be half a second away */
+#define BACKOFF_US 40000 /* between two attempts to stand, at first */
+#define BACKOFF_DOUBLINGS 5
+#define BACKOFF_LONG_ATTEMPTS 3 /* attempts after which the next may be half a second away */
 
-static int64_t below(struct ls_core *c, int64_t n)
+static int64_t random_below(struct ls_core *c, int64_t n)
 {
     return (int64_t)ls_prng_below(&c->prng, (uint64_t)(n > 0 ? n : 1));
 }
 
 /* A leader's silence is judged by what is usual here (rule 13): on a busy machine or a bad line its
  * messages come late now and then without anything being wrong. The option is the upper bound. */
-static int64_t patience_us(const struct ls_core *c)
+static int64_t election_timeout_us(const struct ls_core *c)
 {
     int64_t limit = c->params.suspect_us > c->params.election_min_us ? c->params.suspect_us
                                                                      : c->params.election_min_us;
-    int64_t patience = c->params.election_min_us +
-                       (ls_uuid_is_zero(&c->leader_id) ? 0 : 2 * c->follower.leader_jitter_us);
+    int64_t timeout = c->params.election_min_us +
+                      (ls_uuid_is_zero(&c->leader_id) ? 0 : 2 * c->follower.leader_jitter_us);
 
-    return patience < limit ? patience : limit;
+    return timeout < limit ? timeout : limit;
 }
 
 void core_election_reset(struct ls_core *c)
 {
-    c->candidate.due_us = c->now_us + patience_us(c) +
-                          below(c, c->params.election_max_us - c->params.election_min_us);
+    c->candidate.due_us = c->now_us + election_timeout_us(c) +
+                          random_below(c, c->params.election_max_us - c->params.election_min_us);
 }
 
 void core_election_note_leader_heard(struct ls_core *c)
@@ -80,11 +80,11 @@ void core_election_note_leader_heard(struct ls_core *c)
 static void plan_next_attempt(struct ls_core *c)
 {
     int64_t base =
-        (CONTEST_US + 2 * c->candidate.round_trip_us)
-        << (c->candidate.attempts < CONTEST_DOUBLINGS ? c->candidate.attempts : CONTEST_DOUBLINGS);
+        (BACKOFF_US + 2 * c->candidate.round_trip_us)
+        << (c->candidate.attempts < BACKOFF_DOUBLINGS ? c->candidate.attempts : BACKOFF_DOUBLINGS);
 
     base = base < c->params.election_max_us ? base : c->params.election_max_us;
-    c->candidate.due_us = c->now_us + base + below(c, 2 * base);
+    c->candidate.due_us = c->now_us + base + random_below(c, 2 * base);
     c->candidate.attempts++;
     c->candidate.asked_us = c->now_us;
 }
@@ -94,11 +94,11 @@ static void plan_next_attempt(struct ls_core *c)
  * time until its next attempt to wait for answers (awaits_answers()). */
 void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
 {
-    if (c->candidate.attempts < CONTEST_BACKED_OFF || !c->candidate.pre_vote || c->want_join ||
-        c->epoch.reforming || !core_quorum_votes(c, id)) {
+    if (c->candidate.attempts < BACKOFF_LONG_ATTEMPTS || !c->candidate.pre_vote || c->want_join ||
+        c->epoch.forcing || !core_quorum_votes(c, id)) {
         return;
     }
-    int64_t soon_us = c->now_us + below(c, 2 * CONTEST_US);
+    int64_t soon_us = c->now_us + random_below(c, 2 * BACKOFF_US);
     c->candidate.due_us = soon_us < c->candidate.due_us ? soon_us : c->candidate.due_us;
     c->candidate.attempts = 0;
 }
@@ -108,7 +108,7 @@ void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
  * another has ended (rule 17). */
 bool core_election_may_campaign(const struct ls_core *c)
 {
-    if (c->me.no_data || c->need_state || c->awaits_data || core_epoch_outlived(c)) {
+    if (c->me.no_data || c->need_state || c->awaits_data || core_epoch_is_superseded(c)) {
         return false;
     }
     return core_quorum_votes(c, &c->me.id);
@@ -140,7 +140,7 @@ static void ask_voter(struct ls_core *c, struct peer *p)
 
     LS_ASSERT(c->role == LS_ROLE_CANDIDATE);
     if (!p->up || p->vote.asked ||
-        !(c->epoch.reforming ? core_epoch_reform_concerns(c, p) : core_quorum_votes(c, &p->id))) {
+        !(c->epoch.forcing ? core_epoch_force_includes(c, p) : core_quorum_votes(c, &p->id))) {
         return;
     }
     p->vote.asked = true;
@@ -149,7 +149,7 @@ static void ask_voter(struct ls_core *c, struct peer *p)
     m->u.vote.pre = c->candidate.pre_vote;
     m->u.vote.granted = 0;
     m->u.vote.transfer = c->candidate.transfer;
-    m->flags = c->epoch.reforming ? LS_VOTE_REFORM : 0;
+    m->flags = c->epoch.forcing ? LS_VOTE_FORCE : 0;
     m->u.vote.pos = c->last;
     m->u.vote.commit = c->commit;
 }
@@ -172,7 +172,7 @@ static void clear_votes(struct ls_core *c)
 
 static void try_win(struct ls_core *c);
 
-static void stand(struct ls_core *c, bool reforming)
+static void start_vote(struct ls_core *c, bool forcing)
 {
     struct ls_action *a;
 
@@ -180,7 +180,7 @@ static void stand(struct ls_core *c, bool reforming)
     LS_ASSERT(!c->me.no_data);
     c->candidate.pre_vote = false;
     core_follower_set_term(c, next_term(c)); /* role becomes follower for a moment: set below */
-    c->epoch.reforming = reforming;
+    c->epoch.forcing = forcing;
     c->vote = c->me.id;
     a = core_act(c, LS_ACT_PERSIST);
     a->u.persist.term = c->term;
@@ -201,11 +201,11 @@ void core_election_campaign(struct ls_core *c, bool transfer)
     c->leader_id = ls_uuid_zero;
     c->candidate.transfer = transfer;
     c->candidate.pre_vote = true;
-    c->epoch.reforming = false;
+    c->epoch.forcing = false;
     plan_next_attempt(c);
     core_act_role(c);
     if (transfer) {
-        stand(c, false);
+        start_vote(c, false);
         return;
     }
     clear_votes(c);
@@ -219,7 +219,7 @@ void core_election_campaign(struct ls_core *c, bool transfer)
  * and the next one takes a round trip instead of a time of silence. Any closed connection voids
  * that promise for a tick or two. A leader that a quorum still answers then starts a pre-vote,
  * which fails if another node leads. */
-void core_election_overtaken(struct ls_core *c, uint64_t term)
+void core_election_on_higher_term(struct ls_core *c, uint64_t term)
 {
     bool leads = c->role == LS_ROLE_LEADER;
     bool sure = leads && c->now_us < c->lease.sure_until_us;
@@ -234,11 +234,11 @@ void core_election_overtaken(struct ls_core *c, uint64_t term)
 
 /* For a new epoch the votes of all that are seen are asked for, and those that come are enough. No
  * pre-vote: who follows a living leader refuses, and keeps its term. */
-void core_election_campaign_reform(struct ls_core *c)
+void core_election_campaign_forced(struct ls_core *c)
 {
     c->candidate.transfer = false;
-    c->epoch.reform_due_us = c->now_us + REFORM_WAIT_US;
-    stand(c, true);
+    c->epoch.answers_due_us = c->now_us + FORCE_WAIT_US;
+    start_vote(c, true);
 }
 
 /* Behind what has come: our own log may go on otherwise from there. */
@@ -295,22 +295,23 @@ static void try_win(struct ls_core *c)
     const struct peer *best = NULL;
 
     LS_ASSERT(c->role == LS_ROLE_CANDIDATE);
-    if (c->epoch.reforming ? !core_epoch_may_reform(c) : !core_election_may_campaign(c)) {
+    if (c->epoch.forcing ? !core_epoch_may_force(c) : !core_election_may_campaign(c)) {
         core_follower_become(c, &ls_uuid_zero); /* the adopted log says that we were removed */
         return;
     }
-    if (c->epoch.reforming ? !core_epoch_reform_is_due(c) : !core_quorum_majority(c, has_granted)) {
+    if (c->epoch.forcing ? !core_epoch_force_has_answers(c)
+                         : !core_quorum_majority(c, has_granted)) {
         ask_all(c); /* an adopted log may have brought new voters */
         return;
     }
-    if (c->epoch.reforming && core_epoch_reform_would_lose(c)) {
+    if (c->epoch.forcing && core_epoch_force_would_lose_data(c)) {
         return;
     }
-    if (!c->epoch.reforming && awaits_answers(c)) {
+    if (!c->epoch.forcing && awaits_answers(c)) {
         return;
     }
     if (c->candidate.pre_vote) {
-        stand(c, false);
+        start_vote(c, false);
         return;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -356,7 +357,7 @@ bool core_election_has_leader(const struct ls_core *c)
  * A new epoch asks no leader of the one before. */
 static bool has_leader_of(const struct ls_core *c, const struct ls_msg *m)
 {
-    return c->last.term >= m->term && (m->flags & LS_VOTE_REFORM) == 0;
+    return c->last.term >= m->term && (m->flags & LS_VOTE_FORCE) == 0;
 }
 
 void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
@@ -376,7 +377,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     if (!learn_commit(c, m)) {
         return;
     }
-    if ((m->flags & LS_VOTE_REFORM) != 0 && core_epoch_reform_yields(c, from, m->term)) {
+    if ((m->flags & LS_VOTE_FORCE) != 0 && core_epoch_force_wins_tie(c, from, m->term)) {
         return;
     }
     if (core_quorum_log_is_discarded(c) &&
@@ -398,11 +399,11 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
         }
         if (m->term == c->term && (ls_uuid_is_zero(&c->vote) || ls_uuid_equal(&c->vote, from)) &&
             c->role != LS_ROLE_LEADER && !has_leader_of(c, m) &&
-            ((m->flags & LS_VOTE_REFORM) == 0 || core_epoch_may_grant_reform(c))) {
+            ((m->flags & LS_VOTE_FORCE) == 0 || core_epoch_may_vote_for_force(c))) {
             struct ls_action *a;
             granted = true;
             c->vote = *from;
-            c->epoch.reformer = (m->flags & LS_VOTE_REFORM) != 0 ? *from : ls_uuid_zero;
+            c->epoch.forced_by = (m->flags & LS_VOTE_FORCE) != 0 ? *from : ls_uuid_zero;
             if (c->role != LS_ROLE_JOINER) {
                 core_follower_become(c, &ls_uuid_zero);
             }
@@ -435,7 +436,7 @@ void core_election_on_vote_resp(struct ls_core *c, struct peer *p, const struct 
     p->vote.pos = m->u.vote.pos;
     if (!m->u.vote.granted) {
         if (m->term > c->term) {
-            core_election_overtaken(c, m->term);
+            core_election_on_higher_term(c, m->term);
         } else if (c->role == LS_ROLE_CANDIDATE) {
             try_win(c); /* it may have been the last to be waited for */
         }
@@ -512,7 +513,7 @@ void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, con
     if (m->term != c->term || !wants_entries(c, from)) {
         return;
     }
-    if (!c->epoch.reforming && m->u.append.count > 0 &&
+    if (!c->epoch.forcing && m->u.append.count > 0 &&
         m->u.append.entries[m->u.append.count - 1].term >= c->term) {
         core_follower_become(c, &ls_uuid_zero); /* another node has won this term */
         return;
@@ -574,13 +575,13 @@ void core_election_win(struct ls_core *c)
     }
     core_placement_reset(c);
     core_read_grant_elected(c);
-    core_lease_doubt(c);
+    core_lease_reset(c);
     c->lease.transferred_us = 0;
     core_act_role(c);
     core_log(c, LS_LOGGER_INFO, "leader of term %llu from log entry %llu on",
              (unsigned long long)c->term, (unsigned long long)c->last.index + 1);
-    if (c->epoch.reforming) {
-        core_epoch_reform_lead(c);
+    if (c->epoch.forcing) {
+        core_epoch_force_complete(c);
     } else {
         core_leader_propose(c, LS_ENTRY_NOOP, NULL, 0, 0, ls_hash64("", 0), NULL);
     }
@@ -594,7 +595,7 @@ int64_t core_election_leader_writes_us(struct ls_core *c)
         c->follower.leader_suspected) {
         return 0;
     }
-    return (int64_t)(core_submit_big_bytes_waiting(c) / BYTES_A_US);
+    return (int64_t)(core_submit_big_bytes_waiting(c) / WRITE_BYTES_PER_US);
 }
 
 void core_election_tick(struct ls_core *c)
@@ -602,7 +603,7 @@ void core_election_tick(struct ls_core *c)
     if (c->role != LS_ROLE_FOLLOWER && c->role != LS_ROLE_CANDIDATE && c->role != LS_ROLE_CATCHUP) {
         return;
     }
-    if (c->epoch.reforming && c->role == LS_ROLE_CANDIDATE) {
+    if (c->epoch.forcing && c->role == LS_ROLE_CANDIDATE) {
         try_win(c); /* the time for answers may be over */
         return;
     }

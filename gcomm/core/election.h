@@ -11,8 +11,8 @@ void core_election_tick(struct ls_core *c);
 /* A candidate has a connection to this peer again. */
 void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id);
 void core_election_campaign(struct ls_core *c, bool transfer);
-void core_election_overtaken(struct ls_core *c, uint64_t term);
-void core_election_campaign_reform(struct ls_core *c);
+void core_election_on_higher_term(struct ls_core *c, uint64_t term);
+void core_election_campaign_forced(struct ls_core *c);
 void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
                                const struct ls_msg *m);
 void core_election_on_vote_resp(struct ls_core *c, struct peer *p, const struct ls_msg *m);

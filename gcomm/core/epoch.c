@@ -26,9 +26,10 @@
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 
-#define REFORM_PATIENCE_US 10000000
-#define TWIN_AGAIN_US 300000000
-#define TWIN_PATIENCE_US 5000000 /* whoever is on his way from one to the other needs no line */
+#define FORCE_TIMEOUT_US 10000000
+#define SPLIT_BRAIN_REPEAT_US 300000000
+#define SPLIT_BRAIN_DELAY_US 5000000 /* whoever is on his way from one to the other needs no line  \
+                                      */
 
 static struct epoch epoch_of(const struct ls_config *config)
 {
@@ -53,7 +54,7 @@ bool core_epoch_is_past(const struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    if (!p->epoch_told || c->latest.count == 0) {
+    if (!p->epoch_known || c->latest.count == 0) {
         return false;
     }
     return !ls_uuid_equal(&p->epoch.group, &mine.group) || compare(&p->epoch, &mine) < 0;
@@ -69,7 +70,7 @@ static bool is_later(const struct ls_core *c, const struct epoch *e)
 
 bool core_epoch_is_ahead(const struct ls_core *c, const struct peer *p)
 {
-    return p->epoch_told && is_later(c, &p->epoch);
+    return p->epoch_known && is_later(c, &p->epoch);
 }
 
 /* A person wanted a new epoch of us and others, and it got no further than our own log; they live
@@ -77,18 +78,18 @@ bool core_epoch_is_ahead(const struct ls_core *c, const struct peer *p)
  * them: we have to ask. */
 bool core_epoch_has_failed(struct ls_core *c)
 {
-    bool lives = false;
+    bool survives = false;
 
     if (!c->latest.is_bootstrap || c->pending_index == 0) {
         return false;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        lives |= p->up && p->primary && core_epoch_is_past(c, p) &&
-                 ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
-                 core_reconfigure_is_seen(c, &p->id);
+        survives |= p->up && p->primary && core_epoch_is_past(c, p) &&
+                    ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
+                    core_reconfigure_is_seen(c, &p->id);
     }
-    return lives;
+    return survives;
 }
 
 static bool later_is_known(const struct ls_core *c)
@@ -102,25 +103,25 @@ static bool later_is_known(const struct ls_core *c)
 }
 
 /* The component has ended for us, or is about to: it has no majority, and we wish for a new one. */
-static bool is_over(const struct ls_core *c)
+static bool component_has_ended(const struct ls_core *c)
 {
-    return !c->primary || c->epoch.reform_until_us != 0;
+    return !c->primary || c->epoch.force_until_us != 0;
 }
 
-bool core_epoch_outlived(const struct ls_core *c)
+bool core_epoch_is_superseded(const struct ls_core *c)
 {
-    return is_over(c) && later_is_known(c);
+    return component_has_ended(c) && later_is_known(c);
 }
 
-bool core_epoch_is_no_concern(const struct ls_core *c, const struct peer *p)
+bool core_epoch_ignores_leader(const struct ls_core *c, const struct peer *p)
 {
-    return !is_over(c) && core_epoch_is_ahead(c, p) && !ls_uuid_equal(&c->leader_id, &p->id) &&
-           !ls_uuid_equal(&c->epoch.reformer, &p->id);
+    return !component_has_ended(c) && core_epoch_is_ahead(c, p) &&
+           !ls_uuid_equal(&c->leader_id, &p->id) && !ls_uuid_equal(&c->epoch.forced_by, &p->id);
 }
 
 /* ---- telling ---- */
 
-void core_epoch_greet(struct ls_core *c, const struct ls_uuid *to)
+void core_epoch_send(struct ls_core *c, const struct ls_uuid *to)
 {
     struct ls_msg *m;
 
@@ -132,7 +133,7 @@ void core_epoch_greet(struct ls_core *c, const struct ls_uuid *to)
     m->u.epoch.epoch = c->latest.epoch;
     m->u.epoch.epoch_id = c->latest.epoch_id;
     m->u.epoch.primary = c->primary;
-    m->flags = c->latest.bare ? LS_EPOCH_BARE : 0;
+    m->flags = c->latest.from_empty ? LS_EPOCH_FROM_EMPTY : 0;
 }
 
 void core_epoch_announce(struct ls_core *c)
@@ -147,36 +148,36 @@ void core_epoch_announce(struct ls_core *c)
     c->epoch.announced_primary = c->primary;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].up) {
-            core_epoch_greet(c, &c->peers[i].id);
+            core_epoch_send(c, &c->peers[i].id);
         }
     }
 }
 
-bool core_epoch_is_elsewhere(const struct ls_core *c, const struct peer *p)
+bool core_epoch_is_other_cluster(const struct ls_core *c, const struct peer *p)
 {
-    return p->epoch_told && p->primary && !ls_uuid_equal(&p->epoch.group, &c->latest.group);
+    return p->epoch_known && p->primary && !ls_uuid_equal(&p->epoch.group, &c->latest.group);
 }
 
-static bool is_twin(struct ls_core *c, const struct peer *p)
+static bool is_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    if (c->role != LS_ROLE_LEADER || !c->primary || !p->up || !p->epoch_told || !p->primary ||
+    if (c->role != LS_ROLE_LEADER || !c->primary || !p->up || !p->epoch_known || !p->primary ||
         same_epoch(&p->epoch, &mine)) {
         return false;
     }
     /* a member of an epoch before ours has not heard of it yet */
-    return core_epoch_is_elsewhere(c, p) || core_epoch_is_ahead(c, p) ||
+    return core_epoch_is_other_cluster(c, p) || core_epoch_is_ahead(c, p) ||
            !core_peers_is_member(c, &p->id);
 }
 
 /* Two primary components under one name, of one history or of two: only a person can have made
  * them, and only a person can say whose writes are to stay. Neither gives way by itself. */
-static void warn_of_twin(struct ls_core *c, const struct peer *p)
+static void log_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    if (!core_epoch_is_elsewhere(c, p)) {
+    if (!core_epoch_is_other_cluster(c, p)) {
         core_log(c, LS_LOGGER_ERROR,
                  "Split brain: node %s is in another primary component of this cluster (epoch "
                  "%llu; this node: epoch %llu, seqno %lld). Both accept writes. Stop all nodes of "
@@ -198,17 +199,19 @@ void core_epoch_split_brain_tick(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        if (!is_twin(c, p)) {
-            p->twin_since_us = 0;
-            p->twin_told = false;
-        } else if (p->twin_since_us == 0) {
-            p->twin_since_us = c->now_us;
-        } else if (!p->twin_told && c->now_us - p->twin_since_us >= TWIN_PATIENCE_US) {
-            p->twin_told = true;
-            warn_of_twin(c, p);
-        } else if (p->twin_told && c->now_us - p->twin_since_us >= TWIN_AGAIN_US) {
-            p->twin_since_us = c->now_us;
-            warn_of_twin(c, p);
+        if (!is_split_brain(c, p)) {
+            p->split_brain_us = 0;
+            p->split_brain_logged = false;
+        } else if (p->split_brain_us == 0) {
+            p->split_brain_us = c->now_us;
+        } else if (!p->split_brain_logged &&
+                   c->now_us - p->split_brain_us >= SPLIT_BRAIN_DELAY_US) {
+            p->split_brain_logged = true;
+            log_split_brain(c, p);
+        } else if (p->split_brain_logged &&
+                   c->now_us - p->split_brain_us >= SPLIT_BRAIN_REPEAT_US) {
+            p->split_brain_us = c->now_us;
+            log_split_brain(c, p);
         }
     }
 }
@@ -217,20 +220,20 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
 {
     p->epoch = (struct epoch){
         .group = m->u.epoch.group, .number = m->u.epoch.epoch, .id = m->u.epoch.epoch_id};
-    p->epoch_told = true;
+    p->epoch_known = true;
     p->primary = m->u.epoch.primary != 0;
-    p->bare = (m->flags & LS_EPOCH_BARE) != 0;
+    p->from_empty = (m->flags & LS_EPOCH_FROM_EMPTY) != 0;
     if (c->latest.count == 0) {
         return;
     }
     if (!ls_uuid_equal(&p->epoch.group, &c->latest.group)) {
         return;
     }
-    if (is_over(c) && (!ls_uuid_equal(&c->epoch.highest.group, &p->epoch.group) ||
-                       compare(&p->epoch, &c->epoch.highest) > 0)) {
+    if (component_has_ended(c) && (!ls_uuid_equal(&c->epoch.highest.group, &p->epoch.group) ||
+                                   compare(&p->epoch, &c->epoch.highest) > 0)) {
         c->epoch.highest = p->epoch;
     }
-    if (core_epoch_outlived(c) &&
+    if (core_epoch_is_superseded(c) &&
         (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_CANDIDATE || c->role == LS_ROLE_CATCHUP)) {
         core_log(c, LS_LOGGER_INFO,
                  "Node %s is in epoch %llu of this cluster, this node in epoch %llu: the cluster "
@@ -244,8 +247,8 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
 
 /* ---- a new epoch of this node alone ---- */
 
-void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno, bool bare,
-                          uint16_t format)
+void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
+                          bool from_empty, uint16_t format)
 {
     struct ls_config first = {0};
     struct ls_member me = c->me;
@@ -261,7 +264,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     first.epoch = c->latest.epoch + 1;
     first.epoch_id = ls_uuid_generate(&c->prng);
     first.view = ls_uuid_equal(&c->latest.group, group) ? c->latest.view : 0;
-    first.bare = ls_uuid_equal(&c->latest.group, group) ? c->latest.bare : bare;
+    first.from_empty = ls_uuid_equal(&c->latest.group, group) ? c->latest.from_empty : from_empty;
     first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
     me.state = LS_NODE_JOINED;
@@ -315,7 +318,7 @@ static bool is_half_seen(struct ls_core *c, const struct ls_config *config)
 
 bool core_epoch_may_ignore_quorum(struct ls_core *c)
 {
-    if (!core_epoch_may_reform(c) || c->leaving) {
+    if (!core_epoch_may_force(c) || c->leaving) {
         return false;
     }
     return c->params.ignore_quorum != 0 ||
@@ -324,7 +327,7 @@ bool core_epoch_may_ignore_quorum(struct ls_core *c)
 
 /* A learner whose data are complete will do: it may be the only one left. So may a node that was
  * removed (rule 36). */
-bool core_epoch_may_reform(const struct ls_core *c)
+bool core_epoch_may_force(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
@@ -338,11 +341,11 @@ bool core_epoch_may_reform(const struct ls_core *c)
 }
 
 /* Somebody that we hear is in a primary component: forming another one would part the history. */
-static bool is_formed(struct ls_core *c)
+static bool sees_primary_peer(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (!c->primary && p->up && p->epoch_told && p->primary &&
+        if (!c->primary && p->up && p->epoch_known && p->primary &&
             ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
             core_reconfigure_is_seen(c, &p->id)) {
             return true;
@@ -351,19 +354,19 @@ static bool is_formed(struct ls_core *c)
     return false;
 }
 
-static bool may_reform(struct ls_core *c, const char **why)
+static bool may_force(struct ls_core *c, const char **why)
 {
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || c->leaving) {
         *why = "it is not connected to the cluster";
     } else if (later_is_known(c)) {
         *why = "another node is in a later epoch (it was bootstrapped), and this node will join it";
-    } else if (is_formed(c)) {
+    } else if (sees_primary_peer(c)) {
         *why = "a reachable node is in one already. Fix the connections between this node and the "
                "other nodes; it then rejoins automatically";
-    } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_reform(c)) {
+    } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_force(c)) {
         *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
                "such node has data, stop this server and run 'lockstepctl recover'";
-    } else if (!core_epoch_may_reform(c)) {
+    } else if (!core_epoch_may_force(c)) {
         *why = "its data is incomplete, or it is an arbitrator. Set pc.bootstrap on a node that "
                "was Synced";
     } else {
@@ -373,7 +376,7 @@ static bool may_reform(struct ls_core *c, const char **why)
 }
 
 /* What was heard of a later epoch, by those who are not here any more, binds no person. */
-static void forget_the_gone(struct ls_core *c)
+static void override_later_epoch(struct ls_core *c)
 {
     if (!c->primary && is_later(c, &c->epoch.highest)) {
         c->epoch.overridden = c->epoch.highest.number;
@@ -384,71 +387,70 @@ static void forget_the_gone(struct ls_core *c)
 /* A long log takes its time. Silence ends that by the election's own time-out. */
 static bool is_adopting(const struct ls_core *c)
 {
-    return c->epoch.reforming && c->role == LS_ROLE_CATCHUP;
+    return c->epoch.forcing && c->role == LS_ROLE_CATCHUP;
 }
 
-void core_epoch_reform(struct ls_core *c)
+void core_epoch_force(struct ls_core *c)
 {
     struct epoch highest = c->epoch.highest;
-    uint64_t given_up = c->epoch.overridden;
+    uint64_t overridden = c->epoch.overridden;
     const char *why;
 
     if (is_adopting(c)) {
         return;
     }
-    forget_the_gone(c);
-    if (!may_reform(c, &why)) {
+    override_later_epoch(c);
+    if (!may_force(c, &why)) {
         c->epoch.highest = highest;
-        c->epoch.overridden = given_up;
+        c->epoch.overridden = overridden;
         core_log(c, LS_LOGGER_WARN, "This node cannot form a primary component: %s", why);
         return;
     }
-    if (c->epoch.reform_until_us == 0) {
+    if (c->epoch.force_until_us == 0) {
         core_log(
             c, LS_LOGGER_INFO,
             "Forcing a primary component of the reachable nodes, without a quorum of the last one");
     }
-    c->epoch.reform_until_us = c->now_us + REFORM_PATIENCE_US;
-    core_election_campaign_reform(c);
+    c->epoch.force_until_us = c->now_us + FORCE_TIMEOUT_US;
+    core_election_campaign_forced(c);
 }
 
 /* An attempt may end by a higher term somewhere: again, while it is still wanted. */
-void core_epoch_reform_tick(struct ls_core *c)
+void core_epoch_force_tick(struct ls_core *c)
 {
-    if (c->epoch.reform_until_us == 0 || is_adopting(c)) {
+    if (c->epoch.force_until_us == 0 || is_adopting(c)) {
         return;
     }
-    if (c->now_us >= c->epoch.reform_until_us || core_epoch_outlived(c)) {
+    if (c->now_us >= c->epoch.force_until_us || core_epoch_is_superseded(c)) {
         core_log(c, LS_LOGGER_WARN,
                  "Failed to force a primary component: the attempt timed out, or another node was "
                  "bootstrapped meanwhile. This node is non-primary. Check wsrep_cluster_status on "
                  "all nodes before you set pc.bootstrap again");
-        c->epoch.reform_until_us = 0;
+        c->epoch.force_until_us = 0;
         if (c->primary) {
             core_members_nonprimary(c);
         }
-    } else if (!c->epoch.reforming &&
-               (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
-               ls_uuid_is_zero(&c->leader_id) && core_epoch_may_reform(c)) {
-        core_election_campaign_reform(c);
+    } else if (!c->epoch.forcing && (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
+               ls_uuid_is_zero(&c->leader_id) && core_epoch_may_force(c)) {
+        core_election_campaign_forced(c);
     }
 }
 
 /* Two stand for a new epoch at once, and each has its own vote: the lower id goes on, in a term in
  * which the other can vote for it. */
-bool core_epoch_reform_yields(struct ls_core *c, const struct ls_uuid *to, uint64_t term)
+bool core_epoch_force_wins_tie(struct ls_core *c, const struct ls_uuid *to, uint64_t term)
 {
-    if (!c->epoch.reforming || c->role != LS_ROLE_CANDIDATE) {
+    if (!c->epoch.forcing || c->role != LS_ROLE_CANDIDATE) {
         return false;
     }
     if (ls_uuid_compare(&c->me.id, to) < 0) {
         if (term > c->term) {
             core_follower_set_term(c, term);
         }
-        core_election_campaign_reform(c);
+        core_election_campaign_forced(c);
     } else {
-        c->epoch.reform_until_us = 0;
-        c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
+        c->epoch.force_until_us = 0;
+        c->epoch.force_hold_us = c->now_us + 2 * FORCE_WAIT_US;
         core_follower_become(c, &ls_uuid_zero);
         return false; /* it gets its answer: it needs what we have */
     }
@@ -456,23 +458,23 @@ bool core_epoch_reform_yields(struct ls_core *c, const struct ls_uuid *to, uint6
 }
 
 /* Who is asked for a vote: members, and who is of our epoch and came while we were away. */
-bool core_epoch_reform_concerns(struct ls_core *c, const struct peer *p)
+bool core_epoch_force_includes(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
     return core_quorum_is_voter(&c->latest, &p->id) ||
            ls_uuid_equal(&p->id, &c->epoch.fetch_from) ||
-           (p->epoch_told && same_epoch(&p->epoch, &mine));
+           (p->epoch_known && same_epoch(&p->epoch, &mine));
 }
 
-bool core_epoch_reform_is_due(struct ls_core *c)
+bool core_epoch_force_has_answers(struct ls_core *c)
 {
     bool due = !core_arbitrator_is_awaited(c);
 
-    for (uint32_t i = 0; i < c->peer_count && c->now_us < c->epoch.reform_due_us; i++) {
+    for (uint32_t i = 0; i < c->peer_count && c->now_us < c->epoch.answers_due_us; i++) {
         const struct peer *p = &c->peers[i];
         bool member = core_quorum_is_voter(&c->latest, &p->id);
-        if (core_epoch_reform_concerns(c, p) && core_reconfigure_is_seen(c, &p->id) &&
+        if (core_epoch_force_includes(c, p) && core_reconfigure_is_seen(c, &p->id) &&
             !p->vote.granted && (member || !p->vote.answered)) {
             due = false;
         }
@@ -480,7 +482,7 @@ bool core_epoch_reform_is_due(struct ls_core *c)
     return due;
 }
 
-bool core_epoch_may_be_whole(const struct ls_core *c, const struct peer *p)
+bool core_epoch_may_have_data(const struct ls_core *c, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->latest, &p->id);
 
@@ -491,12 +493,12 @@ bool core_epoch_may_be_whole(const struct ls_core *c, const struct peer *p)
 
 /* One that is seen and has not given its vote, maybe since it could not hand over what we lack, has
  * more than all who have: its data would be replaced by ours. */
-bool core_epoch_reform_would_lose(struct ls_core *c)
+bool core_epoch_force_would_lose_data(struct ls_core *c)
 {
     struct ls_log_pos best = c->last;
     const struct peer *better = NULL;
 
-    LS_ASSERT(c->role == LS_ROLE_CANDIDATE && c->epoch.reforming);
+    LS_ASSERT(c->role == LS_ROLE_CANDIDATE && c->epoch.forcing);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].vote.granted && ls_log_pos_is_higher(&c->peers[i].vote.pos, &best)) {
             best = c->peers[i].vote.pos;
@@ -504,8 +506,8 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (core_epoch_reform_concerns(c, p) && p->vote.answered && !p->vote.granted &&
-            (core_epoch_may_be_whole(c, p) || core_arbitrator_is(c, &p->id)) &&
+        if (core_epoch_force_includes(c, p) && p->vote.answered && !p->vote.granted &&
+            (core_epoch_may_have_data(c, p) || core_arbitrator_is(c, &p->id)) &&
             !core_epoch_is_past(c, p) && core_reconfigure_is_seen(c, &p->id) &&
             ls_log_pos_is_higher(&p->vote.pos, &best)) {
             better = p;
@@ -529,8 +531,8 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
             "here, the transactions that only it has will be lost",
             LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno, (long long)best.seqno);
     }
-    c->epoch.reform_until_us = 0;
-    c->epoch.reform_hold_us = c->now_us + 2 * REFORM_WAIT_US;
+    c->epoch.force_until_us = 0;
+    c->epoch.force_hold_us = c->now_us + 2 * FORCE_WAIT_US;
     if (c->primary) {
         core_members_nonprimary(c);
     }
@@ -539,7 +541,7 @@ bool core_epoch_reform_would_lose(struct ls_core *c)
 }
 
 /* A voter whose own leader is silent and whose log is good for its database may be part of it. */
-bool core_epoch_may_grant_reform(const struct ls_core *c)
+bool core_epoch_may_vote_for_force(const struct ls_core *c)
 {
     return !c->need_state && c->role != LS_ROLE_JOINER &&
            core_quorum_is_voter(&c->latest, &c->me.id);
@@ -572,13 +574,13 @@ static void readmit(struct ls_core *c, struct ls_member *m)
     }
 }
 
-void core_epoch_reform_lead(struct ls_core *c)
+void core_epoch_force_complete(struct ls_core *c)
 {
     struct ls_config next = c->latest;
 
-    LS_ASSERT(c->role == LS_ROLE_LEADER && c->epoch.reforming);
-    c->epoch.reforming = false;
-    c->epoch.reform_until_us = 0;
+    LS_ASSERT(c->role == LS_ROLE_LEADER && c->epoch.forcing);
+    c->epoch.forcing = false;
+    c->epoch.force_until_us = 0;
     for (uint32_t i = next.count; i-- > 0;) {
         struct ls_member *m = &next.members[i];
         if (!ls_uuid_equal(&m->id, &c->me.id) && !takes_part(c, m)) {

@@ -27,9 +27,9 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
     }
     c->leader_id = *leader;
     c->follower.leader_suspected = false;
-    c->epoch.reforming = false;
+    c->epoch.forcing = false;
     if (!ls_uuid_is_zero(leader)) {
-        c->epoch.reform_until_us = 0; /* a component exists: the request for one is over */
+        c->epoch.force_until_us = 0; /* a component exists: the request for one is over */
         core_ddl_recovery_yield(c);
     }
     c->leader.append_due = false;
@@ -67,7 +67,7 @@ void core_follower_set_term(struct ls_core *c, uint64_t term)
     LS_ASSERT(term > c->term);
     c->term = term;
     c->vote = ls_uuid_zero;
-    c->epoch.reformer = ls_uuid_zero;
+    c->epoch.forced_by = ls_uuid_zero;
     a = core_act(c, LS_ACT_PERSIST);
     a->u.persist.term = c->term;
     a->u.persist.vote = c->vote;
@@ -243,7 +243,7 @@ static bool history_differs(struct ls_core *c, const struct ls_msg *m)
     return false;
 }
 
-static void give_up_history(struct ls_core *c, const struct ls_uuid *from)
+static void on_divergence(struct ls_core *c, const struct ls_uuid *from)
 {
     if (!c->need_state) {
         struct ls_log_pos committed = c->last; /* an upper bound, should the entry be unreadable */
@@ -322,7 +322,7 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
         core_follower_set_term(c, m->term);
     }
     if (history_differs(c, m)) {
-        give_up_history(c, from);
+        on_divergence(c, from);
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
@@ -401,8 +401,8 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
     }
     m->flags =
         (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
-                  (c->params.unwilling || core_placement_is_spared(c) ? LS_ACK_UNWILLING : 0) |
-                  (c->params.short_of_room ? LS_ACK_SHORT : 0) |
+                  (c->params.unwilling || core_placement_declines(c) ? LS_ACK_UNWILLING : 0) |
+                  (c->params.low_on_space ? LS_ACK_LOW_ON_SPACE : 0) |
                   (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0));
     m->u.ack.pos = *pos;
     m->u.ack.applied = c->applied;

@@ -15,9 +15,9 @@ static bool has_unused_files(const struct ls_start_evidence *ev)
            (ev->data.saved == LS_SAVED_NEVER && f->alone);
 }
 
-enum ls_forming_kind ls_forming_judge(const struct ls_start_evidence *ev,
-                                      const struct ls_start_plan *plan,
-                                      const struct ls_forming_disk *disk)
+enum ls_forming_kind ls_forming_classify(const struct ls_start_evidence *ev,
+                                         const struct ls_start_plan *plan,
+                                         const struct ls_forming_disk *disk)
 {
     if (ev->bootstrap || ev->arbitrator || !plan->fresh || ev->data.interrupted_sst || disk->used ||
         !has_unused_files(ev)) {

@@ -34,9 +34,9 @@ enum ls_forming_kind {
     LS_FORMING_STANDALONE, /* databases that no cluster has: it does not start */
 };
 
-enum ls_forming_kind ls_forming_judge(const struct ls_start_evidence *ev,
-                                      const struct ls_start_plan *plan,
-                                      const struct ls_forming_disk *disk);
+enum ls_forming_kind ls_forming_classify(const struct ls_start_evidence *ev,
+                                         const struct ls_start_plan *plan,
+                                         const struct ls_forming_disk *disk);
 
 /* One process. Zero but for the first three fields at its start. */
 struct ls_forming {

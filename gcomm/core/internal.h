@@ -45,7 +45,7 @@ struct peer_progress {
     int64_t applied; /* -1: not reported in this term */
     bool nonprimary; /* its server was shown a non-primary view */
     bool unwilling;  /* it would not lead */
-    bool short_of_room;
+    bool low_on_space;
     bool in_sst; /* LS_ACK_IN_SST */
 };
 
@@ -78,13 +78,13 @@ struct peer_placement {
     uint64_t wrote;       /* write-sets of the sample */
     uint64_t timed_index; /* an entry on its way there and back; 0: none */
     int64_t timed_us;
-    int64_t way_us;        /* shortest way of the last sample, 0: not known */
-    int64_t way_sample_us; /* of the one under way */
+    int64_t rtt_us;        /* shortest way of the last sample, 0: not known */
+    int64_t rtt_sample_us; /* of the one under way */
     int64_t asked_us;      /* since when it owes an answer to the lease; 0: none */
     uint64_t asked_round;
-    int64_t turn_us;   /* the shortest way there and back, 0: not known */
-    int64_t late_us;   /* for how long they were late lately */
-    int64_t resent_us; /* its link has lost something */
+    int64_t lease_rtt_us;     /* the shortest way there and back, 0: not known */
+    int64_t late_us;          /* for how long they were late lately */
+    int64_t retransmitted_us; /* its link has lost something */
     bool late;
 };
 
@@ -100,7 +100,7 @@ struct peer_read_lease {
 
 /* Where a node's log starts (rule 30). */
 struct reach {
-    bool told;
+    bool known;
     bool offered;
     uint64_t index;
     int64_t seqno;
@@ -153,12 +153,13 @@ struct peer {
     uint8_t weight;
 
     /* what it last said of its epoch (rule 17) */
-    bool epoch_told;
-    bool primary; /* and of its component */
-    bool bare;    /* and of its history */
+    bool epoch_known;
+    bool primary;    /* and of its component */
+    bool from_empty; /* and of its history */
     struct epoch epoch;
-    int64_t twin_since_us; /* leader: it is in a primary component that is not ours; 0: it is not */
-    bool twin_told;
+    int64_t
+        split_brain_us; /* leader: it is in a primary component that is not ours; 0: it is not */
+    bool split_brain_logged;
 
     /* leader only: ids accepted in this term, of small ones and big ones: a window above `low`,
      * which it says with each (rule 4) */
@@ -178,8 +179,8 @@ struct peer {
     uint64_t lease_round; /* leader: the last one answered */
     bool reached;         /* within ls_core_is_minority() */
 
-    uint8_t refusal_told; /* what it refused us, as the log has it; 0: nothing yet */
-    int64_t refusal_told_us;
+    uint8_t refusal_logged; /* what it refused us, as the log has it; 0: nothing yet */
+    int64_t refusal_logged_us;
 };
 
 /* A control entry in the log that is not yet known to be committed. */
@@ -194,7 +195,7 @@ struct control {
 };
 
 /* Where a big payload of ours went. */
-struct spread {
+struct recipient {
     struct ls_uuid to;
     int64_t sent_us;
     uint32_t times; /* on this connection */
@@ -205,13 +206,13 @@ struct spread {
 struct submission {
     uint64_t id; /* 0: settled */
     uint8_t type;
-    bool given_up;
+    bool cancelled;
     uint32_t size;
     uint64_t hash;
-    uint64_t sent_term;    /* 0: not sent */
-    uint64_t index;        /* in our log here; 0: not */
-    struct spread *spread; /* big: LS_MAX_MEMBERS of them, else NULL */
-    uint32_t spread_count;
+    uint64_t sent_term;           /* 0: not sent */
+    uint64_t index;               /* in our log here; 0: not */
+    struct recipient *recipients; /* big: LS_MAX_MEMBERS of them, else NULL */
+    uint32_t recipient_count;
     void *state; /* STATE: a copy of the payload, since we read it when we lead */
 };
 
@@ -229,12 +230,12 @@ static inline bool core_is_big_id(uint64_t id)
 }
 
 /* A big payload of another origin that is staged here, or, at the leader, held by somebody. */
-struct staged {
+struct bulk_payload {
     struct ls_sub_id sub;
     uint32_t size;
     uint64_t hash;
     bool here;      /* complete on this node */
-    bool by_origin; /* leader: the origin asked for it in this term */
+    bool submitted; /* leader: the origin asked for it in this term */
     uint64_t index; /* appended to our log here; 0: not */
     int64_t ordered_us;
     bool late; /* since then: who does not hold it gets it with its entry */
@@ -338,8 +339,8 @@ struct placement_state {
     uint32_t streak;
     int64_t unfit_us; /* since when we lead and had better not; 0: well */
     int64_t tick_us;
-    int64_t spared_us; /* since when leadership is not for us, 0: it is */
-    int64_t gap_us;    /* when the leader was heard late last since then */
+    int64_t declined_us; /* since when leadership is not for us, 0: it is */
+    int64_t gap_us;      /* when the leader was heard late last since then */
     struct ls_uuid to;
     int64_t due_us;
 };
@@ -355,14 +356,14 @@ struct reach_state {
 struct epoch_state {
     struct epoch announced; /* what our peers were told */
     bool announced_primary;
-    struct ls_uuid reformer;   /* who may form an epoch by our vote in this term; zero: nobody */
+    struct ls_uuid forced_by;  /* who may form an epoch by our vote in this term; zero: nobody */
     uint64_t overridden;       /* number of the latest that a person has gone on without */
     struct epoch highest;      /* of any peer, while we had no component; group zero: none */
-    bool reforming;            /* standing for a new epoch */
+    bool forcing;              /* standing for a new epoch */
     struct ls_uuid fetch_from; /* and not without this arbitrator's log; zero: none */
-    int64_t reform_due_us;
-    int64_t reform_until_us; /* while it is wanted; 0: it is not */
-    int64_t reform_hold_us;  /* nobody asks for one by himself before: another one stands */
+    int64_t answers_due_us;
+    int64_t force_until_us; /* while it is wanted; 0: it is not */
+    int64_t force_hold_us;  /* nobody asks for one by himself before: another one stands */
 };
 
 /* ddl_recovery.c: this node crashed during a TOI statement (rule 22). */
@@ -412,7 +413,7 @@ struct submit_state {
 
 /* bulk.c: large payloads (rule 1). */
 struct bulk_state {
-    struct staged *payloads;
+    struct bulk_payload *payloads;
     size_t count;
     size_t cap;
     struct big_done *done; /* ring of BIG_DONE, the latest ones */
@@ -434,14 +435,14 @@ struct ls_core {
     struct ls_log_pos base;
     struct ls_log_pos last;
     uint64_t commit;
-    uint64_t data;        /* the entry that the database stood at when we started; 0: none */
-    uint64_t commit_told; /* the host was told to deliver up to here */
-    uint64_t unwritten;   /* the first entry that a crash of the process may lose; 0: none */
-    uint64_t log_held;    /* durable up to here, with sync_majority */
-    int64_t applied;      /* see LS_EV_APPLIED */
-    uint64_t delivered;   /* certified here */
-    uint64_t term_first;  /* first index of the current term in our log; 0: none yet */
-    int64_t cut;          /* last one in the log */
+    uint64_t data_index;      /* the entry that the database stood at when we started; 0: none */
+    uint64_t commit_reported; /* the host was told to deliver up to here */
+    uint64_t unwritten;       /* the first entry that a crash of the process may lose; 0: none */
+    uint64_t log_held;        /* durable up to here, with sync_majority */
+    int64_t applied;          /* see LS_EV_APPLIED */
+    uint64_t delivered;       /* certified here */
+    uint64_t term_first;      /* first index of the current term in our log; 0: none yet */
+    int64_t cut;              /* last one in the log */
     int64_t cut_committed;
 
     /* configurations: committed at `commit`; quorum ones: old, and pending when pending_index */
@@ -461,18 +462,18 @@ struct ls_core {
     enum ls_core_role role;
     struct ls_uuid leader_id; /* zero: none known */
     int64_t stepped_us;
-    int64_t woken_us; /* last end of a long standstill of ours, 0: none */
+    int64_t resumed_us; /* last end of a long standstill of ours, 0: none */
     int64_t quorum_seen_us;
     bool primary;
     bool need_view; /* our server was shown a non-primary view: only a new view brings it back */
     bool want_join; /* ask to be let in */
     bool need_state;
-    bool awaits_data;         /* admitted with a new log, and it has not reported JOINED yet */
-    bool requested_sst;       /* this process has */
-    uint64_t first_term;      /* see ls_core_start */
-    struct ls_uuid keep;      /* history of the data here, zero: none */
-    struct ls_uuid kept_from; /* the one that was last told not to get them */
-    bool parted;              /* what is committed here is not what the group has committed */
+    bool awaits_data;             /* admitted with a new log, and it has not reported JOINED yet */
+    bool requested_sst;           /* this process has */
+    uint64_t first_term;          /* see ls_core_start */
+    struct ls_uuid keep;          /* history of the data here, zero: none */
+    struct ls_uuid refused_group; /* the one that was last told not to get them */
+    bool parted;                  /* what is committed here is not what the group has committed */
     bool stores_views;
     struct ls_lineage lineage; /* of the database at the start, until this node is admitted */
     enum ls_data_fate fate;    /* while a WELCOME is handled */
@@ -511,8 +512,8 @@ struct ls_core {
     struct ls_action *actions;
     size_t action_count;
     size_t action_cap;
-    struct ls_msg unheard; /* what would go out now; see core_send() */
-    void **scratch;        /* memory that actions point to, freed by actions_done */
+    struct ls_msg unsent; /* what would go out now; see core_send() */
+    void **scratch;       /* memory that actions point to, freed by actions_done */
     size_t scratch_count;
     size_t scratch_cap;
 };

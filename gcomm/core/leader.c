@@ -64,7 +64,7 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
 
 /* What the others may count as held by us: with ack.level=all nobody counts for himself (P6), all
  * wait for our word. It never passes another node that holds a read lease (rule 32). */
-static uint64_t held_to_tell(const struct ls_core *c, const struct peer *p)
+static uint64_t held_to_report(const struct ls_core *c, const struct peer *p)
 {
     uint64_t held = c->params.ack_all ? c->commit : core_store_self_held(c);
     uint64_t leased = core_read_grant_acked(c, p);
@@ -80,7 +80,7 @@ static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const stru
     m->u.append.prev = *prev;
     m->u.append.first = prev->index + 1;
     m->u.append.last = prev->index;
-    m->u.append.leader_held = held_to_tell(c, p);
+    m->u.append.leader_held = held_to_report(c, p);
     m->flags = core_read_grant_acked(c, p) != UINT64_MAX ? LS_APPEND_LEASED : 0;
     m->u.append.commit = c->commit;
     m->u.append.entries = NULL;
@@ -177,16 +177,16 @@ static bool counts_for_itself(struct ls_core *c, const struct peer *p)
 
 /* Whether somebody there may wait for the news that goes from `told` to `now`: for a write of his
  * own, or because nothing more is under way to this peer that would bring them. */
-static bool is_awaited(const struct peer *p, uint64_t told, uint64_t now)
+static bool is_awaited(const struct peer *p, uint64_t sent, uint64_t now)
 {
-    return told < now && (p->progress.own_sent > told || now + 1 >= p->progress.next);
+    return sent < now && (p->progress.own_sent > sent || now + 1 >= p->progress.next);
 }
 
 /* A peer that can count by itself (P6) needs no notice of the commit, but at once the word that our
  * disk holds what it was sent: with that and its own disk it knows after one round trip. */
 static bool needs_notice(struct ls_core *c, const struct peer *p)
 {
-    uint64_t held = held_to_tell(c, p);
+    uint64_t held = held_to_report(c, p);
 
     if (counts_for_itself(c, p)) {
         if (is_awaited(p, p->progress.held_sent,
@@ -201,7 +201,7 @@ static bool needs_notice(struct ls_core *c, const struct peer *p)
 }
 
 /* Its own disk is slower than that of the others: the commit is news to it all the same. */
-static bool is_slow_to_know(const struct ls_core *c, const struct peer *p)
+static bool lacks_commit_index(const struct ls_core *c, const struct peer *p)
 {
     return p->progress.commit_sent < c->commit && p->progress.match < c->commit;
 }
@@ -298,7 +298,7 @@ static bool is_followed_again(const struct ls_core *c)
 void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     if (m->term > c->term) {
-        core_election_overtaken(c, m->term);
+        core_election_on_higher_term(c, m->term);
         return;
     }
     if (m->term < c->term) {
@@ -314,7 +314,7 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
         p->progress.applied = m->u.ack.applied;
         p->progress.delivered = m->u.ack.delivered;
         p->progress.unwilling = (m->flags & LS_ACK_UNWILLING) != 0;
-        p->progress.short_of_room = (m->flags & LS_ACK_SHORT) != 0;
+        p->progress.low_on_space = (m->flags & LS_ACK_LOW_ON_SPACE) != 0;
         p->progress.in_sst = (m->flags & LS_ACK_IN_SST) != 0;
         p->progress.nonprimary = (m->flags & LS_ACK_NONPRIMARY) && knows_its_view(c, p, m);
         if (p->acked >= m->u.ack.pos.index) {
@@ -349,7 +349,7 @@ static void resume_at(struct ls_core *c, struct peer *p, uint64_t index)
 void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     if (m->term > c->term) {
-        core_election_overtaken(c, m->term);
+        core_election_on_higher_term(c, m->term);
         return;
     }
     if (m->term < c->term || c->role != LS_ROLE_LEADER) {
@@ -393,15 +393,15 @@ static bool holds_cut(const struct ls_core *c, const struct ls_member *m, const 
            (m->state == LS_NODE_UNDEFINED || ls_node_is_full(m->state));
 }
 
-static bool anybody_is_short(const struct ls_core *c)
+static bool any_is_low_on_space(const struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (p->up && p->progress.short_of_room && core_peers_is_member(c, &p->id)) {
+        if (p->up && p->progress.low_on_space && core_peers_is_member(c, &p->id)) {
             return true;
         }
     }
-    return c->params.short_of_room;
+    return c->params.low_on_space;
 }
 
 /* What we had applied lag_us ago, up to twice as long, while somebody is short of room: their logs
@@ -413,7 +413,7 @@ static void sample_applied(struct ls_core *c)
         c->leader.lag_then = c->leader.lag_now;
         c->leader.lag_now = c->applied;
     }
-    c->leader.lag_floor = anybody_is_short(c) ? c->leader.lag_then : -1;
+    c->leader.lag_floor = any_is_low_on_space(c) ? c->leader.lag_then : -1;
 }
 
 /* The commit cut (protocol, section 4): what every member that may originate has applied. */
@@ -467,7 +467,7 @@ static uint64_t held_by_data(struct ls_core *c)
 
 /* Rule 15: an arbitrator keeps what a voter with data lacks. It cannot see that by itself, and the
  * commit cut, which waits for what is applied, would have it keep far more. */
-static void tell_arbitrators(struct ls_core *c)
+static void report_to_arbitrators(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];
@@ -508,7 +508,8 @@ void core_leader_tick(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         if (p->up && ls_config_find(&c->old, &p->id) != NULL &&
-            (is_slow_to_know(c, p) || c->now_us - p->progress.sent_us >= c->params.heartbeat_us)) {
+            (lacks_commit_index(c, p) ||
+             c->now_us - p->progress.sent_us >= c->params.heartbeat_us)) {
             core_leader_heartbeat(c, p);
         }
     }
@@ -523,7 +524,7 @@ void core_leader_tick(struct ls_core *c)
         bool settled = c->now_us - c->leader.cut_us >= 1000000;
         if (settled) {
             c->leader.cut_us = c->now_us;
-            tell_arbitrators(c);
+            report_to_arbitrators(c);
         }
         propose_cut(c, settled);
     }

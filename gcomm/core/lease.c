@@ -19,7 +19,7 @@
 #define LEASE_ROUND (UINT64_C(1) << 63)
 #define LEASE_RETRY_US 1000000 /* an answer that takes longer was lost */
 #define MARGIN_US 50000        /* clocks differ by less in election_min_us */
-#define HANDED_US 1000000      /* a word to stand for election has had its effect, or none */
+#define TRANSFER_US 1000000    /* a word to stand for election has had its effect, or none */
 
 static bool answered(struct ls_core *c, const struct ls_uuid *id)
 {
@@ -41,14 +41,14 @@ static void note_majority(struct ls_core *c)
     }
 }
 
-static bool hands_over(const struct ls_core *c)
+static bool is_transferring(const struct ls_core *c)
 {
-    return c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < HANDED_US;
+    return c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < TRANSFER_US;
 }
 
 bool core_lease_is_followed(struct ls_core *c)
 {
-    return core_quorum_majority(c, core_reconfigure_is_fresh) && !hands_over(c);
+    return core_quorum_majority(c, core_reconfigure_is_fresh) && !is_transferring(c);
 }
 
 static void ask_all(struct ls_core *c)
@@ -116,7 +116,7 @@ bool core_lease_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m
     return true;
 }
 
-void core_lease_doubt(struct ls_core *c)
+void core_lease_reset(struct ls_core *c)
 {
     c->lease.open = false;
     c->lease.confirmed_us = 0;

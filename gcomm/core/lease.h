@@ -6,7 +6,7 @@
 
 /* Somebody's connection is closed, and that is suspicion for it, too; or the office is new. Asks
  * anew with the next tick. */
-void core_lease_doubt(struct ls_core *c);
+void core_lease_reset(struct ls_core *c);
 void core_lease_tick(struct ls_core *c);
 /* A quorum was heard just now, and no transfer of leadership is in progress. */
 bool core_lease_is_followed(struct ls_core *c);

@@ -223,7 +223,7 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
     for (uint64_t i = join->u.join.pos.index;
          i > c->base.index && c->log.entry_get(c->log.ctx, i, &e); i--) {
         if (e.type == LS_ENTRY_WRITESET &&
-            (e.verdict == LS_VERDICT_UNKNOWN ? i <= c->data : e.verdict != LS_VERDICT_FAIL)) {
+            (e.verdict == LS_VERDICT_UNKNOWN ? i <= c->data_index : e.verdict != LS_VERDICT_FAIL)) {
             join->flags |= LS_JOIN_COMMIT;
             join->u.join.last_commit = ls_entry_pos(&e);
             return;

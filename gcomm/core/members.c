@@ -63,7 +63,7 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     c->want_join = false;
     /* Let in by a view that we have had already, before our server was shown a non-primary one: it
      * takes another view, which our acknowledgements ask for. */
-    c->need_view = c->need_view && from_log && joined->index <= c->commit_told;
+    c->need_view = c->need_view && from_log && joined->index <= c->commit_reported;
     c->need_state = false;
     c->parted = false;
     c->ddl.interrupted = false;
@@ -104,7 +104,7 @@ static void end(struct ls_core *c, enum ls_logger_level level, const char *text)
     if (c->role == LS_ROLE_LEFT) {
         return;
     }
-    core_submit_unknown(c);
+    core_submit_drop_all(c);
     core_read_index_fail(c);
     c->role = LS_ROLE_LEFT;
     c->leader_id = ls_uuid_zero;
@@ -149,12 +149,12 @@ void core_members_start_leave(struct ls_core *c)
 
 /* Members know entries for committed that others than those of the group were when a component was
  * formed without a majority of the last one, and they had been in that. */
-static bool has_parted(struct ls_core *c, const struct peer *p)
+static bool has_diverged(struct ls_core *c, const struct peer *p)
 {
     struct ls_log_pos mine;
 
     if (!p->join.need_state && p->join.pos.index < c->base.index) { /* our log cannot tell */
-        return p->epoch_told && !ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id);
+        return p->epoch_known && !ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id);
     }
     return p->join.pos.index > c->last.index ||
            (p->join.pos.index > c->base.index && core_store_pos_at(c, p->join.pos.index, &mine) &&
@@ -193,8 +193,8 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     if (from_log) {
         base = p->join.pos;
     } else {
-        if (!core_reconfigure_reach_back(c, &base)) {
-            core_reconfigure_ask_again(c, p);
+        if (!core_reconfigure_find_joiner_base(c, &base)) {
+            core_reconfigure_postpone_join(c, p);
             return;
         }
         if (base.index >= joined->index && core_store_pos_at(c, joined->index - 1, &before)) {
@@ -202,7 +202,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
         }
     }
     m = welcome_to(c, p, from_log, &base, joined, config);
-    m->flags = !from_log && has_parted(c, p) ? LS_WELCOME_PARTED : 0;
+    m->flags = !from_log && has_diverged(c, p) ? LS_WELCOME_DIVERGED : 0;
     if (m->flags != 0 && core_lineage_lacks_commit(c, &p->join.last_commit)) {
         m->flags |= LS_WELCOME_LACKS_COMMIT;
     }
@@ -232,8 +232,8 @@ void core_members_rebase_voters(struct ls_core *c)
         struct ls_log_pos joined;
         if (!p->up || !p->join.wanted || !p->join.need_state || !core_quorum_votes(c, &p->id) ||
             p->progress.match >= c->base.index ||
-            (p->join.rebased_us != 0 && c->now_us - p->join.rebased_us < WELCOME_PATIENCE_US) ||
-            !core_reconfigure_reach_back(c, &base) || base.index > c->commit) {
+            (p->join.rebased_us != 0 && c->now_us - p->join.rebased_us < WELCOME_RETRY_US) ||
+            !core_reconfigure_find_joiner_base(c, &base) || base.index > c->commit) {
             continue;
         }
         joined = base;
@@ -280,7 +280,7 @@ void core_members_set_primary(struct ls_core *c, bool primary)
     }
 }
 
-static void let_in_self(struct ls_core *c, const struct ls_member *me, uint64_t index)
+static void admit_self(struct ls_core *c, const struct ls_member *me, uint64_t index)
 {
     struct ls_log_pos joined;
 
@@ -310,7 +310,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
     core_bulk_origin_gone(c, &c->committed);
     core_member_requests_evictions_committed(c);
     if (me != NULL && me->incarnation == c->me.incarnation) {
-        let_in_self(c, me, index);
+        admit_self(c, me, index);
     } else if (me == NULL && c->leaving) {
         c->removed = true;
     } else if (me == NULL && !c->want_join) {
@@ -360,17 +360,18 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
  * founded, by mistake or for want of its volume, no node gives that up unless a person has said so,
  * by taking its grastate.dat away; for one that was founded with data a person has said so there.
  */
-static bool is_kept_from(const struct ls_core *c, const struct ls_uuid *group, bool bare)
+static bool protects_data_from(const struct ls_core *c, const struct ls_uuid *group,
+                               bool from_empty)
 {
-    return bare && !ls_uuid_is_zero(&c->keep) && !ls_uuid_equal(&c->keep, group);
+    return from_empty && !ls_uuid_is_zero(&c->keep) && !ls_uuid_equal(&c->keep, group);
 }
 
-static void tell_kept(struct ls_core *c, const struct peer *p)
+static void log_data_protected(struct ls_core *c, const struct peer *p)
 {
-    if (!p->primary || ls_uuid_equal(&c->kept_from, &p->epoch.group)) {
+    if (!p->primary || ls_uuid_equal(&c->refused_group, &p->epoch.group)) {
         return;
     }
-    c->kept_from = p->epoch.group;
+    c->refused_group = p->epoch.group;
     core_log(c, LS_LOGGER_ERROR,
              "Not joining node %s: its cluster (state UUID %s) was bootstrapped from an empty "
              "node, and this node's data (%s, up to seqno %lld) would be lost. If this data is "
@@ -398,7 +399,7 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
          * has been removed hears from nobody else that we are there: we ask only voters for votes.
          */
         if (!c->primary && !core_quorum_votes(c, &p->id)) {
-            core_epoch_greet(c, &p->id);
+            core_epoch_send(c, &p->id);
         }
         return;
     }
@@ -416,8 +417,8 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     }
     /* Here and not at the admission: a request may be outdated, and the submissions behind it on
      * the connection are still waited for. */
-    core_bulk_forgotten(c, &p->id);
-    if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_PATIENCE_US) {
+    core_bulk_withdraw(c, &p->id);
+    if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_RETRY_US) {
         return; /* sent before our answer came: that is on its way */
     }
     /* Also when it was let in before and the answer was lost: by a new view, since what its index
@@ -435,7 +436,7 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
 
 /* A log cannot hold what is younger than the leader's term, nor begin behind the entry that lets us
  * in, and the cut lies where the log begins or before. */
-static bool is_sound_welcome(const struct ls_msg *m)
+static bool is_valid_welcome(const struct ls_msg *m)
 {
     const struct ls_log_pos *base = &m->u.welcome.base;
     const struct ls_log_pos *joined = &m->u.welcome.joined_pos;
@@ -490,7 +491,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (!c->want_join || me == NULL || (me->incarnation != c->me.incarnation && !rebase)) {
         return;
     }
-    if (!is_sound_welcome(m) || (other && m->u.welcome.from_log)) {
+    if (!is_valid_welcome(m) || (other && m->u.welcome.from_log)) {
         core_log(c, LS_LOGGER_WARN,
                  "Ignoring the admission by node %s: its log positions are invalid. This node asks "
                  "to join again",
@@ -501,7 +502,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         on_rebase(c, from, m);
         return;
     }
-    if (is_kept_from(c, &config->group, config->bare != 0)) {
+    if (protects_data_from(c, &config->group, config->from_empty != 0)) {
         /* the request went out before its epoch was known */
         send_leave(c, from);
         return;
@@ -534,7 +535,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     core_reach_on_welcome(c, from, m);
     follow(c, from);
     /* within one history: the data of another one have no position in this one anyway */
-    c->parted = (c->parted || (m->flags & LS_WELCOME_PARTED) != 0) &&
+    c->parted = (c->parted || (m->flags & LS_WELCOME_DIVERGED) != 0) &&
                 ls_uuid_equal(&config->group, &c->latest.group);
     if (m->u.welcome.from_log) {
         if (m->u.welcome.joined_pos.index > c->config_index) {
@@ -572,11 +573,12 @@ void core_members_refuse(struct ls_core *c, struct peer *p, uint8_t reason, cons
  * then is enough. */
 static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (p->refusal_told == m->u.refuse.reason && c->now_us - p->refusal_told_us < REFUSAL_LOG_US) {
+    if (p->refusal_logged == m->u.refuse.reason &&
+        c->now_us - p->refusal_logged_us < REFUSAL_LOG_US) {
         return;
     }
-    p->refusal_told = m->u.refuse.reason;
-    p->refusal_told_us = c->now_us;
+    p->refusal_logged = m->u.refuse.reason;
+    p->refusal_logged_us = c->now_us;
     core_log(c, LS_LOGGER_INFO, "Node %s reports: %s", LS_UUID_STR(&p->id), m->u.refuse.text);
 }
 
@@ -662,7 +664,7 @@ void core_members_nonprimary(struct ls_core *c)
     ls_core_get_seen(c, seen);
     c->primary = false;
     c->need_view = true;
-    core_submit_unknown(c);
+    core_submit_drop_all(c);
     core_read_index_fail(c);
     core_act(c, LS_ACT_NONPRIMARY)->u.nonprimary.config = seen;
 }
@@ -675,7 +677,7 @@ static void send_join(struct ls_core *c)
     c->asked_us = c->now_us;
     /* Also what only the database knows to be committed: a component that was formed without it
      * (pc.bootstrap) would bring other write-sets of the same seqnos, and they would be skipped. */
-    if (!core_store_pos_at(c, c->data > c->commit ? c->data : c->commit, &pos)) {
+    if (!core_store_pos_at(c, c->data_index > c->commit ? c->data_index : c->commit, &pos)) {
         pos = c->base;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -684,8 +686,8 @@ static void send_join(struct ls_core *c)
         if (!p->up) {
             continue;
         }
-        if (p->epoch_told && is_kept_from(c, &p->epoch.group, p->bare)) {
-            tell_kept(c, p);
+        if (p->epoch_known && protects_data_from(c, &p->epoch.group, p->from_empty)) {
+            log_data_protected(c, p);
             continue;
         }
         m = core_send(c, &p->id, LS_MSG_JOIN);
@@ -693,7 +695,7 @@ static void send_join(struct ls_core *c)
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = c->need_state;
-        m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_HALF : 0;
+        m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_INTERRUPTED_DDL : 0;
         core_lineage_offer(c, p, m);
         core_lineage_name_commit(c, p, m);
         core_reach_join_sent(c, m);
@@ -722,7 +724,7 @@ void core_members_tick(struct ls_core *c)
     }
     if (c->need_view && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
         c->now_us - c->follower.leader_heard_us >
-            (core_epoch_outlived(c) ? c->params.election_max_us : c->params.suspect_us)) {
+            (core_epoch_is_superseded(c) ? c->params.election_max_us : c->params.suspect_us)) {
         /* one that asks for no votes is not told that it was removed */
         c->want_join = true;
     }
@@ -739,8 +741,8 @@ void core_members_tick(struct ls_core *c)
                                         c->params.suspect_us + core_election_leader_writes_us(c))) {
         if (!core_epoch_may_ignore_quorum(c)) {
             core_members_nonprimary(c);
-        } else if (c->epoch.reform_until_us == 0 && c->now_us >= c->epoch.reform_hold_us) {
-            core_epoch_reform(c);
+        } else if (c->epoch.force_until_us == 0 && c->now_us >= c->epoch.force_hold_us) {
+            core_epoch_force(c);
         }
     }
 }

@@ -8,7 +8,7 @@
 #define REFUSAL_LOG_US 5000000
 #define JOIN_INTERVAL_US 200000
 #define LEAVE_INTERVAL_US 100000
-#define WELCOME_PATIENCE_US 2000000
+#define WELCOME_RETRY_US 2000000
 #define LEAVE_LIMIT_US 4000000
 
 void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool is_view,

@@ -33,18 +33,20 @@ enum ls_msg_type {
 };
 
 enum ls_vote_flag {
-    LS_VOTE_REFORM = 1, /* VOTE_REQ: for a new epoch without a majority of the last one */
+    LS_VOTE_FORCE = 1, /* VOTE_REQ: for a new epoch without a majority of the last one */
 };
 
 enum ls_join_flag {
-    LS_JOIN_HALF = 1, /* died in the middle of a statement in total order, see ddl_recovery.c */
+    LS_JOIN_INTERRUPTED_DDL =
+        1, /* died in the middle of a statement in total order, see ddl_recovery.c */
     LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set; since version 4 */
     LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
 };
 
 enum ls_welcome_flag {
-    LS_WELCOME_PARTED = 1, /* what the joiner knows for committed is not what the group committed */
-    LS_WELCOME_VOTER = 2,  /* not let in yet: its log begins anew, so that its vote counts */
+    LS_WELCOME_DIVERGED =
+        1,                /* what the joiner knows for committed is not what the group committed */
+    LS_WELCOME_VOTER = 2, /* not let in yet: its log begins anew, so that its vote counts */
     LS_WELCOME_LACKS_COMMIT = 0x40, /* the group has another entry in place of `last_commit` */
     LS_WELCOME_LINEAGE = 0x80,      /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
 };
@@ -71,7 +73,7 @@ enum ls_lineage_result {
 };
 
 enum ls_epoch_flag {
-    LS_EPOCH_BARE = 1, /* see ls_config */
+    LS_EPOCH_FROM_EMPTY = 1, /* see ls_config */
 };
 
 enum ls_reach_flag {
@@ -200,7 +202,7 @@ enum ls_ack_flag {
         1, /* the sender's server was shown a non-primary view: it needs a new one */
     LS_ACK_NEED_PAYLOAD = 2, /* NACK: the big entry after pos needs its payload from you */
     LS_ACK_UNWILLING = 4,    /* the sender would not lead, see ls_core_params */
-    LS_ACK_SHORT = 8,        /* the disk of the sender's log is short of room */
+    LS_ACK_LOW_ON_SPACE = 8, /* the disk of the sender's log is short of room */
     LS_ACK_IN_SST = 16, /* the sender has requested an SST, and could vote meanwhile (rule 36) */
 };
 

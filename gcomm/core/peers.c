@@ -84,8 +84,8 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     p->join.welcomed_us = 0;
     p->refused_us = 0; /* the last refusal may have been lost with the old connection */
     p->join.rebased_us = 0;
-    p->epoch_told = false;
-    core_epoch_greet(c, id);
+    p->epoch_known = false;
+    core_epoch_send(c, id);
     core_reach_peer_up(c, p);
     p->progress.probed_us = 0;
     core_placement_forget_late(p);
@@ -131,7 +131,7 @@ void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreac
     p->up = false;
     p->unreachable = unreachable;
     p->unreachable_us = c->now_us;
-    core_lease_doubt(c);
+    core_lease_reset(c);
     if (ls_uuid_equal(id, &c->leader_id) && c->role != LS_ROLE_LEADER) {
         /* Rule 13: a closed connection is suspicion. A short random pause keeps two from standing
          * at the same moment. */

@@ -9,7 +9,7 @@
  * for TCP retransmissions. When so many peers answer late that the rest are no quorum, it
  * transfers to a peer that answered just now, and declines leadership for a while; if all links
  * are lossy, transfers therefore stop after one round. Only lateness with retransmissions counts
- * (LS_EV_RESENT): a busy machine, or a huge write-set ahead of the answer, would delay any
+ * (LS_EV_RETRANSMITTED): a busy machine, or a huge write-set ahead of the answer, would delay any
  * leader.
  *
  * The leader is a donor, desynced or read-only. Load balancers send writes to the leader
@@ -25,24 +25,24 @@
 #include "gcomm/core/reconfigure.h"
 
 #define SAMPLE_US 1000000
-#define STREAK 5             /* samples in a row that name the same member */
-#define OFFICE_US 10000000   /* a new leader is left in peace */
-#define UNFIT_US 300000      /* a desync that is over at once moves nothing */
-#define SHARE_PERCENT 80     /* of the write-sets of a sample */
-#define SAMPLE_ENTRIES 5     /* fewer tell nothing */
-#define FAR_US 2000          /* a round trip worth saving, with three voters or fewer */
-#define BUSY_ENTRIES 200     /* of a sample: messages worth saving, however near */
-#define BEHIND_ENTRIES 10000 /* the new one has to fetch them before it orders */
+#define STREAK 5               /* samples in a row that name the same member */
+#define MIN_TENURE_US 10000000 /* a new leader is left in peace */
+#define UNFIT_US 300000        /* a desync that is over at once moves nothing */
+#define SHARE_PERCENT 80       /* of the write-sets of a sample */
+#define SAMPLE_ENTRIES 5       /* fewer tell nothing */
+#define FAR_US 2000            /* a round trip worth saving, with three voters or fewer */
+#define BUSY_ENTRIES 200       /* of a sample: messages worth saving, however near */
+#define BEHIND_ENTRIES 10000   /* the new one has to fetch them before it orders */
 
 #define LATE_US 150000       /* longer than the shortest way: something was sent again */
 #define LOST_US 500000       /* what was lost so long before the question may hold its answer up */
 #define LATE_SUM_US 450000   /* of such time, among all: it is not a single packet */
-#define LATE_MOST_US 1000000 /* what is remembered of one, */
+#define LATE_MAX_US 1000000  /* what is remembered of one, */
 #define LATE_FORGET 10       /* and forgotten in so many times that */
 #define LATE_BYTES 1048576   /* under way to somebody, they are what takes the time */
 #define LINK_RETRY_US 500000 /* the word to stand for election may be lost, too */
-#define LINK_SPARE_US 300000000 /* leadership is not given back for so long, */
-#define LINK_SOUND_US 2000000   /* unless the link has been sound for so long */
+#define LINK_DECLINE_US 300000000 /* leadership is not given back for so long, */
+#define LINK_HEALTHY_US 2000000   /* unless the link has been sound for so long */
 
 void core_placement_reset(struct ls_core *c)
 {
@@ -54,8 +54,8 @@ void core_placement_reset(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].placement.wrote = 0;
         c->peers[i].placement.timed_index = 0;
-        c->peers[i].placement.way_us = 0;
-        c->peers[i].placement.way_sample_us = 0;
+        c->peers[i].placement.rtt_us = 0;
+        c->peers[i].placement.rtt_sample_us = 0;
         core_placement_forget_late(&c->peers[i]);
     }
 }
@@ -63,12 +63,12 @@ void core_placement_reset(struct ls_core *c)
 void core_placement_forget_late(struct peer *p)
 {
     p->placement.asked_us = 0;
-    p->placement.turn_us = 0;
+    p->placement.lease_rtt_us = 0;
     p->placement.late_us = 0;
     p->placement.late = false;
 }
 
-static void note_way(int64_t *shortest_us, int64_t took_us)
+static void note_rtt(int64_t *shortest_us, int64_t took_us)
 {
     if (*shortest_us == 0 || took_us < *shortest_us) {
         *shortest_us = took_us > 0 ? took_us : 1; /* 0: not known */
@@ -83,12 +83,12 @@ void core_placement_asked(struct ls_core *c, struct peer *p, uint64_t round)
     }
 }
 
-void core_placement_resent(struct ls_core *c, const struct ls_uuid *id)
+void core_placement_retransmitted(struct ls_core *c, const struct ls_uuid *id)
 {
     struct peer *p = core_peers_find(c, id);
 
     if (p != NULL) {
-        p->placement.resent_us = c->now_us;
+        p->placement.retransmitted_us = c->now_us;
     }
 }
 
@@ -100,13 +100,14 @@ void core_placement_answered(struct ls_core *c, struct peer *p, uint64_t round)
         return;
     }
     p->placement.asked_us = 0;
-    note_way(&p->placement.turn_us, took_us);
+    note_rtt(&p->placement.lease_rtt_us, took_us);
 }
 
-bool core_placement_is_spared(const struct ls_core *c)
+bool core_placement_declines(const struct ls_core *c)
 {
-    return c->placement.spared_us != 0 && c->now_us - c->placement.spared_us < LINK_SPARE_US &&
-           c->now_us - c->placement.gap_us < LINK_SOUND_US;
+    return c->placement.declined_us != 0 &&
+           c->now_us - c->placement.declined_us < LINK_DECLINE_US &&
+           c->now_us - c->placement.gap_us < LINK_HEALTHY_US;
 }
 
 void core_placement_heard(struct ls_core *c, int64_t late_us)
@@ -148,7 +149,7 @@ void core_placement_acked(struct ls_core *c, struct peer *p, uint64_t index)
         return;
     }
     p->placement.timed_index = 0;
-    note_way(&p->placement.way_sample_us, took_us);
+    note_rtt(&p->placement.rtt_sample_us, took_us);
 }
 
 static uint32_t count_voters(const struct ls_config *config)
@@ -197,8 +198,8 @@ static void next_sample(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         p->placement.wrote = 0;
-        p->placement.way_us = p->placement.way_sample_us;
-        p->placement.way_sample_us = 0;
+        p->placement.rtt_us = p->placement.rtt_sample_us;
+        p->placement.rtt_sample_us = 0;
     }
 }
 
@@ -216,7 +217,7 @@ static struct peer *find_synced(struct ls_core *c)
     return best;
 }
 
-static void hand_to_synced(struct ls_core *c)
+static void transfer_if_unfit(struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->old, &c->me.id);
     const struct peer *p;
@@ -243,17 +244,19 @@ static void hand_to_synced(struct ls_core *c)
 }
 
 /* What is lost may be a packet before the one that would have brought the answer. */
-static bool lost_lately(const struct peer *p)
+static bool lost_recently(const struct peer *p)
 {
-    return p->placement.resent_us != 0 && p->placement.resent_us >= p->placement.asked_us - LOST_US;
+    return p->placement.retransmitted_us != 0 &&
+           p->placement.retransmitted_us >= p->placement.asked_us - LOST_US;
 }
 
 /* One that has not answered yet on this connection may have reasons of its own: it is being let in,
  * or fetches what it lacks. */
 static bool is_late(const struct ls_core *c, const struct peer *p)
 {
-    return p->up && p->placement.asked_us != 0 && p->placement.turn_us != 0 && lost_lately(p) &&
-           c->now_us - p->placement.asked_us > LATE_US + 2 * p->placement.turn_us &&
+    return p->up && p->placement.asked_us != 0 && p->placement.lease_rtt_us != 0 &&
+           lost_recently(p) &&
+           c->now_us - p->placement.asked_us > LATE_US + 2 * p->placement.lease_rtt_us &&
            p->progress.inflight_bytes < LATE_BYTES;
 }
 
@@ -271,9 +274,9 @@ static void note_late(struct ls_core *c)
         p->placement.late_us += !late               ? -passed_us / LATE_FORGET
                                 : p->placement.late ? passed_us
                                                     : c->now_us - p->placement.asked_us;
-        p->placement.late_us = p->placement.late_us < 0              ? 0
-                               : p->placement.late_us < LATE_MOST_US ? p->placement.late_us
-                                                                     : LATE_MOST_US;
+        p->placement.late_us = p->placement.late_us < 0             ? 0
+                               : p->placement.late_us < LATE_MAX_US ? p->placement.late_us
+                                                                    : LATE_MAX_US;
         p->placement.late = late;
     }
 }
@@ -296,7 +299,7 @@ static bool are_many_late(struct ls_core *c)
     return sum_us >= LATE_SUM_US && !core_quorum_majority(c, is_prompt);
 }
 
-static bool is_another(struct ls_core *c, const struct ls_uuid *id)
+static bool is_heard_peer(struct ls_core *c, const struct ls_uuid *id)
 {
     return !ls_uuid_equal(id, &c->me.id) && core_reconfigure_is_heard(c, id);
 }
@@ -316,13 +319,13 @@ static struct peer *find_prompt(struct ls_core *c)
     return best;
 }
 
-static void hand_over_for_link(struct ls_core *c)
+static void transfer_if_lossy(struct ls_core *c)
 {
     const struct peer *p;
 
     note_late(c);
     /* Nobody hands over before it has led: whoever is next has to get as far. */
-    if (c->commit < c->term_first || !are_many_late(c) || !core_quorum_majority(c, is_another) ||
+    if (c->commit < c->term_first || !are_many_late(c) || !core_quorum_majority(c, is_heard_peer) ||
         c->leaving || c->pending_index != 0 ||
         (c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < LINK_RETRY_US)) {
         return;
@@ -331,13 +334,13 @@ static void hand_over_for_link(struct ls_core *c)
     if (p == NULL) {
         return;
     }
-    if (!core_placement_is_spared(c)) {
+    if (!core_placement_declines(c)) {
         core_log(c, LS_LOGGER_WARN,
                  "Transferring leadership to node %s: this node's connections lose packets, and "
                  "too many nodes answer late. Check this node's network",
                  LS_UUID_STR(&p->id));
     }
-    c->placement.spared_us = c->placement.gap_us = c->now_us;
+    c->placement.declined_us = c->placement.gap_us = c->now_us;
     core_lease_transfer(c, &p->id);
 }
 
@@ -346,8 +349,8 @@ void core_placement_tick(struct ls_core *c)
     struct peer *writer;
     bool busy;
 
-    hand_to_synced(c);
-    hand_over_for_link(c);
+    transfer_if_unfit(c);
+    transfer_if_lossy(c);
     if (c->now_us < c->placement.due_us) {
         return;
     }
@@ -360,15 +363,15 @@ void core_placement_tick(struct ls_core *c)
     busy = writer != NULL && writer->placement.wrote >= BUSY_ENTRIES;
     next_sample(c);
     if (writer == NULL || c->placement.streak < STREAK ||
-        c->now_us - c->leader.since_us < OFFICE_US || c->leaving || c->pending_index != 0 ||
+        c->now_us - c->leader.since_us < MIN_TENURE_US || c->leaving || c->pending_index != 0 ||
         !could_lead(c, writer) ||
-        (!busy && writer->placement.way_us < FAR_US && count_voters(&c->old) <= 3)) {
+        (!busy && writer->placement.rtt_us < FAR_US && count_voters(&c->old) <= 3)) {
         return;
     }
     c->placement.streak = 0;
     core_log(c, LS_LOGGER_INFO,
              "Transferring leadership to node %s: it originates nearly all write-sets and is %.1f "
              "ms away",
-             LS_UUID_STR(&writer->id), (double)writer->placement.way_us / 1000);
+             LS_UUID_STR(&writer->id), (double)writer->placement.rtt_us / 1000);
     core_lease_transfer(c, &writer->id);
 }

@@ -28,7 +28,7 @@ static struct reach own_reach(const struct ls_core *c)
 
     r.index = c->base.index;
     r.seqno = c->base.seqno;
-    r.offered = r.told && !c->me.no_data && !c->need_state; /* or it cannot lead */
+    r.offered = r.known && !c->me.no_data && !c->need_state; /* or it cannot lead */
     return r;
 }
 
@@ -43,7 +43,7 @@ static void report(struct ls_core *c, const struct peer *p)
 {
     struct reach r = own_reach(c);
 
-    if (r.told && p->up && p->format >= REACH_VERSION) {
+    if (r.known && p->up && p->format >= REACH_VERSION) {
         struct ls_msg *m = core_send(c, &p->id, LS_MSG_REACH);
         m->flags = r.offered ? LS_REACH_OFFERED : 0;
         m->u.reach.index = r.index;
@@ -62,14 +62,14 @@ static void report_to_all(struct ls_core *c)
 
 void core_reach_on_event(struct ls_core *c, const struct ls_event *ev)
 {
-    c->reach.own = (struct reach){.told = true, .age_s = ev->u.reach.age_s};
+    c->reach.own = (struct reach){.known = true, .age_s = ev->u.reach.age_s};
     c->reach.archived = ev->u.reach.archived;
     report_to_all(c);
 }
 
 void core_reach_on_message(struct peer *p, const struct ls_msg *m)
 {
-    p->reach.log = (struct reach){.told = true,
+    p->reach.log = (struct reach){.known = true,
                                   .offered = (m->flags & LS_REACH_OFFERED) != 0,
                                   .index = m->u.reach.index,
                                   .seqno = m->u.reach.seqno,
@@ -133,9 +133,9 @@ void core_reach_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *
 {
     const struct ls_lineage *lineage =
         (m->flags & LS_JOIN_LINEAGE) != 0 ? &m->u.join.lineage : NULL;
-    const struct ls_uuid *group = lineage != NULL ? &lineage->position.uuid
-                                  : p->epoch_told ? &p->epoch.group
-                                                  : &c->latest.group;
+    const struct ls_uuid *group = lineage != NULL  ? &lineage->position.uuid
+                                  : p->epoch_known ? &p->epoch.group
+                                                   : &c->latest.group;
 
     p->reach.want = ls_uuid_equal(group, &c->latest.group) ? want_of(m, lineage) : (struct want){0};
     p->reach.asked_us = c->now_us;
@@ -180,7 +180,7 @@ static const struct peer *find_source(struct ls_core *c, const struct peer *join
     return best;
 }
 
-static bool hand_over(struct ls_core *c, struct peer *joiner)
+static bool transfer_for_ist(struct ls_core *c, struct peer *joiner)
 {
     const struct peer *source = joiner->reach.want.known ? find_source(c, joiner) : NULL;
 
@@ -233,11 +233,11 @@ static bool declines(const struct ls_core *c, const struct peer *p)
 
 bool core_reach_defers_join(struct ls_core *c, struct peer *p)
 {
-    if (!c->reach.own.told) {
+    if (!c->reach.own.known) {
         return false;
     }
     p->reach.declined = declines(c, p);
-    return p->reach.want.known && !can_serve(c, &p->reach.want) && hand_over(c, p);
+    return p->reach.want.known && !can_serve(c, &p->reach.want) && transfer_for_ist(c, p);
 }
 
 bool core_reach_could_serve_all(const struct ls_core *c, const struct peer *successor)
@@ -245,10 +245,10 @@ bool core_reach_could_serve_all(const struct ls_core *c, const struct peer *succ
     struct reach own = own_reach(c);
     struct reach its = successor->reach.log;
 
-    if (!own.told) {
+    if (!own.known) {
         return true;
     }
-    if (!its.told) { /* an older release has no archive */
+    if (!its.known) { /* an older release has no archive */
         its = (struct reach){.offered = true, .index = core_reach_archived(c), .seqno = INT64_MAX};
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -281,7 +281,7 @@ static int describe(struct ls_core *c, const struct ls_member *m, char *out, siz
                      : p != NULL && p->up             ? p->reach.log
                                                       : (struct reach){0};
 
-    if (!r.told) {
+    if (!r.known) {
         return snprintf(out, size, ", %s unknown", m->name);
     }
     return r.offered ? snprintf(out, size, ", %s from %lld", m->name, (long long)r.seqno + 1)
@@ -316,10 +316,10 @@ static void log_miss(struct ls_core *c, const struct ls_uuid *joiner, const stru
 
 bool core_reach_defers_refusal(struct ls_core *c, struct peer *p)
 {
-    if (!c->reach.own.told || !p->reach.want.known) {
+    if (!c->reach.own.known || !p->reach.want.known) {
         return false;
     }
-    if (hand_over(c, p)) {
+    if (transfer_for_ist(c, p)) {
         return true;
     }
     if (p->reach.logged_us == 0 || c->now_us - p->reach.logged_us > LOG_AGAIN_US) {
@@ -337,7 +337,7 @@ static bool is_miss(const struct ls_msg *welcome, const struct want *w, const st
         return false;
     }
     return w->known && !welcome->u.welcome.from_log && w->seqno < welcome->u.welcome.base.seqno &&
-           leader->told && !covers(leader, w);
+           leader->known && !covers(leader, w);
 }
 
 void core_reach_welcome_sent(struct ls_core *c, struct peer *p, const struct ls_msg *m)

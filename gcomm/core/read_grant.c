@@ -24,15 +24,15 @@ static bool may_be_holder(const struct ls_core *c, const struct ls_uuid *id)
 static bool is_much_nearer(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
-    int64_t turn_us = 0;
+    int64_t lease_rtt_us = 0;
 
     if (!ls_uuid_equal(id, &c->me.id)) {
-        if (p == NULL || !p->up || p->placement.turn_us == 0) {
+        if (p == NULL || !p->up || p->placement.lease_rtt_us == 0) {
             return false;
         }
-        turn_us = p->placement.turn_us;
+        lease_rtt_us = p->placement.lease_rtt_us;
     }
-    return 2 * turn_us + NEAR_US < c->read_lease.compared_us;
+    return 2 * lease_rtt_us + NEAR_US < c->read_lease.compared_us;
 }
 
 static bool would_slow_commits(struct ls_core *c, struct peer *p)
@@ -42,8 +42,8 @@ static bool would_slow_commits(struct ls_core *c, struct peer *p)
     if (c->now_us - l->sampled_us > FORGIVEN_US) {
         l->late_us = 0;
     }
-    c->read_lease.compared_us = p->placement.turn_us;
-    return p->placement.turn_us == 0 || core_quorum_majority(c, is_much_nearer) ||
+    c->read_lease.compared_us = p->placement.lease_rtt_us;
+    return p->placement.lease_rtt_us == 0 || core_quorum_majority(c, is_much_nearer) ||
            l->late_us > LATE_US || (l->owed != 0 && c->now_us - l->owed_us > STALLED_US);
 }
 

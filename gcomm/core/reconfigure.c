@@ -21,7 +21,7 @@
 #include <string.h>
 
 #define NEAR_US 5000000
-#define FAREWELL_US 500000
+#define LEAVE_DELAY_US 500000
 
 bool core_reconfigure_is_quorum_lost(const struct ls_core *c, int64_t limit_us)
 {
@@ -44,7 +44,7 @@ static bool heard_since(struct ls_core *c, const struct ls_uuid *id, int64_t lim
 /* It may be writing what we have sent. */
 static int64_t writing_us(const struct peer *p)
 {
-    return p != NULL ? (int64_t)(p->progress.inflight_bytes / BYTES_A_US) : 0;
+    return p != NULL ? (int64_t)(p->progress.inflight_bytes / WRITE_BYTES_PER_US) : 0;
 }
 
 static bool heard_within(struct ls_core *c, const struct ls_uuid *id, int64_t limit_us)
@@ -79,7 +79,7 @@ bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id)
  * others, those must not shrink the group first: then only they could bring it back, and not the
  * majority of all that was there. So the dead one's vote stays for a while, where it does no harm.
  */
-static bool is_gone(struct ls_core *c, const struct ls_member *m, const struct peer *p)
+static bool has_crashed(struct ls_core *c, const struct ls_member *m, const struct peer *p)
 {
     return !p->up && p->unreachable &&
            (m->role != LS_MEMBER_VOTER || c->now_us - p->unreachable_us >= c->params.quiet_us ||
@@ -87,7 +87,7 @@ static bool is_gone(struct ls_core *c, const struct ls_member *m, const struct p
 }
 
 /* Removal needs the leader's own evidence (rule 13): a reconnect that was refused, or silence. */
-static bool is_dead(struct ls_core *c, const struct ls_member *m)
+static bool has_failed(struct ls_core *c, const struct ls_member *m)
 {
     const struct peer *p = core_peers_find(c, &m->id);
     int64_t heard_us = c->leader.since_us; /* before that it may have had nothing to say to us */
@@ -98,7 +98,7 @@ static bool is_dead(struct ls_core *c, const struct ls_member *m)
     if (core_member_requests_is_evicted(c, &m->id)) {
         return true;
     }
-    if (p != NULL && (is_gone(c, m, p) || core_epoch_is_elsewhere(c, p))) {
+    if (p != NULL && (has_crashed(c, m, p) || core_epoch_is_other_cluster(c, p))) {
         return true;
     }
     if (p != NULL && p->heard_us > heard_us) {
@@ -124,9 +124,9 @@ static bool can_spare_one(const struct ls_config *config)
  * asked first must not shrink the group to the last one, without whose disk it would never come
  * back. So a leaver stays for a moment; and when all servers that are there turn out to leave, none
  * of them is removed: any majority of them is the group again. */
-static bool may_go(const struct ls_core *c, int64_t since_us)
+static bool may_remove_leaver(const struct ls_core *c, int64_t since_us)
 {
-    return c->now_us - since_us >= FAREWELL_US || !can_spare_one(&c->latest);
+    return c->now_us - since_us >= LEAVE_DELAY_US || !can_spare_one(&c->latest);
 }
 
 static bool all_leave(struct ls_core *c)
@@ -144,7 +144,7 @@ static bool all_leave(struct ls_core *c)
     return true;
 }
 
-static void dissolve(struct ls_core *c)
+static void leave_together(struct ls_core *c)
 {
     LS_ASSERT(c->leaving && c->commit == c->last.index);
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -162,31 +162,32 @@ static bool change_leavers(struct ls_core *c, struct ls_config *next)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         const struct ls_member *m = p->wants_leave ? ls_config_find(next, &p->id) : NULL;
-        if (m != NULL && m->incarnation == p->leave_incarnation && may_go(c, p->leave_us)) {
+        if (m != NULL && m->incarnation == p->leave_incarnation &&
+            may_remove_leaver(c, p->leave_us)) {
             changed |= ls_config_remove(next, &p->id);
         }
     }
     return changed;
 }
 
-static const char *why_dead(struct ls_core *c, const struct ls_uuid *id)
+static const char *why_failed(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
 
     if (core_member_requests_is_evicted(c, id)) {
         return "is evicted";
     }
-    return p != NULL && core_epoch_is_elsewhere(c, p) ? "has joined another cluster"
-                                                      : "does not answer";
+    return p != NULL && core_epoch_is_other_cluster(c, p) ? "has joined another cluster"
+                                                          : "does not answer";
 }
 
-static bool change_dead(struct ls_core *c, struct ls_config *next)
+static bool change_failed(struct ls_core *c, struct ls_config *next)
 {
     bool changed = false;
 
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];
-        if (is_dead(c, m)) {
+        if (has_failed(c, m)) {
             changed |= ls_config_remove(next, &m->id);
         }
     }
@@ -213,9 +214,9 @@ static void log_removals(struct ls_core *c, const struct ls_config *next)
         if (ls_config_find(next, &m->id) != NULL) {
             continue;
         }
-        if (is_dead(c, m)) {
+        if (has_failed(c, m)) {
             core_log(c, LS_LOGGER_INFO, "suspecting node: %s (%s) %s: removing it from the cluster",
-                     LS_UUID_STR(&m->id), m->name, why_dead(c, &m->id));
+                     LS_UUID_STR(&m->id), m->name, why_failed(c, &m->id));
         } else if (m->addr[0] != '\0' && in_place != NULL) {
             core_log(c, LS_LOGGER_INFO,
                      "Node %s (%s) joins at the address of member %s, which is removed",
@@ -277,7 +278,7 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 
 /* The joiner's index is rebuilt from what is above the commit cut (contract 2.4). False: our log
  * begins behind it, and an index without all of that would decide otherwise than ours (P2). */
-bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base)
+bool core_reconfigure_find_joiner_base(struct ls_core *c, struct ls_log_pos *base)
 {
     if (!c->log.find_seqno(c->log.ctx, c->cut_committed, base)) {
         *base = c->base;
@@ -285,7 +286,7 @@ bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base)
     return base->seqno <= c->cut_committed;
 }
 
-void core_reconfigure_ask_again(struct ls_core *c, struct peer *p)
+void core_reconfigure_postpone_join(struct ls_core *c, struct peer *p)
 {
     LS_ASSERT(c->role == LS_ROLE_LEADER);
     core_members_refuse(c, p, LS_REFUSE_HISTORY,
@@ -317,8 +318,8 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
             continue;
         }
         if (is_waiting(next, p) && !core_reconfigure_can_continue(c, p) &&
-            !core_reconfigure_reach_back(c, &base)) {
-            core_reconfigure_ask_again(c, p);
+            !core_reconfigure_find_joiner_base(c, &base)) {
+            core_reconfigure_postpone_join(c, p);
         } else {
             changed |= admit(c, p, next);
         }
@@ -350,7 +351,7 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
             if (p != NULL) {
                 p->progress.nonprimary =
                     false; /* one view for one word of it, heard or not after that */
-                core_bulk_forgotten(c, &p->id);
+                core_bulk_withdraw(c, &p->id);
             }
         }
     }
@@ -360,7 +361,7 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
 /* After an outage of all the configuration still shows those as full members whom nobody has met
  * since: they may never come back, and would be waited for as donors. One that lives says its state
  * again when it sees this. */
-static void doubt_unmet(struct ls_core *c, struct ls_config *next)
+static void reset_unmet_states(struct ls_core *c, struct ls_config *next)
 {
     for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
@@ -427,7 +428,7 @@ static bool may_have_lost_data(const struct ls_core *c, const struct ls_member *
                                             : p->join.wanted && p->join.need_state;
 }
 
-static bool can_lead_itself(const struct ls_core *c, const struct ls_config *config)
+static bool has_possible_leader(const struct ls_core *c, const struct ls_config *config)
 {
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
@@ -468,20 +469,21 @@ void core_reconfigure_propose(struct ls_core *c)
         return;
     }
     if (all_leave(c)) {
-        dissolve(c);
+        leave_together(c);
         return;
     }
     next = c->latest;
     is_view = change_leavers(c, &next);
-    is_view |= change_dead(c, &next);
+    is_view |= change_failed(c, &next);
     if (c->leaving) {
         /* a configuration of nobody could never be committed: the last one goes when it is alone */
-        is_view |= next.count > 1 && may_go(c, c->leave_us) && ls_config_remove(&next, &c->me.id);
+        is_view |= next.count > 1 && may_remove_leaver(c, c->leave_us) &&
+                   ls_config_remove(&next, &c->me.id);
     } else {
         is_view |= change_joiners(c, &next);
         is_view |= change_nonprimary(c, &next);
     }
-    if (!can_lead_itself(c, &next)) {
+    if (!has_possible_leader(c, &next)) {
         /* Nobody could ever lead the rest: whom it can, the leaver makes a voter before it goes. If
          * it can make none, it goes without an answer, and the group waits for its return. */
         next = c->latest;
@@ -499,7 +501,7 @@ void core_reconfigure_propose(struct ls_core *c)
         return;
     }
     if (is_view) {
-        doubt_unmet(c, &next);
+        reset_unmet_states(c, &next);
         core_lineage_link(c, &next);
     }
     log_removals(c, &next);

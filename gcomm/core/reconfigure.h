@@ -15,7 +15,7 @@ void core_reconfigure_propose(struct ls_core *c); /* proposes the next change, i
 /* The joiner's log is a part of ours. */
 bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p);
 /* Where a joiner's index begins to be rebuilt. False: our log does not reach back so far. */
-bool core_reconfigure_reach_back(struct ls_core *c, struct ls_log_pos *base);
-void core_reconfigure_ask_again(struct ls_core *c, struct peer *p);
+bool core_reconfigure_find_joiner_base(struct ls_core *c, struct ls_log_pos *base);
+void core_reconfigure_postpone_join(struct ls_core *c, struct peer *p);
 
 #endif

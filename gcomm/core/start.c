@@ -11,9 +11,9 @@
 #include <stdio.h>
 
 #define WHY_SIZE 320
-#define LAG_MOST 100000 /* write-sets; further ahead the database has gone on without this log */
+#define LAG_MAX 100000 /* write-sets; further ahead the database has gone on without this log */
 
-static const struct ls_gtid nowhere = {.seqno = LS_SEQNO_UNDEFINED};
+static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
 static bool has_position(const struct ls_start_evidence *ev)
 {
@@ -78,7 +78,7 @@ static bool is_copy(const struct ls_start_evidence *ev)
 
 /* ---- whether the log is fit to vote with ---- */
 
-enum ls_start_reason ls_start_judge_files(const struct ls_start_files *f, char *why, size_t size)
+enum ls_start_reason ls_start_check_files(const struct ls_start_files *f, char *why, size_t size)
 {
     uint64_t last = f->last.index;
 
@@ -144,12 +144,12 @@ static bool is_ahead_by_lag(const struct ls_start_evidence *ev)
     const struct ls_start_files *f = &ev->files;
 
     return ((f->rebooted && ev->sync_majority) || ev->position.seqno <= f->ahead_seqno) &&
-           ev->position.seqno - f->last.seqno <= LAG_MOST;
+           ev->position.seqno - f->last.seqno <= LAG_MAX;
 }
 
 /* A database that is lost, too old, or ahead by a power cut takes nothing from the log's worth. The
  * node stays a voter, or a cluster of two would be stuck after one crash. */
-static void judge_position(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
+static void check_position(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
 {
     const struct ls_start_files *f = &ev->files;
     const struct ls_gtid *p = &ev->position;
@@ -216,7 +216,7 @@ static bool may_be_foreign(const struct ls_start_evidence *ev)
 
 /* The other provider has assigned seqnos that the log has too, so the log does not continue this
  * database, whichever is ahead. */
-static void judge_foreign(const struct ls_start_evidence *ev, struct ls_start_plan *plan, bool fit)
+static void check_foreign(const struct ls_start_evidence *ev, struct ls_start_plan *plan, bool fit)
 {
     const struct ls_start_files *f = &ev->files;
     const struct ls_lineage *view = &ev->data.view;
@@ -237,7 +237,7 @@ static void judge_foreign(const struct ls_start_evidence *ev, struct ls_start_pl
     } else if (first && view->view_seqno == ev->position.seqno && fit && !ev->bootstrap) {
         start_plan_set(plan, LS_START_SST, LS_WHY_OTHER_PROVIDER, LS_LOGGER_INFO,
                        "This node keeps its vote and needs an SST: %s", why);
-        plan->position = nowhere;
+        plan->position = no_position;
     } else {
         start_loss_refuse(plan, "Not starting", why,
                           "start the other nodes, remove grastate.dat here and join them, which "
@@ -305,7 +305,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
     bool doubtful = l.same && f->voted >= stored->seqno;
     /* The same cluster goes on in a later epoch than the log's, which only that log knows. */
     bool same = has_position(ev) && ls_uuid_equal(&ev->position.uuid, &f->member_group) &&
-                ls_start_judge_files(f, NULL, 0) == LS_WHY_NOTHING;
+                ls_start_check_files(f, NULL, 0) == LS_WHY_NOTHING;
 
     if (l.nothing) {
         plan->action = same ? LS_START_SST : LS_START_NEW_LOG;
@@ -381,15 +381,15 @@ static void bootstrap_unapplied(const struct ls_start_evidence *ev, struct ls_st
 
 /* ---- the decision ---- */
 
-static void judge(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
+static void choose_action(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
 {
     char why[WHY_SIZE] = "";
-    enum ls_start_reason unfit = ls_start_judge_files(&ev->files, why, sizeof(why));
+    enum ls_start_reason unfit = ls_start_check_files(&ev->files, why, sizeof(why));
 
     if (may_be_foreign(ev) && !ev->data.view_asked) {
         plan->action = LS_START_ASK_VIEW;
     } else if (may_be_foreign(ev) && ev->files.foreign_view) {
-        judge_foreign(ev, plan, unfit == LS_WHY_NOTHING);
+        check_foreign(ev, plan, unfit == LS_WHY_NOTHING);
     } else if (ev->bootstrap && ls_start_has_unapplied(ev)) {
         bootstrap_unapplied(ev, plan, unfit, why);
     } else if (!has_position(ev) && (start_is_saved_missing(ev) || ev->bootstrap)) {
@@ -401,7 +401,7 @@ static void judge(const struct ls_start_evidence *ev, struct ls_start_plan *plan
     } else if (unfit != LS_WHY_NOTHING) {
         drop_log(ev, plan, unfit, why);
     } else {
-        judge_position(ev, plan);
+        check_position(ev, plan);
     }
 }
 
@@ -450,7 +450,7 @@ void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *p
 {
     const struct ls_gtid *stored = &ev->data.view.position;
 
-    *plan = (struct ls_start_plan){.position = has_position(ev) ? ev->position : nowhere};
+    *plan = (struct ls_start_plan){.position = has_position(ev) ? ev->position : no_position};
     if (ev->bootstrap && is_unsafe(ev, plan)) {
         return;
     }
@@ -465,7 +465,7 @@ void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *p
         plan->position = *stored;
         return;
     }
-    judge(ev, plan);
+    choose_action(ev, plan);
     if (plan->action >= LS_START_CONTINUE && plan->action != LS_START_REFUSE) {
         complete(ev, plan);
     }

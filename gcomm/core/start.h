@@ -130,7 +130,7 @@ void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *p
 
 /* Why the log may lack what this member has acknowledged; LS_WHY_NOTHING: it is fit to vote with.
  * why may be NULL. */
-enum ls_start_reason ls_start_judge_files(const struct ls_start_files *f, char *why, size_t size);
+enum ls_start_reason ls_start_check_files(const struct ls_start_files *f, char *why, size_t size);
 
 /* Whether the database's stored view can be that of this configuration, or stand in for it. */
 bool ls_start_view_fits(const struct ls_lineage *stored, const struct ls_config *config,
@@ -151,7 +151,7 @@ bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_p
 struct ls_start_answer {
     struct ls_gtid joined; /* the view that admits this node */
     struct ls_uuid epoch_id;
-    bool parted;       /* the cluster lacks entries that this node's log has as committed */
+    bool diverged;     /* the cluster lacks entries that this node's log has as committed */
     uint8_t lineage;   /* enum ls_lineage_result; 0: the leader has not compared views */
     bool lacks_commit; /* with `parted`: the last committed write-set is one of those entries */
 };

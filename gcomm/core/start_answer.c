@@ -33,7 +33,7 @@ void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start
     *plan = (struct ls_start_plan){.action = LS_START_CONTINUE, .position = last};
     if (by_view ? !ls_uuid_equal(&ev->position.uuid, &last.uuid) ||
                       answer->lineage == LS_LINEAGE_PROVEN || !(ahead || diverged)
-                : !answer->parted || !(ahead || (answer->lacks_commit && committed > 0))) {
+                : !answer->diverged || !(ahead || (answer->lacks_commit && committed > 0))) {
         return;
     }
     (void)snprintf(

@@ -217,8 +217,8 @@ void core_store_truncate(struct ls_core *c, uint64_t index)
     }
     core_act(c, LS_ACT_TRUNCATE)->u.index = index;
     c->last = keep;
-    if (c->data > keep.index) {
-        c->data = 0; /* the database had another entry of that seqno, from a donor */
+    if (c->data_index > keep.index) {
+        c->data_index = 0; /* the database had another entry of that seqno, from a donor */
     }
     if (c->log_held > keep.index) {
         c->log_held = keep.index;
@@ -291,7 +291,7 @@ static void commit_controls(struct ls_core *c, uint64_t index)
 void core_store_act_commit(struct ls_core *c)
 {
     core_act(c, LS_ACT_COMMIT)->u.index = c->commit;
-    c->commit_told = c->commit;
+    c->commit_reported = c->commit;
 }
 
 void core_store_set_commit(struct ls_core *c, uint64_t index)
@@ -514,7 +514,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
         return ls_error_set(err, LS_E_INVAL, "commit index %llu is above the log's last %llu",
                             (unsigned long long)c->commit, (unsigned long long)c->last.index);
     }
-    c->data = find_position(c, start->position);
+    c->data_index = find_position(c, start->position);
     c->delivered = start->base.index; /* verdicts are known when the host says so, not before */
     if (start->context_size > 0) {
         enum ls_rc rc = context_take(c, start->context, start->context_size, err);
@@ -566,8 +566,8 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->base = *base;
     c->last = *base;
     c->commit = base->index;
-    c->data = 0;
-    c->commit_told = base->index;
+    c->data_index = 0;
+    c->commit_reported = base->index;
     c->delivered = base->index;
     c->log_held = base->index;
     c->unwritten = 0;
@@ -584,6 +584,6 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     a->u.reset.base = *base;
     a->u.reset.context = context;
     a->u.reset.context_size = size;
-    a->u.reset.parted = c->parted;
+    a->u.reset.diverged = c->parted;
     a->u.reset.fate = (uint8_t)c->fate;
 }

@@ -65,7 +65,7 @@ bool core_submit_create(struct ls_core *c)
 static void clear(struct submission *s)
 {
     free(s->state);
-    free(s->spread);
+    free(s->recipients);
     memset(s, 0, sizeof(*s));
 }
 
@@ -91,7 +91,7 @@ static void settle(struct ls_core *c, struct submission *s)
 {
     struct window *w = window_of(c, s->id);
 
-    c->submit.cancelled -= s->given_up;
+    c->submit.cancelled -= s->cancelled;
     clear(s);
     skip_settled(w);
 }
@@ -123,53 +123,54 @@ static uint8_t flags_of(uint8_t type)
 
 /* A leader that was asked for it may order it still, also when nobody waits for it any more: only
  * then is its end known. */
-static bool wants_spread(const struct ls_core *c, const struct submission *s)
+static bool needs_sending(const struct ls_core *c, const struct submission *s)
 {
-    return s->spread != NULL && s->index == 0 && (!s->given_up || s->sent_term == c->term);
+    return s->recipients != NULL && s->index == 0 && (!s->cancelled || s->sent_term == c->term);
 }
 
 /* Where we note what a node got; NULL when there have been more nodes than a group has. */
-static struct spread *spread_find(struct submission *s, const struct ls_uuid *to)
+static struct recipient *recipient_find(struct submission *s, const struct ls_uuid *to)
 {
-    for (uint32_t i = 0; i < s->spread_count; i++) {
-        if (ls_uuid_equal(&s->spread[i].to, to)) {
-            return &s->spread[i];
+    for (uint32_t i = 0; i < s->recipient_count; i++) {
+        if (ls_uuid_equal(&s->recipients[i].to, to)) {
+            return &s->recipients[i];
         }
     }
-    if (s->spread_count == LS_MAX_MEMBERS) {
+    if (s->recipient_count == LS_MAX_MEMBERS) {
         return NULL;
     }
-    s->spread[s->spread_count] = (struct spread){.to = *to};
-    return &s->spread[s->spread_count++];
+    s->recipients[s->recipient_count] = (struct recipient){.to = *to};
+    return &s->recipients[s->recipient_count++];
 }
 
-static void spread(struct ls_core *c, struct submission *s, struct spread *k)
+static void send_payload(struct ls_core *c, struct submission *s, struct recipient *k)
 {
-    struct ls_action *a = core_act(c, LS_ACT_SPREAD);
+    struct ls_action *a = core_act(c, LS_ACT_SEND_PAYLOAD);
 
-    a->u.spread.to = k->to;
-    a->u.spread.id = s->id;
+    a->u.send_payload.to = k->to;
+    a->u.send_payload.id = s->id;
     k->sent_us = c->now_us;
     k->times++;
     k->held = false;
 }
 
 /* Longer each time: who has no room for it would be sent gigabytes again and again. */
-static bool is_overdue(const struct ls_core *c, const struct submission *s, const struct spread *k)
+static bool is_overdue(const struct ls_core *c, const struct submission *s,
+                       const struct recipient *k)
 {
-    int64_t patience_us = BULK_PATIENCE_US + 4 * (int64_t)s->size;
+    int64_t timeout_us = BULK_RESEND_US + 4 * (int64_t)s->size;
 
-    patience_us *= 1 << (k->times < 4 ? k->times - 1 : 3);
-    return c->now_us - k->sent_us > patience_us;
+    timeout_us *= 1 << (k->times < 4 ? k->times - 1 : 3);
+    return c->now_us - k->sent_us > timeout_us;
 }
 
-static void spread_to_members(struct ls_core *c, struct submission *s)
+static void send_to_members(struct ls_core *c, struct submission *s)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct peer *p = core_peers_find(c, &c->latest.members[i].id);
-        struct spread *k = p != NULL && p->up ? spread_find(s, &p->id) : NULL;
+        struct recipient *k = p != NULL && p->up ? recipient_find(s, &p->id) : NULL;
         if (k != NULL && !k->held && (k->times == 0 || is_overdue(c, s, k))) {
-            spread(c, s, k);
+            send_payload(c, s, k);
         }
     }
 }
@@ -179,17 +180,18 @@ void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct 
 {
     struct submission *own =
         m->u.submit.sub.incarnation == c->me.incarnation ? find(c, m->u.submit.sub.id) : NULL;
-    struct spread *to = own != NULL && own->spread != NULL ? spread_find(own, &p->id) : NULL;
+    struct recipient *to =
+        own != NULL && own->recipients != NULL ? recipient_find(own, &p->id) : NULL;
 
     if (own == NULL && m->u.submit.size == 0) {
-        core_bulk_send_about(c, &m->u.submit.sub, &p->id, false);
+        core_bulk_send_status(c, &m->u.submit.sub, &p->id, false);
     } else if (to != NULL && m->term == c->term) {
         to->held = m->u.submit.size != 0 || m->u.submit.low != 0;
         if (m->u.submit.size == 0 && to->held) {
             /* The leader has it and still waits: what others said of it came before it knew of the
              * submission. They get it again, and say so again. */
-            for (uint32_t i = 0; i < own->spread_count; i++) {
-                own->spread[i].held = &own->spread[i] == to;
+            for (uint32_t i = 0; i < own->recipient_count; i++) {
+                own->recipients[i].held = &own->recipients[i] == to;
             }
         }
     }
@@ -211,10 +213,10 @@ void core_submit_bulk_resend(struct ls_core *c, const struct ls_uuid *to, bool f
     uint64_t id = 0;
 
     while ((s = next(c, &id)) != NULL) {
-        struct spread *k = wants_spread(c, s) ? spread_find(s, to) : NULL;
+        struct recipient *k = needs_sending(c, s) ? recipient_find(s, to) : NULL;
         if (k != NULL && (fresh || !k->held) && core_peers_is_member(c, to)) {
             k->times = 0;
-            spread(c, s, k);
+            send_payload(c, s, k);
         }
     }
 }
@@ -231,8 +233,8 @@ void core_submit_bulk_tick(struct ls_core *c)
     }
     c->submit.bulk_check_us = c->now_us;
     while ((s = next(c, &id)) != NULL) {
-        if (wants_spread(c, s)) {
-            spread_to_members(c, s);
+        if (needs_sending(c, s)) {
+            send_to_members(c, s);
         }
     }
 }
@@ -255,7 +257,7 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
     }
     s->sent_term = c->term;
     if (core_is_big_id(s->id)) {
-        core_bulk_asked(c, &id, s->size, s->hash);
+        core_bulk_submitted(c, &id, s->size, s->hash);
         return;
     }
     if (payload == NULL && s->state != NULL) {
@@ -316,9 +318,9 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
         memcpy(s->state, ev->u.submit.payload, s->size);
     }
     if (core_is_big_id(s->id)) {
-        s->spread = calloc(LS_MAX_MEMBERS, sizeof(*s->spread));
-        LS_ASSERT(s->spread != NULL);
-        spread_to_members(c, s);
+        s->recipients = calloc(LS_MAX_MEMBERS, sizeof(*s->recipients));
+        LS_ASSERT(s->recipients != NULL);
+        send_to_members(c, s);
     }
     if (c->role == LS_ROLE_LEADER) {
         order_own(c, s, ev->u.submit.payload);
@@ -343,7 +345,7 @@ void core_submit_cancelled_tick(struct ls_core *c)
         return;
     }
     while ((s = next(c, &id)) != NULL) {
-        if (s->given_up && s->index == 0 && s->sent_term < decided.term) {
+        if (s->cancelled && s->index == 0 && s->sent_term < decided.term) {
             abandon(c, s);
         }
     }
@@ -353,10 +355,10 @@ void core_submit_on_cancel(struct ls_core *c, uint64_t id)
 {
     struct submission *s = find(c, id);
 
-    if (s == NULL || s->index != 0 || s->given_up) {
+    if (s == NULL || s->index != 0 || s->cancelled) {
         return;
     }
-    s->given_up = true;
+    s->cancelled = true;
     c->submit.cancelled++;
     if (s->sent_term == 0) {
         abandon(c, s);
@@ -378,7 +380,7 @@ void core_submit_resend(struct ls_core *c)
         if (s->index != 0) {
             continue;
         }
-        if (s->given_up && s->sent_term != c->term) {
+        if (s->cancelled && s->sent_term != c->term) {
             continue; /* core_submit_cancelled_tick() */
         }
         if (lead) {
@@ -408,8 +410,8 @@ void core_submit_new_term(struct ls_core *c)
     uint64_t id = 0;
 
     while ((s = next(c, &id)) != NULL) {
-        for (uint32_t i = 0; i < s->spread_count; i++) {
-            s->spread[i].held = false; /* who still holds it tells the new leader and us */
+        for (uint32_t i = 0; i < s->recipient_count; i++) {
+            s->recipients[i].held = false; /* who still holds it tells the new leader and us */
         }
     }
     core_bulk_new_term(c);
@@ -469,7 +471,7 @@ void core_submit_committed(struct ls_core *c, uint64_t index)
 
 /* Rule 5: with the component goes the knowledge of what became of them. Those that are in some log
  * may still be ordered: they are applied as if remote then. */
-void core_submit_unknown(struct ls_core *c)
+void core_submit_drop_all(struct ls_core *c)
 {
     struct submission *s;
     uint64_t id = 0;
@@ -482,7 +484,7 @@ void core_submit_unknown(struct ls_core *c)
     }
     c->submit.cancelled = 0;
     c->submit.own_count = 0;
-    core_bulk_unknown(c);
+    core_bulk_drop_own(c);
 }
 
 /* ---- the leader takes them ---- */
@@ -551,7 +553,7 @@ void core_submit_on_message(struct ls_core *c, struct peer *p, const struct ls_m
         return;
     }
     if (big) {
-        core_bulk_asked(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
+        core_bulk_submitted(c, &m->u.submit.sub, m->u.submit.size, m->u.submit.payload_hash);
         return;
     }
     core_leader_propose(c, (enum ls_entry_type)type, &m->u.submit.sub, flags_of(type),

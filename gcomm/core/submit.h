@@ -6,7 +6,7 @@
 
 #define OWN_MAX (LS_CORE_MAX_PENDING + LS_CORE_MAX_BIG)
 #define BULK_CHECK_US 1000000
-#define BULK_PATIENCE_US 5000000 /* plus 4 us a byte: then an unconfirmed payload is sent again */
+#define BULK_RESEND_US 5000000 /* plus 4 us a byte: then an unconfirmed payload is sent again */
 
 /* Bytes of big payloads that are known here and wait for their place in the order. */
 uint64_t core_submit_big_bytes_waiting(struct ls_core *c);
@@ -21,7 +21,7 @@ void core_submit_bulk_tick(struct ls_core *c);
 void core_submit_appended(struct ls_core *c, const struct ls_entry *e);
 void core_submit_truncated(struct ls_core *c, uint64_t index);
 void core_submit_committed(struct ls_core *c, uint64_t index);
-void core_submit_unknown(struct ls_core *c);
+void core_submit_drop_all(struct ls_core *c);
 bool core_submit_create(struct ls_core *c);
 void core_submit_destroy(struct ls_core *c);
 void core_submit_forget_ids(struct peer *p); /* of what it has submitted */

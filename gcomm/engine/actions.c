@@ -497,7 +497,7 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
         truncate_log(e, a->u.index);
         break;
     case LS_ACT_RESET:
-        if (a->u.reset.parted && e->opt.parted != NULL) {
+        if (a->u.reset.diverged && e->opt.parted != NULL) {
             e->opt.parted(e->opt.parted_ctx);
         } else if (a->u.reset.fate == LS_DATA_REPLACED && e->opt.unproven != NULL) {
             e->opt.unproven(e->opt.parted_ctx);
@@ -537,8 +537,8 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
     case LS_ACT_SEND:
         send_message(e, &a->u.send.to, &a->u.send.msg);
         break;
-    case LS_ACT_SPREAD:
-        engine_bulk_send_start(e, &a->u.spread.to, a->u.spread.id);
+    case LS_ACT_SEND_PAYLOAD:
+        engine_bulk_send_start(e, &a->u.send_payload.to, a->u.send_payload.id);
         break;
     case LS_ACT_COMMIT:
         commit(e, a->u.index);

@@ -27,7 +27,7 @@ static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct
 
 enum ls_rc ls_engine_reform(struct ls_engine *e, struct ls_error *err)
 {
-    return put(e, &(struct admin_request){.event = LS_EV_REFORM}, err);
+    return put(e, &(struct admin_request){.event = LS_EV_FORCE_PRIMARY}, err);
 }
 
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err)

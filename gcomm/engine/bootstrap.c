@@ -36,7 +36,7 @@ void engine_bootstrap_now(struct ls_engine *e)
     ls_net_forget_all(e->net);
     ev.u.bootstrap.group = e->position.uuid;
     ev.u.bootstrap.seqno = e->position.seqno;
-    ev.u.bootstrap.bare = e->bootstrap.bare;
+    ev.u.bootstrap.from_empty = e->bootstrap.bare;
     ev.u.bootstrap.format = e->opt.format;
     engine_step(e, &ev);
 }

@@ -198,7 +198,7 @@ static void take_requests(struct ls_engine *e)
         ev.type = LS_EV_PARAMS;
         ev.u.params = e->params;
         ev.u.params.isolated = e->isolated;
-        ev.u.params.short_of_room = e->purge.low_on_disk;
+        ev.u.params.low_on_space = e->purge.low_on_disk;
         if (e->disk.full != NULL) {
             /* whoever isolates a node by hand may want this; the others go on without one whose
              * disk is full */
@@ -210,7 +210,7 @@ static void take_requests(struct ls_engine *e)
         apply_params(e, &ev);
     }
     for (size_t i = 0; i < count; i++) {
-        struct ls_event give_up = {.type = LS_EV_GIVE_UP, .u.submit = {.id = ids[i]}};
+        struct ls_event give_up = {.type = LS_EV_CANCEL, .u.submit = {.id = ids[i]}};
         engine_step(e, &give_up);
     }
     free(ids);
@@ -388,7 +388,7 @@ void engine_join(struct ls_engine *e, const struct ls_uuid *fetch_from)
     struct ls_event ev = {.type = LS_EV_JOIN};
     bool in_ddl = e->evidence.data.interrupted_ddl;
 
-    ev.u.join.half = in_ddl && e->plan.log_usable;
+    ev.u.join.interrupted_ddl = in_ddl && e->plan.log_usable;
     ev.u.join.need_state = e->need_state || in_ddl || (!e->plan.log_usable && !e->opt.no_data);
     ev.u.join.fetch_from = ev.u.join.need_state ? ls_uuid_zero : *fetch_from;
     engine_step(e, &ev);

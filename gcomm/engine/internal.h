@@ -289,7 +289,7 @@ struct submit {
     struct ls_submission **queue_tail;
     struct slot *slots[SLOT_BUCKETS];
     struct slot *free_slots;
-    uint64_t *cancelled; /* ids, for LS_EV_GIVE_UP */
+    uint64_t *cancelled; /* ids, for LS_EV_CANCEL */
     size_t cancelled_count, cancelled_cap;
     uint32_t pending;
     uint64_t pending_big_bytes; /* of the big ones that are not huge */

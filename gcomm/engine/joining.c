@@ -146,8 +146,8 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
     const struct ls_start_answer answer = {
         .joined = {config->group, m->u.welcome.joined_pos.seqno},
         .epoch_id = config->epoch_id,
-        .parted = (m->flags & LS_WELCOME_PARTED) != 0 &&
-                  ls_uuid_equal(&config->group, &current_config(e)->group),
+        .diverged = (m->flags & LS_WELCOME_DIVERGED) != 0 &&
+                    ls_uuid_equal(&config->group, &current_config(e)->group),
         .lineage = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0,
         .lacks_commit = (m->flags & LS_WELCOME_LACKS_COMMIT) != 0,
     };

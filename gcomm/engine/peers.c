@@ -149,7 +149,7 @@ static void on_arriving(void *ctx, const struct ls_uuid *peer, uint8_t type)
 void engine_peers_report_resent(struct ls_engine *e)
 {
     for (size_t i = 0; i < e->peer_count; i++) {
-        struct ls_event ev = {.type = LS_EV_RESENT, .u.id = e->peers[i].id};
+        struct ls_event ev = {.type = LS_EV_RETRANSMITTED, .u.id = e->peers[i].id};
         if (e->peers[i].up && ls_net_has_resent(e->net, &ev.u.id)) {
             engine_step(e, &ev);
         }

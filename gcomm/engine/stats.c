@@ -94,7 +94,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->behind_us = st.behind_us;
     out->primary = e->open;
     out->majority = st.majority && !e->minority;
-    out->twin = st.twin;
+    out->twin = st.split_brain;
     out->read_lease = st.read_lease;
     if (e->open) {
         out->waiting_for[0] = '\0';

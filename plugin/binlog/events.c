@@ -10,7 +10,7 @@
 #define ZLIB_RATIO_MAX 1032
 #define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
 
-bool ls_events_next(struct ls_reader *r, struct ls_event *out)
+bool ls_events_next(struct ls_reader *r, struct ls_binlog_event *out)
 {
     if (ls_reader_left(r) < LS_EVENT_HEADER) {
         return false;
@@ -48,7 +48,7 @@ void *ls_events_inflate(struct ls_reader *r, size_t *size)
     return text;
 }
 
-bool ls_events_query(const struct ls_event *e, struct ls_query *out)
+bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out)
 {
     struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
 
@@ -85,7 +85,7 @@ static void get_short_text(struct ls_reader *r, char out[256])
 }
 
 /* A variable is a code and a value, whose size follows from the code. */
-void ls_events_session(const struct ls_event *e, struct ls_query_session *out)
+void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session *out)
 {
     static const uint8_t sizes[UINT8_MAX + 1] = {[0] = 4, [1] = 8, [3] = 4,  [4] = 6,   [7] = 2,
                                                  [8] = 2, [9] = 8, [10] = 4, [128] = 3, [129] = 8};

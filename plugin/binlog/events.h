@@ -19,7 +19,7 @@ enum {
     LS_EVENT_CHECKSUM_SIZE = 4,
 };
 
-enum ls_event_type {
+enum ls_binlog_event_type {
     LS_EVENT_QUERY = 2,
     LS_EVENT_FORMAT = 15,
     LS_EVENT_XID = 16,
@@ -41,14 +41,14 @@ enum {
     LS_QUERY_COLLATIONS = 131,
 };
 
-struct ls_event {
+struct ls_binlog_event {
     const uint8_t *bytes;
     size_t size; /* with the header */
     uint8_t type;
 };
 
 /* False at the end, and at an event that does not fit. */
-bool ls_events_next(struct ls_reader *r, struct ls_event *out);
+bool ls_events_next(struct ls_reader *r, struct ls_binlog_event *out);
 
 /* The rest of a compressed event (log_bin_compress), for free(). NULL: it is corrupt. */
 void *ls_events_inflate(struct ls_reader *r, size_t *size);
@@ -64,7 +64,7 @@ struct ls_query {
 };
 
 /* False for another type of event, and for a corrupt one. */
-bool ls_events_query(const struct ls_event *e, struct ls_query *out);
+bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out);
 
 /* What a query event says of its session, and only a replication thread adopts. */
 struct ls_query_session {
@@ -74,6 +74,6 @@ struct ls_query_session {
     uint16_t defaults[UINT8_MAX];
     char user[256], host[256]; /* the invoker, if the statement depends on it; else "" */
 };
-void ls_events_session(const struct ls_event *e, struct ls_query_session *out);
+void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session *out);
 
 #endif

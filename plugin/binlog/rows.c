@@ -98,12 +98,12 @@ static bool read_column(uint8_t type, struct ls_reader *meta, struct ls_column *
     }
 }
 
-static struct ls_reader body_of(const struct ls_event *e)
+static struct ls_reader body_of(const struct ls_binlog_event *e)
 {
     return ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
 }
 
-uint64_t ls_event_table_id(const struct ls_event *e)
+uint64_t ls_event_table_id(const struct ls_binlog_event *e)
 {
     struct ls_reader r = body_of(e);
     uint64_t id = get_uint(&r, TABLE_ID_SIZE);
@@ -111,7 +111,7 @@ uint64_t ls_event_table_id(const struct ls_event *e)
     return r.failed ? UINT64_MAX : id;
 }
 
-bool ls_table_map_read(const struct ls_event *e, struct ls_table_map *out)
+bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out)
 {
     struct ls_reader r = body_of(e);
 
@@ -155,7 +155,7 @@ bool ls_event_has_rows(uint8_t type)
     return group_of(type) != 0;
 }
 
-bool ls_rows_read(const struct ls_event *e, struct ls_rows *out)
+bool ls_rows_read(const struct ls_binlog_event *e, struct ls_rows *out)
 {
     uint8_t group = group_of(e->type);
     bool v2 = group == ROWS_V2 || group == ROWS_V2_COMPRESSED;

@@ -51,9 +51,9 @@ struct ls_table_map {
 };
 
 /* False for a corrupt event and for an unknown column type. */
-bool ls_table_map_read(const struct ls_event *e, struct ls_table_map *out);
+bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out);
 /* Of a table map or a row event; UINT64_MAX if it is too short. */
-uint64_t ls_event_table_id(const struct ls_event *e);
+uint64_t ls_event_table_id(const struct ls_binlog_event *e);
 
 enum ls_row_kind { LS_ROW_INSERT, LS_ROW_UPDATE, LS_ROW_DELETE };
 
@@ -76,7 +76,7 @@ struct ls_rows {
 
 bool ls_event_has_rows(uint8_t type);
 /* False for another type of event, and for a corrupt one. */
-bool ls_rows_read(const struct ls_event *e, struct ls_rows *out);
+bool ls_rows_read(const struct ls_binlog_event *e, struct ls_rows *out);
 /* Every image has it. */
 bool ls_rows_have_column(const struct ls_rows *rows, uint32_t column);
 

@@ -31,7 +31,7 @@ enum ls_rc ls_expect_prepare(struct ls_provider *p, const struct ls_provider_set
         return rc;
     }
     disk.used = disk.used || p->server.start_position.seqno >= 0;
-    enum ls_forming_kind kind = ls_forming_judge(ev, plan, &disk);
+    enum ls_forming_kind kind = ls_forming_classify(ev, plan, &disk);
     if (kind == LS_FORMING_STANDALONE) {
         return ls_error_set(err, LS_E_INVAL,
                             "cluster.bootstrap_expect is set, but this node has the database "

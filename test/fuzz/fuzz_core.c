@@ -152,7 +152,7 @@ static void one_event(struct core_node *n)
         ev.type = LS_EV_TICK;
         n->now_us += 1000 * (1 + (int64_t)ls_get_u8(&n->in) * 8);
         if (what & 64) {
-            ev.type = LS_EV_RESENT;
+            ev.type = LS_EV_RETRANSMITTED;
             ev.u.id = draw_id(n);
         }
         break;
@@ -181,7 +181,7 @@ static void one_event(struct core_node *n)
         ev.u.index = n->params.sync_majority ? ls_disk_last(&n->disk).index : n->committed;
         break;
     case 5:
-        ev.type = what & 64 ? LS_EV_READ : what & 128 ? LS_EV_REFORM : LS_EV_DELIVERED;
+        ev.type = what & 64 ? LS_EV_READ : what & 128 ? LS_EV_FORCE_PRIMARY : LS_EV_DELIVERED;
         ev.u.index = n->committed; /* as token as good as any */
         break;
     case 6:

@@ -52,7 +52,8 @@ static void check_shaped(const uint8_t *data, size_t size)
     uint8_t event[LS_EVENT_HEADER + 17] = {0}, *columns = event + LS_EVENT_HEADER + 12, all = 1;
 
     memcpy(columns, (uint8_t[]){1, types[data[0] % sizeof(types)], 2, data[1], data[2]}, 5);
-    if (ls_table_map_read(&(struct ls_event){event, sizeof(event), LS_EVENT_TABLE_MAP}, &map)) {
+    if (ls_table_map_read(&(struct ls_binlog_event){event, sizeof(event), LS_EVENT_TABLE_MAP},
+                          &map)) {
         check_rows(
             (struct ls_rows){.count = 1,
                              .present = {&all, &all},
@@ -68,10 +69,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     int64_t first, last;
 
     if (size >= LS_EVENT_HEADER) {
-        (void)ls_table_map_read(&(struct ls_event){data, size, LS_EVENT_TABLE_MAP}, &map);
-        ls_events_session(&(struct ls_event){data, size, LS_EVENT_QUERY},
+        (void)ls_table_map_read(&(struct ls_binlog_event){data, size, LS_EVENT_TABLE_MAP}, &map);
+        ls_events_session(&(struct ls_binlog_event){data, size, LS_EVENT_QUERY},
                           &(struct ls_query_session){0});
-        if (ls_rows_read(&(struct ls_event){data, size, 23 + data[0] % 10}, &rows)) {
+        if (ls_rows_read(&(struct ls_binlog_event){data, size, 23 + data[0] % 10}, &rows)) {
             LS_ASSERT(rows.head <= size);
             (void)ls_rows_have_column(&rows, rows.count - 1);
         }

@@ -159,18 +159,18 @@ static void do_send(struct ls_node *n, const struct ls_action *a)
 
 static void do_spread(struct ls_node *n, const struct ls_action *a)
 {
-    struct ls_sim_sub *s = ls_host_find_sub(n, a->u.spread.id);
-    int to = a->u.spread.to.b[15];
+    struct ls_sim_sub *s = ls_host_find_sub(n, a->u.send_payload.id);
+    int to = a->u.send_payload.to.b[15];
     struct ls_sub_id sub = {
-        .origin = n->disk.id, .incarnation = n->disk.incarnation, .id = a->u.spread.id};
+        .origin = n->disk.id, .incarnation = n->disk.incarnation, .id = a->u.send_payload.id};
 
     if (s == NULL) {
         ls_oracle_fail(&n->world->oracle,
                        "host: node %d spreads submission %" PRIu64 ", which is settled", n->slot,
-                       a->u.spread.id);
+                       a->u.send_payload.id);
         return;
     }
-    if (to < n->world->count && n->up[to] && ls_uuid_equal(&n->up_id[to], &a->u.spread.to)) {
+    if (to < n->world->count && n->up[to] && ls_uuid_equal(&n->up_id[to], &a->u.send_payload.to)) {
         ls_simnet_send_bulk(n->world, n, to, &sub, s->blob);
     }
 }
@@ -300,7 +300,7 @@ static void perform(struct ls_node *n, const struct ls_action *a)
     case LS_ACT_SEND:
         do_send(n, a);
         break;
-    case LS_ACT_SPREAD:
+    case LS_ACT_SEND_PAYLOAD:
         do_spread(n, a);
         break;
     case LS_ACT_COMMIT:

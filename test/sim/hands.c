@@ -159,7 +159,7 @@ void ls_hands_lose_majority(struct ls_world *w)
 
 void ls_hands_help(struct ls_world *w)
 {
-    struct ls_event ev = {.type = LS_EV_REFORM};
+    struct ls_event ev = {.type = LS_EV_FORCE_PRIMARY};
     struct ls_core_status st;
 
     for (int i = 0; i < w->count; i++) {

@@ -171,7 +171,7 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
         ev.u.bootstrap.format = w->profile.raises > 0 ? LS_RECORD_FORMAT_LOWEST : 0;
     } else {
         ev.u.join.need_state = (!n->disk.db.valid || n->disk.half) && !n->arbiter;
-        ev.u.join.half = n->disk.db.valid && n->disk.half && !n->arbiter;
+        ev.u.join.interrupted_ddl = n->disk.db.valid && n->disk.half && !n->arbiter;
     }
     n->due = w->now;
     ls_host_step(n, &ev);
@@ -565,7 +565,7 @@ static void tell_resent(struct ls_node *n)
 
     for (int i = 0; i < w->count; i++) {
         if (n->up[i] && (w->net.dir[n->slot][i].cut || w->net.dir[i][n->slot].cut)) {
-            struct ls_event ev = {.type = LS_EV_RESENT, .u.id = n->up_id[i]};
+            struct ls_event ev = {.type = LS_EV_RETRANSMITTED, .u.id = n->up_id[i]};
             ls_host_step(n, &ev);
         }
     }

@@ -226,7 +226,8 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
         put(o, " seqno=%" PRId64, ev->u.bootstrap.seqno);
         break;
     case LS_EV_JOIN:
-        put(o, "%s%s", ev->u.join.need_state ? " need-state" : "", ev->u.join.half ? " half" : "");
+        put(o, "%s%s", ev->u.join.need_state ? " need-state" : "",
+            ev->u.join.interrupted_ddl ? " half" : "");
         break;
     case LS_EV_MESSAGE:
         put(o, " from %s: ", id_name(o, &ev->u.message.from));
@@ -237,7 +238,7 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
         put(o, " %s%s", id_name(o, &ev->u.peer.peer),
             ev->u.peer.unreachable && ev->type == LS_EV_PEER_DOWN ? " unreachable" : "");
         break;
-    case LS_EV_RESENT:
+    case LS_EV_RETRANSMITTED:
         put(o, " %s", id_name(o, &ev->u.id));
         break;
     case LS_EV_ARRIVING:
@@ -248,7 +249,7 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
         put_number(o, ev->u.submit.id);
         put(o, " %s size=%u", ls_text_entry_type(ev->u.submit.entry_type), ev->u.submit.size);
         break;
-    case LS_EV_GIVE_UP:
+    case LS_EV_CANCEL:
         put(o, " id=");
         put_number(o, ev->u.submit.id);
         break;
@@ -312,10 +313,10 @@ void ls_text_action(char *buf, size_t size, const struct ls_action *a, ls_text_n
         put(o, " to %s: ", id_name(o, &a->u.send.to));
         put_msg(o, &a->u.send.msg, false);
         break;
-    case LS_ACT_SPREAD:
+    case LS_ACT_SEND_PAYLOAD:
         put(o, " id=");
-        put_number(o, a->u.spread.id);
-        put(o, " to %s", id_name(o, &a->u.spread.to));
+        put_number(o, a->u.send_payload.id);
+        put(o, " to %s", id_name(o, &a->u.send_payload.to));
         break;
     case LS_ACT_WELCOME:
         put(o, " %s", a->u.welcome.from_log ? "from-log" : "new-log");

@@ -98,7 +98,7 @@ static void submit_one(struct ls_node *n)
 /* A client stops waiting, now and then. */
 static void give_up_one(struct ls_node *n)
 {
-    struct ls_event ev = {.type = LS_EV_GIVE_UP};
+    struct ls_event ev = {.type = LS_EV_CANCEL};
     struct ls_sim_sub *s = &n->subs[ls_prng_below(&n->world->rng, n->sub_count)];
 
     if (s->type == LS_ENTRY_WRITESET && !s->given_up && n->world->plant != LS_PLANT_LOSE_SUBMIT) {

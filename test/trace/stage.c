@@ -139,14 +139,14 @@ void stage_arrive(struct stage *s, int from, int to)
 
 static void do_spread(struct stage *s, int me, const struct ls_action *a)
 {
-    int to = a->u.spread.to.b[15];
+    int to = a->u.send_payload.to.b[15];
     struct node *n = &s->nodes[me];
 
     if (n->up[to] && !n->cut[to] && n->late[to] == NULL) {
         struct message *m = calloc(1, sizeof(*m));
         LS_ASSERT(m != NULL);
-        *m = (struct message){.from = me, .to = to, .bulk_id = a->u.spread.id};
-        m->blob = ls_blob_ref(find_own(n, a->u.spread.id));
+        *m = (struct message){.from = me, .to = to, .bulk_id = a->u.send_payload.id};
+        m->blob = ls_blob_ref(find_own(n, a->u.send_payload.id));
         if (n->slow[to]) {
             n->late[to] = m;
         } else {
@@ -176,7 +176,7 @@ static void perform(struct stage *s, int me, const struct ls_action *a)
     case LS_ACT_SEND:
         do_send(s, me, a);
         break;
-    case LS_ACT_SPREAD:
+    case LS_ACT_SEND_PAYLOAD:
         do_spread(s, me, a);
         break;
     case LS_ACT_COMMIT:
@@ -202,7 +202,7 @@ static void step(struct stage *s, int me, struct ls_event *ev)
     }
     const struct ls_action *a = ls_core_actions(n->core, &count);
     if (count > 0 ||
-        (ev->type != LS_EV_TICK && ev->type != LS_EV_RESENT && ev->type != LS_EV_FLUSH)) {
+        (ev->type != LS_EV_TICK && ev->type != LS_EV_RETRANSMITTED && ev->type != LS_EV_FLUSH)) {
         ls_text_event(line, sizeof(line), ev, stage_name_of, s);
         stage_say(s, "%s > %s", stage_name_of(s, &n->disk.id), line);
     }

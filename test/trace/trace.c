@@ -55,7 +55,7 @@ static void tell_resent(struct stage *s, int i)
 {
     for (int to = 0; to < NODES; to++) {
         if (s->nodes[i].up[to] && is_cut(s, i, to)) {
-            struct ls_event ev = {.type = LS_EV_RESENT, .u.id = stage_id_of(to)};
+            struct ls_event ev = {.type = LS_EV_RETRANSMITTED, .u.id = stage_id_of(to)};
             stage_turn(s, i, &ev);
         }
     }
@@ -112,7 +112,7 @@ static void show(struct stage *s)
                   ", commit %" PRIu64 "%s, pending %u, staged %zu",
                   i, st.primary ? "primary" : "not primary", st.config->epoch, st.config->count,
                   st.term, leader, st.last.index, st.commit,
-                  st.sure_until_us > s->now_us ? ", sure" : "", st.pending, st.staged);
+                  st.sure_until_us > s->now_us ? ", sure" : "", st.pending, st.buffered);
     }
 }
 
@@ -232,7 +232,7 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "bootstrap n%d %63s", &a, rest) >= 1) {
         struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
         ev.u.bootstrap.group = history_of(rest);
-        ev.u.bootstrap.bare = strcmp(rest, "bare") == 0;
+        ev.u.bootstrap.from_empty = strcmp(rest, "bare") == 0;
         ev.u.bootstrap.format = s->nodes[a].old ? LS_RECORD_FORMAT_LOWEST : 0;
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "keep n%d %63s", &a, rest) >= 1) {
@@ -259,7 +259,7 @@ static bool command(struct stage *s, const char *line)
     } else if (strcmp(word, "formats") == 0) {
         show_formats(s);
     } else if (sscanf(line, "reform n%d", &a) == 1) {
-        struct ls_event ev = {.type = LS_EV_REFORM};
+        struct ls_event ev = {.type = LS_EV_FORCE_PRIMARY};
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "evict n%d %63s", &a, rest) == 2) {
         struct ls_event ev = {.type = LS_EV_EVICT};
@@ -273,7 +273,7 @@ static bool command(struct stage *s, const char *line)
         ev.u.message.from = stage_id_of(b);
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "give-up n%d big%" SCNd64, &a, &n) == 2) {
-        struct ls_event ev = {.type = LS_EV_GIVE_UP};
+        struct ls_event ev = {.type = LS_EV_CANCEL};
         ev.u.submit.id = LS_CORE_BIG_ID + (uint64_t)n - 1;
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "%31s n%d n%d", word, &a, &b) == 3 &&
@@ -337,7 +337,7 @@ static bool command(struct stage *s, const char *line)
         struct ls_event ev = {.type = LS_EV_REACH, .u.reach.archived = (uint64_t)n};
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "short-of-room %" SCNd64, &n) == 1) {
-        s->params.short_of_room = 1;
+        s->params.low_on_space = 1;
         s->params.lag_us = n * 1000;
     } else if (sscanf(line, "segments %" SCNd64, &n) == 1) {
         s->segment = (uint32_t)n;

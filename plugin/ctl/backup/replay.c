@@ -132,7 +132,7 @@ static bool set_up_session(struct ls_ctl_node *n, uint32_t flags, const struct l
                        s->connection, s->server);
 }
 
-static void add_statement(struct replay *r, const struct ls_event *e)
+static void add_statement(struct replay *r, const struct ls_binlog_event *e)
 {
     const struct ls_transaction *t = r->transaction;
     size_t size = e->size;

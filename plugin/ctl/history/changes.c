@@ -16,7 +16,7 @@
 struct walk {
     struct ls_log_reader *reader;
     const struct ls_transaction *transaction;
-    enum ls_rc (*visit)(struct walk *w, const struct ls_event *e, struct ls_error *err);
+    enum ls_rc (*visit)(struct walk *w, const struct ls_binlog_event *e, struct ls_error *err);
     uint64_t number; /* of the event at hand */
     uint8_t *bytes;
     size_t capacity;
@@ -63,17 +63,17 @@ static void reserve(struct walk *w, size_t size)
 }
 
 /* Replaces what follows the event's head. */
-static void expand(struct walk *w, struct ls_event *e, uint8_t type, size_t head, void *plain,
-                   size_t size)
+static void expand(struct walk *w, struct ls_binlog_event *e, uint8_t type, size_t head,
+                   void *plain, size_t size)
 {
     reserve(w, head + size);
     memcpy(w->bytes + head, plain, size);
     w->bytes[LS_EVENT_TYPE_AT] = type;
-    *e = (struct ls_event){w->bytes, head + size, type};
+    *e = (struct ls_binlog_event){w->bytes, head + size, type};
     free(plain);
 }
 
-static bool make_plain(struct walk *w, struct ls_event *e)
+static bool make_plain(struct walk *w, struct ls_binlog_event *e)
 {
     struct ls_query query;
     struct ls_rows rows;
@@ -116,7 +116,7 @@ static enum ls_rc walk_events(struct walk *w, size_t left, struct ls_error *err)
         left -= size;
         reserve(w, size);
         rc = ls_log_reader_read(w->reader, w->bytes + LS_EVENT_HEADER, size - LS_EVENT_HEADER, err);
-        struct ls_event e = {w->bytes, size - checksum, w->bytes[LS_EVENT_TYPE_AT]};
+        struct ls_binlog_event e = {w->bytes, size - checksum, w->bytes[LS_EVENT_TYPE_AT]};
         if (rc != LS_OK || e.type == LS_EVENT_GTID || e.type == LS_EVENT_XID) {
             continue;
         }
@@ -178,7 +178,7 @@ static enum ls_rc walk_record(struct walk *w, size_t size, struct ls_error *err)
     struct ls_change_record *record;
     enum ls_rc rc = load_record(w->reader, w->transaction->seqno, size, &record, err);
     uint8_t *bytes = (uint8_t *)record->statement;
-    struct ls_event e;
+    struct ls_binlog_event e;
 
     if (record->statement_size == 0) {
         record->statement_size = ls_event_make_query(
@@ -268,7 +268,8 @@ static enum ls_rc roll_back(struct survey *s, const char *name, struct ls_error 
     return LS_OK;
 }
 
-static enum ls_rc survey_event(struct walk *w, const struct ls_event *e, struct ls_error *err)
+static enum ls_rc survey_event(struct walk *w, const struct ls_binlog_event *e,
+                               struct ls_error *err)
 {
     struct survey *s = (struct survey *)w;
     int64_t time_s = ls_event_get(e->bytes, 0);
@@ -329,7 +330,7 @@ static bool is_dropped(struct delivery *d)
 static bool find_map(const struct delivery *d, struct ls_change *c, struct ls_table_map *map)
 {
     struct ls_reader r = ls_reader_init(d->maps.text, d->maps.size);
-    struct ls_event e;
+    struct ls_binlog_event e;
 
     while (ls_events_next(&r, &e)) {
         if (ls_event_table_id(&e) == ls_event_table_id(&c->event)) {
@@ -340,7 +341,7 @@ static bool find_map(const struct delivery *d, struct ls_change *c, struct ls_ta
     return c->map_event.bytes != NULL && ls_table_map_read(&c->map_event, map);
 }
 
-static enum ls_rc deliver(struct walk *w, const struct ls_event *e, struct ls_error *err)
+static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struct ls_error *err)
 {
     struct delivery *d = (struct delivery *)w;
     struct ls_change c = {.event = *e, .db = ""};

@@ -10,10 +10,10 @@
 #include "wsrep/writeset/writeset.h"
 
 struct ls_change {
-    struct ls_event event;
+    struct ls_binlog_event event;
     /* For a row event; otherwise map is NULL. */
     const struct ls_table_map *map;
-    struct ls_event map_event;
+    struct ls_binlog_event map_event;
     struct ls_rows rows;
     /* For a query event, and the statement that row events are annotated with; otherwise NULL. */
     const char *text;

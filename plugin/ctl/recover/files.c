@@ -237,7 +237,7 @@ static bool may_be_short(const struct files *f)
     struct ls_start_files files = f->ev.files;
 
     files.identity = files.log = LS_FOUND_WHOLE;
-    return ls_start_judge_files(&files, NULL, 0) == LS_WHY_LOG_SHORT;
+    return ls_start_check_files(&files, NULL, 0) == LS_WHY_LOG_SHORT;
 }
 
 /* Problems forbid a bootstrap from this node; notes do not. */

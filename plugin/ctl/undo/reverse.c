@@ -28,7 +28,7 @@ struct reversal {
 
     /* The row event at hand. */
     const struct ls_undo_table *table;
-    struct ls_event map_event, event;
+    struct ls_binlog_event map_event, event;
     struct ls_table_map map;
     struct ls_rows rows;
     struct ls_value values[LS_COLUMNS_MAX];

@@ -21,7 +21,7 @@ static bool begins_with(const struct ls_query *q, const char *words)
 }
 
 /* The new event is never compressed: the server reads both types whatever its settings. */
-static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_event *e,
+static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_binlog_event *e,
                             const struct ls_query *q, size_t *copy_size)
 {
     const size_t before = (size_t)(e->bytes - events);
@@ -47,7 +47,7 @@ static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_
 void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e;
+    struct ls_binlog_event e;
     struct ls_query q;
     void *copy = NULL;
 
@@ -64,7 +64,7 @@ void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size)
 bool ls_ctas_is_in(const void *events, size_t size)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e;
+    struct ls_binlog_event e;
     struct ls_query q;
     bool found = false;
 

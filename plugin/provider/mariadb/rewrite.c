@@ -17,11 +17,11 @@
 #define VARIABLE_HEAD 2
 
 /* Writes the event without its checksum; `body` is its size without that. */
-typedef void edit_fn(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
+typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
                      const char *text);
 
-static void put_statement(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
-                          const char *text)
+static void put_statement(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const char *text)
 {
     uint8_t *event = w->pos;
 
@@ -31,8 +31,8 @@ static void put_statement(struct ls_writer *w, const struct ls_event *e, size_t 
 }
 
 /* In front of the other variables, because the server stops at one that it does not know. */
-static void put_time_zone(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
-                          const char *name)
+static void put_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const char *name)
 {
     struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
     size_t len = strlen(name);
@@ -45,8 +45,8 @@ static void put_time_zone(struct ls_writer *w, const struct ls_event *e, size_t 
     ls_put_bytes(w, e->bytes + VARIABLES_AT, body - VARIABLES_AT);
 }
 
-static void drop_time_zone(struct ls_writer *w, const struct ls_event *e, size_t head, size_t body,
-                           const char *name)
+static void drop_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                           size_t body, const char *name)
 {
     struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, head - VARIABLES_SIZE_AT);
     size_t variables = ls_get_u16(&r), len = strlen(name);
@@ -73,7 +73,7 @@ static void seal(struct ls_writer *w, uint8_t *event, bool checksum)
 static size_t count_events(const void *events, size_t size)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e;
+    struct ls_binlog_event e;
     size_t count = 0;
 
     while (ls_events_next(&r, &e)) {
@@ -90,7 +90,7 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const char 
         count_events(events, size) * (strlen(text) + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
     uint8_t *copy = malloc(room);
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e;
+    struct ls_binlog_event e;
     struct ls_query q;
     bool checksum = false;
 

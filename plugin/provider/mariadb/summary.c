@@ -178,7 +178,7 @@ static void put_statement(struct line *l, const struct ls_query *q)
 }
 
 /* Its bytes would pass for the end of a name, as in TRUNCATE t. */
-static void drop_checksum(const struct ls_event *e, struct ls_query *q)
+static void drop_checksum(const struct ls_binlog_event *e, struct ls_query *q)
 {
     const size_t size = sizeof(uint32_t);
 
@@ -193,7 +193,7 @@ static bool read_events(const void *events, size_t size, struct tally *tally,
                         struct ls_query *query)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e, last = {0};
+    struct ls_binlog_event e, last = {0};
 
     for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
         struct ls_reader body = ls_reader_init(e.bytes + LS_EVENT_HEADER, e.size - LS_EVENT_HEADER);
@@ -301,7 +301,7 @@ void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
 bool ls_summary_drops_tables(const void *events, size_t size)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_event e;
+    struct ls_binlog_event e;
     struct ls_query q = {0};
     bool drops = false;
 

@@ -8,7 +8,7 @@
 /* Each name has a length byte before it, and a NUL after it. */
 bool ls_table_maps_next(struct ls_reader *events, struct ls_piece names[2])
 {
-    struct ls_event e;
+    struct ls_binlog_event e;
 
     while (ls_events_next(events, &e)) {
         struct ls_reader r = ls_reader_init(e.bytes, e.size);

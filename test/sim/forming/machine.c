@@ -46,7 +46,7 @@ static enum ls_forming_kind judge(const struct world *w, const struct disk *d)
         .chosen = d->chosen,
     };
     ls_start_decide(&ev, &plan);
-    return ls_forming_judge(&ev, &plan, &disk);
+    return ls_forming_classify(&ev, &plan, &disk);
 }
 
 void machine_start(struct world *w, unsigned i)

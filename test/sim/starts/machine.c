@@ -270,8 +270,8 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
     const struct ls_config *c = msg->u.welcome.config;
     const struct ls_start_answer answer = {
         .joined = {c->group, msg->u.welcome.joined_pos.seqno},
-        .parted = (msg->flags & LS_WELCOME_PARTED) != 0 &&
-                  ls_uuid_equal(&c->group, &process_config(m)->group),
+        .diverged = (msg->flags & LS_WELCOME_DIVERGED) != 0 &&
+                    ls_uuid_equal(&c->group, &process_config(m)->group),
         .lineage = (msg->flags & LS_WELCOME_LINEAGE) != 0 ? msg->u.welcome.lineage : 0,
         .lacks_commit = (msg->flags & LS_WELCOME_LACKS_COMMIT) != 0,
     };

@@ -220,7 +220,7 @@ static void perform(struct machine *m, const struct ls_action *a)
         ls_disk_truncate(d, a->u.index);
         break;
     case LS_ACT_RESET:
-        d->db.valid = d->db.valid && !a->u.reset.parted && a->u.reset.fate != LS_DATA_REPLACED;
+        d->db.valid = d->db.valid && !a->u.reset.diverged && a->u.reset.fate != LS_DATA_REPLACED;
         ls_disk_reset(d, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
         m->has_data = false;
         m->delivered = m->commit = a->u.reset.base.index;

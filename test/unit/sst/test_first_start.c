@@ -80,9 +80,9 @@ static void test_interrupted_bootstrap(void **state)
     others[2].files.log = LS_FOUND_DAMAGED;
     others[3].data.saved = LS_SAVED_MISSING;
     others[4].data.interrupted_sst = true;
-    assert_int_equal(ls_forming_judge(&interrupted, &plan, &disk), LS_FORMING_EMPTY);
+    assert_int_equal(ls_forming_classify(&interrupted, &plan, &disk), LS_FORMING_EMPTY);
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        assert_int_equal(ls_forming_judge(&others[i], &plan, &disk), LS_FORMING_USED);
+        assert_int_equal(ls_forming_classify(&others[i], &plan, &disk), LS_FORMING_USED);
     }
 }
 
