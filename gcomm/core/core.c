@@ -366,7 +366,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         c->params = event->u.params;
         break;
     case LS_EV_FORCE_PRIMARY:
-        if (c->primary) {
+        if (core_is_primary(c)) {
             core_log(c, LS_LOGGER_INFO,
                      "pc.bootstrap has no effect: this node is in a primary component already");
         } else {
@@ -409,7 +409,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->leader = core->leader_id;
     out->last = core->last;
     out->commit = core->commit;
-    out->primary = core->primary;
+    out->primary = core_is_primary(core);
     out->majority = !core_reconfigure_is_quorum_lost(core, core->params.quiet_us);
     out->unbacked_us =
         core->now_us -

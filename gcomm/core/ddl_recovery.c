@@ -34,9 +34,9 @@ void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m)
 /* Somebody else leads: one origin is enough. */
 void core_ddl_recovery_yield(struct ls_core *c)
 {
-    if (c->ddl.chosen && c->want_join) {
+    if (c->ddl.chosen && core_is_joining(c)) {
         c->ddl.chosen = false;
-        c->need_state = true;
+        core_states_join(&c->states, JOIN_ON_NEED_SST);
     }
 }
 
@@ -90,7 +90,7 @@ void core_ddl_recovery_tick(struct ls_core *c)
         core_ddl_recovery_yield(c); /* chosen, it adopted a log that says that it was removed */
         return;
     }
-    if (!c->need_state || c->primary || has_live_leader(c) || c->role == LS_ROLE_LEFT ||
+    if (!core_needs_sst(c) || core_is_primary(c) || has_live_leader(c) || c->role == LS_ROLE_LEFT ||
         !core_quorum_majority(c, has_asked_to_join) || !has_no_better_source(c, &c->old) ||
         !has_no_better_source(c, &c->latest)) {
         return;
@@ -99,7 +99,7 @@ void core_ddl_recovery_tick(struct ls_core *c)
              "All nodes crashed during a DDL statement, and none is known to have completed it. "
              "This node is the recovery source: it completes the statement where that is safe, and "
              "the other nodes receive an SST from it");
-    c->need_state = false;
+    core_states_join(&c->states, JOIN_ON_CHOSEN);
     c->ddl.chosen = true;
     core_election_reset(c);
 }

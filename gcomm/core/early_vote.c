@@ -24,7 +24,7 @@ void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev)
 
 bool core_early_vote_is_offered(const struct ls_core *c)
 {
-    return c->awaits_data && c->requested_sst && !c->want_join && !c->leaving &&
+    return c->awaits_data && c->requested_sst && !core_is_joining(c) && !core_is_leaving(c) &&
            c->latest.format >= LS_FORMAT_EARLY_VOTE;
 }
 

@@ -94,8 +94,8 @@ static void plan_next_attempt(struct ls_core *c)
  * time until its next attempt to wait for answers (awaits_answers()). */
 void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
 {
-    if (c->candidate.attempts < BACKOFF_LONG_ATTEMPTS || !c->candidate.pre_vote || c->want_join ||
-        c->epoch.forcing || !core_quorum_votes(c, id)) {
+    if (c->candidate.attempts < BACKOFF_LONG_ATTEMPTS || !c->candidate.pre_vote ||
+        core_is_joining(c) || c->epoch.forcing || !core_quorum_votes(c, id)) {
         return;
     }
     int64_t soon_us = c->now_us + random_below(c, 2 * BACKOFF_US);
@@ -108,7 +108,7 @@ void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
  * another has ended (rule 17). */
 bool core_election_may_campaign(const struct ls_core *c)
 {
-    if (c->me.no_data || c->need_state || c->awaits_data || core_epoch_is_superseded(c)) {
+    if (c->me.no_data || core_needs_sst(c) || c->awaits_data || core_epoch_is_superseded(c)) {
         return false;
     }
     return core_quorum_votes(c, &c->me.id);
@@ -131,7 +131,7 @@ static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
  * leader after an outage stands in a term that is higher than all that there were before it. */
 static uint64_t next_term(const struct ls_core *c)
 {
-    return c->want_join && c->term < c->first_term ? c->first_term : c->term + 1;
+    return core_is_joining(c) && c->term < c->first_term ? c->first_term : c->term + 1;
 }
 
 static void ask_voter(struct ls_core *c, struct peer *p)
@@ -278,7 +278,7 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
  * no majority has any more. */
 static bool awaits_answers(const struct ls_core *c)
 {
-    if (!c->want_join || c->candidate.transfer || c->now_us >= c->candidate.due_us) {
+    if (!core_is_joining(c) || c->candidate.transfer || c->now_us >= c->candidate.due_us) {
         return false;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {

@@ -28,8 +28,9 @@
 
 #define FORCE_TIMEOUT_US 10000000
 #define SPLIT_BRAIN_REPEAT_US 300000000
-#define SPLIT_BRAIN_DELAY_US 5000000 /* whoever is on his way from one to the other needs no line  \
-                                      */
+#define SPLIT_BRAIN_DELAY_US                                                                       \
+    5000000 /* whoever is on his way from one to the other needs no line                           \
+             */
 
 static struct epoch epoch_of(const struct ls_config *config)
 {
@@ -105,7 +106,7 @@ static bool later_is_known(const struct ls_core *c)
 /* The component has ended for us, or is about to: it has no majority, and we wish for a new one. */
 static bool component_has_ended(const struct ls_core *c)
 {
-    return !c->primary || c->epoch.force_until_us != 0;
+    return !core_is_primary(c) || c->epoch.force_until_us != 0;
 }
 
 bool core_epoch_is_superseded(const struct ls_core *c)
@@ -132,7 +133,7 @@ void core_epoch_send(struct ls_core *c, const struct ls_uuid *to)
     m->u.epoch.group = c->latest.group;
     m->u.epoch.epoch = c->latest.epoch;
     m->u.epoch.epoch_id = c->latest.epoch_id;
-    m->u.epoch.primary = c->primary;
+    m->u.epoch.primary = core_is_primary(c);
     m->flags = c->latest.from_empty ? LS_EPOCH_FROM_EMPTY : 0;
 }
 
@@ -141,11 +142,12 @@ void core_epoch_announce(struct ls_core *c)
     struct epoch mine = epoch_of(&c->latest);
 
     if (c->latest.count == 0 || c->role == LS_ROLE_IDLE ||
-        (same_epoch(&mine, &c->epoch.announced) && c->primary == c->epoch.announced_primary)) {
+        (same_epoch(&mine, &c->epoch.announced) &&
+         core_is_primary(c) == c->epoch.announced_primary)) {
         return;
     }
     c->epoch.announced = mine;
-    c->epoch.announced_primary = c->primary;
+    c->epoch.announced_primary = core_is_primary(c);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].up) {
             core_epoch_send(c, &c->peers[i].id);
@@ -162,8 +164,8 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    if (c->role != LS_ROLE_LEADER || !c->primary || !p->up || !p->epoch_known || !p->primary ||
-        same_epoch(&p->epoch, &mine)) {
+    if (c->role != LS_ROLE_LEADER || !core_is_primary(c) || !p->up || !p->epoch_known ||
+        !p->primary || same_epoch(&p->epoch, &mine)) {
         return false;
     }
     /* a member of an epoch before ours has not heard of it yet */
@@ -278,7 +280,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
         base.seqno = seqno;
         base.chain.lo ^= ls_prng_next(&c->prng); /* another history: no old entry fits behind it */
         base.chain.hi ^= ls_prng_next(&c->prng);
-        core_store_reset_log(c, &base, seqno, &none, base.index);
+        core_store_reset_log(c, &base, seqno, &none, base.index, false);
         core_lineage_link_database(c, &first, seqno);
     }
     first.members[0].joined_index = c->last.index + 1;
@@ -292,7 +294,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     c->leader_id = c->me.id;
     c->leader.led_term = c->term;
     c->term_first = 0;
-    c->want_join = true; /* let in by our own first entry */
+    core_states_join(&c->states, JOIN_ON_ASK); /* let in by our own first entry */
     c->quorum_seen_us = c->now_us;
     /* nothing that was pending counts any more */
     core_store_adopt_config(c, &first, c->config_index);
@@ -318,7 +320,7 @@ static bool is_half_seen(struct ls_core *c, const struct ls_config *config)
 
 bool core_epoch_may_ignore_quorum(struct ls_core *c)
 {
-    if (!core_epoch_may_force(c) || c->leaving) {
+    if (!core_epoch_may_force(c) || core_is_leaving(c)) {
         return false;
     }
     return c->params.ignore_quorum != 0 ||
@@ -331,11 +333,11 @@ bool core_epoch_may_force(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
-    if (c->me.no_data || c->need_state || c->awaits_data || later_is_known(c)) {
+    if (c->me.no_data || core_needs_sst(c) || c->awaits_data || later_is_known(c)) {
         return false;
     }
     if (me == NULL) {
-        return !c->primary && core_arbitrator_is_all_that_is_left(c);
+        return !core_is_primary(c) && core_arbitrator_is_all_that_is_left(c);
     }
     return me->role == LS_MEMBER_VOTER || ls_node_is_full(me->state);
 }
@@ -345,7 +347,7 @@ static bool sees_primary_peer(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (!c->primary && p->up && p->epoch_known && p->primary &&
+        if (!core_is_primary(c) && p->up && p->epoch_known && p->primary &&
             ls_uuid_equal(&p->epoch.group, &c->latest.group) &&
             core_reconfigure_is_seen(c, &p->id)) {
             return true;
@@ -356,7 +358,7 @@ static bool sees_primary_peer(struct ls_core *c)
 
 static bool may_force(struct ls_core *c, const char **why)
 {
-    if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || c->leaving) {
+    if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
         *why = "it is not connected to the cluster";
     } else if (later_is_known(c)) {
         *why = "another node is in a later epoch (it was bootstrapped), and this node will join it";
@@ -378,7 +380,7 @@ static bool may_force(struct ls_core *c, const char **why)
 /* What was heard of a later epoch, by those who are not here any more, binds no person. */
 static void override_later_epoch(struct ls_core *c)
 {
-    if (!c->primary && is_later(c, &c->epoch.highest)) {
+    if (!core_is_primary(c) && is_later(c, &c->epoch.highest)) {
         c->epoch.overridden = c->epoch.highest.number;
         c->epoch.highest = (struct epoch){.number = 0};
     }
@@ -427,7 +429,7 @@ void core_epoch_force_tick(struct ls_core *c)
                  "bootstrapped meanwhile. This node is non-primary. Check wsrep_cluster_status on "
                  "all nodes before you set pc.bootstrap again");
         c->epoch.force_until_us = 0;
-        if (c->primary) {
+        if (core_is_primary(c)) {
             core_members_nonprimary(c);
         }
     } else if (!c->epoch.forcing && (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
@@ -533,7 +535,7 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
     }
     c->epoch.force_until_us = 0;
     c->epoch.force_hold_us = c->now_us + 2 * FORCE_WAIT_US;
-    if (c->primary) {
+    if (core_is_primary(c)) {
         core_members_nonprimary(c);
     }
     core_follower_become(c, &ls_uuid_zero);
@@ -543,7 +545,7 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
 /* A voter whose own leader is silent and whose log is good for its database may be part of it. */
 bool core_epoch_may_vote_for_force(const struct ls_core *c)
 {
-    return !c->need_state && c->role != LS_ROLE_JOINER &&
+    return !core_needs_sst(c) && c->role != LS_ROLE_JOINER &&
            core_quorum_is_voter(&c->latest, &c->me.id);
 }
 
@@ -563,12 +565,12 @@ static void readmit(struct ls_core *c, struct ls_member *m)
     const struct peer *p = core_peers_find(c, &m->id);
     bool me = ls_uuid_equal(&m->id, &c->me.id);
 
-    if (me && c->want_join) {
+    if (me && core_is_joining(c)) {
         *m = c->me; /* restarted: name and addresses may be new */
     }
     m->role = LS_MEMBER_VOTER;
     m->early_vote = m->early_vote && !me;
-    if (me ? c->need_view || c->want_join : p == NULL || !p->primary) {
+    if (me ? core_needs_view(c) || core_is_joining(c) : p == NULL || !p->primary) {
         m->joined_index = c->last.index + 1;
         m->state = LS_NODE_JOINER;
     }
@@ -591,7 +593,7 @@ void core_epoch_force_complete(struct ls_core *c)
         }
     }
     if (ls_config_find(&next, &c->me.id) == NULL) { /* it was removed */
-        c->want_join = true;
+        core_states_join(&c->states, JOIN_ON_ASK);
         if (ls_config_add(&next, &c->me)) {
             readmit(c, &next.members[ls_config_index_of(&next, &c->me.id)]);
         }

@@ -110,7 +110,7 @@ static void send_nack(struct ls_core *c, const struct ls_uuid *to, const struct 
  * so we take what it sends and ask to be let in once more. */
 static void note_verdict(struct ls_core *c, const struct ls_entry *e)
 {
-    if (c->want_join || e->type != LS_ENTRY_WRITESET || e->index > c->verdicts_upto ||
+    if (core_is_joining(c) || e->type != LS_ENTRY_WRITESET || e->index > c->verdicts_upto ||
         e->verdict != LS_VERDICT_UNKNOWN) {
         return;
     }
@@ -118,11 +118,10 @@ static void note_verdict(struct ls_core *c, const struct ls_entry *e)
              "Log entry %llu arrived without its certification result, which this node cannot "
              "compute. Rejoining the cluster",
              (unsigned long long)e->index);
-    if (c->primary) {
+    if (core_is_primary(c)) {
         core_members_nonprimary(c);
     }
-    c->want_join = true;
-    c->need_state = true;
+    core_states_join(&c->states, JOIN_ON_NEED_SST);
 }
 
 bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool payload_here,
@@ -245,7 +244,7 @@ static bool history_differs(struct ls_core *c, const struct ls_msg *m)
 
 static void on_divergence(struct ls_core *c, const struct ls_uuid *from)
 {
-    if (!c->need_state) {
+    if (!core_needs_sst(c)) {
         struct ls_log_pos committed = c->last; /* an upper bound, should the entry be unreadable */
 
         (void)core_store_pos_at(c, c->commit, &committed);
@@ -255,12 +254,10 @@ static void on_divergence(struct ls_core *c, const struct ls_uuid *from)
                  "lost: an SST will replace the local data",
                  LS_UUID_STR(from), (long long)committed.seqno);
     }
-    if (c->primary) {
+    if (core_is_primary(c)) {
         core_members_nonprimary(c);
     }
-    c->want_join = true;
-    c->need_state = true;
-    c->parted = true;
+    core_states_join(&c->states, JOIN_ON_DIVERGE);
 }
 
 /* Entries that our disk does not hold yet need no answer of their own: the one that counts comes
@@ -274,7 +271,7 @@ static bool needs_answer(struct ls_core *c, const struct ls_msg *m, uint64_t las
                     ? m->u.append.prev.index >= last_before
                     : m->u.append.commit > c->commit || m->u.append.leader_held > acked;
 
-    return !news || c->need_view || core_store_self_held(c) != c->follower.ack_index ||
+    return !news || core_needs_view(c) || core_store_self_held(c) != c->follower.ack_index ||
            c->now_us - c->follower.ack_sent_us >= c->params.heartbeat_us / 4;
 }
 
@@ -400,7 +397,7 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
         c->follower.highest_ack = pos->index;
     }
     m->flags =
-        (uint8_t)((c->need_view && !c->want_join ? LS_ACK_NONPRIMARY : 0) |
+        (uint8_t)((core_needs_view(c) && !core_is_joining(c) ? LS_ACK_NONPRIMARY : 0) |
                   (c->params.unwilling || core_placement_declines(c) ? LS_ACK_UNWILLING : 0) |
                   (c->params.low_on_space ? LS_ACK_LOW_ON_SPACE : 0) |
                   (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0));

@@ -46,7 +46,7 @@ void core_format_request(struct ls_core *c, uint16_t format)
 {
     uint16_t supports;
 
-    if (!c->primary || format <= c->latest.format ||
+    if (!core_is_primary(c) || format <= c->latest.format ||
         obstacle_in(c, &c->latest, format, &supports) != NULL) {
         return;
     }

@@ -4,6 +4,7 @@
 #define LS_CORE_INTERNAL_H
 
 #include "gcomm/core/core.h"
+#include "gcomm/core/states.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/prng.h"
@@ -464,22 +465,16 @@ struct ls_core {
     int64_t stepped_us;
     int64_t resumed_us; /* last end of a long standstill of ours, 0: none */
     int64_t quorum_seen_us;
-    bool primary;
-    bool need_view; /* our server was shown a non-primary view: only a new view brings it back */
-    bool want_join; /* ask to be let in */
-    bool need_state;
+    struct states states;
     bool awaits_data;             /* admitted with a new log, and it has not reported JOINED yet */
     bool requested_sst;           /* this process has */
     uint64_t first_term;          /* see ls_core_start */
     struct ls_uuid keep;          /* history of the data here, zero: none */
     struct ls_uuid refused_group; /* the one that was last told not to get them */
-    bool parted;                  /* what is committed here is not what the group has committed */
     bool stores_views;
     struct ls_lineage lineage; /* of the database at the start, until this node is admitted */
     enum ls_data_fate fate;    /* while a WELCOME is handled */
-    bool leaving;
-    bool removed;     /* the committed configuration has no place for us */
-    int64_t leave_us; /* leaving since then */
+    int64_t leave_us;          /* leaving since then */
     int64_t leave_due_us;
     int64_t asked_us; /* last JOIN or LEAVE sent */
     int64_t change_asked_us;
@@ -517,5 +512,42 @@ struct ls_core {
     size_t scratch_count;
     size_t scratch_cap;
 };
+
+/* The questions that the code asks of the states; see states.h. */
+
+static inline bool core_is_joining(const struct ls_core *c)
+{
+    return c->states.join != JOIN_NONE;
+}
+
+static inline bool core_needs_sst(const struct ls_core *c)
+{
+    return c->states.join == JOIN_NEEDS_SST || c->states.join == JOIN_DIVERGED;
+}
+
+static inline bool core_has_diverged(const struct ls_core *c)
+{
+    return c->states.join == JOIN_DIVERGED || c->states.join == JOIN_DIVERGED_SOURCE;
+}
+
+static inline bool core_is_primary(const struct ls_core *c)
+{
+    return c->states.view == VIEW_PRIMARY;
+}
+
+static inline bool core_needs_view(const struct ls_core *c)
+{
+    return c->states.view == VIEW_NONPRIMARY;
+}
+
+static inline bool core_is_leaving(const struct ls_core *c)
+{
+    return c->states.leave != LEAVE_NONE;
+}
+
+static inline bool core_is_removed(const struct ls_core *c)
+{
+    return c->states.leave == LEAVE_REMOVED;
+}
 
 #endif

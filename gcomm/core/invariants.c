@@ -58,22 +58,40 @@ static const char *check_role(const struct ls_core *c)
     REQUIRE(!campaigns || ls_uuid_is_zero(&c->leader_id));
     REQUIRE(!(leads || campaigns) || pre_vote || ls_uuid_equal(&c->vote, &c->me.id));
     REQUIRE(!(leads || campaigns) || !c->me.no_data);
-    REQUIRE(!leads || (!c->need_state && !c->awaits_data));
+    REQUIRE(!leads || (!core_needs_sst(c) && !c->awaits_data));
     REQUIRE(!leads || (c->term_first != 0 && c->leader.led_term == c->term));
     REQUIRE(!leads || core_quorum_votes(c, &c->me.id));
     return NULL;
 }
 
-/* Rules 5 and 10. */
-static const char *check_membership(const struct ls_core *c)
+/* The combinations of states.h. A node that is neither idle nor has left is in one of these:
+ *
+ *     view        join                    it is
+ *     NONE        any but NONE            waiting for its first admission
+ *     PRIMARY     NONE                    in a primary component; it may be leaving
+ *     NONPRIMARY  NONE                    a member that needs a new view; it may be leaving
+ *     NONPRIMARY  ASKING, NEEDS_SST or    rejoining; it may be leaving
+ *                 DIVERGED
+ */
+static const char *check_states(const struct ls_core *c)
+{
+    const struct states *s = &c->states;
+    bool idle = c->role == LS_ROLE_IDLE;
+
+    REQUIRE(idle == (s->view == VIEW_NONE && s->join == JOIN_NONE));
+    REQUIRE(s->view != VIEW_PRIMARY || (s->join == JOIN_NONE && c->role != LS_ROLE_JOINER));
+    REQUIRE(s->join != JOIN_DIVERGED_SOURCE || (s->view == VIEW_NONE && c->ddl.chosen));
+    REQUIRE(s->leave == LEAVE_NONE || (s->leave == LEAVE_ASKING && s->view != VIEW_NONE));
+    return NULL;
+}
+
+/* Rule 5: only a primary node has submissions and reads in flight. */
+static const char *check_requests(const struct ls_core *c)
 {
     const struct window *w = c->submit.windows;
 
-    REQUIRE(!c->primary || (!c->want_join && !c->need_view && !c->need_state));
-    REQUIRE(!c->primary || (c->role != LS_ROLE_IDLE && c->role != LS_ROLE_JOINER));
-    REQUIRE(!c->need_state || c->want_join);
-    REQUIRE(c->primary || (w[0].low == w[0].next && w[1].low == w[1].next));
-    REQUIRE(c->primary || c->reads.count == 0);
+    REQUIRE(core_is_primary(c) || (w[0].low == w[0].next && w[1].low == w[1].next));
+    REQUIRE(core_is_primary(c) || c->reads.count == 0);
     REQUIRE(w[0].next - w[0].low <= w[0].size && w[1].next - w[1].low <= w[1].size);
     REQUIRE(c->submit.own_count + c->submit.cancelled <=
             2 * (w[0].next - w[0].low + w[1].next - w[1].low));
@@ -96,9 +114,10 @@ static const char *check_peers(const struct ls_core *c)
 const char *ls_core_check_invariants(const struct ls_core *core)
 {
     static const char *(*const checks[])(const struct ls_core *) = {
-        check_log, check_configs, check_role, check_membership, check_peers};
+        check_log, check_configs, check_role, check_states, check_requests, check_peers};
     const char *broken = NULL;
 
+    REQUIRE(!core->states.unexpected_event);
     if (core->role == LS_ROLE_LEFT) {
         return NULL; /* it may have stopped in the middle of a step */
     }

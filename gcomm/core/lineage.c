@@ -51,7 +51,7 @@ bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *c
  * first view needs none: its member id is new. */
 int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next)
 {
-    bool may_fork = next->view > 0 && (next->is_bootstrap || c->want_join);
+    bool may_fork = next->view > 0 && (next->is_bootstrap || core_is_joining(c));
 
     if (!may_fork || !core_lineage_is_recorded(c, next) ||
         next->view > LS_COUNT_MAX - 2 * VIEW_LEAP_MAX) {
@@ -262,7 +262,7 @@ static const char *why_unproven(const struct ls_core *c, const struct ls_msg *m)
     }
 }
 
-enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m)
+enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged)
 {
     const struct ls_gtid *at = &c->lineage.position;
     int64_t base = m->u.welcome.base.seqno;
@@ -270,7 +270,7 @@ enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg
     if (ls_uuid_is_zero(&at->uuid) || !ls_uuid_equal(&at->uuid, &m->u.welcome.config->group)) {
         return LS_DATA_UNDECIDED;
     }
-    if (c->lineage.count == 0 || c->parted || (m->flags & LS_WELCOME_LINEAGE) == 0 ||
+    if (c->lineage.count == 0 || diverged || (m->flags & LS_WELCOME_LINEAGE) == 0 ||
         m->u.welcome.lineage != LS_LINEAGE_PROVEN) {
         core_log(c, LS_LOGGER_INFO,
                  "IST is not possible from this node's position (seqno %lld, no write-set log): "

@@ -26,6 +26,6 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
 /* Joiner: adds its lineage to a JOIN, if it has one and the peer understands it. */
 void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join);
 /* Joiner: logs the leader's answer, and returns what becomes of the database. */
-enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m);
+enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged);
 
 #endif

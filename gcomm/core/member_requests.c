@@ -103,7 +103,7 @@ void core_member_requests_tick(struct ls_core *c)
 {
     const struct ls_member *m = ls_config_find(&c->latest, &c->me.id);
 
-    if (c->role != LS_ROLE_FOLLOWER || ls_uuid_is_zero(&c->leader_id) || c->want_join ||
+    if (c->role != LS_ROLE_FOLLOWER || ls_uuid_is_zero(&c->leader_id) || core_is_joining(c) ||
         m == NULL || m->incarnation != c->me.incarnation || m->weight == c->me.weight ||
         c->now_us - c->change_asked_us < CHANGE_INTERVAL_US) {
         return;

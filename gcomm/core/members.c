@@ -1,10 +1,9 @@
 /* Who is in: joining, leaving, what a committed configuration means, and loss of quorum (rules 8 to
  * 11, 16, 17).
  *
- * A node that starts with a stored configuration in which it votes goes on voting (its log counts
- * after a total outage) while it asks to be let in again as a member of the server's view:
- * `want_join`. Until it is let in it commits but delivers nothing. One that only lost the quorum
- * (`need_view`) stays a member and needs a new view. */
+ * A restarted voter keeps voting, because its log counts after a total outage, while it asks to be
+ * admitted to the server's view again. Until then it commits but delivers nothing. A node that has
+ * only lost quorum stays a member and needs a new view. states.h names these states. */
 #include "gcomm/core/members.h"
 
 #include "gcomm/core/actions.h"
@@ -51,6 +50,14 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
                         ls_hash64(buf, size), buf);
 }
 
+static void become_primary(struct ls_core *c)
+{
+    core_states_view(&c->states, VIEW_ON_ADMIT);
+    c->lease.backed_us = c->now_us; /* a quorum has just committed the view */
+    /* A primary component does not give way to a later epoch. */
+    c->epoch.highest = (struct epoch){.number = 0};
+}
+
 static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_pos *base,
                         int64_t base_cut, const struct ls_log_pos *joined,
                         const struct ls_config *config)
@@ -58,17 +65,16 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     struct ls_config *copy = core_scratch(c, sizeof(*copy));
     struct ls_action *a;
 
-    LS_ASSERT(c->want_join);
+    LS_ASSERT(core_is_joining(c));
     *copy = *config;
-    c->want_join = false;
-    /* Let in by a view that we have had already, before our server was shown a non-primary one: it
-     * takes another view, which our acknowledgements ask for. */
-    c->need_view = c->need_view && from_log && joined->index <= c->commit_reported;
-    c->need_state = false;
-    c->parted = false;
+    core_states_join(&c->states, JOIN_ON_ADMIT);
     c->ddl.interrupted = false;
     c->ddl.chosen = false;
-    core_members_set_primary(c, !c->need_view);
+    /* The admitting view may have been delivered already, before the server was shown a non-primary
+     * one. The node then stays non-primary, and its acknowledgements ask for another view. */
+    if (!core_needs_view(c) || !from_log || joined->index > c->commit_reported) {
+        become_primary(c);
+    }
     c->quorum_seen_us = c->now_us;
     a = core_act(c, LS_ACT_WELCOME);
     a->u.welcome.from_log = from_log;
@@ -86,8 +92,7 @@ void core_members_start_join(struct ls_core *c, bool need_state)
     if (c->role != LS_ROLE_IDLE) {
         return;
     }
-    c->want_join = true;
-    c->need_state = need_state;
+    core_states_join(&c->states, need_state ? JOIN_ON_NEED_SST : JOIN_ON_ASK);
     c->asked_us = c->now_us - JOIN_INTERVAL_US;
     if (core_quorum_votes(c, &c->me.id)) {
         core_follower_become(c, &ls_uuid_zero);
@@ -108,7 +113,7 @@ static void end(struct ls_core *c, enum ls_logger_level level, const char *text)
     core_read_index_fail(c);
     c->role = LS_ROLE_LEFT;
     c->leader_id = ls_uuid_zero;
-    c->primary = false;
+    core_states_view(&c->states, VIEW_ON_LEFT);
     core_act_role(c);
     a = core_act(c, LS_ACT_LEFT);
     a->u.log.level = (uint8_t)level;
@@ -127,14 +132,14 @@ void core_members_failed(struct ls_core *c, const char *text)
 
 void core_members_start_leave(struct ls_core *c)
 {
-    if (c->role == LS_ROLE_LEFT || c->leaving) {
+    if (c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
         return;
     }
-    c->leaving = true;
+    core_states_leave(&c->states, LEAVE_ON_ASK);
     c->leave_us = c->now_us;
     c->leave_due_us = c->now_us + LEAVE_LIMIT_US;
     c->asked_us = c->now_us - LEAVE_INTERVAL_US;
-    if (c->role == LS_ROLE_IDLE || c->want_join || !c->primary) {
+    if (c->role == LS_ROLE_IDLE || core_is_joining(c) || !core_is_primary(c)) {
         core_members_left(c, "left while non-primary");
     } else if (c->latest.count == 1) {
         core_members_left(c, "left as the last member");
@@ -270,16 +275,6 @@ void core_members_transfer_to_best(struct ls_core *c)
     }
 }
 
-void core_members_set_primary(struct ls_core *c, bool primary)
-{
-    c->primary = primary;
-    if (primary) {
-        c->lease.backed_us = c->now_us; /* a majority has just committed the view */
-        c->epoch.highest =
-            (struct epoch){.number = 0}; /* of no concern to a component that lives */
-    }
-}
-
 static void admit_self(struct ls_core *c, const struct ls_member *me, uint64_t index)
 {
     struct ls_log_pos joined;
@@ -287,13 +282,13 @@ static void admit_self(struct ls_core *c, const struct ls_member *me, uint64_t i
     if (me->joined_index != index) {
         return;
     }
-    if (c->want_join) {
-        if (me->role == LS_MEMBER_VOTER && !c->need_state && core_store_pos_at(c, index, &joined)) {
+    if (core_is_joining(c)) {
+        if (me->role == LS_MEMBER_VOTER && !core_needs_sst(c) &&
+            core_store_pos_at(c, index, &joined)) {
             act_welcome(c, true, &joined, c->cut_committed, &joined, &c->committed);
         } /* else WELCOME comes from the leader, with the place to start from */
-    } else if (c->need_view) {
-        c->need_view = false;
-        core_members_set_primary(c, true);
+    } else if (core_needs_view(c)) {
+        become_primary(c);
         core_act(c, LS_ACT_PRIMARY);
     }
 }
@@ -311,15 +306,15 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
     core_member_requests_evictions_committed(c);
     if (me != NULL && me->incarnation == c->me.incarnation) {
         admit_self(c, me, index);
-    } else if (me == NULL && c->leaving) {
-        c->removed = true;
-    } else if (me == NULL && !c->want_join) {
+    } else if (me == NULL && core_is_leaving(c)) {
+        core_states_leave(&c->states, LEAVE_ON_REMOVAL);
+    } else if (me == NULL && !core_is_joining(c)) {
         /* the others took us for dead: ask to be let in again */
         core_log(c, LS_LOGGER_INFO, "This node was removed from the cluster. Rejoining");
-        if (c->primary) {
+        if (core_is_primary(c)) {
             core_members_nonprimary(c);
         }
-        c->want_join = true;
+        core_states_join(&c->states, JOIN_ON_ASK);
     }
     if (c->role != LS_ROLE_LEADER) {
         return;
@@ -331,7 +326,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
             core_leader_heartbeat(c, p); /* a leaver waits to hear that it may go */
         }
     }
-    if (c->removed) {
+    if (core_is_removed(c)) {
         core_members_transfer_to_best(c);
         return;
     }
@@ -398,7 +393,7 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
         /* A joiner asks everybody it knows, and only a leader lets it in. Where there is none, who
          * has been removed hears from nobody else that we are there: we ask only voters for votes.
          */
-        if (!c->primary && !core_quorum_votes(c, &p->id)) {
+        if (!core_is_primary(c) && !core_quorum_votes(c, &p->id)) {
             core_epoch_send(c, &p->id);
         }
         return;
@@ -463,7 +458,7 @@ static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struc
     const struct ls_log_pos *base = &m->u.welcome.base;
     struct ls_log_pos mine;
 
-    if (!c->need_state || !core_quorum_votes(c, &c->me.id) || m->term < c->term ||
+    if (!core_needs_sst(c) || !core_quorum_votes(c, &c->me.id) || m->term < c->term ||
         !ls_uuid_equal(&m->u.welcome.config->epoch_id, &c->latest.epoch_id) ||
         base->index < c->base.index || /* its log reaches ours */
         (core_store_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain))) {
@@ -478,7 +473,7 @@ static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struc
              (unsigned long long)c->last.index, (unsigned long long)base->index);
     follow(c, from);
     core_store_reset_log(c, base, m->u.welcome.base_cut, m->u.welcome.config,
-                         m->u.welcome.joined_index);
+                         m->u.welcome.joined_index, core_has_diverged(c));
 }
 
 void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
@@ -488,7 +483,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     bool other = c->latest.count > 0 && !ls_uuid_equal(&config->group, &c->latest.group);
     bool rebase = (m->flags & LS_WELCOME_VOTER) != 0;
 
-    if (!c->want_join || me == NULL || (me->incarnation != c->me.incarnation && !rebase)) {
+    if (!core_is_joining(c) || me == NULL || (me->incarnation != c->me.incarnation && !rebase)) {
         return;
     }
     if (!is_valid_welcome(m) || (other && m->u.welcome.from_log)) {
@@ -510,7 +505,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (other) {
         /* Our log is of another history, whose data are given up for this one's: terms and votes
          * count within a history. Here we begin as a learner, promised nothing to anybody. */
-        if (!c->need_state) { /* the provider warns of the data that the SST replaces */
+        if (!core_needs_sst(c)) { /* the provider warns of the data that the SST replaces */
             core_log(c, LS_LOGGER_INFO,
                      "The cluster state UUID is %s, this node's was %s: discarding the write-set "
                      "log of the old cluster (up to seqno %lld)",
@@ -526,7 +521,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (m->term > c->term) {
         core_follower_set_term(c, m->term);
     }
-    if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || c->need_state)) {
+    if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || core_needs_sst(c))) {
         return; /* asked for before it was known that our data are not good for it: asked again */
     }
     if (!c->me.no_data) {
@@ -535,19 +530,19 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     core_reach_on_welcome(c, from, m);
     follow(c, from);
     /* within one history: the data of another one have no position in this one anyway */
-    c->parted = (c->parted || (m->flags & LS_WELCOME_DIVERGED) != 0) &&
-                ls_uuid_equal(&config->group, &c->latest.group);
+    bool diverged = (core_has_diverged(c) || (m->flags & LS_WELCOME_DIVERGED) != 0) &&
+                    ls_uuid_equal(&config->group, &c->latest.group);
     if (m->u.welcome.from_log) {
         if (m->u.welcome.joined_pos.index > c->config_index) {
             core_store_catch_up_config(c, config, &m->u.welcome.joined_pos);
         }
     } else {
-        c->fate = core_lineage_on_welcome(c, m);
+        c->fate = core_lineage_on_welcome(c, m, diverged);
         c->awaits_data = !c->me.no_data;
         c->verdicts_upto = m->u.welcome.joined_index;
         c->joined_term = m->u.welcome.joined_pos.term; /* kept with the log that begins */
         core_store_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,
-                             m->u.welcome.joined_index);
+                             m->u.welcome.joined_index, diverged);
     }
     act_welcome(c, m->u.welcome.from_log, &m->u.welcome.base, m->u.welcome.base_cut,
                 &m->u.welcome.joined_pos, config);
@@ -588,31 +583,29 @@ void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_m
     case LS_REFUSE_REMOVED:
     case LS_REFUSE_HISTORY:
         if (c->role == LS_ROLE_LEFT || c->role == LS_ROLE_LEADER || c->role == LS_ROLE_IDLE ||
-            (m->u.refuse.reason == LS_REFUSE_REMOVED && c->want_join)) {
+            (m->u.refuse.reason == LS_REFUSE_REMOVED && core_is_joining(c))) {
             return;
         }
         if (m->u.refuse.reason == LS_REFUSE_REMOVED && !ls_uuid_is_zero(&c->leader_id) &&
             !ls_uuid_equal(&c->leader_id, &p->id)) {
             return; /* said before we were let in again: our leader knows better */
         }
-        if (c->leaving) {
+        if (core_is_leaving(c)) {
             core_members_left(c, "left the cluster");
             return;
         }
-        if (m->term < c->term && c->primary) {
+        if (m->term < c->term && core_is_primary(c)) {
             return; /* a stale leader: ours knows better */
         }
-        if (m->u.refuse.reason == LS_REFUSE_HISTORY) {
-            c->need_state = true;
-        }
         log_refusal(c, p, m);
-        if (c->primary) {
+        if (core_is_primary(c)) {
             core_members_nonprimary(c);
         }
-        c->want_join = true;
+        core_states_join(&c->states,
+                         m->u.refuse.reason == LS_REFUSE_HISTORY ? JOIN_ON_NEED_SST : JOIN_ON_ASK);
         break;
     default:
-        if (c->want_join) {
+        if (core_is_joining(c)) {
             core_log(c, LS_LOGGER_ERROR, "Node %s refused to admit this node: %s",
                      LS_UUID_STR(&p->id), m->u.refuse.text);
             core_members_left(c, m->u.refuse.text);
@@ -660,10 +653,9 @@ void core_members_nonprimary(struct ls_core *c)
 {
     struct ls_config *seen = core_scratch(c, sizeof(*seen));
 
-    LS_ASSERT(c->primary);
+    LS_ASSERT(core_is_primary(c));
     ls_core_get_seen(c, seen);
-    c->primary = false;
-    c->need_view = true;
+    core_states_view(&c->states, VIEW_ON_NONPRIMARY);
     core_submit_drop_all(c);
     core_read_index_fail(c);
     core_act(c, LS_ACT_NONPRIMARY)->u.nonprimary.config = seen;
@@ -673,7 +665,7 @@ static void send_join(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
-    LS_ASSERT(c->want_join && c->role != LS_ROLE_LEADER);
+    LS_ASSERT(core_is_joining(c) && c->role != LS_ROLE_LEADER);
     c->asked_us = c->now_us;
     /* Also what only the database knows to be committed: a component that was formed without it
      * (pc.bootstrap) would bring other write-sets of the same seqnos, and they would be skipped. */
@@ -694,7 +686,7 @@ static void send_join(struct ls_core *c)
         m->u.join.me = ls_member_at_format(&c->me, p->format);
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
-        m->u.join.need_state = c->need_state;
+        m->u.join.need_state = core_needs_sst(c);
         m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_INTERRUPTED_DDL : 0;
         core_lineage_offer(c, p, m);
         core_lineage_name_commit(c, p, m);
@@ -713,30 +705,30 @@ void core_members_sample_commit(struct ls_core *c)
 
 void core_members_tick(struct ls_core *c)
 {
-    if (c->leaving && c->now_us >= c->leave_due_us) {
+    if (core_is_leaving(c) && c->now_us >= c->leave_due_us) {
         core_members_left(c, "left without confirmation from the cluster");
         return;
     }
-    if (c->leaving && c->role != LS_ROLE_LEADER && !ls_uuid_is_zero(&c->leader_id) &&
+    if (core_is_leaving(c) && c->role != LS_ROLE_LEADER && !ls_uuid_is_zero(&c->leader_id) &&
         c->now_us - c->asked_us >= LEAVE_INTERVAL_US) {
         c->asked_us = c->now_us;
         send_leave(c, &c->leader_id);
     }
-    if (c->need_view && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
+    if (core_needs_view(c) && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
         c->now_us - c->follower.leader_heard_us >
             (core_epoch_is_superseded(c) ? c->params.election_max_us : c->params.suspect_us)) {
         /* one that asks for no votes is not told that it was removed */
-        c->want_join = true;
+        core_states_join(&c->states, JOIN_ON_ASK);
     }
-    if (!c->primary && c->now_us - c->follower.leader_heard_us > c->params.suspect_us &&
+    if (!core_is_primary(c) && c->now_us - c->follower.leader_heard_us > c->params.suspect_us &&
         core_epoch_has_failed(c)) {
-        c->want_join = true;
+        core_states_join(&c->states, JOIN_ON_ASK);
     }
-    if (c->want_join && c->role != LS_ROLE_LEADER && c->role != LS_ROLE_LEFT &&
+    if (core_is_joining(c) && c->role != LS_ROLE_LEADER && c->role != LS_ROLE_LEFT &&
         c->now_us - c->asked_us >= JOIN_INTERVAL_US) {
         send_join(c);
     }
-    if (c->primary && core_reconfigure_is_quorum_lost(c, c->params.suspect_us) &&
+    if (core_is_primary(c) && core_reconfigure_is_quorum_lost(c, c->params.suspect_us) &&
         core_reconfigure_is_quorum_lost(c,
                                         c->params.suspect_us + core_election_leader_writes_us(c))) {
         if (!core_epoch_may_ignore_quorum(c)) {

@@ -29,7 +29,6 @@ void core_members_left(struct ls_core *c, const char *text);
 /* Out for good, though a new process can be a member. */
 void core_members_failed(struct ls_core *c, const char *text);
 void core_members_nonprimary(struct ls_core *c);
-void core_members_set_primary(struct ls_core *c, bool primary);
 /* Leader: to the voter with data whose log reaches furthest, if there is one. */
 void core_members_transfer_to_best(struct ls_core *c);
 

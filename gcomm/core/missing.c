@@ -89,7 +89,7 @@ bool core_missing_has_request(const struct ls_core *c)
 
 void core_missing_request_forget(struct ls_core *c, const struct ls_uuid *id)
 {
-    if (!c->primary || ls_expected_find(&c->latest, id) == NULL) {
+    if (!core_is_primary(c) || ls_expected_find(&c->latest, id) == NULL) {
         return;
     }
     if (c->role == LS_ROLE_LEADER) {

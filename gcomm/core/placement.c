@@ -229,7 +229,8 @@ static void transfer_if_unfit(struct ls_core *c)
     if (c->placement.unfit_us == 0) {
         c->placement.unfit_us = c->now_us;
     }
-    if (c->now_us - c->placement.unfit_us < UNFIT_US || c->leaving || c->pending_index != 0) {
+    if (c->now_us - c->placement.unfit_us < UNFIT_US || core_is_leaving(c) ||
+        c->pending_index != 0) {
         return;
     }
     p = find_synced(c);
@@ -326,7 +327,7 @@ static void transfer_if_lossy(struct ls_core *c)
     note_late(c);
     /* Nobody hands over before it has led: whoever is next has to get as far. */
     if (c->commit < c->term_first || !are_many_late(c) || !core_quorum_majority(c, is_heard_peer) ||
-        c->leaving || c->pending_index != 0 ||
+        core_is_leaving(c) || c->pending_index != 0 ||
         (c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < LINK_RETRY_US)) {
         return;
     }
@@ -363,8 +364,8 @@ void core_placement_tick(struct ls_core *c)
     busy = writer != NULL && writer->placement.wrote >= BUSY_ENTRIES;
     next_sample(c);
     if (writer == NULL || c->placement.streak < STREAK ||
-        c->now_us - c->leader.since_us < MIN_TENURE_US || c->leaving || c->pending_index != 0 ||
-        !could_lead(c, writer) ||
+        c->now_us - c->leader.since_us < MIN_TENURE_US || core_is_leaving(c) ||
+        c->pending_index != 0 || !could_lead(c, writer) ||
         (!busy && writer->placement.rtt_us < FAR_US && count_voters(&c->old) <= 3)) {
         return;
     }

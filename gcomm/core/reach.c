@@ -28,7 +28,7 @@ static struct reach own_reach(const struct ls_core *c)
 
     r.index = c->base.index;
     r.seqno = c->base.seqno;
-    r.offered = r.known && !c->me.no_data && !c->need_state; /* or it cannot lead */
+    r.offered = r.known && !c->me.no_data && !core_needs_sst(c); /* or it cannot lead */
     return r;
 }
 
@@ -194,7 +194,7 @@ static bool transfer_for_ist(struct ls_core *c, struct peer *joiner)
     if (c->now_us - joiner->reach.deferred_us > DEFER_US) {
         return false;
     }
-    if (c->pending_index == 0 && c->commit >= c->term_first && !c->leaving &&
+    if (c->pending_index == 0 && c->commit >= c->term_first && !core_is_leaving(c) &&
         source->progress.match + BEHIND_ENTRIES >= c->last.index &&
         (c->lease.transferred_us == 0 || c->now_us - c->lease.transferred_us >= RETRY_US)) {
         core_log(c, LS_LOGGER_INFO,

@@ -157,7 +157,7 @@ void core_read_index_on_event(struct ls_core *c, uint64_t token)
 {
     struct read_waiter w = {.token = token, .view = core_read_lease_view(c)};
 
-    if (!c->primary) {
+    if (!core_is_primary(c)) {
         struct ls_action *a = core_act(c, LS_ACT_READ_FAILED);
         a->u.read.token = token;
         a->u.read.index = 0;

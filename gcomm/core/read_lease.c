@@ -29,7 +29,7 @@ bool core_read_lease_is_current(const struct ls_core *c, const struct read_view 
 
 static bool may_hold(const struct ls_core *c)
 {
-    return c->primary && !c->leaving && !ls_uuid_is_zero(&c->leader_id) &&
+    return core_is_primary(c) && !core_is_leaving(c) && !ls_uuid_is_zero(&c->leader_id) &&
            (c->role == LS_ROLE_LEADER || c->role == LS_ROLE_FOLLOWER) &&
            core_read_grant_is_reader(&c->committed, &c->me.id) &&
            core_read_grant_is_reader(&c->latest, &c->me.id);

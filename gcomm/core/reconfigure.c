@@ -131,7 +131,7 @@ static bool may_remove_leaver(const struct ls_core *c, int64_t since_us)
 
 static bool all_leave(struct ls_core *c)
 {
-    if (!c->leaving || c->commit != c->last.index || !can_spare_one(&c->latest)) {
+    if (!core_is_leaving(c) || c->commit != c->last.index || !can_spare_one(&c->latest)) {
         return false;
     }
     for (uint32_t i = 0; i < c->latest.count; i++) {
@@ -146,7 +146,7 @@ static bool all_leave(struct ls_core *c)
 
 static void leave_together(struct ls_core *c)
 {
-    LS_ASSERT(c->leaving && c->commit == c->last.index);
+    LS_ASSERT(core_is_leaving(c) && c->commit == c->last.index);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].wants_leave) {
             core_members_refuse(c, &c->peers[i], LS_REFUSE_REMOVED, "all nodes are shutting down");
@@ -255,7 +255,7 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
     const struct ls_member *old = ls_config_find(next, &p->id);
     struct ls_member m = p->join.member;
 
-    LS_ASSERT(c->role == LS_ROLE_LEADER && !c->leaving);
+    LS_ASSERT(c->role == LS_ROLE_LEADER && !core_is_leaving(c));
     LS_ASSERT(p->up && p->join.wanted);
     m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
@@ -337,10 +337,10 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
         struct ls_member *m = &next->members[i];
         struct peer *p = core_peers_find(c, &m->id);
         bool me = ls_uuid_equal(&m->id, &c->me.id);
-        if (me ? (c->need_view || c->want_join)
+        if (me ? (core_needs_view(c) || core_is_joining(c))
                : (p != NULL && p->up && p->progress.nonprimary && !p->join.wanted &&
                   p->incarnation == m->incarnation)) {
-            if (me && c->want_join) {
+            if (me && core_is_joining(c)) {
                 uint8_t role = m->role;
                 *m = c->me; /* restarted: name and addresses may be new */
                 m->role = role;
@@ -461,10 +461,10 @@ void core_reconfigure_propose(struct ls_core *c)
         core_members_rebase_voters(c);
     }
     if (c->role != LS_ROLE_LEADER || c->pending_index != 0 || c->term_first == 0 ||
-        c->commit < c->term_first || c->removed) {
+        c->commit < c->term_first || core_is_removed(c)) {
         return;
     }
-    if (c->leaving && c->latest.count == 1) {
+    if (core_is_leaving(c) && c->latest.count == 1) {
         core_members_left(c, "left as the last member");
         return;
     }
@@ -475,7 +475,7 @@ void core_reconfigure_propose(struct ls_core *c)
     next = c->latest;
     is_view = change_leavers(c, &next);
     is_view |= change_failed(c, &next);
-    if (c->leaving) {
+    if (core_is_leaving(c)) {
         /* a configuration of nobody could never be committed: the last one goes when it is alone */
         is_view |= next.count > 1 && may_remove_leaver(c, c->leave_us) &&
                    ls_config_remove(&next, &c->me.id);

@@ -302,10 +302,10 @@ void core_store_set_commit(struct ls_core *c, uint64_t index)
     if (c->control_count > 0 && c->controls[0].index <= index) {
         commit_controls(c, index);
     }
-    if (!c->want_join) { /* else WELCOME comes first, and the COMMIT right behind it */
+    if (!core_is_joining(c)) { /* else WELCOME comes first, and the COMMIT right behind it */
         core_store_act_commit(c);
     }
-    if (c->removed) {
+    if (core_is_removed(c)) {
         if (c->role == LS_ROLE_FOLLOWER) {
             core_follower_flush(c); /* rule 8: we may know of the commit before the leader does */
         }
@@ -556,7 +556,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
 }
 
 void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
-                          const struct ls_config *config, uint64_t config_index)
+                          const struct ls_config *config, uint64_t config_index, bool diverged)
 {
     struct ls_action *a;
     void *context = core_scratch(c, LS_CORE_CONTEXT_MAX);
@@ -584,6 +584,6 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     a->u.reset.base = *base;
     a->u.reset.context = context;
     a->u.reset.context_size = size;
-    a->u.reset.diverged = c->parted;
+    a->u.reset.diverged = diverged;
     a->u.reset.fate = (uint8_t)c->fate;
 }

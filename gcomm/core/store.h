@@ -11,7 +11,7 @@ void core_store_truncate(struct ls_core *c, uint64_t index);
 void core_store_set_commit(struct ls_core *c, uint64_t index);
 void core_store_act_commit(struct ls_core *c);
 void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
-                          const struct ls_config *config, uint64_t config_index);
+                          const struct ls_config *config, uint64_t config_index, bool diverged);
 /* What is committed from now on: nothing that our log holds counts beside it. */
 void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
 /* What is committed up to this place of our log, which may hold more behind it already. */

@@ -301,7 +301,7 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
 
     LS_ASSERT(id != 0 && id == ls_core_next_id(c, ev->u.submit.entry_type, ev->u.submit.size));
     w->next++;
-    if (!c->primary) {
+    if (!core_is_primary(c)) {
         reject(c, id);
         s->id = 0;
         skip_settled(w);
