@@ -1,11 +1,12 @@
+/* Encodes and decodes the payloads of control entries, and edits and weighs configurations. */
 #include "gcomm/core/config.h"
 
 #include "wsrep/base/assert.h"
 
 #include <string.h>
 
-/* Version of each payload's layout; a reader takes no other. Raised only together with the group's
- * record version (rule 27). */
+/* The version of each payload's layout; a reader accepts no other. It is raised only together with
+ * the cluster format (rule 27). */
 #define CONFIG_VERSION 1
 #define IS_BOOTSTRAP 1
 #define IS_FROM_EMPTY 2
@@ -183,7 +184,7 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     return !w->failed;
 }
 
-/* Whoever went on all the same would decide otherwise than those who know what the entries mean. */
+/* A node that skipped such a record would decide differently from the nodes that understand it. */
 static enum ls_rc newer(uint32_t version, uint32_t known, struct ls_error *err)
 {
     return ls_error_set(err, LS_E_VERSION,

@@ -23,16 +23,17 @@
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
 #define LS_NAME_CUT_MIN 61   /* a longer one was cut to this or more, between two characters */
 #define LS_INCOMING_SIZE 256 /* client address and NUL */
-#define LS_ADDR_SIZE 264     /* group address "host:port" and NUL; DNS has names of 253 */
+#define LS_ADDR_SIZE 264     /* replication address "host:port" and NUL; DNS names have up to 253 */
 
 enum ls_member_role {
-    LS_MEMBER_LEARNER = 0, /* in the server's view, neither votes nor acknowledges (rule 9) */
+    LS_MEMBER_LEARNER = 0, /* in the server's view, but counts for no quorum (rule 9) */
     LS_MEMBER_VOTER = 1,
 };
 
 /* The numbers are those of the wsrep API's member status. */
 enum ls_node_state {
-    LS_NODE_UNDEFINED = 0, /* not met since all were down: who is there says its state again */
+    /* Not met since a total outage; if it runs, it reports its state again. */
+    LS_NODE_UNDEFINED = 0,
     LS_NODE_JOINER = 1,
     LS_NODE_DONOR = 2, /* donating or desynced */
     LS_NODE_JOINED = 3,
@@ -40,14 +41,14 @@ enum ls_node_state {
     LS_NODE_ERROR = 5,
 };
 
-/* Its data are complete, as far as the group knows. */
+/* Whether a member in this state has complete data, as far as the cluster knows. */
 static inline bool ls_node_is_full(uint8_t state)
 {
     return state >= LS_NODE_DONOR && state <= LS_NODE_SYNCED;
 }
 
-/* Whether a member's report counts. Who asks to be SYNCED may have left flow control by the time
- * that it is ordered: it holds for what it was an answer to, JOINED, alone. */
+/* Whether a member's state report takes effect. SYNCED does so only from JOINED: the member may
+ * have become a donor or desynced before its report was ordered. */
 static inline bool ls_node_state_counts(uint8_t now, uint8_t reported)
 {
     return reported != LS_NODE_SYNCED || now == LS_NODE_JOINED;
@@ -108,16 +109,16 @@ struct ls_missing {
     char addr[LS_ADDR_SIZE];
 };
 
-/* Who is in the group, from the log entry that holds it on. */
+/* The members of the cluster, from the log entry that holds this configuration on. */
 struct ls_config {
-    struct ls_uuid group; /* uuid of the history, the server's cluster state uuid */
+    struct ls_uuid group; /* the cluster state UUID */
     uint64_t epoch;       /* rises with each bootstrap of the history (rule 17) */
     struct ls_uuid epoch_id;
     int64_t view;         /* number of the last server view; 1 is the first of a history */
     uint8_t is_view;      /* this entry is a view that the server sees (and takes a seqno) */
     uint8_t is_bootstrap; /* first of its epoch */
-    uint8_t from_empty;   /* this history was founded by a node that had nothing */
-    uint16_t format;      /* version that records of the group may use (rule 27) */
+    uint8_t from_empty;   /* this history was bootstrapped from an empty node */
+    uint16_t format;      /* the cluster format (rule 27) */
     int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
     struct ls_view_link previous; /* the view before that; only with view_seqno */
     uint32_t count;
@@ -129,9 +130,11 @@ struct ls_config {
 struct ls_member_state {
     struct ls_uuid id;
     uint64_t incarnation;
-    uint8_t state;    /* enum ls_node_state */
-    uint8_t desynced; /* DONOR, 1: by the user's wish (no donation under way); JOINED, 1: one is */
-    int64_t seqno;    /* position the member reports */
+    uint8_t state; /* enum ls_node_state */
+    /* With DONOR, 1: desynced by the user, without an SST. With JOINED, 1: the desync has ended,
+     * but an SST is still in progress. */
+    uint8_t desynced;
+    int64_t seqno; /* position the member reports */
 };
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
@@ -164,8 +167,8 @@ bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id);
 
 /* Sum of the voters' weights. */
 uint32_t ls_config_weight(const struct ls_config *c);
-/* What counts in a majority: the weights, and one for each voter when all of them are zero. A
- * cluster whose weights were all set to zero by mistake still has a majority. weight:
+/* The votes that count for a quorum: the weights, or one for each voter if all weights are zero. A
+ * cluster whose weights were all set to zero by mistake thus still has quorum. `weight` is
  * ls_config_weight(). */
 uint32_t ls_config_votes(const struct ls_config *c);
 uint32_t ls_member_votes(const struct ls_member *m, uint32_t weight);

@@ -1,26 +1,24 @@
 /* The ordering core: one pure step function, events in, actions out.
  *
- * A replicated log held by a majority: Raft (Ongaro, "Consensus: Bridging Theory and Practice",
- * 2014) for the normal case, Viewstamped Replication Revisited (Liskov, Cowling, 2012, section 4.2)
- * for the change of leader: a candidate needs a majority, not the best log, and adopts the best log
- * among its voters. The code cites the rules of docs/internals/protocol.md by number.
+ * A leader replicates a log to a quorum. The normal case is Raft (Ongaro, "Consensus: Bridging
+ * Theory and Practice", 2014). The change of leader is Viewstamped Replication Revisited (Liskov,
+ * Cowling, 2012, section 4.2): a candidate needs a quorum, not the best log, and adopts the best
+ * log among its voters. The code cites the rules of docs/internals/protocol.md by number.
  *
- * No I/O, clock, thread, or global. Time is the field `now_us` of a step and never goes back.
- * Randomness comes from the seeded generator. The same events give the same actions.
+ * The core has no I/O, clock, thread or global. Time is the field `now_us` of an event and never
+ * goes back. Randomness comes from the seeded generator. The same events give the same actions.
  *
- * Duties of the host:
- * - After each ls_core_step() perform the actions in their order, before the next step; then call
- *   ls_core_actions_done(). APPEND, TRUNCATE, RESET and PERSIST are performed (PERSIST durably)
- *   before any SEND behind them leaves.
- * - The log is the core's read-only store through struct ls_core_log. It shows exactly the appends
+ * The *host* is the caller: the replication engine, or the simulator. Its duties:
+ * - After each ls_core_step(), perform the actions in order and call ls_core_actions_done(), before
+ *   the next step. APPEND, TRUNCATE, RESET and PERSIST are performed (PERSIST durably) before any
+ *   later SEND leaves the node.
+ * - Give the core read access to the log through struct ls_core_log. It shows exactly the appends
  *   performed so far.
- * - Connections deliver messages in order or not at all; PEER_DOWN when one breaks, PEER_UP when
- *   there is a new one. Messages between two PEER_UPs of the same peer may be lost at its tail
- * only.
- * - TICK at least every 20 ms; FLUSH at the end of each loop turn (after the turn's other events).
- *   A FLUSH never appends, so every range that it sends is in the log already.
- * - Local submissions get the ids that ls_core_next_id() says.
- */
+ * - Deliver a connection's messages in order or not at all. Report PEER_DOWN when it breaks and
+ *   PEER_UP when there is a new one. Only the last messages of a connection may be lost.
+ * - Send TICK at least every 20 ms, and FLUSH as the last event of each loop turn. A FLUSH never
+ *   appends, so every range that it sends is in the log already.
+ * - Give local submissions the ids that ls_core_next_id() returns. */
 #ifndef LS_CORE_CORE_H
 #define LS_CORE_CORE_H
 
@@ -30,9 +28,9 @@
 
 struct ls_core;
 
-/* Submissions of one origin under way, from the oldest one on: the leader's window of ids. The big
- * ones (rule 1), which may take minutes until a majority has them, have a window of their own, with
- * ids from LS_CORE_BIG_ID on: the others do not wait for them. */
+/* How many submissions one origin may have in flight, counted from its oldest. This bounds the
+ * leader's window of ids (rule 4). Large write-sets (rule 1) may take minutes to reach a quorum, so
+ * they have a window of their own, with ids from LS_CORE_BIG_ID on, and delay no small one. */
 #define LS_CORE_MAX_PENDING 32768
 #define LS_CORE_MAX_BIG 2048
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
@@ -40,70 +38,85 @@ struct ls_core;
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
-/* Read access to the host's log. entry_get fills out (payload valid until the next action on the
- * log is performed); false when the index is not held. Also for what is held and cannot be read:
- * the host then moves the base past it or ends this membership, and meanwhile whoever needs it
- * waits. A write-set's payload may be NULL. */
+/* Read access to the host's log.
+ *
+ * entry_get() fills `out`, whose payload is valid until the next action on the log is performed. A
+ * write-set's payload may be NULL. It returns false if the log lacks the index, and also if the
+ * entry is unreadable. The host then moves the base past that entry or leaves the cluster; until
+ * then, a peer that needs the entry waits. */
 struct ls_core_log {
-    /* Before the oldest entry held. */
+    /* The position before the oldest entry. */
     struct ls_log_pos (*base)(void *ctx);
     bool (*entry_get)(void *ctx, uint64_t index, struct ls_entry *out);
-    /* Highest index whose seqno in force is at or below the given one, and its position; false when
-     * the log does not reach so far back. */
+    /* The position of the last entry whose seqno is at or below the given one. False: the log does
+     * not reach back so far. */
     bool (*find_seqno)(void *ctx, int64_t seqno, struct ls_log_pos *out);
     void *ctx;
 };
 
 struct ls_core_params {
-    int64_t heartbeat_us;    /* leader's idle interval, default 100 ms */
-    int64_t election_min_us; /* leader's silence until a follower stands, default 500 ms; more when
-                                its messages were seen to come in larger intervals (rule 13) */
-    int64_t election_max_us; /* plus a random part up to the difference, default 900 ms */
-    int64_t quiet_us;        /* a peer silent for longer counts for no majority of the leader's,
-                                default 1.5 s */
-    int64_t suspect_us;      /* evs.suspect_timeout: silence until a view turns non-primary */
-    int64_t inactive_us;     /* evs.inactive_timeout: only an upper bound of suspect_us */
-    uint64_t big_bytes;      /* write-sets above go apart (rule 1), default 64 KiB */
-    uint64_t background_bytes; /* an entry above is held only once LOG_WRITTEN covers it (rule 19);
-                            default 0: each is written within its step */
-    uint64_t window_bytes;     /* entries in flight to one peer, default 8 MiB */
-    uint32_t window_entries;   /* default 8192 */
-    uint32_t fetch_entries;    /* of a log that a candidate adopts, in one message; default 512 */
-    int64_t cut_interval;      /* seqnos between commit cuts, default 128 */
-    int64_t lag_limit; /* who has applied so much less than the leader holds up no cut, default
-                          16384: certification refuses its own write-sets in any case */
-    int64_t lag_us;    /* while some member is short of room, neither does who has not applied what
-                          the leader had applied so long ago, default 5 s */
+    int64_t heartbeat_us; /* leader's idle interval, default 100 ms */
+    /* Election timeout: how long the leader may be silent before a follower campaigns. It grows
+     * when the leader's messages have been late (rule 13). Default 500 ms. */
+    int64_t election_min_us;
+    int64_t election_max_us; /* upper end of its random part, default 900 ms */
+    /* A peer that is silent for longer does not count for the leader's quorum. Default 1.5 s. */
+    int64_t quiet_us;
+    int64_t suspect_us;  /* evs.suspect_timeout: silence until a view turns non-primary */
+    int64_t inactive_us; /* evs.inactive_timeout: only an upper bound of suspect_us */
+    uint64_t big_bytes;  /* larger write-sets travel apart (rule 1), default 64 KiB */
+    /* A larger entry counts as held only once LOG_WRITTEN covers it (rule 19). Default 0: every
+     * entry is written within its step. */
+    uint64_t background_bytes;
+    uint64_t window_bytes;   /* entries in flight to one peer, default 8 MiB */
+    uint32_t window_entries; /* default 8192 */
+    uint32_t fetch_entries;  /* of a log that a candidate adopts, in one message; default 512 */
+    int64_t cut_interval;    /* seqnos between commit cuts, default 128 */
+
+    /* A member that has applied this many seqnos fewer than the leader does not hold back the
+     * commit cut, since its write-sets would fail certification in any case. Default 16384. */
+    int64_t lag_limit;
+
+    /* While any member is low on space, the same holds for a member that has not applied what the
+     * leader had applied this long ago. Default 5 s. */
+    int64_t lag_us;
+
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
-    uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's counts */
-    uint8_t ignore_quorum; /* pc.ignore_quorum: go on with whoever is left */
-    uint8_t ignore_sb;     /* pc.ignore_sb: go on when exactly half is left */
-    uint8_t low_on_space;  /* so is the disk of the log here, or memory */
-    uint8_t unwilling; /* would not be written to (read_only): hands leadership over if it can */
-    uint8_t isolated;  /* gmcast.isolate: nobody is seen or heard from now on. What would be
-                          accepted until the usual silence is over could not be kept */
+    uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's value counts */
+    uint8_t ignore_quorum; /* pc.ignore_quorum: continue with the reachable nodes */
+    uint8_t ignore_sb;     /* pc.ignore_sb: continue with exactly half of the weight */
+    uint8_t low_on_space;  /* this node is low on memory, or on disk space for the log */
+    uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
+
+    /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
+     * timeout, because nothing that it accepted meanwhile could commit. */
+    uint8_t isolated;
 };
 
 void ls_core_params_default(struct ls_core_params *p);
 
-/* What a node brings to life: identity and durable state (rule 16). */
+/* What a core starts from: identity and durable state (rule 16). */
 struct ls_core_start {
     struct ls_member me; /* id, incarnation, weight, name, addresses */
     uint64_t term;       /* durable */
     struct ls_uuid vote; /* durable, zero: none in this term */
-    uint64_t first_term; /* lowest to stand in after an outage of all: a time of day, see
-                            election.c; 0: any */
-    struct ls_log_pos
-        base; /* where the core starts to read: the log's base, or a later committed position */
+    /* The lowest term to campaign in after a total outage, derived from the time of day; see
+     * next_term() in election.c. 0: any. */
+    uint64_t first_term;
+    /* Where the core starts to read: the log's base, or a later committed position. */
+    struct ls_log_pos base;
     struct ls_log_pos last; /* newest entry, = base when empty */
-    uint64_t commit;  /* entries up to here are known to be committed (the database has them, say);
-                         base.index when nothing more is known */
-    int64_t position; /* seqno that the database stands at; -1: not known. After a power cut it may
-                         be ahead of what the log knows for committed */
-    struct ls_uuid keep; /* history that is not given up for another one; zero: none is kept */
-    bool stores_views;   /* the database stores its last view, so views are linked (rule 31) */
+    /* Entries up to here are known to be committed, for instance because the database has them.
+     * base.index if nothing more is known. */
+    uint64_t commit;
+    /* The database's seqno; -1: unknown. After a power cut it may be ahead of `commit`. */
+    int64_t position;
+    /* The cluster state UUID of this node's data. A cluster that was bootstrapped from an empty
+     * node may not replace it (rule 17). Zero: there is no data to protect. */
+    struct ls_uuid keep;
+    bool stores_views; /* the database stores its last view, so views are linked (rule 31) */
     struct ls_lineage lineage; /* of a database that the log does not continue */
-    const void *context;       /* what ls_core_context_encode gave when the log stood at base */
+    const void *context;       /* from ls_core_context_encode() at `base` */
     size_t context_size;       /* 0 when base.index is 0 */
     uint64_t seed;
     struct ls_core_params params;
@@ -112,42 +125,42 @@ struct ls_core_start {
 
 enum ls_core_role {
     LS_ROLE_IDLE = 0,  /* created, neither bootstrapped nor joining */
-    LS_ROLE_JOINER,    /* asks to be let in */
+    LS_ROLE_JOINER,    /* asks for admission, and follows no leader yet */
     LS_ROLE_FOLLOWER,  /* voter or learner of a configuration */
     LS_ROLE_CANDIDATE, /* pre-vote or vote running */
-    LS_ROLE_CATCHUP,   /* elected, fetching the gap */
+    LS_ROLE_CATCHUP,   /* has a quorum of votes, and fetches the best log */
     LS_ROLE_LEADER,
-    LS_ROLE_LEFT, /* out, by its own wish or the others' */
+    LS_ROLE_LEFT, /* has left, was refused or has failed; final */
 };
 
 enum ls_event_type {
     LS_EV_TICK = 1,
-    LS_EV_BOOTSTRAP, /* found a primary component of myself alone: new epoch */
+    LS_EV_BOOTSTRAP, /* start a new epoch with this node as its only member */
     LS_EV_JOIN,      /* look for a component: as a member of the stored configuration, or by JOIN */
-    LS_EV_LEAVE,     /* go; ends in LS_ACT_LEFT */
+    LS_EV_LEAVE,     /* leave the cluster; ends in LS_ACT_LEFT */
     LS_EV_MESSAGE,
     LS_EV_PEER_UP,
     LS_EV_PEER_DOWN,
-    LS_EV_ARRIVING,      /* more of a long message has come in, which is not complete yet */
-    LS_EV_RETRANSMITTED, /* the network has lost something on its way to the peer, or from it */
+    LS_EV_ARRIVING,      /* more bytes of a long, still incomplete message have arrived */
+    LS_EV_RETRANSMITTED, /* TCP has retransmitted to or from the peer */
     LS_EV_SUBMIT,        /* order this payload (payload borrowed for the step) */
-    LS_EV_CANCEL,        /* the local submission is not waited for any more and, if it is not yet in
-                             the log, need not be ordered */
-    LS_EV_PAYLOAD_HELD,  /* a big payload of another origin is complete here */
+    LS_EV_CANCEL,        /* cancel a local submission; if sent, it may still be ordered */
+    LS_EV_PAYLOAD_HELD,  /* a large payload of another origin is complete here */
     LS_EV_LOG_HELD,      /* the log is durable up to index (only with sync_majority) */
-    LS_EV_DELIVERED,     /* certified here up to index: verdicts are known */
+    LS_EV_DELIVERED,     /* certified up to index: the results are known */
     LS_EV_APPLIED,       /* min(applied seqno, last_seen of unfinished local submissions) */
     LS_EV_READ,          /* rule 25: answer with LS_ACT_READ_READY */
     LS_EV_PARAMS,        /* options changed */
-    LS_EV_FORCE_PRIMARY, /* not primary: make the members now seen a primary component (rule 17) */
+    LS_EV_FORCE_PRIMARY, /* pc.bootstrap: force a primary component (rule 17) */
     LS_EV_WEIGHT,        /* pc.weight: the quorum weight of this node from now on */
-    LS_EV_EVICT,         /* remove this member and keep it out; zero: forget all that were */
+    LS_EV_EVICT,         /* evict this member; zero: lift all evictions */
     LS_EV_FLUSH,
     LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
     LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
-    LS_EV_LOG_WRITTEN,  /* up to index; after an entry above background_bytes, until it covers the
-                           last */
-    LS_EV_FORGET,       /* stop expecting this missing node (rule 40) */
+    /* The log is written up to index. Reported from an entry above background_bytes on, until it
+     * covers the last entry. */
+    LS_EV_LOG_WRITTEN,
+    LS_EV_FORGET, /* stop expecting this missing node (rule 40) */
 };
 
 struct ls_event {
@@ -155,14 +168,14 @@ struct ls_event {
     int64_t now_us;
     union {
         struct {
-            struct ls_uuid group; /* uuid of the history; a new one or the one of the position */
-            int64_t seqno;        /* go on after it: 0 for a new history */
-            uint8_t from_empty;   /* a new one, of a node that has nothing */
+            struct ls_uuid group; /* cluster state UUID: new, or the database's */
+            int64_t seqno;        /* continue after it; 0 with a new UUID */
+            uint8_t from_empty;   /* the UUID is new, and this node is empty */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
         } bootstrap;
         struct {
-            uint8_t need_state;      /* ask for a snapshot whatever the log says */
-            uint8_t interrupted_ddl; /* but when nobody else can, be the origin: ddl_recovery.c */
+            uint8_t need_state;      /* ask for an SST whatever the log says */
+            uint8_t interrupted_ddl; /* it may become the recovery source (rule 22) */
             /* Not zero: this arbitrator has newer commits than a node that was to bootstrap. The
              * node forces a primary component with them, or leaves (rule 36). */
             struct ls_uuid fetch_from;
@@ -170,8 +183,9 @@ struct ls_event {
         struct {
             struct ls_uuid from;
             const struct ls_msg *msg;
-            bool payload_here; /* APPEND of a big entry without payload: the host has it, staged or
-                                  as the pieces of an own submission */
+            /* APPEND of a large entry without its payload: the host has that, buffered or as a
+             * local submission. */
+            bool payload_here;
         } message;
         struct {
             struct ls_uuid from;
@@ -181,7 +195,7 @@ struct ls_event {
             struct ls_uuid peer;
             uint64_t incarnation;
             uint8_t unreachable; /* PEER_DOWN: reconnecting failed as well (rule 13) */
-            uint16_t format;     /* PEER_UP: the newest that it supports; 0: not told */
+            uint16_t format;     /* PEER_UP: the newest that it supports; 0: unknown */
         } peer;
         struct {
             uint64_t id; /* rises by one each time */
@@ -189,7 +203,7 @@ struct ls_event {
             uint32_t size;
             uint64_t payload_hash;
             const void *payload;
-        } submit; /* also GIVE_UP: id alone */
+        } submit; /* also CANCEL, which uses only the id */
         struct {
             struct ls_sub_id sub;
             uint32_t size;
@@ -205,31 +219,33 @@ struct ls_event {
         struct ls_core_params params;
         uint8_t weight;    /* WEIGHT */
         uint16_t format;   /* RAISE_FORMAT */
-        struct ls_uuid id; /* EVICT, FORGET, RESENT */
+        struct ls_uuid id; /* EVICT, FORGET, RETRANSMITTED */
     } u;
 };
 
 enum ls_action_type {
     LS_ACT_APPEND = 1, /* write this entry at the end of the log */
     LS_ACT_TRUNCATE,   /* drop entries from index on */
-    LS_ACT_RESET,      /* drop the whole log, start behind pos with context */
+    LS_ACT_RESET,      /* discard the whole log, and start after `base` with this context */
     LS_ACT_PERSIST,    /* make term and vote durable, now */
     LS_ACT_SEND,
-    LS_ACT_SEND_PAYLOAD, /* send the big payload of own submission id to peer, on the bulk
-                            connection */
-    LS_ACT_COMMIT,       /* everything up to index is decided: deliver */
-    LS_ACT_WELCOME, /* we are members: how the state comes. Before any COMMIT of this membership */
-    LS_ACT_NONPRIMARY,   /* quorum lost: view of the members still seen. Pending submissions end
-                            unknown */
-    LS_ACT_PRIMARY,      /* information: the component orders again; the view follows in the log */
+    LS_ACT_SEND_PAYLOAD, /* send a local large payload on the bulk connection */
+    LS_ACT_COMMIT,       /* everything up to index is committed: deliver it */
+    /* This node is admitted; says whether its log continues or starts again. It precedes every
+     * COMMIT of this membership. */
+    LS_ACT_WELCOME,
+    /* Quorum is lost: show a view of the reachable members. The outcome of the submissions in
+     * flight is unknown (rule 5). */
+    LS_ACT_NONPRIMARY,
+    LS_ACT_PRIMARY,      /* information: primary again; the view follows in the log */
     LS_ACT_READ_READY,   /* wait until index is delivered and applied */
     LS_ACT_READ_FAILED,  /* not primary */
-    LS_ACT_REJECTED,     /* submission id will never be ordered (not primary, or withdrawn) */
-    LS_ACT_DROP_PAYLOAD, /* a staged big payload is settled: free it */
-    LS_ACT_LEFT, /* the leave is through, or we were removed: reason in text. Level ERROR: this
-                    process has failed */
+    LS_ACT_REJECTED,     /* this submission will never be ordered (not primary, or cancelled) */
+    LS_ACT_DROP_PAYLOAD, /* a buffered large payload is no longer needed: free it */
+    /* This node is out of the cluster; the text says why. Level ERROR: this process has failed. */
+    LS_ACT_LEFT,
     LS_ACT_ROLE, /* information: role, term, leader changed */
-    LS_ACT_LOG,  /* a line for people */
+    LS_ACT_LOG,  /* a line for the error log */
 };
 
 /* What becomes of the database when the log is reset (rule 31). */
@@ -244,18 +260,19 @@ struct ls_action {
     uint8_t type; /* enum ls_action_type */
     union {
         struct {
-            struct ls_entry entry; /* payload: see payload_is */
-            /* payload bytes: entry.payload when non-NULL; else the staged payload of entry.sub
-             * (big), or the own submission's by entry.sub.id */
+            /* Without entry.payload, the host takes the buffered large payload of entry.sub, or
+             * that of the local submission entry.sub.id. */
+            struct ls_entry entry;
         } append;
         uint64_t index; /* TRUNCATE, COMMIT */
         struct {
             struct ls_log_pos base;
             const void *context; /* owned by the core until actions_done */
             size_t context_size;
-            uint8_t diverged; /* the database has what the group never committed: whatever its
-                               position, it is no part of the new history */
-            uint8_t fate;     /* enum ls_data_fate */
+            /* The database has commits that the cluster lacks, so it is no part of the new history,
+             * whatever its seqno. */
+            uint8_t diverged;
+            uint8_t fate; /* enum ls_data_fate */
         } reset;
         struct {
             uint64_t term;
@@ -278,7 +295,7 @@ struct ls_action {
             const struct ls_config *config; /* owned by the core until actions_done */
         } welcome;
         struct {
-            const struct ls_config *config; /* members still seen; until actions_done */
+            const struct ls_config *config; /* reachable members; until actions_done */
         } nonprimary;
         struct {
             uint64_t token;
@@ -299,29 +316,31 @@ struct ls_action {
     } u;
 };
 
-/* NULL when the start data contradict themselves (err says how) or memory is short. */
+/* NULL if `start` is inconsistent or memory runs out; err says which. */
 struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_error *err);
 void ls_core_destroy(struct ls_core *core);
 
-/* One event. Never blocks, never fails: what cannot be done gives a LOG action. */
+/* Handles one event. It never blocks and never fails: a problem becomes a LOG action. */
 void ls_core_step(struct ls_core *core, const struct ls_event *event);
-/* The id of the next SUBMIT with this payload; 0: too many of its kind are under way. */
+/* The id of the next SUBMIT with this payload; 0: too many of its kind are in flight. */
 uint64_t ls_core_next_id(const struct ls_core *core, uint8_t entry_type, uint64_t size);
 
 /* The actions of the last step, valid until ls_core_actions_done(). */
 const struct ls_action *ls_core_actions(const struct ls_core *core, size_t *count);
 void ls_core_actions_done(struct ls_core *core);
 
-/* What the log must keep at the head of a segment that starts after the entry last appended, so
- * that the core can start from there: configurations and cut. Returns bytes written, 0 when buf is
- * too small (LS_CORE_CONTEXT_MAX always does), and 0 while the actions of a step that changed any
- * of it are performed: then the log goes on without a new segment for a moment. */
+/* Encodes the *context*: the configurations and the commit cut after the last appended entry. The
+ * log stores it at the head of a segment, so that a core can start from there.
+ *
+ * Returns its size, or 0 if buf is too small (LS_CORE_CONTEXT_MAX is always enough). It also
+ * returns 0 until the actions of a step that changed the context are done; the log then postpones
+ * the new segment. */
 #define LS_CORE_CONTEXT_MAX (64 + 2 * LS_CONFIG_MAX_BYTES)
 size_t ls_core_context_encode(const struct ls_core *core, void *buf, size_t size);
 
 /* The commit cut in force where the log of this context starts; 0 for an empty or unknown one. */
 int64_t ls_core_context_cut(const void *context, size_t size);
-/* The history in force there; zero likewise. */
+/* The cluster state UUID there; zero likewise. */
 struct ls_uuid ls_core_context_group(const void *context, size_t size);
 /* The latest configuration there; false for an empty or unknown context. */
 bool ls_core_context_config(const void *context, size_t size, struct ls_config *out);
@@ -333,37 +352,36 @@ struct ls_core_status {
     struct ls_uuid leader;
     struct ls_log_pos last;
     uint64_t commit;
-    bool primary;                   /* the server was told so */
-    bool majority;                  /* heard of within quiet_us, if only by way of the leader */
-    int64_t unbacked_us;            /* since a majority was known to follow who leads here */
+    bool primary;                   /* as the server was told */
+    bool majority;                  /* a quorum was heard within quiet_us, or the leader was */
+    int64_t unbacked_us;            /* time since a quorum was known to follow our leader */
     int64_t cut;                    /* in the log up to last */
     uint32_t pending;               /* own submissions not yet committed */
-    size_t buffered;                /* big payloads that are known of and not yet ordered */
+    size_t buffered;                /* large payloads that this node tracks */
     bool read_lease;                /* this node holds one (rule 32) */
     bool split_brain;               /* leader: another primary component has this cluster's name */
-    int64_t leader_since_us;        /* leader: since when; */
-    int64_t sure_until_us;          /* until when nobody else leads, for sure; 0: not sure */
-    int64_t behind_us;              /* how long ago the leader had committed what is not here yet */
+    int64_t leader_since_us;        /* leader: when it was elected */
+    int64_t sure_until_us;          /* leader: no other is elected before; 0: not certain */
+    int64_t behind_us;              /* for how long this log has lacked committed entries */
     const struct ls_config *config; /* in force, uncommitted included */
-    const struct ls_config *old;    /* whose majority counts beside it until it is committed */
-    const struct ls_uuid *evicted;  /* who is kept out */
+    const struct ls_config *old;    /* its quorum is needed too, until `config` is committed */
+    const struct ls_uuid *evicted;  /* nodes that are not admitted (evs.evict) */
     uint32_t evicted_count;         /* at most LS_CORE_MAX_EVICTED */
 };
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out);
 
-/* The first invariant that the state breaks, as source text; NULL: none. For tests, between steps.
- */
+/* For tests, between steps: the first broken invariant, as source text; NULL: none. */
 const char *ls_core_check_invariants(const struct ls_core *core);
 
-/* The committed configuration without the members that have been silent for suspect_us: what is
- * left of a component that is not primary. */
+/* The committed configuration without the members that have been silent for suspect_us: the members
+ * of a non-primary view. */
 void ls_core_get_seen(struct ls_core *core, struct ls_config *out);
 
-/* Whether it is connected and has not been silent for so long. */
+/* Whether the node is connected, and was heard within suspect_us. */
 bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id);
 
-/* This node and the connected peers that the host reaches are no majority, and no option lets them
- * go on without one. */
+/* Whether this node and the connected peers that the host reaches are no quorum, and no option lets
+ * them continue without one. */
 bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),
                          void *ctx);
 
@@ -378,9 +396,11 @@ uint32_t ls_core_ist_window_s(const struct ls_core *core);
 /* Leader: what the member has reported as applied; -1: not known. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);
 
-/* Lowest index that others may still need from this log: pins it against purge. Where room is
- * short, one that lacks what stands at `given_up` does not count: the others would soon wait for it
- * (P4), and it can take a copy. 0: all count. */
+/* The lowest index that other nodes may still need from this log, and that must not be purged.
+ *
+ * A host that is low on disk space passes `min_match`: a member that has acknowledged less is not
+ * counted, unless the quorum needs it. The cluster would otherwise soon wait for that member (P4),
+ * which can receive an SST instead. 0: all members count. */
 uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match);
 
 /* Rule 32, for readers on other threads: the index with which LS_EV_READ would be answered at once.

@@ -1,3 +1,4 @@
+/* The chain hash of log entries, and comparisons of positions and submission ids. */
 #include "gcomm/core/entry.h"
 
 #include "wsrep/base/assert.h"

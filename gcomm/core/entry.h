@@ -17,9 +17,9 @@ enum ls_entry_type {
     LS_ENTRY_WRITESET = 2,    /* transaction, fragment or TOI; payload: wsrep/writeset bytes */
     LS_ENTRY_CONFIG = 3,      /* members changed; payload: struct ls_config */
     LS_ENTRY_STATE = 4,       /* a member's state changed; payload: struct ls_member_state */
-    LS_ENTRY_SST_REQUEST = 5, /* a joiner asks for a snapshot; payload: opaque to the core */
+    LS_ENTRY_SST_REQUEST = 5, /* a joiner requests an SST; payload: opaque to the core */
     LS_ENTRY_CUT = 6,         /* commit cut; payload: i64 seqno */
-    LS_ENTRY_VOTE = 7,        /* what came of a write-set somewhere; payload: opaque to the core */
+    LS_ENTRY_VOTE = 7,        /* a node's outcome of a write-set; payload: opaque to the core */
 };
 
 /* The first payload byte of an LS_ENTRY_VOTE that is a clearance (rule 29). Votes have a lower one,
@@ -28,7 +28,7 @@ enum ls_entry_type {
 
 enum ls_entry_flag {
     LS_EF_SEQNO = 1, /* this entry consumed its seqno */
-    LS_EF_BIG = 2,   /* the payload travelled apart, origin to all (rule 1) */
+    LS_EF_BIG = 2,   /* a large write-set, whose payload travelled apart (rule 1) */
 };
 
 enum ls_verdict {
@@ -55,10 +55,10 @@ struct ls_entry {
     uint32_t size;   /* payload bytes */
     uint64_t payload_hash;
     struct ls_hash128 chain; /* of this and, through its predecessor's, of all before */
-    const void *payload;     /* borrowed; how long it lives is said where the entry comes from */
+    const void *payload;     /* borrowed; the source of the entry states its lifetime */
 };
 
-/* A position in a log, and all that a log that starts behind it must know of its past. */
+/* A position in a log. It is all that a log which starts after it must know of earlier entries. */
 struct ls_log_pos {
     uint64_t index;
     uint64_t term;
@@ -66,8 +66,8 @@ struct ls_log_pos {
     struct ls_hash128 chain;
 };
 
-/* Which of two logs contains all that was committed: the one that ends in the later term, or higher
- * in the same one (Raft section 3.6.1). */
+/* Whether log `a` is more up to date than `b`: it ends in a later term, or at a higher index of the
+ * same term (Raft section 3.6.1). */
 bool ls_log_pos_is_higher(const struct ls_log_pos *a, const struct ls_log_pos *b);
 
 /* The chain hash of e after the predecessor's. Uses all fields but verdict, chain and payload. */

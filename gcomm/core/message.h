@@ -1,8 +1,8 @@
-/* What one core says to another. Values; the codec is gcomm/wire.
+/* The messages between cores, as values. gcomm/wire encodes them.
  *
- * An APPEND or ENTRIES carries entries. On its way out the core names only a range: the host takes
- * the entries from its log (it has performed the appends before it sends). On its way in the host
- * decodes them to an array that lives as long as the step call. */
+ * APPEND and ENTRIES carry entries. In an outgoing message the core names only a range, and the
+ * host takes the entries from its log, after it has performed the step's appends. For an incoming
+ * one the host decodes them into an array that lives until the step returns. */
 #ifndef LS_CORE_MESSAGE_H
 #define LS_CORE_MESSAGE_H
 
@@ -11,43 +11,41 @@
 
 enum ls_msg_type {
     LS_MSG_APPEND = 1,   /* leader: entries after `prev`, or a heartbeat when none */
-    LS_MSG_ACK = 2,      /* I hold everything up to `pos` of this term */
-    LS_MSG_NACK = 3,     /* I cannot append there: send from pos.index + 1 */
-    LS_MSG_VOTE_REQ = 4, /* candidate asks; `pre` = would you? */
+    LS_MSG_ACK = 2,      /* the sender holds this term's log up to `pos` */
+    LS_MSG_NACK = 3,     /* the entries do not fit: send from pos.index + 1 */
+    LS_MSG_VOTE_REQ = 4, /* a candidate asks for a vote, or with `pre` for a pre-vote */
     LS_MSG_VOTE_RESP = 5,
-    LS_MSG_FETCH = 6,     /* elected candidate: send me your entries after pos.index (rule 12) */
-    LS_MSG_ENTRIES = 7,   /* the answer, in pieces; `pos` = my last */
-    LS_MSG_SUBMIT = 8,    /* origin to leader: please order this */
-    LS_MSG_HELD = 9,      /* I hold that big payload */
+    LS_MSG_FETCH = 6,     /* an elected candidate asks for the entries after `pos` (rule 12) */
+    LS_MSG_ENTRIES = 7,   /* the answer to FETCH: the next batch of entries */
+    LS_MSG_SUBMIT = 8,    /* origin to leader: order this */
+    LS_MSG_HELD = 9,      /* the sender holds this large payload; see bulk.c */
     LS_MSG_READ_REQ = 10, /* rule 25 */
     LS_MSG_READ_RESP = 11,
-    LS_MSG_JOIN = 12,     /* let me in */
-    LS_MSG_WELCOME = 13,  /* you are in: how to get the state */
-    LS_MSG_REFUSE = 14,   /* you cannot be in, and why */
-    LS_MSG_LEAVE = 15,    /* let me go */
-    LS_MSG_CAMPAIGN = 16, /* leader to its best follower: I go, stand for election now */
-    LS_MSG_EPOCH = 17,    /* which history and epoch the sender belongs to (rule 17) */
-    LS_MSG_CHANGE = 18,   /* member to all: change a weight, or who is shut out */
-    LS_MSG_SPARE = 19,    /* leader to an arbitrator: nobody needs your log up to here */
+    LS_MSG_JOIN = 12,     /* asks for admission */
+    LS_MSG_WELCOME = 13,  /* admits a node, and says where its log continues */
+    LS_MSG_REFUSE = 14,   /* refuses a node, and says why */
+    LS_MSG_LEAVE = 15,    /* asks for the sender's removal */
+    LS_MSG_CAMPAIGN = 16, /* leadership transfer: campaign now (Raft's TimeoutNow) */
+    LS_MSG_EPOCH = 17,    /* the sender's cluster state UUID and epoch (rule 17) */
+    LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_change_kind */
+    LS_MSG_SPARE = 19,    /* leader to an arbitrator: how far it may purge its log */
     LS_MSG_REACH = 20,    /* where the sender's log starts (rule 30); since version 3 */
 };
 
 enum ls_vote_flag {
-    LS_VOTE_FORCE = 1, /* VOTE_REQ: for a new epoch without a majority of the last one */
+    LS_VOTE_FORCE = 1, /* VOTE_REQ: to force a primary component (rule 17) */
 };
 
 enum ls_join_flag {
-    LS_JOIN_INTERRUPTED_DDL =
-        1, /* died in the middle of a statement in total order, see ddl_recovery.c */
-    LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set; since version 4 */
-    LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
+    LS_JOIN_INTERRUPTED_DDL = 1, /* the sender crashed during a TOI statement (rule 22) */
+    LS_JOIN_COMMIT = 0x40,       /* `last_commit` is set; since version 4 */
+    LS_JOIN_LINEAGE = 0x80,      /* `lineage` is set; since version 3 */
 };
 
 enum ls_welcome_flag {
-    LS_WELCOME_DIVERGED =
-        1,                /* what the joiner knows for committed is not what the group committed */
-    LS_WELCOME_VOTER = 2, /* not let in yet: its log begins anew, so that its vote counts */
-    LS_WELCOME_LACKS_COMMIT = 0x40, /* the group has another entry in place of `last_commit` */
+    LS_WELCOME_DIVERGED = 1, /* the joiner has committed entries that the cluster lacks */
+    LS_WELCOME_VOTER = 2,    /* no admission: resets a voter's log, so that it can acknowledge */
+    LS_WELCOME_LACKS_COMMIT = 0x40, /* the cluster has another entry in place of `last_commit` */
     LS_WELCOME_LINEAGE = 0x80,      /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
 };
 
@@ -82,14 +80,14 @@ enum ls_reach_flag {
 
 enum ls_change_kind {
     LS_CHANGE_WEIGHT = 1, /* `value` is the weight of `id` from now on */
-    LS_CHANGE_EVICT = 2,  /* remove `id` and do not let it in again; zero: forget all such */
+    LS_CHANGE_EVICT = 2,  /* evict `id`; zero: lift all evictions */
     LS_CHANGE_FORMAT = 3, /* raise the cluster to the format `value`; since version 3 */
     LS_CHANGE_FORGET = 4, /* stop expecting the missing node `id`; at cluster format 4 */
 };
 
 enum ls_append_flag {
-    LS_APPEND_META_ONLY = 1, /* the one entry is big, and the receiver holds its payload */
-    LS_APPEND_VERDICTS = 2,  /* the entries carry the sender's verdicts (to learners) */
+    LS_APPEND_META_ONLY = 1, /* the only entry is large, and the receiver holds its payload */
+    LS_APPEND_VERDICTS = 2,  /* to learners: the entries carry their certification results */
     LS_APPEND_LEASED = 4,    /* other nodes hold read leases, and all have what leader_held says */
 };
 
@@ -100,10 +98,10 @@ enum ls_read_flag {
 enum ls_refuse_reason {
     LS_REFUSE_FULL = 1,      /* LS_MAX_MEMBERS reached */
     LS_REFUSE_DUPLICATE = 2, /* a live member has this uuid */
-    LS_REFUSE_HISTORY = 3,   /* joiner has a higher epoch, or the log cannot serve it */
+    LS_REFUSE_HISTORY = 3,   /* the leader's log cannot serve the node: it needs an SST */
     LS_REFUSE_VERSION = 4,
-    LS_REFUSE_REMOVED = 5, /* you are no member (any more): ask to be let in */
-    LS_REFUSE_EVICTED = 6, /* somebody has shut you out by name */
+    LS_REFUSE_REMOVED = 5, /* the receiver is no member, and must ask for admission */
+    LS_REFUSE_EVICTED = 6, /* the receiver was evicted (evs.evict) */
 };
 
 struct ls_msg {
@@ -123,14 +121,14 @@ struct ls_msg {
         } append;                           /* APPEND, ENTRIES */
         struct {
             struct ls_log_pos pos;
-            int64_t applied; /* see LS_EV_APPLIED; what the commit cut is made of */
+            int64_t applied; /* see LS_EV_APPLIED; the commit cut is computed from it */
             uint64_t commit; /* what the sender knows to be committed */
             uint64_t delivered;
         } ack; /* ACK, NACK */
         struct {
             uint8_t pre;
             uint8_t granted;  /* RESP */
-            uint8_t transfer; /* REQ: asked by the leaving leader, do not wait for its silence */
+            uint8_t transfer; /* REQ: a leadership transfer, so vote although the leader is alive */
             struct ls_log_pos pos; /* the sender's last entry */
             uint64_t commit;
         } vote; /* VOTE_REQ, VOTE_RESP */
@@ -152,20 +150,21 @@ struct ls_msg {
         } read;
         struct {
             struct ls_member me;
-            struct ls_log_pos pos; /* last entry that I can go on from; index 0: none */
+            struct ls_log_pos pos; /* the sender can continue after it; index 0: no log */
             uint64_t epoch;        /* highest epoch seen */
-            uint8_t need_state;    /* a snapshot whatever the log says */
+            uint8_t need_state;    /* it needs an SST whatever its log says */
             struct ls_lineage lineage;
-            struct ls_log_pos last_commit; /* my newest committed write-set */
+            struct ls_log_pos last_commit; /* its newest committed write-set */
         } join;
         struct {
-            uint8_t from_log; /* 1: go on after your own position; 0: start a log behind `base` */
+            uint8_t from_log; /* 1: continue the joiner's log; 0: start a new log after `base` */
             struct ls_log_pos base;
             int64_t base_cut;      /* commit cut in force at base */
-            uint64_t joined_index; /* the entry that admitted you, its view's seqno is in pos */
+            uint64_t joined_index; /* the admitting view; joined_pos has its seqno */
             struct ls_log_pos joined_pos;
-            const struct ls_config *config; /* as of joined_index; in: lives as the step call */
-            uint8_t lineage;                /* enum ls_lineage_result */
+            /* As of joined_index; in: lives until the step returns. */
+            const struct ls_config *config;
+            uint8_t lineage; /* enum ls_lineage_result */
         } welcome;
         struct {
             uint8_t reason; /* enum ls_refuse_reason */
@@ -176,7 +175,7 @@ struct ls_msg {
             uint64_t incarnation;
         } leave;
         struct {
-            struct ls_uuid group; /* of the history */
+            struct ls_uuid group; /* cluster state UUID */
             uint64_t epoch;
             struct ls_uuid epoch_id;
             uint8_t primary; /* the sender belongs to a primary component */
@@ -198,11 +197,10 @@ struct ls_msg {
 };
 
 enum ls_ack_flag {
-    LS_ACK_NONPRIMARY =
-        1, /* the sender's server was shown a non-primary view: it needs a new one */
-    LS_ACK_NEED_PAYLOAD = 2, /* NACK: the big entry after pos needs its payload from you */
-    LS_ACK_UNWILLING = 4,    /* the sender would not lead, see ls_core_params */
-    LS_ACK_LOW_ON_SPACE = 8, /* the disk of the sender's log is short of room */
+    LS_ACK_NONPRIMARY = 1,   /* the sender is non-primary, and needs a new view */
+    LS_ACK_NEED_PAYLOAD = 2, /* NACK: send the large entry after `pos` with its payload */
+    LS_ACK_UNWILLING = 4,    /* the sender prefers not to lead; see ls_core_params */
+    LS_ACK_LOW_ON_SPACE = 8, /* the sender is low on space; see ls_core_params */
     LS_ACK_IN_SST = 16, /* the sender has requested an SST, and could vote meanwhile (rule 36) */
 };
 
