@@ -9,7 +9,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/prng.h"
 
-/* A history and its epoch. Epochs of one history are ordered by number, then by id. */
+/* A cluster state UUID and an epoch of it. Epochs of one UUID are ordered by number, then by id. */
 struct epoch {
     struct ls_uuid group;
     uint64_t number;
@@ -18,9 +18,9 @@ struct epoch {
 
 /* ack.level=all: whether a voter's acknowledgements keep pace. */
 struct pace {
-    uint64_t acked;   /* when last looked at */
-    int64_t moved_us; /* when they last moved, or lacked nothing */
-    bool lost;        /* they stood still: not waited for until they have come up */
+    uint64_t acked;   /* at the last check */
+    int64_t moved_us; /* when it last advanced, or had the whole log */
+    bool lost;        /* stalled: not waited for until it reaches the commit index */
 };
 
 /* An origin that waits until we acknowledge this entry. */
@@ -29,41 +29,52 @@ struct waiter {
     uint64_t index;
 };
 
-/* Leader only, of the current term: what the peer holds and was sent. */
+/* Leader only, for the current term: what the peer holds and was sent (Raft's nextIndex and
+ * matchIndex). */
 struct peer_progress {
     uint64_t next;   /* first index not yet sent */
     uint64_t match;  /* it holds everything up to here */
-    int64_t near_us; /* since when that is what was committed a moment ago; 0: it is not */
-    uint64_t floor;  /* sending began behind this index: lower bound of what is in flight */
+    int64_t near_us; /* since when `match` has kept up with commit_then; 0: it has not */
+
+    /* The index after which sending last started; see core_leader_track(). The leader assumes that
+     * the peer has the log up to there, and `match` may still be lower. The entries in flight are
+     * those after the higher of the two, and before `next`. */
+    uint64_t floor;
+
     uint64_t inflight_bytes;
     struct pace pace;
     uint64_t commit_sent;
     uint64_t held_sent;
-    uint64_t own_sent; /* the last entry sent to it that is a write-set of its own */
+    uint64_t own_sent; /* the last write-set sent to it of which it is the origin */
     int64_t sent_us;
-    int64_t probed_us; /* since when we ask if its log reaches our oldest entry; 0: we do not */
+
+    /* When the leader began to probe whether the peer's log reaches the leader's base; 0: it does
+     * not probe. A NACK may name only the peer's commit index, so a NACK below the base does not
+     * yet prove that the peer needs an SST. See resume_at() in leader.c. */
+    int64_t probed_us;
+
     uint64_t delivered;
     int64_t applied; /* -1: not reported in this term */
     bool nonprimary; /* its server was shown a non-primary view */
-    bool unwilling;  /* it would not lead */
+    bool unwilling;  /* it prefers not to lead */
     bool low_on_space;
     bool in_sst; /* LS_ACK_IN_SST */
 };
 
-/* Leader only: the peer's request to join. `heard*`: on every node, what its last JOIN said
- * (rule 22). */
+/* The peer's request to join. Only the leader keeps it, except for the `heard` fields: every node
+ * notes there what the last JOIN said, to choose a recovery source (rule 22). */
 struct peer_join {
     bool wanted;
     int64_t welcomed_us; /* when WELCOME went out on this connection; 0: not */
-    int64_t rebased_us;  /* the same, of a log that begins anew */
+    int64_t rebased_us;  /* the same, for LS_WELCOME_VOTER */
     bool need_state;
     struct ls_log_pos pos;
     struct ls_member member;
     struct ls_lineage lineage;     /* count 0: it offered none */
     struct ls_log_pos last_commit; /* index 0: it named none */
     bool heard;
-    bool heard_need_state;      /* it cannot be the origin of the data */
-    bool heard_ddl_interrupted; /* unless nobody can */
+    bool heard_need_state;      /* it needs an SST, so it is no recovery source, */
+    bool heard_ddl_interrupted; /* unless all nodes crashed during DDL */
 };
 
 /* Its part in the election in progress. */
@@ -76,16 +87,16 @@ struct peer_vote {
 
 /* Leader only: its writes and round trips, for leader placement (rule 7). */
 struct peer_placement {
-    uint64_t wrote;       /* write-sets of the sample */
-    uint64_t timed_index; /* an entry on its way there and back; 0: none */
+    uint64_t wrote;       /* write-sets that it originated in this sample */
+    uint64_t timed_index; /* the entry whose round trip is being timed; 0: none */
     int64_t timed_us;
-    int64_t rtt_us;        /* shortest way of the last sample, 0: not known */
-    int64_t rtt_sample_us; /* of the one under way */
-    int64_t asked_us;      /* since when it owes an answer to the lease; 0: none */
+    int64_t rtt_us;        /* shortest round trip of an entry in the last sample; 0: unknown */
+    int64_t rtt_sample_us; /* the same in the current sample */
+    int64_t asked_us;      /* since when it owes an answer to a lease round; 0: it does not */
     uint64_t asked_round;
-    int64_t lease_rtt_us;     /* the shortest way there and back, 0: not known */
-    int64_t late_us;          /* for how long they were late lately */
-    int64_t retransmitted_us; /* its link has lost something */
+    int64_t lease_rtt_us;     /* shortest round trip of a lease round; 0: unknown */
+    int64_t late_us;          /* for how long its answers were late; decays */
+    int64_t retransmitted_us; /* the last retransmission on its connection */
     bool late;
 };
 
@@ -120,7 +131,7 @@ struct peer_reach {
     struct reach log;
     struct want want;
     int64_t asked_us; /* its last JOIN */
-    bool declined;    /* leader: its log starts again although ours could continue it */
+    bool declined;    /* leader: its log is reset although ours could continue it */
     uint64_t deferred_term;
     int64_t deferred_us; /* leader: since when it waits for a transfer, in that term */
     int64_t logged_us;
@@ -133,7 +144,7 @@ struct peer {
     bool up;
     bool unreachable; /* its connection broke and a reconnect was refused */
     int64_t unreachable_us;
-    int64_t heard_us; /* last message, or when we began to care */
+    int64_t heard_us; /* its last message, or when this record was made */
 
     int64_t refused_us; /* last REFUSE sent to it */
 
@@ -149,38 +160,43 @@ struct peer {
     int64_t leave_us; /* since when */
     uint64_t leave_incarnation;
     int64_t newcomer_us; /* when it was admitted in no missing node's place; 0: it was not */
-    uint16_t format;     /* the newest that it supports; 0: not told */
+    uint16_t format;     /* the newest that it supports; 0: unknown */
     bool wants_weight;   /* another quorum weight */
     uint8_t weight;
 
-    /* what it last said of its epoch (rule 17) */
+    /* from its last EPOCH message (rule 17) */
     bool epoch_known;
-    bool primary;    /* and of its component */
-    bool from_empty; /* and of its history */
+    bool primary;    /* it is in a primary component */
+    bool from_empty; /* its cluster was bootstrapped from an empty node */
     struct epoch epoch;
-    int64_t
-        split_brain_us; /* leader: it is in a primary component that is not ours; 0: it is not */
+    /* Leader: since when it is in another primary component; 0: it is not. */
+    int64_t split_brain_us;
     bool split_brain_logged;
 
-    /* leader only: ids accepted in this term, of small ones and big ones: a window above `low`,
-     * which it says with each (rule 4) */
+    /* Leader only: the submission ids accepted from it in this term, as one bitmap for small and
+     * one for large write-sets (rule 4). Each is a ring that starts at `low`, the origin's lowest
+     * unsettled id, which comes with every SUBMIT. A highest id would not do, because ids can
+     * arrive out of order. */
     uint64_t low[2];
     uint64_t seen[2 * LS_CORE_MAX_PENDING / 64];
     uint64_t seen_big[2 * LS_CORE_MAX_BIG / 64];
 
-    /* every node: last acknowledgement got, and what of it counts in this term (rule 2) */
+    /* Every node counts acknowledgements (rule 2). `ack` and `ack_term` are the highest one
+     * received, which may be ahead of this node's log. `acked` is the index that counts in this
+     * term: it follows `ack` only once this log has the same chain hash there. For a follower's
+     * leader, `acked` comes from APPEND's leader_held instead. */
     struct ls_log_pos ack;
     uint64_t ack_term;
     uint64_t acked;
 
-    /* read round under way (rule 25) */
+    /* its answer to the current read round (rule 25) */
     uint64_t read_round;
     uint64_t read_index;
 
     uint64_t lease_round; /* leader: the last one answered */
     bool reached;         /* within ls_core_is_minority() */
 
-    uint8_t refusal_logged; /* what it refused us, as the log has it; 0: nothing yet */
+    uint8_t refusal_logged; /* the reason of its last refusal that was logged; 0: none */
     int64_t refusal_logged_us;
 };
 
@@ -195,12 +211,12 @@ struct control {
     } u;
 };
 
-/* Where a big payload of ours went. */
+/* A node to which a local large payload is sent. */
 struct recipient {
     struct ls_uuid to;
     int64_t sent_us;
     uint32_t times; /* on this connection */
-    bool held;      /* it said so, in this term */
+    bool held;      /* it has reported HELD in this term */
 };
 
 /* A submission of this node that is not yet committed. */
@@ -211,13 +227,13 @@ struct submission {
     uint32_t size;
     uint64_t hash;
     uint64_t sent_term;           /* 0: not sent */
-    uint64_t index;               /* in our log here; 0: not */
-    struct recipient *recipients; /* big: LS_MAX_MEMBERS of them, else NULL */
+    uint64_t index;               /* its entry in our log; 0: none */
+    struct recipient *recipients; /* large: an array of LS_MAX_MEMBERS; else NULL */
     uint32_t recipient_count;
-    void *state; /* STATE: a copy of the payload, since we read it when we lead */
+    void *state; /* STATE: a copy of the payload, which we decode if we lead */
 };
 
-/* Those of one kind under way. */
+/* The local submissions in flight of one kind, small or large. */
 struct window {
     struct submission *ring; /* by id */
     uint64_t size;           /* of the ring */
@@ -230,39 +246,48 @@ static inline bool core_is_big_id(uint64_t id)
     return id >= LS_CORE_BIG_ID;
 }
 
-/* A big payload of another origin that is staged here, or, at the leader, held by somebody. */
+/* A large payload that is buffered on this node, or that the leader knows another node to hold. */
 struct bulk_payload {
     struct ls_sub_id sub;
     uint32_t size;
     uint64_t hash;
     bool here;      /* complete on this node */
-    bool submitted; /* leader: the origin asked for it in this term */
-    uint64_t index; /* appended to our log here; 0: not */
+    bool submitted; /* leader: the origin has submitted it in this term */
+    uint64_t index; /* its entry in our log; 0: none */
     int64_t ordered_us;
-    bool late; /* since then: who does not hold it gets it with its entry */
+
+    /* While this is false, the leader withholds the entry from a peer that has not reported HELD,
+     * because the origin's copy is probably about to arrive there. Once it is true, such a peer
+     * gets the payload with the entry. It is set after the transit time, and whenever a copy may
+     * have been lost. */
+    bool late;
+
     int64_t since_us;
-    int64_t asked_us; /* leader: the origin was asked what became of it */
+    int64_t asked_us; /* leader: when it last asked the origin about it */
     uint32_t holder_count;
     struct ls_uuid holders[LS_MAX_MEMBERS];
 };
 
-/* A big submission whose entry is in our log: its payload needs no staging any more. */
+/* A large submission whose entry is in our log, so that its payload need not be buffered again. */
 struct big_done {
     struct ls_sub_id sub;
     uint64_t index;
 };
 
+/* A local submission that is in our log and not yet committed. */
 struct own_in_log {
     uint64_t index;
     uint64_t id;
 };
 
+/* The term and the configurations under which a read lease is valid. */
 struct read_view {
     uint64_t term;
     uint64_t config;  /* config_index */
     uint64_t pending; /* pending_index */
 };
 
+/* A causal read that waits. */
 struct read_waiter {
     uint64_t token;
     uint64_t round;
@@ -272,13 +297,17 @@ struct read_waiter {
 
 /* follower.c: what we know of the current leader, and what we acknowledged to it. */
 struct follower_state {
-    struct ls_log_pos matched; /* our log equals the leader's up to here; term 0: unknown */
-    uint64_t behind_index; /* the leader had committed this much, and it is not here; 0: it is */
+    /* The last position at which our log is known to equal the current leader's. A follower
+     * acknowledges only up to here, never a longer tail from an older term. Term 0 means unknown,
+     * as after every change of term, so an empty log that matches gets term 1. */
+    struct ls_log_pos matched;
+
+    uint64_t behind_index; /* a commit index of the leader that our log lacks; 0: none */
     int64_t behind_since_us;
     bool ack_due;
     uint64_t highest_ack; /* in this term, to any node */
     uint64_t unleased;    /* no read lease keeps the entries up to here from committing */
-    uint64_t ack_index;   /* of the last one; 0: none yet */
+    uint64_t ack_index;   /* of the last acknowledgement; 0: none yet */
     struct waiter ack_to[LS_MAX_MEMBERS];
     uint32_t ack_to_count;
     int64_t applied_sent;
@@ -287,20 +316,20 @@ struct follower_state {
     bool nack_payload;   /* it asked for a payload */
     int64_t nack_us;
     int64_t leader_heard_us;
-    int64_t leader_jitter_us; /* how much later than its interval its messages came of late */
+    int64_t leader_jitter_us; /* recent lateness of its heartbeats; decays */
     int64_t jitter_us;        /* when that was last changed */
     uint64_t heard_term;      /* of its last message */
     bool leader_suspected;    /* its connection broke */
-    uint64_t spare; /* arbitrator: who leads says that every voter with data holds these */
+    uint64_t spare;           /* arbitrator: every voter with data holds the log up to here */
 };
 
 /* election.c */
 struct candidate_state {
     bool pre_vote;
     bool transfer;
-    uint32_t attempts;     /* to stand, since there was a leader */
+    uint32_t attempts;     /* campaigns since a leader was last heard */
     int64_t asked_us;      /* when the votes of this attempt were asked for */
-    int64_t round_trip_us; /* of a vote, the longest lately seen */
+    int64_t round_trip_us; /* of a vote: the longest recent one */
     struct ls_uuid catchup_from;
     struct ls_log_pos catchup_pos;
     int64_t due_us;
@@ -310,16 +339,25 @@ struct candidate_state {
 struct leader_state {
     bool append_due; /* leader: something to send */
     int64_t since_us;
-    uint64_t led_term;    /* the last that was ours to lead */
-    struct pace own_pace; /* leader's, as a peer's */
-    uint64_t commit_then; /* leader: commit at least an election time-out ago */
+    uint64_t led_term;    /* the last term that this node led */
+    struct pace own_pace; /* the leader's own log, as for a peer */
+
+    /* The commit index of at least one election timeout ago; UINT64_MAX until there is one. A
+     * learner that holds this much keeps pace. commit_sample is its next value. */
+    uint64_t commit_then;
+
     uint64_t commit_sample;
     int64_t commit_sample_us;
     int64_t cut_us;
-    int64_t lag_us;    /* last sample of what is applied here */
-    int64_t lag_now;   /* that sample, */
-    int64_t lag_then;  /* and the one before it; -1: none */
-    int64_t lag_floor; /* who has not applied so much holds up no cut; -1: nobody */
+
+    /* When `applied` was last sampled. lag_now is that sample, and lag_then the one before, which
+     * is between one and two params.lag_us old. While any member is low on space, lag_floor is
+     * lag_then, and a member that has applied less does not hold back the commit cut. */
+    int64_t lag_us;
+
+    int64_t lag_now;   /* -1: none */
+    int64_t lag_then;  /* -1: none */
+    int64_t lag_floor; /* -1: not in effect */
 };
 
 /* lease.c: whether the leader still leads. Every voter keeps asked_us and backed_us. */
@@ -327,21 +365,21 @@ struct lease_state {
     uint64_t round;
     bool open;
     int64_t sent_us;
-    int64_t confirmed_us;   /* when the last round began that a majority answered; 0: none */
-    int64_t sure_until_us;  /* nobody else leads before; 0: there is doubt */
-    int64_t transferred_us; /* when a follower was told to start an election; 0: never */
-    int64_t asked_us;       /* by our leader, the last time */
-    int64_t backed_us;      /* when a majority was last known to follow who leads here */
+    int64_t confirmed_us;   /* start of the last round that a quorum answered; 0: none */
+    int64_t sure_until_us;  /* no other leader is elected before; 0: not certain */
+    int64_t transferred_us; /* when CAMPAIGN was last sent; 0: never */
+    int64_t asked_us;       /* follower: the leader's last lease round */
+    int64_t backed_us;      /* when a quorum was last known to follow our leader */
 };
 
 /* placement.c (rule 7) */
 struct placement_state {
     uint64_t own;
     uint32_t streak;
-    int64_t unfit_us; /* since when we lead and had better not; 0: well */
+    int64_t unfit_us; /* since when we lead as a donor, desynced or read-only; 0: we do not */
     int64_t tick_us;
-    int64_t declined_us; /* since when leadership is not for us, 0: it is */
-    int64_t gap_us;      /* when the leader was heard late last since then */
+    int64_t declined_us; /* when we gave up leadership for a lossy link; 0: never */
+    int64_t gap_us;      /* when a leader's heartbeat was last late since then */
     struct ls_uuid to;
     int64_t due_us;
 };
@@ -355,22 +393,36 @@ struct reach_state {
 
 /* epoch.c (rule 17) */
 struct epoch_state {
-    struct epoch announced; /* what our peers were told */
+    struct epoch announced; /* in our last EPOCH to all peers */
     bool announced_primary;
-    struct ls_uuid forced_by;  /* who may form an epoch by our vote in this term; zero: nobody */
-    uint64_t overridden;       /* number of the latest that a person has gone on without */
-    struct epoch highest;      /* of any peer, while we had no component; group zero: none */
-    bool forcing;              /* standing for a new epoch */
-    struct ls_uuid fetch_from; /* and not without this arbitrator's log; zero: none */
+
+    /* The node that got our vote in this term to force a primary component; zero: none. Its entries
+     * are accepted although their epoch is later than that of our primary component. */
+    struct ls_uuid forced_by;
+
+    /* The number of the latest epoch that an operator has overridden with pc.bootstrap. The forced
+     * epoch gets a higher number, so that the overridden nodes join it when they return. */
+    uint64_t overridden;
+
+    /* The highest epoch that any peer announced while this node had no primary component; a zero
+     * UUID: none. It outlasts that peer's connection, so that this node does not revive an epoch
+     * which it knows to be superseded. Becoming primary or pc.bootstrap clears it. */
+    struct epoch highest;
+
+    bool forcing;              /* the current campaign forces a primary component, */
+    struct ls_uuid fetch_from; /* and needs this arbitrator's log; zero: none */
     int64_t answers_due_us;
-    int64_t force_until_us; /* while it is wanted; 0: it is not */
-    int64_t force_hold_us;  /* nobody asks for one by himself before: another one stands */
+    int64_t force_until_us; /* forced campaigns are repeated until then; 0: none is wanted */
+
+    /* Until then pc.ignore_quorum and pc.ignore_sb start no forced campaign, because another node
+     * campaigns or has newer data. */
+    int64_t force_hold_us;
 };
 
 /* ddl_recovery.c: this node crashed during a TOI statement (rule 22). */
 struct ddl_state {
     bool interrupted;
-    bool chosen; /* it is the origin all the same: nobody else can be */
+    bool chosen; /* it is the recovery source, since no node is better */
     int64_t since_us;
 };
 
@@ -403,12 +455,12 @@ struct read_lease_state {
 
 /* submit.c: this node's submissions. */
 struct submit_state {
-    struct window windows[2]; /* small ones, big ones */
-    uint32_t cancelled;       /* of them, whose origin waits no more */
+    struct window windows[2]; /* small, large */
+    uint32_t cancelled;       /* how many of them are cancelled */
     struct own_in_log *own;   /* FIFO ring of OWN_MAX */
     uint32_t own_head;
     uint32_t own_count;
-    int64_t bulk_check_us; /* last look at who lacks our big payloads */
+    int64_t bulk_check_us; /* last check for members that lack our large payloads */
     uint64_t sent_term;    /* submissions were (re)sent in this term */
 };
 
@@ -436,24 +488,53 @@ struct ls_core {
     struct ls_log_pos base;
     struct ls_log_pos last;
     uint64_t commit;
-    uint64_t data_index;      /* the entry that the database stood at when we started; 0: none */
-    uint64_t commit_reported; /* the host was told to deliver up to here */
+
+    /* The entry at the database's seqno when this core started; 0: none, or truncated since. After
+     * a power cut it can be above `commit`. JOIN then names it, so that the leader checks
+     * everything that the database has against its own log. */
+    uint64_t data_index;
+
+    uint64_t commit_reported; /* the index of the last LS_ACT_COMMIT */
     uint64_t unwritten;       /* the first entry that a crash of the process may lose; 0: none */
     uint64_t log_held;        /* durable up to here, with sync_majority */
     int64_t applied;          /* see LS_EV_APPLIED */
     uint64_t delivered;       /* certified here */
-    uint64_t term_first;      /* first index of the current term in our log; 0: none yet */
-    int64_t cut;              /* last one in the log */
+
+    /* The first index of the current term in our log; 0: none yet. Counting acknowledgements
+     * commits nothing below it (rule 2), and a leader changes no configuration until it is
+     * committed (rule 8). */
+    uint64_t term_first;
+
+    int64_t cut; /* last one in the log */
     int64_t cut_committed;
 
-    /* configurations: committed at `commit`; quorum ones: old, and pending when pending_index */
+    /* Three configurations. `committed` is the one at the commit index, and `latest` the one at the
+     * end of the log. `old` is the one whose quorum is always needed. It is usually `committed`,
+     * but is ahead of it in two cases: a second configuration entry proves that the first is
+     * committed (rule 8), and the first configuration of an epoch needs no earlier quorum (rule
+     * 17). */
     struct ls_config committed;
     struct ls_config old;
     struct ls_config latest; /* as of `last`, states included */
-    uint64_t pending_index;  /* entry that made `latest` differ from `old` in quorum; 0: none */
-    uint64_t config_index;   /* control entries up to here are contained in `committed` */
-    uint64_t verdicts_upto;  /* up to here our index needs the verdicts that come with entries */
-    uint64_t joined_term;    /* of the entry that let us in last, or a higher one */
+
+    /* The last uncommitted configuration entry; 0: none. That entry and all later ones need a
+     * quorum of `latest` as well as of `old`. */
+    uint64_t pending_index;
+
+    /* Control entries up to here are contained in `committed`, and are skipped when they are
+     * appended. It can be ahead of the log, because WELCOME brings the admitting configuration
+     * before the entries that lead to it. */
+    uint64_t config_index;
+
+    /* The entry that admitted this node with a new log. Its certification index is incomplete up to
+     * there, so those write-sets must arrive with their certification results. */
+    uint64_t verdicts_upto;
+
+    /* The term of the entry that last admitted this node with a new log, or a higher one. With
+     * config_index it stands in for the discarded log in elections, until the new log has caught
+     * up; see core_election_on_vote_req(). */
+    uint64_t joined_term;
+
     struct control *controls;
     size_t control_count;
     size_t control_cap;
@@ -463,14 +544,18 @@ struct ls_core {
     enum ls_core_role role;
     struct ls_uuid leader_id; /* zero: none known */
     int64_t stepped_us;
-    int64_t resumed_us; /* last end of a long standstill of ours, 0: none */
+    int64_t resumed_us; /* when this process last resumed from a long stall; 0: never */
     int64_t quorum_seen_us;
     struct states states;
-    bool awaits_data;             /* admitted with a new log, and it has not reported JOINED yet */
-    bool requested_sst;           /* this process has */
+
+    /* Admitted with a new log, and has not submitted a state with complete data yet. It may vote
+     * meanwhile (rule 36), but never campaigns. */
+    bool awaits_data;
+
+    bool requested_sst;           /* this process has submitted an SST request */
     uint64_t first_term;          /* see ls_core_start */
-    struct ls_uuid keep;          /* history of the data here, zero: none */
-    struct ls_uuid refused_group; /* the one that was last told not to get them */
+    struct ls_uuid keep;          /* cluster state UUID of our data; see ls_core_start */
+    struct ls_uuid refused_group; /* the last cluster refused for that, as logged */
     bool stores_views;
     struct ls_lineage lineage; /* of the database at the start, until this node is admitted */
     enum ls_data_fate fate;    /* while a WELCOME is handled */
@@ -482,8 +567,8 @@ struct ls_core {
     int64_t raise_until_us;
     struct ls_uuid forget; /* leader: the missing node to forget, until forget_until_us */
     int64_t forget_until_us;
-    struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not let in again */
-    bool evicted_gone[LS_CORE_MAX_EVICTED];      /* and they have been out of the group since */
+    struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not admitted again */
+    bool evicted_gone[LS_CORE_MAX_EVICTED]; /* and seen outside the committed configuration since */
     uint32_t evicted_count;
 
     /* peers */
@@ -507,7 +592,7 @@ struct ls_core {
     struct ls_action *actions;
     size_t action_count;
     size_t action_cap;
-    struct ls_msg unsent; /* what would go out now; see core_send() */
+    struct ls_msg unsent; /* takes the messages of an isolated node; see core_send() */
     void **scratch;       /* memory that actions point to, freed by actions_done */
     size_t scratch_count;
     size_t scratch_cap;
