@@ -12,7 +12,9 @@ struct ls_action *core_act(struct ls_core *c, enum ls_action_type type)
 {
     struct ls_action *a;
 
-#ifdef __SANITIZE_ADDRESS__ /* a pointer to an action is good until the next one: shown at each */
+#ifdef __SANITIZE_ADDRESS__
+    /* Each new action invalidates pointers to earlier ones. Moving the list every time lets the
+     * sanitizer find a stale pointer. */
     if (c->action_count > 0 && c->action_count < 64) {
         struct ls_action *moved = malloc(c->action_cap * sizeof(*moved));
         LS_ASSERT(moved != NULL);
@@ -37,8 +39,8 @@ struct ls_msg *core_send(struct ls_core *c, const struct ls_uuid *to, enum ls_ms
 {
     struct ls_msg *m = &c->unsent;
 
-    /* Who is isolated is not heard, also while its connections last: what it makes of being alone
-     * (another epoch, with pc.ignore_quorum) would hold up those it has left. */
+    /* An isolated node sends nothing, even while its connections last. With pc.ignore_quorum it
+     * starts a new epoch, and news of that would stall the nodes that it has left. */
     if (!c->params.isolated) {
         struct ls_action *a = core_act(c, LS_ACT_SEND);
         a->u.send.to = *to;

@@ -1,4 +1,4 @@
-/* Life of a core, and the step function. */
+/* Creates and destroys a core, dispatches its events, and reports its status. */
 #include "gcomm/core/core.h"
 
 #include "gcomm/core/actions.h"
@@ -28,8 +28,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STALL_US 100000        /* between two steps: more means that this process was stalled */
-#define STALL_DRAIN_US 1000000 /* messages that waited meanwhile are read by then */
+#define STALL_US 100000        /* a longer gap between two steps means that this process stalled */
+#define STALL_DRAIN_US 1000000 /* messages that queued up in a stall are read by then */
 #define TERM_LEAP_MAX (UINT64_C(1) << 32) /* more elections than a node can have missed */
 
 void ls_core_params_default(struct ls_core_params *p)
@@ -69,7 +69,7 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     c->keep = start->keep;
     c->stores_views = start->stores_views;
     c->lineage = start->lineage;
-    /* the clock may be wrong, and others have to believe it */
+    /* The clock may be wrong, and peers ignore a term that leaps too far. */
     c->first_term = start->first_term < TERM_LEAP_MAX ? start->first_term : 0;
     c->term = start->term > start->last.term ? start->term : start->last.term;
     c->joined_term = c->term;
@@ -118,7 +118,8 @@ void ls_core_destroy(struct ls_core *core)
     free(core);
 }
 
-/* Somebody who is no member speaks as one: a leader tells it. */
+/* On the leader, refuses a message that only a member may send, so that a removed node finds
+ * out. */
 static bool refuse_nonmember(struct ls_core *c, struct peer *p)
 {
     if (c->role != LS_ROLE_LEADER || core_peers_is_member(c, &p->id)) {
@@ -133,15 +134,16 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     const struct ls_uuid *from = &ev->u.message.from;
     const struct ls_msg *m = ev->u.message.msg;
     struct peer *p = core_peers_get(c, from);
-    bool leads = m->type == LS_MSG_APPEND || m->type == LS_MSG_VOTE_REQ; /* or wants to */
+    bool leads = m->type == LS_MSG_APPEND || m->type == LS_MSG_VOTE_REQ; /* or campaigns */
 
     if (p == NULL || c->role == LS_ROLE_LEFT || c->role == LS_ROLE_IDLE || c->params.isolated) {
         return;
     }
     if (m->term > c->term + TERM_LEAP_MAX) {
-        return; /* taken, it would be on every disk, and soon no term would be left to stand in */
+        return; /* adopted, it would reach every disk, and the terms would soon run out */
     }
-    if (m->type == LS_MSG_REACH) { /* no sign of life: a node sends it whomever it follows */
+    if (m->type == LS_MSG_REACH) {
+        /* Does not refresh heard_us, because a node sends it whichever leader it follows. */
         core_reach_on_message(p, m);
         return;
     }
@@ -150,7 +152,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     }
     p->heard_us = c->now_us;
     if (leads && core_epoch_is_past(c, p)) {
-        return; /* it was told of our epoch and will find out */
+        return; /* our EPOCH message tells it that it is out of date */
     }
     switch (m->type) {
     case LS_MSG_APPEND:
@@ -209,8 +211,8 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_members_on_leave(c, p, m);
         break;
     case LS_MSG_CAMPAIGN:
-        /* What has waited while we stood still may be long out of date: the leader that said it,
-         * and still leads, would lose its term for nothing. */
+        /* A request that was queued while this process stalled may be long out of date. The leader
+         * that sent it, and still leads, would lose its term for nothing. */
         if (m->term == c->term && c->role == LS_ROLE_FOLLOWER &&
             ls_uuid_equal(from, &c->leader_id) && core_quorum_is_voter(&c->old, &c->me.id) &&
             core_election_may_campaign(c) &&
@@ -236,8 +238,8 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     }
 }
 
-/* A host that stood still (a stopped process, a machine with more to do than it can) has heard
- * nobody meanwhile, and that is nobody's silence: what came in waits to be read. */
+/* Takes a stall of this process (stopped, or on an overloaded machine) out of the timeouts. The
+ * peers were not silent meanwhile: their messages wait to be read (rule 13). */
 static void discount_stall(struct ls_core *c)
 {
     int64_t lost = c->now_us - c->stepped_us - STALL_US;
@@ -447,14 +449,15 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
                                            : LS_SEQNO_UNDEFINED;
 }
 
-/* One whose progress we do not know yet in this term may need all. */
+/* Whether the leader keeps its log for this peer. A member whose progress is still unknown in this
+ * term may need all of it. */
 static bool pins(const struct ls_core *c, const struct peer *p, uint64_t min_match)
 {
     return core_peers_is_member(c, &p->id) &&
            (p->progress.match == 0 || p->progress.match >= min_match);
 }
 
-/* A majority holds what stands at `index`, by configurations old and new. */
+/* Whether a quorum of the old and of the latest configuration holds this entry. */
 static bool is_held_by_quorum(const struct ls_core *c, uint64_t index)
 {
     const struct ls_config *configs[] = {&c->old, &c->latest};
@@ -481,7 +484,7 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match)
     uint64_t needed = core->commit;
 
     if (ls_uuid_is_zero(&core->leader_id) && !core->params.isolated) {
-        return core->base.index + 1; /* who leads next may need us for what a voter lacks */
+        return core->base.index + 1; /* the next leader may need our log for a voter that lags */
     }
     if (core->me.no_data) {
         return core->follower.spare + 1 < needed ? core->follower.spare + 1 : needed;
@@ -492,7 +495,7 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match)
     }
     if (core->role == LS_ROLE_LEADER) {
         if (!is_held_by_quorum(core, min_match)) {
-            min_match = 0; /* nothing is ordered without somebody who lacks it */
+            min_match = 0; /* the quorum needs a member that lacks it */
         }
         for (uint32_t i = 0; i < core->peer_count; i++) {
             const struct peer *p = &core->peers[i];

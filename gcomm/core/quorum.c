@@ -1,4 +1,4 @@
-/* Who is a majority, and what is therefore committed. */
+/* Counts quorums, and advances the commit index. */
 #include "gcomm/core/quorum.h"
 
 #include "gcomm/core/epoch.h"
@@ -69,7 +69,7 @@ bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const 
     return !core_quorum_majority(core, is_reached) && !core_epoch_may_ignore_quorum(core);
 }
 
-/* Whether two nodes alone are a majority: then a commit needs nobody's notice (P6). */
+/* Whether these two nodes alone are a quorum. A commit then needs no further message (P6). */
 bool core_quorum_pair_is_majority(struct ls_core *c, const struct ls_uuid *a,
                                   const struct ls_uuid *b)
 {
@@ -120,7 +120,7 @@ static uint64_t acked_by(struct ls_core *c, const struct ls_uuid *id)
     return p == NULL ? 0 : p->acked;
 }
 
-/* Highest index that a majority of the configuration holds. */
+/* The highest index that a quorum of the configuration holds. */
 static uint64_t quorum_index(struct ls_core *c, const struct ls_config *config)
 {
     uint64_t index[LS_MAX_MEMBERS];
@@ -169,8 +169,8 @@ static bool keeps_pace(const struct ls_core *c, struct pace *pace, bool heard, u
     return !pace->lost;
 }
 
-/* What every voter holds that keeps pace. One that does not is waited for again once it has come
- * up: a sick member holds the others up for quiet_us and no longer. */
+/* Limits n to what all voters hold that keep pace (rule 24). A stalled voter delays commits for at
+ * most quiet_us, and is waited for again once it has caught up. */
 static uint64_t held_by_all(struct ls_core *c, const struct ls_config *config, uint64_t n)
 {
     LS_ASSERT(c->role == LS_ROLE_LEADER);
@@ -189,8 +189,8 @@ static uint64_t held_by_all(struct ls_core *c, const struct ls_config *config, u
     return n;
 }
 
-/* With ack.level=all the leader says that it holds what all do, so nobody is ahead of it, not even
- * one whose own weight is a majority. */
+/* With ack.level=all the leader reports only its commit index as held. No follower commits beyond
+ * that, not even one whose own weight is a quorum. */
 static uint64_t known_to_leader(struct ls_core *c, uint64_t n)
 {
     uint64_t held = acked_by(c, &c->leader_id);
@@ -199,9 +199,9 @@ static uint64_t known_to_leader(struct ls_core *c, uint64_t n)
     return held < n ? held : n;
 }
 
-/* Every node counts for itself (P6): the leader, and any other that has matched the leader's log in
- * this term. Entries of older terms commit only through one of the current term (rule 2; Raft
- * section 3.6.2). A pending configuration and all behind it need both majorities (rule 8). */
+/* Every node counts for itself (P6): the leader, and any follower that has matched the leader's log
+ * in this term. Entries of older terms commit only through one of the current term (rule 2; Raft
+ * section 3.6.2). A pending configuration and all later entries need both quorums (rule 8). */
 void core_quorum_advance_commit(struct ls_core *c)
 {
     for (;;) {
@@ -223,6 +223,6 @@ void core_quorum_advance_commit(struct ls_core *c)
         if (n < c->term_first || n <= c->commit) {
             return;
         }
-        core_store_set_commit(c, n); /* may change the configurations: look again */
+        core_store_set_commit(c, n); /* may change the configurations, so count again */
     }
 }

@@ -1,4 +1,5 @@
-/* Our log as the core sees it, and the configurations, states and cuts that it contains. */
+/* Tracks the log as the core sees it, with the configurations, member states and commit cuts in
+ * it. */
 #include "gcomm/core/store.h"
 
 #include "gcomm/core/actions.h"
@@ -73,8 +74,8 @@ static void control_free(struct control *k)
     }
 }
 
-/* Takes a control entry's payload in. The payload came from our own disk or passed the leader, so
- * damage here means a version we do not know or a bug of a peer: the entry cannot be skipped. */
+/* Decodes a control entry. Its payload came from our own disk or through the leader, so a failure
+ * means an unknown version or a peer's bug. The entry cannot be skipped. */
 static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct control *k)
 {
     struct ls_error err = {0};
@@ -108,8 +109,8 @@ static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct c
     return true;
 }
 
-/* A later configuration entry proves that the one before is committed (rule 8: one at a time), and
- * the first one of an epoch ends all before: it stands alone (rule 17). */
+/* A later configuration entry proves that the previous one is committed (rule 8). The first one of
+ * an epoch replaces all earlier ones, and needs only its own quorum (rule 17). */
 static void take_config(struct ls_core *c, const struct ls_config *config, uint64_t index)
 {
     if (config->is_bootstrap) {
@@ -171,7 +172,7 @@ static bool note_control(struct ls_core *c, const struct ls_entry *e)
     return true;
 }
 
-/* `latest`, `old` and the cut again from what is committed plus the controls behind it. */
+/* Recomputes `latest`, `old` and the cut from the committed state and the later control entries. */
 static void recompute(struct ls_core *c)
 {
     c->old = c->committed;
@@ -269,7 +270,7 @@ static void commit_controls(struct ls_core *c, uint64_t index)
             } else {
                 c->old = c->committed;
             }
-            /* the callee must not touch the list of controls' head: it may only append to it */
+            /* The callee may append to the list of controls, but must not change its head. */
             core_members_config_committed(c, &before, k.index);
         } else if (k.type == LS_ENTRY_STATE) {
             apply_state(&c->committed, &k.u.state);
@@ -344,7 +345,8 @@ void core_store_catch_up_config(struct ls_core *c, const struct ls_config *confi
     if (core_store_pos_at(c, at->index, &mine) && !ls_hash128_equal(mine.chain, at->chain)) {
         passed = c->control_count; /* this tail can never commit, and is about to be truncated */
     }
-    /* An epoch that came to nothing may have begun behind that: its leader is none any more. */
+    /* A failed epoch may have started after that position. Its configurations do not count, since
+     * its leader has stepped down. */
     for (size_t i = passed; i < c->control_count; i++) {
         if (c->controls[i].type == LS_ENTRY_CONFIG &&
             !ls_uuid_equal(&c->controls[i].u.config->epoch_id, &config->epoch_id)) {
@@ -354,7 +356,7 @@ void core_store_catch_up_config(struct ls_core *c, const struct ls_config *confi
     set_committed(c, config, at->index, passed);
 }
 
-/* The host purges its log without a word. */
+/* The host purges its log without an event, so the core polls the base. */
 void core_store_refresh_base(struct ls_core *c)
 {
     struct ls_log_pos base = c->log.base(c->log.ctx);
@@ -364,7 +366,7 @@ void core_store_refresh_base(struct ls_core *c)
     }
 }
 
-/* Layouts of the context. 2: with the term of the entry that let us in. */
+/* Layouts of the context. Version 2 adds joined_term. */
 enum {
     CONTEXT_V1 = 1,
     CONTEXT_V2 = 2,
@@ -398,8 +400,8 @@ static size_t context_put(const struct ls_core *c, void *buf, size_t size)
     return w.failed ? 0 : (size_t)(w.pos - (uint8_t *)buf);
 }
 
-/* While such a step's actions are performed, the log may end anywhere in the middle of what the
- * step changed, and the state before it is gone. */
+/* While the actions of a step that changed the context are performed, the log may end anywhere
+ * among those changes, and the earlier context is gone. */
 size_t ls_core_context_encode(const struct ls_core *core, void *buf, size_t size)
 {
     if (core->controls_moved && core->action_count > 0) {
@@ -485,7 +487,7 @@ static enum ls_rc context_take(struct ls_core *c, const void *data, size_t size,
     return rc;
 }
 
-/* The entry of that seqno, not one behind it that takes none. */
+/* The index of the entry that took this seqno, and not of a later one that takes none. */
 static uint64_t find_position(struct ls_core *c, int64_t seqno)
 {
     struct ls_log_pos pos;
@@ -501,7 +503,7 @@ static uint64_t find_position(struct ls_core *c, int64_t seqno)
     return pos.index;
 }
 
-/* Brings the state from the stored log: the context at the start's base, then the control entries.
+/* Loads the state from the stored log: the context at the start's base, then the control entries.
  * What is not known to be committed stays pending; the next leader's first entry settles it. */
 enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                            struct ls_error *err)
@@ -515,7 +517,8 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                             (unsigned long long)c->commit, (unsigned long long)c->last.index);
     }
     c->data_index = find_position(c, start->position);
-    c->delivered = start->base.index; /* verdicts are known when the host says so, not before */
+    /* Certification results count only once the host reports them. */
+    c->delivered = start->base.index;
     if (start->context_size > 0) {
         enum ls_rc rc = context_take(c, start->context, start->context_size, err);
         if (rc != LS_OK) {
@@ -574,7 +577,7 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->term_first = 0;
     c->follower.matched = (struct ls_log_pos){0};
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].acked = 0; /* counts again once our log has come so far */
+        c->peers[i].acked = 0; /* counts again once the new log has reached it */
     }
     c->cut_committed = cut;
     core_store_adopt_config(c, config, config_index);

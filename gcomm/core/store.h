@@ -10,11 +10,13 @@ void core_store_refresh_base(struct ls_core *c);
 void core_store_truncate(struct ls_core *c, uint64_t index);
 void core_store_set_commit(struct ls_core *c, uint64_t index);
 void core_store_act_commit(struct ls_core *c);
+/* Discards the log and starts a new one after `base`. diverged: see ls_action's `reset`. */
 void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int64_t cut,
                           const struct ls_config *config, uint64_t config_index, bool diverged);
-/* What is committed from now on: nothing that our log holds counts beside it. */
+/* Makes this the committed configuration, and drops all uncommitted control entries. */
 void core_store_adopt_config(struct ls_core *c, const struct ls_config *config, uint64_t index);
-/* What is committed up to this place of our log, which may hold more behind it already. */
+/* Makes this the committed configuration as of `at`. Later control entries of our log stay
+ * pending. */
 void core_store_catch_up_config(struct ls_core *c, const struct ls_config *config,
                                 const struct ls_log_pos *at);
 enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
