@@ -1,11 +1,12 @@
-/* Change of leader: Raft's terms, votes and pre-vote (sections 3.4, 9.6), with the adoption of the
- * best log by the new leader of Viewstamped Replication Revisited (section 4.2): a candidate needs
- * a majority, not the best log (rule 12). Deviation from Raft section 3.6.1: a voter grants its
- * vote whatever the candidate's log is, and tells its own position; before the candidate orders
- * anything it fetches the highest (term, index) log among its voters. A committed entry is on a
- * majority, so on one of these voters, and the highest of their logs contains it (same induction as
- * Raft's leader completeness). The voter's log cannot change meanwhile: it has promised this term.
- */
+/* Elects a leader: Raft's terms, votes and pre-vote (sections 3.4 and 9.6), with the log adoption
+ * of Viewstamped Replication Revisited (section 4.2). A candidate needs a quorum, not the best log
+ * (rule 12).
+ *
+ * This deviates from Raft section 3.6.1. A voter grants its vote whatever the candidate's log is,
+ * and reports its own position. Before the candidate orders anything, it fetches the highest (term,
+ * index) log among its voters. A committed entry is on a quorum, hence on one of these voters, and
+ * the highest of their logs contains it, by the same induction as Raft's leader completeness. The
+ * voter's log cannot change meanwhile, because it has voted in this term. */
 #include "gcomm/core/election.h"
 
 #include "gcomm/core/actions.h"
@@ -27,7 +28,7 @@
 #include <string.h>
 
 #define JITTER_HALF_LIFE_US 10000000
-#define BACKOFF_US 40000 /* between two attempts to stand, at first */
+#define BACKOFF_US 40000 /* between two campaigns, at first */
 #define BACKOFF_DOUBLINGS 5
 #define BACKOFF_LONG_ATTEMPTS 3 /* attempts after which the next may be half a second away */
 
@@ -36,8 +37,8 @@ static int64_t random_below(struct ls_core *c, int64_t n)
     return (int64_t)ls_prng_below(&c->prng, (uint64_t)(n > 0 ? n : 1));
 }
 
-/* A leader's silence is judged by what is usual here (rule 13): on a busy machine or a bad line its
- * messages come late now and then without anything being wrong. The option is the upper bound. */
+/* The election timeout grows with the lateness recently seen (rule 13): on a busy machine or a bad
+ * link, a healthy leader's messages are sometimes late. evs.suspect_timeout is the upper bound. */
 static int64_t election_timeout_us(const struct ls_core *c)
 {
     int64_t limit = c->params.suspect_us > c->params.election_min_us ? c->params.suspect_us
@@ -75,8 +76,8 @@ void core_election_note_leader_heard(struct ls_core *c)
     core_election_reset(c);
 }
 
-/* Nobody leads, and two may have stood at the same moment: the next attempt comes soon, by chance
- * at another moment, and later each time. */
+/* Schedules the next campaign, in case the vote is split: soon, at a random time, and with
+ * exponential backoff. */
 static void plan_next_attempt(struct ls_core *c)
 {
     int64_t base =
@@ -90,8 +91,8 @@ static void plan_next_attempt(struct ls_core *c)
 }
 
 /* During a partition the attempts have become seconds apart. A voter that is back may complete a
- * majority, so the backoff starts over. Not for the first leader after an outage, which uses the
- * time until its next attempt to wait for answers (awaits_answers()). */
+ * quorum, so the backoff starts over. Not for the first leader after an outage, which uses the time
+ * until its next attempt to wait for answers (awaits_answers()). */
 void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
 {
     if (c->candidate.attempts < BACKOFF_LONG_ATTEMPTS || !c->candidate.pre_vote ||
@@ -103,9 +104,9 @@ void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id)
     c->candidate.attempts = 0;
 }
 
-/* An arbitrator votes and hands over what it holds, but never leads (rule 15); the same goes for
- * one that lost its database but not its log, or receives an SST. Nobody leads an epoch that
- * another has ended (rule 17). */
+/* An arbitrator votes and serves its log, but never leads (rule 15). Nor does a node that has lost
+ * its database but not its log, or that receives an SST. No node campaigns in an epoch that a later
+ * one has superseded (rule 17). */
 bool core_election_may_campaign(const struct ls_core *c)
 {
     if (c->me.no_data || core_needs_sst(c) || c->awaits_data || core_epoch_is_superseded(c)) {
@@ -125,10 +126,10 @@ static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
     return p != NULL && p->vote.granted;
 }
 
-/* Disks may have gone back in time, those of all members, each to another moment. Then terms that
- * were used once would be used again, and a disk that comes later, or of which nobody thought,
- * could have the highest log, though the others have gone on without what it holds. So the first
- * leader after an outage stands in a term that is higher than all that there were before it. */
+/* The first campaign after an outage uses a term above all earlier ones. The disks of all members
+ * may have been restored, each to a different time, and terms would then be used twice. A late or
+ * forgotten disk could have the highest log, although the cluster has continued without its
+ * entries. */
 static uint64_t next_term(const struct ls_core *c)
 {
     return core_is_joining(c) && c->term < c->first_term ? c->first_term : c->term + 1;
@@ -172,6 +173,7 @@ static void clear_votes(struct ls_core *c)
 
 static void try_win(struct ls_core *c);
 
+/* Starts the real vote, in a new term. */
 static void start_vote(struct ls_core *c, bool forcing)
 {
     struct ls_action *a;
@@ -179,7 +181,7 @@ static void start_vote(struct ls_core *c, bool forcing)
     LS_ASSERT(c->role != LS_ROLE_IDLE && c->role != LS_ROLE_LEFT);
     LS_ASSERT(!c->me.no_data);
     c->candidate.pre_vote = false;
-    core_follower_set_term(c, next_term(c)); /* role becomes follower for a moment: set below */
+    core_follower_set_term(c, next_term(c)); /* makes it a follower for a moment */
     c->epoch.forcing = forcing;
     c->vote = c->me.id;
     a = core_act(c, LS_ACT_PERSIST);
@@ -210,15 +212,16 @@ void core_election_campaign(struct ls_core *c, bool transfer)
     }
     clear_votes(c);
     ask_all(c);
-    try_win(c); /* a sole voter has its majority already */
+    try_win(c); /* a sole voter has its quorum already */
 }
 
-/* Somebody who neither leads nor asks for our vote knows a later term. While a majority has
- * promised to elect nobody but us (lease.c), no leader can have come with it: it stood, won nothing
- * and died, and the term was on its disk. Its word ends our term all the same (Raft section 5.1),
- * and the next one takes a round trip instead of a time of silence. Any closed connection voids
- * that promise for a tick or two. A leader that a quorum still answers then starts a pre-vote,
- * which fails if another node leads. */
+/* Adopts a higher term from a node that neither leads nor asks for our vote (Raft section 5.1).
+ *
+ * While a quorum has promised to elect no other node (lease.c), that term cannot have a leader: the
+ * node campaigned, lost, and restarted with the term on its disk. The leader therefore campaigns at
+ * once, so that the next term costs a round trip and not an election timeout. Any closed connection
+ * voids that promise for a tick or two. A leader that a quorum still answers then starts a
+ * pre-vote, which fails if another node leads. */
 void core_election_on_higher_term(struct ls_core *c, uint64_t term)
 {
     bool leads = c->role == LS_ROLE_LEADER;
@@ -232,8 +235,9 @@ void core_election_on_higher_term(struct ls_core *c, uint64_t term)
     }
 }
 
-/* For a new epoch the votes of all that are seen are asked for, and those that come are enough. No
- * pre-vote: who follows a living leader refuses, and keeps its term. */
+/* Campaigns to force a primary component. It asks all reachable nodes, and the votes that arrive
+ * are enough. It needs no pre-vote: a node that follows a live leader refuses, and keeps its
+ * term. */
 void core_election_campaign_forced(struct ls_core *c)
 {
     c->candidate.transfer = false;
@@ -241,14 +245,14 @@ void core_election_campaign_forced(struct ls_core *c)
     start_vote(c, true);
 }
 
-/* Behind what has come: our own log may go on otherwise from there. */
+/* Asks for the entries after the last one received. Our own log may continue differently there. */
 static void fetch_more(struct ls_core *c, uint64_t index)
 {
     struct ls_log_pos pos = c->last;
 
     LS_ASSERT(c->role == LS_ROLE_CATCHUP);
     if (index < c->last.index && !core_store_pos_at(c, index, &pos)) {
-        return; /* what is missing is asked for again by the next who stands */
+        return; /* the next campaign asks for the rest */
     }
     core_send(c, &c->candidate.catchup_from, LS_MSG_FETCH)->u.fetch.pos = pos;
 }
@@ -258,7 +262,7 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
     struct ls_log_pos from;
 
     LS_ASSERT(best->vote.granted && ls_log_pos_is_higher(&best->vote.pos, &c->last));
-    /* From what is committed here on: that much is the same in both logs. */
+    /* Both logs are equal up to our commit index. */
     if (!core_store_pos_at(c, c->commit, &from)) {
         from = c->base;
     }
@@ -269,13 +273,13 @@ static void start_catchup(struct ls_core *c, const struct peer *best)
     core_act_role(c);
     core_election_reset(c);
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].vote.answered = true; /* nobody is waited for twice */
+        /* After the catch-up, awaits_answers() does not wait again. */
+        c->peers[i].vote.answered = true;
     }
 }
 
-/* The first leader after an outage takes its time, until the next attempt is due: when the disks of
- * all were put back, the latest to another moment than the others, one that is there may have what
- * no majority has any more. */
+/* The first leader after an outage waits for all connected voters, until its next attempt is due.
+ * If all disks were restored, to different times, one voter may have commits that no quorum has. */
 static bool awaits_answers(const struct ls_core *c)
 {
     if (!core_is_joining(c) || c->candidate.transfer || c->now_us >= c->candidate.due_us) {
@@ -290,6 +294,7 @@ static bool awaits_answers(const struct ls_core *c)
     return false;
 }
 
+/* Counts the votes, and advances the campaign: from pre-vote to vote, to catch-up, to leading. */
 static void try_win(struct ls_core *c)
 {
     const struct peer *best = NULL;
@@ -328,9 +333,9 @@ static void try_win(struct ls_core *c)
     }
 }
 
-/* What another knows for committed is so, as far as our log is the same as its own. A candidate
- * that missed the commit of a configuration would ask the wrong majority for ever. False: it
- * removed us. */
+/* Adopts the sender's commit index, if its log is a prefix of ours. A candidate that missed the
+ * commit of a configuration would otherwise ask the wrong quorum for ever. False: this node has
+ * left as a result. */
 static bool learn_commit(struct ls_core *c, const struct ls_msg *m)
 {
     const struct ls_log_pos *pos = &m->u.vote.pos;
@@ -351,10 +356,10 @@ bool core_election_has_leader(const struct ls_core *c)
             c->now_us - c->follower.leader_heard_us < c->params.election_min_us);
 }
 
-/* Entries of the very term that it stands in have come here from somebody who won that, by our vote
- * or by configurations that the candidate does not know. Raft's check of logs (section 3.6.1) would
- * refuse it; with our entries it could count itself a majority, and lead the term beside the other.
- * A new epoch asks no leader of the one before. */
+/* Whether our log has entries of the candidate's term, so that another node has won it: with our
+ * vote, or in a configuration that the candidate does not know. Raft's log check (section 3.6.1)
+ * would refuse the candidate. Here it could adopt our entries, count a quorum, and become a second
+ * leader of the term. A forced primary component is exempt, as it starts a new epoch. */
 static bool has_leader_of(const struct ls_core *c, const struct ls_msg *m)
 {
     return c->last.term >= m->term && (m->flags & LS_VOTE_FORCE) == 0;
@@ -363,7 +368,7 @@ static bool has_leader_of(const struct ls_core *c, const struct ls_msg *m)
 void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
                                const struct ls_msg *m)
 {
-    /* a leader that asks for votes in a later term leads ours no more */
+    /* A leader that asks for votes in a later term has stepped down. */
     bool leader_asks = m->term > c->term && ls_uuid_equal(&c->leader_id, from);
     bool leader_alive = core_election_has_leader(c) && !leader_asks;
     bool granted = false;
@@ -372,7 +377,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
 
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT ||
         (c->role == LS_ROLE_JOINER && c->old.count == 0)) {
-        return; /* never was a voter of anything */
+        return; /* it has never been a voter */
     }
     if (!learn_commit(c, m)) {
         return;
@@ -382,15 +387,17 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     }
     if (core_quorum_log_is_discarded(c) &&
         (m->u.vote.pos.index < c->config_index || m->u.vote.pos.term < c->joined_term)) {
-        /* Who still takes us for a voter must not win without what we acknowledged as one: all of
-         * that stands before the entry that let us in, and a log that ends behind it, in its term
-         * or a later one, has it (Raft section 3.6.3). */
+        /* Refuse. A candidate that still counts this node as a voter must not win without the
+         * entries that it acknowledged in its discarded log. They all precede the entry that
+         * admitted it again, so a log has them if it ends after that entry, in its term or later
+         * (Raft section 3.6.3). */
     } else if (ls_log_pos_is_higher(&c->last, &m->u.vote.pos) &&
                m->u.vote.commit < core_reach_archived(c) &&
                (core_election_may_campaign(c) || !core_quorum_votes(c, from))) {
-        /* It would have to adopt our log, which does not reach back to where its own agrees, or
-         * does only with its archive. We can stand ourselves; or it was removed, and our term would
-         * rise for nothing whenever it stands, before the voters that have to win stand once. */
+        /* Refuse. The candidate would have to adopt our log, which does not reach back to its
+         * commit index, or only with the archive. Either this node can campaign itself, or the
+         * candidate was removed. Each campaign of a removed node would raise our term for nothing,
+         * before the voters that must win have campaigned once. */
     } else if (m->u.vote.pre) {
         granted = m->term > c->term && (!leader_alive || m->u.vote.transfer);
     } else if (!leader_alive || m->u.vote.transfer) {
@@ -414,8 +421,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
         }
     }
     if (leader_alive && !granted && p != NULL && !core_peers_is_member(c, from)) {
-        /* It may not know the leader, which came after its removal, so that nobody else tells it.
-         */
+        /* The leader may have been elected after its removal, so no other node would tell it. */
         core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node is not a member of the cluster");
     }
     r = core_send(c, from, LS_MSG_VOTE_RESP);
@@ -438,7 +444,7 @@ void core_election_on_vote_resp(struct ls_core *c, struct peer *p, const struct 
         if (m->term > c->term) {
             core_election_on_higher_term(c, m->term);
         } else if (c->role == LS_ROLE_CANDIDATE) {
-            try_win(c); /* it may have been the last to be waited for */
+            try_win(c); /* this may be the last answer that was awaited */
         }
         return;
     }
@@ -453,8 +459,8 @@ void core_election_on_vote_resp(struct ls_core *c, struct peer *p, const struct 
     try_win(c);
 }
 
-/* A candidate that we voted for wants what it lacks. Answered in pieces, by range: the host reads
- * the entries from the log. */
+/* Sends a candidate that we voted for the next batch of the entries that it lacks. The message
+ * names a range, and the host reads the entries from the log. */
 void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     const struct ls_log_pos *pos = &m->u.fetch.pos;
@@ -465,10 +471,10 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
     uint64_t bytes = 0;
 
     if (m->term != c->term || c->role == LS_ROLE_LEADER) {
-        return; /* it will stand again, or we shall */
+        return; /* a later campaign replaces this one */
     }
     if (pos->index < c->base.index) {
-        mine = c->base; /* it may hold that much, though it does not know it for committed */
+        mine = c->base; /* it may hold that much without knowing it to be committed */
     } else if (!core_store_pos_at(c, pos->index, &mine)) {
         return;
     } else if (!ls_hash128_equal(mine.chain, pos->chain)) {
@@ -497,8 +503,8 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
     r->u.append.count = 0;
 }
 
-/* A long piece on a slow line comes when we ask for votes again. It is kept, as long as that
- * changes no term: the vote that it came with holds, and each attempt has less to wait for. */
+/* On a slow link a large batch may arrive during the next pre-vote. It is accepted as long as the
+ * term is unchanged: the sender's vote still holds, and each attempt has less left to fetch. */
 static bool wants_entries(const struct ls_core *c, const struct ls_uuid *from)
 {
     return (c->role == LS_ROLE_CATCHUP ||
@@ -612,13 +618,13 @@ void core_election_tick(struct ls_core *c)
         return;
     }
     if (c->role == LS_ROLE_CANDIDATE && core_quorum_majority(c, has_granted)) {
-        try_win(c); /* without those who have not answered */
+        try_win(c); /* without the voters that have not answered */
         return;
     }
     if (core_election_may_campaign(c)) {
         core_election_campaign(c, false);
     } else if (c->role != LS_ROLE_FOLLOWER) {
-        /* what it adopted so far says that it was removed, and the rest does not come */
+        /* The entries adopted so far remove this node, and the rest does not arrive. */
         core_follower_become(c, &ls_uuid_zero);
     }
 }

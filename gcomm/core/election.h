@@ -5,6 +5,7 @@
 #include "gcomm/core/internal.h"
 
 bool core_election_may_campaign(const struct ls_core *c);
+/* Restarts the election timeout. */
 void core_election_reset(struct ls_core *c);
 void core_election_note_leader_heard(struct ls_core *c);
 void core_election_tick(struct ls_core *c);
@@ -20,10 +21,10 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
 void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from,
                               const struct ls_msg *m);
 void core_election_win(struct ls_core *c);
-/* We lead, or the leader that we follow was heard a moment ago. */
+/* Whether this node leads, or has heard its leader within the election timeout. */
 bool core_election_has_leader(const struct ls_core *c);
-/* How much longer than usual the leader whose connection stands may be silent: it may be writing a
- * huge payload that waits here, too. 0 for who does not follow. */
+/* How much longer than usual a connected leader may be silent, because it may be writing a large
+ * payload that also waits here. 0 unless this node is a follower. */
 int64_t core_election_leader_writes_us(struct ls_core *c);
 
 #endif

@@ -1,10 +1,12 @@
-/* Whether a leader is one still (rule 7): what it has heard does not tell, since a message may have
- * waited, in a network that was cut or before a process that stood still, while others elected a
- * new leader. So it asks, a round trip at a time, and a majority's answer in its term says that it
- * led when the round began (Raft thesis, section 6.4.1). Who answered follows it, takes the
- * question for a heartbeat, and elects nobody else before election_min_us after it.
+/* Confirms that the leader still leads (rule 7).
  *
- * The questions are those of reads (read_index.c), whose rounds have smaller numbers. */
+ * Received messages do not prove that: they may have been delayed by a partition or a stalled
+ * process while the other nodes elected a new leader. So the leader asks, one round at a time, and
+ * a quorum's answers in its term prove that it led when the round began (Raft section 6.4.1). A
+ * follower that answers takes the request as a heartbeat, and votes for no other node within
+ * election_min_us of it.
+ *
+ * The requests are those of causal reads (read_index.c), whose rounds have smaller numbers. */
 #include "gcomm/core/lease.h"
 
 #include "gcomm/core/actions.h"
@@ -19,7 +21,7 @@
 #define LEASE_ROUND (UINT64_C(1) << 63)
 #define LEASE_RETRY_US 1000000 /* an answer that takes longer was lost */
 #define MARGIN_US 50000        /* clocks differ by less in election_min_us */
-#define TRANSFER_US 1000000    /* a word to stand for election has had its effect, or none */
+#define TRANSFER_US 1000000    /* by then a CAMPAIGN message has taken effect, or never will */
 
 static bool answered(struct ls_core *c, const struct ls_uuid *id)
 {
@@ -63,7 +65,7 @@ static void ask_all(struct ls_core *c)
             core_placement_asked(c, p, c->lease.round);
         }
     }
-    note_majority(c); /* a sole voter needs nobody */
+    note_majority(c); /* a sole voter needs no answer */
 }
 
 void core_lease_tick(struct ls_core *c)
@@ -80,7 +82,8 @@ void core_lease_tick(struct ls_core *c)
     }
 }
 
-/* Only who follows the asker promises to elect nobody else for a while, from now on. */
+/* Only a follower of the sender answers a lease round, since the answer promises to elect no other
+ * node for a while. */
 bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     if ((m->u.read.round & LEASE_ROUND) == 0) {
@@ -91,8 +94,9 @@ bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const 
         return false;
     }
     core_election_note_leader_heard(c);
-    /* A leader that asks again before it would give up on a round has had its majority. Its
-     * heartbeats do not tell that: they go on for a while where both of us are cut off. */
+    /* A leader that asks again before its round would time out has had a quorum of answers.
+     * Heartbeats do not show that: they continue for a while when both nodes are cut off from the
+     * rest. */
     if (c->now_us - c->lease.asked_us < LEASE_RETRY_US - MARGIN_US) {
         c->lease.backed_us = c->now_us;
     }

@@ -26,23 +26,23 @@
 
 #define SAMPLE_US 1000000
 #define STREAK 5               /* samples in a row that name the same member */
-#define MIN_TENURE_US 10000000 /* a new leader is left in peace */
-#define UNFIT_US 300000        /* a desync that is over at once moves nothing */
+#define MIN_TENURE_US 10000000 /* a new leader does not transfer to a writer before */
+#define UNFIT_US 300000        /* a shorter desync causes no transfer */
 #define SHARE_PERCENT 80       /* of the write-sets of a sample */
-#define SAMPLE_ENTRIES 5       /* fewer tell nothing */
+#define SAMPLE_ENTRIES 5       /* fewer are no evidence */
 #define FAR_US 2000            /* a round trip worth saving, with three voters or fewer */
 #define BUSY_ENTRIES 200       /* of a sample: messages worth saving, however near */
-#define BEHIND_ENTRIES 10000   /* the new one has to fetch them before it orders */
+#define BEHIND_ENTRIES 10000   /* a new leader must fetch them before it orders */
 
-#define LATE_US 150000       /* longer than the shortest way: something was sent again */
-#define LOST_US 500000       /* what was lost so long before the question may hold its answer up */
-#define LATE_SUM_US 450000   /* of such time, among all: it is not a single packet */
-#define LATE_MAX_US 1000000  /* what is remembered of one, */
-#define LATE_FORGET 10       /* and forgotten in so many times that */
-#define LATE_BYTES 1048576   /* under way to somebody, they are what takes the time */
-#define LINK_RETRY_US 500000 /* the word to stand for election may be lost, too */
-#define LINK_DECLINE_US 300000000 /* leadership is not given back for so long, */
-#define LINK_HEALTHY_US 2000000   /* unless the link has been sound for so long */
+#define LATE_US 150000       /* beyond the usual round trip: a retransmission */
+#define LOST_US 500000       /* a packet lost this long before a request may delay its answer */
+#define LATE_SUM_US 450000   /* lateness of all peers together: more than one lost packet */
+#define LATE_MAX_US 1000000  /* the most lateness that is remembered for one peer */
+#define LATE_FORGET 10       /* lateness decays this many times slower than it accrues */
+#define LATE_BYTES 1048576   /* this much in flight to a peer explains its lateness */
+#define LINK_RETRY_US 500000 /* the CAMPAIGN message may be lost too */
+#define LINK_DECLINE_US 300000000 /* this node declines leadership for so long, */
+#define LINK_HEALTHY_US 2000000   /* unless its link has been healthy for so long */
 
 void core_placement_reset(struct ls_core *c)
 {
@@ -131,8 +131,8 @@ void core_placement_wrote(struct ls_core *c, const struct ls_uuid *origin)
     }
 }
 
-/* One entry at a time is timed on its way to a peer and back. What its disk takes is in it, too:
- * the shortest of a second counts. */
+/* Times the round trip of one entry at a time. That includes the peer's disk, so the shortest of
+ * each sample counts. */
 void core_placement_sent(struct ls_core *c, struct peer *p, uint64_t last)
 {
     if (p->placement.timed_index == 0 && last > p->progress.match) {
@@ -172,7 +172,7 @@ static bool could_lead(struct ls_core *c, const struct peer *p)
            p->progress.match + BEHIND_ENTRIES >= c->last.index && core_reach_could_serve_all(c, p);
 }
 
-/* Who made nearly all of the last sample's write-sets, if it is somebody else. */
+/* The peer that originated nearly all write-sets of the last sample; NULL if there is none. */
 static struct peer *find_writer(struct ls_core *c)
 {
     struct peer *best = NULL;
@@ -203,7 +203,7 @@ static void next_sample(struct ls_core *c)
     }
 }
 
-/* Who holds most of the log of those that are synced. */
+/* The Synced peer that could lead and holds most of the log. */
 static struct peer *find_synced(struct ls_core *c)
 {
     struct peer *best = NULL;
@@ -235,7 +235,8 @@ static void transfer_if_unfit(struct ls_core *c)
     }
     p = find_synced(c);
     if (p != NULL) {
-        c->placement.unfit_us = c->now_us + SAMPLE_US - UNFIT_US; /* until it is asked once more */
+        /* The next attempt is in SAMPLE_US. */
+        c->placement.unfit_us = c->now_us + SAMPLE_US - UNFIT_US;
         core_log(c, LS_LOGGER_INFO,
                  "Transferring leadership to node %s: this node is desynced, read-only or out of "
                  "rotation",
@@ -244,15 +245,15 @@ static void transfer_if_unfit(struct ls_core *c)
     }
 }
 
-/* What is lost may be a packet before the one that would have brought the answer. */
+/* The lost packet may precede the request, and still delay its answer. */
 static bool lost_recently(const struct peer *p)
 {
     return p->placement.retransmitted_us != 0 &&
            p->placement.retransmitted_us >= p->placement.asked_us - LOST_US;
 }
 
-/* One that has not answered yet on this connection may have reasons of its own: it is being let in,
- * or fetches what it lacks. */
+/* A peer that has never answered on this connection is not late: it may be joining or catching
+ * up. */
 static bool is_late(const struct ls_core *c, const struct peer *p)
 {
     return p->up && p->placement.asked_us != 0 && p->placement.lease_rtt_us != 0 &&
@@ -267,7 +268,7 @@ static void note_late(struct ls_core *c)
 
     c->placement.tick_us = c->now_us;
     if (passed_us > LATE_US) {
-        passed_us = 0; /* we stood still ourselves */
+        passed_us = 0; /* this process was stalled itself */
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
@@ -289,7 +290,8 @@ static bool is_prompt(struct ls_core *c, const struct ls_uuid *id)
     return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up && p->placement.late_us == 0);
 }
 
-/* One that is late may have a bad link itself: so many that the rest make no majority. */
+/* A late peer may have a bad link of its own. The leader suspects its own link only when the prompt
+ * nodes are no quorum. */
 static bool are_many_late(struct ls_core *c)
 {
     int64_t sum_us = 0;
@@ -305,7 +307,8 @@ static bool is_heard_peer(struct ls_core *c, const struct ls_uuid *id)
     return !ls_uuid_equal(id, &c->me.id) && core_reconfigure_is_heard(c, id);
 }
 
-/* One of the late ones may have a bad link itself, and ours be sound: the one that is least so. */
+/* Chooses the peer that was least late. Our link may be healthy after all, and a late peer's
+ * bad. */
 static struct peer *find_prompt(struct ls_core *c)
 {
     struct peer *best = NULL;
@@ -325,7 +328,8 @@ static void transfer_if_lossy(struct ls_core *c)
     const struct peer *p;
 
     note_late(c);
-    /* Nobody hands over before it has led: whoever is next has to get as far. */
+    /* A leader first commits an entry of its term, so that repeated transfers still make
+     * progress. */
     if (c->commit < c->term_first || !are_many_late(c) || !core_quorum_majority(c, is_heard_peer) ||
         core_is_leaving(c) || c->pending_index != 0 ||
         (c->lease.transferred_us != 0 && c->now_us - c->lease.transferred_us < LINK_RETRY_US)) {

@@ -215,14 +215,14 @@ static bool can_serve(struct ls_core *c, const struct want *w)
                                : c->log.find_seqno(c->log.ctx, w->seqno, &pos);
 
     if (!found && c->log.base(c->log.ctx).index > c->base.index) {
-        report_to_all(c); /* the next leader must not hand the joiner back */
+        report_to_all(c); /* or the next leader would transfer leadership back */
     }
     struct reach own = own_reach(c);
     return covers(&own, w);
 }
 
-/* An arbitrator has no use for hours of write-sets. As no member it holds nothing that a quorum
- * counts on, so its log may start again at the commit cut. */
+/* An arbitrator has no use for hours of write-sets. One that is no member holds nothing that a
+ * quorum counts on, so its log may start again at the commit cut. */
 static bool declines(const struct ls_core *c, const struct peer *p)
 {
     if (core_peers_is_member(c, &p->id)) {

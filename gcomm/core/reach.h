@@ -18,10 +18,11 @@ void core_reach_join_sent(struct ls_core *c, const struct ls_msg *m);
  * lacks. Leadership is transferred there. */
 bool core_reach_defers_join(struct ls_core *c, struct peer *p);
 bool core_reach_defers_refusal(struct ls_core *c, struct peer *p);
-/* Whether this peer could go on with every IST that we serve or are asked for. */
+/* Whether this peer could continue every IST that we serve or are asked for. */
 bool core_reach_could_serve_all(const struct ls_core *c, const struct peer *successor);
 
-/* Leader and joiner: the answer to a JOIN. They log it if it means an SST for want of a log. */
+/* Leader and joiner: the answer to a JOIN. Both log it if an SST follows because no log has the
+ * range. */
 void core_reach_welcome_sent(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_reach_on_welcome(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m);
 
