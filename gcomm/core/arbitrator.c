@@ -19,7 +19,7 @@ void core_arbitrator_start_fetch(struct ls_core *c, const struct ls_uuid *arbitr
     struct peer *p = core_peers_find(c, arbitrator);
 
     if (p != NULL) {
-        p->heard_us = c->now_us; /* by the host, before this core took messages */
+        p->heard_us = c->now_us; /* the host heard it before this core took messages */
     }
     c->epoch.fetch_from = *arbitrator;
     core_epoch_force(c);

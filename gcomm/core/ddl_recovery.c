@@ -14,7 +14,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 
-#define SOURCE_WAIT_US 30000000 /* for somebody better */
+#define SOURCE_WAIT_US 30000000 /* for a better recovery source */
 
 void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
 {
@@ -23,7 +23,7 @@ void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
     c->ddl.since_us = c->now_us;
 }
 
-/* What a JOIN says, whoever leads. */
+/* Notes what a JOIN says. Every node does, since there may be no leader. */
 void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m)
 {
     p->join.heard = true;
@@ -31,7 +31,8 @@ void core_ddl_recovery_on_join(struct peer *p, const struct ls_msg *m)
     p->join.heard_ddl_interrupted = (m->flags & LS_JOIN_INTERRUPTED_DDL) != 0;
 }
 
-/* Somebody else leads: one origin is enough. */
+/* Withdraws this node as the recovery source, as when another node leads: there must be only
+ * one. */
 void core_ddl_recovery_yield(struct ls_core *c)
 {
     if (c->ddl.chosen && core_is_joining(c)) {
@@ -52,19 +53,19 @@ static bool has_asked_to_join(struct ls_core *c, const struct ls_uuid *id)
     return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up && p->join.heard);
 }
 
-/* How long this member keeps us from being the origin. */
+/* How long this node waits for that member before it becomes the recovery source itself. */
 static int64_t wait_us(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
 
     if (!has_asked_to_join(c, id) || !p->join.heard_need_state) {
-        return SOURCE_WAIT_US; /* it may be whole, or is */
+        return SOURCE_WAIT_US; /* its data is complete, or may be */
     }
     return p->join.heard_ddl_interrupted && ls_uuid_compare(id, &c->me.id) < 0 ? 2 * SOURCE_WAIT_US
                                                                                : 0;
 }
 
-/* False: somebody can be the origin, or may come who can. */
+/* False while another voter can be the recovery source, or one that could may still connect. */
 static bool has_no_better_source(struct ls_core *c, const struct ls_config *config)
 {
     for (uint32_t i = 0; i < config->count; i++) {
@@ -77,7 +78,8 @@ static bool has_no_better_source(struct ls_core *c, const struct ls_config *conf
     return true;
 }
 
-/* Who needs state stands in no election and goes on naming a leader that is gone. */
+/* A node that needs an SST never campaigns, so its leader_id may still name a leader that is
+ * gone. */
 static bool has_live_leader(const struct ls_core *c)
 {
     return !ls_uuid_is_zero(&c->leader_id) &&
@@ -87,7 +89,7 @@ static bool has_live_leader(const struct ls_core *c)
 void core_ddl_recovery_tick(struct ls_core *c)
 {
     if (!core_ddl_recovery_is_eligible(c)) {
-        core_ddl_recovery_yield(c); /* chosen, it adopted a log that says that it was removed */
+        core_ddl_recovery_yield(c); /* if chosen, it has adopted a log that removes it */
         return;
     }
     if (!core_needs_sst(c) || core_is_primary(c) || has_live_leader(c) || c->role == LS_ROLE_LEFT ||

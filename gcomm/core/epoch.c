@@ -1,15 +1,17 @@
-/* Epochs (rule 17): a history starts a new one whenever a component is formed by somebody's wish
- * instead of a majority of the last one: at a bootstrap, by pc.bootstrap, pc.ignore_quorum or
- * pc.ignore_sb. The first entry of an epoch is a configuration that stands alone: nobody of the
- * epoch before is asked.
+/* Starts epochs and keeps them apart (rule 17).
  *
- * The epoch before may go on elsewhere, in terms as high as ours, so terms alone do not keep the
- * two apart. Neighbours tell each other their epochs (EPOCH goes out before anything else of a new
- * one, on connections that keep the order), and who belongs to a later one takes neither entries
- * nor votes' requests from a past one. Who sees a later one forms no component by itself, it asks
- * to be let in, and remembers it until it is; but not while it is in a primary component, whether
- * that has a leader at the moment or not: what it has acknowledged is not given up because somebody
- * bootstrapped a node that it lacked. Such a node does not count for its majority either. */
+ * A new epoch starts whenever a primary component is formed without a quorum of the last one: by a
+ * bootstrap, pc.bootstrap, pc.ignore_quorum or pc.ignore_sb. Its first entry is a configuration
+ * that needs no quorum of the previous epoch.
+ *
+ * The previous epoch may continue elsewhere, in terms as high as ours, so terms do not keep the two
+ * apart. Peers therefore announce their epochs; EPOCH precedes every other message of a new epoch
+ * on the connection. A node accepts neither entries nor vote requests from an earlier epoch.
+ *
+ * A node that sees a later epoch forms no component itself. It asks for admission, and remembers
+ * that epoch until it is admitted. This does not apply while the node is in a primary component,
+ * with or without a leader: acknowledged commits are not discarded because an operator bootstrapped
+ * another node. That node then does not count for the component's quorum either. */
 #include "gcomm/core/epoch.h"
 
 #include "gcomm/core/actions.h"
@@ -29,15 +31,15 @@
 #define FORCE_TIMEOUT_US 10000000
 #define SPLIT_BRAIN_REPEAT_US 300000000
 #define SPLIT_BRAIN_DELAY_US                                                                       \
-    5000000 /* whoever is on his way from one to the other needs no line                           \
-             */
+    5000000 /* a node that is only moving between components causes no error */
 
 static struct epoch epoch_of(const struct ls_config *config)
 {
     return (struct epoch){.group = config->group, .number = config->epoch, .id = config->epoch_id};
 }
 
-/* Of one history: by number; two of one number by id, for want of anything better. */
+/* Orders epochs of one cluster by number. The id breaks a tie, arbitrarily but alike on all
+ * nodes. */
 static int compare(const struct epoch *a, const struct epoch *b)
 {
     if (a->number != b->number) {
@@ -61,7 +63,7 @@ bool core_epoch_is_past(const struct ls_core *c, const struct peer *p)
     return !ls_uuid_equal(&p->epoch.group, &mine.group) || compare(&p->epoch, &mine) < 0;
 }
 
-/* Of our history, and after the epoch that we belong to. */
+/* Whether this is an epoch of our cluster, and later than ours. */
 static bool is_later(const struct ls_core *c, const struct epoch *e)
 {
     struct epoch mine = epoch_of(&c->latest);
@@ -74,9 +76,9 @@ bool core_epoch_is_ahead(const struct ls_core *c, const struct peer *p)
     return p->epoch_known && is_later(c, &p->epoch);
 }
 
-/* A person wanted a new epoch of us and others, and it got no further than our own log; they live
- * on in the one that it was to follow. They take no votes' requests from us, nor we entries from
- * them: we have to ask. */
+/* The first entry of the forced epoch got no further than our own log, and the other nodes are
+ * still primary in the previous one. They ignore our vote requests and we ignore their entries, so
+ * this node must ask for admission. */
 bool core_epoch_has_failed(struct ls_core *c)
 {
     bool survives = false;
@@ -103,7 +105,7 @@ static bool later_is_known(const struct ls_core *c)
     return known;
 }
 
-/* The component has ended for us, or is about to: it has no majority, and we wish for a new one. */
+/* This node is non-primary, or has lost quorum and is forcing a new component. */
 static bool component_has_ended(const struct ls_core *c)
 {
     return !core_is_primary(c) || c->epoch.force_until_us != 0;
@@ -120,7 +122,7 @@ bool core_epoch_ignores_leader(const struct ls_core *c, const struct peer *p)
            !ls_uuid_equal(&c->leader_id, &p->id) && !ls_uuid_equal(&c->epoch.forced_by, &p->id);
 }
 
-/* ---- telling ---- */
+/* ---- announcements ---- */
 
 void core_epoch_send(struct ls_core *c, const struct ls_uuid *to)
 {
@@ -168,13 +170,14 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
         !p->primary || same_epoch(&p->epoch, &mine)) {
         return false;
     }
-    /* a member of an epoch before ours has not heard of it yet */
+    /* One of our members that is in an earlier epoch has just not heard of ours yet. */
     return core_epoch_is_other_cluster(c, p) || core_epoch_is_ahead(c, p) ||
            !core_peers_is_member(c, &p->id);
 }
 
-/* Two primary components under one name, of one history or of two: only a person can have made
- * them, and only a person can say whose writes are to stay. Neither gives way by itself. */
+/* Logs that two primary components have one cluster name, with the same state UUID or not. Only an
+ * operator can cause that, and only an operator can decide whose writes to keep, so neither gives
+ * way by itself. */
 static void log_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
@@ -247,7 +250,7 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
     }
 }
 
-/* ---- a new epoch of this node alone ---- */
+/* ---- bootstrap: a new epoch of this node alone ---- */
 
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           bool from_empty, uint16_t format)
@@ -278,7 +281,8 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
         struct ls_log_pos base = c->last;
         struct ls_config none = {0};
         base.seqno = seqno;
-        base.chain.lo ^= ls_prng_next(&c->prng); /* another history: no old entry fits behind it */
+        /* Another history: no old entry may fit after it. */
+        base.chain.lo ^= ls_prng_next(&c->prng);
         base.chain.hi ^= ls_prng_next(&c->prng);
         core_store_reset_log(c, &base, seqno, &none, base.index, false);
         core_lineage_link_database(c, &first, seqno);
@@ -294,7 +298,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     c->leader_id = c->me.id;
     c->leader.led_term = c->term;
     c->term_first = 0;
-    core_states_join(&c->states, JOIN_ON_ASK); /* let in by our own first entry */
+    core_states_join(&c->states, JOIN_ON_ASK); /* admitted by our own first entry */
     c->quorum_seen_us = c->now_us;
     /* nothing that was pending counts any more */
     core_store_adopt_config(c, &first, c->config_index);
@@ -303,9 +307,9 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     core_quorum_advance_commit(c);
 }
 
-/* ---- a new epoch of those that are seen ---- */
+/* ---- a forced primary component: a new epoch of the reachable nodes ---- */
 
-/* Weight of those seen against the configuration's whole. */
+/* Whether the reachable members have at least half of the votes. */
 static bool is_half_seen(struct ls_core *c, const struct ls_config *config)
 {
     uint32_t sum = 0;
@@ -327,8 +331,8 @@ bool core_epoch_may_ignore_quorum(struct ls_core *c)
            (c->params.ignore_sb != 0 && is_half_seen(c, &c->latest));
 }
 
-/* A learner whose data are complete will do: it may be the only one left. So may a node that was
- * removed (rule 36). */
+/* A learner with complete data may force one too, since it may be the only node left. So may a node
+ * that was removed (rule 36). */
 bool core_epoch_may_force(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
@@ -342,7 +346,7 @@ bool core_epoch_may_force(const struct ls_core *c)
     return me->role == LS_MEMBER_VOTER || ls_node_is_full(me->state);
 }
 
-/* Somebody that we hear is in a primary component: forming another one would part the history. */
+/* Whether a reachable node is in a primary component. Forcing another would split the cluster. */
 static bool sees_primary_peer(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -377,7 +381,8 @@ static bool may_force(struct ls_core *c, const char **why)
     return false;
 }
 
-/* What was heard of a later epoch, by those who are not here any more, binds no person. */
+/* An operator's request overrides a later epoch that is only remembered. A connected node of that
+ * epoch still prevents it. */
 static void override_later_epoch(struct ls_core *c)
 {
     if (!core_is_primary(c) && is_later(c, &c->epoch.highest)) {
@@ -386,7 +391,8 @@ static void override_later_epoch(struct ls_core *c)
     }
 }
 
-/* A long log takes its time. Silence ends that by the election's own time-out. */
+/* Fetching a long log may outlast FORCE_TIMEOUT_US. The election timeout ends it if the source
+ * falls silent. */
 static bool is_adopting(const struct ls_core *c)
 {
     return c->epoch.forcing && c->role == LS_ROLE_CATCHUP;
@@ -417,7 +423,7 @@ void core_epoch_force(struct ls_core *c)
     core_election_campaign_forced(c);
 }
 
-/* An attempt may end by a higher term somewhere: again, while it is still wanted. */
+/* Campaigns again until FORCE_TIMEOUT_US has passed, because a higher term may end an attempt. */
 void core_epoch_force_tick(struct ls_core *c)
 {
     if (c->epoch.force_until_us == 0 || is_adopting(c)) {
@@ -438,8 +444,8 @@ void core_epoch_force_tick(struct ls_core *c)
     }
 }
 
-/* Two stand for a new epoch at once, and each has its own vote: the lower id goes on, in a term in
- * which the other can vote for it. */
+/* Two nodes force a component at once, and each has voted for itself. The lower id continues, in a
+ * new term in which the other node can vote for it. */
 bool core_epoch_force_wins_tie(struct ls_core *c, const struct ls_uuid *to, uint64_t term)
 {
     if (!c->epoch.forcing || c->role != LS_ROLE_CANDIDATE) {
@@ -454,12 +460,12 @@ bool core_epoch_force_wins_tie(struct ls_core *c, const struct ls_uuid *to, uint
         c->epoch.force_until_us = 0;
         c->epoch.force_hold_us = c->now_us + 2 * FORCE_WAIT_US;
         core_follower_become(c, &ls_uuid_zero);
-        return false; /* it gets its answer: it needs what we have */
+        return false; /* answer the winner, which needs our vote and our log */
     }
     return true;
 }
 
-/* Who is asked for a vote: members, and who is of our epoch and came while we were away. */
+/* The voters, the arbitrator to fetch from, and nodes of our epoch that joined in our absence. */
 bool core_epoch_force_includes(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
@@ -493,8 +499,9 @@ bool core_epoch_may_have_data(const struct ls_core *c, const struct peer *p)
                            (!p->join.heard_need_state || p->incarnation == m->incarnation);
 }
 
-/* One that is seen and has not given its vote, maybe since it could not hand over what we lack, has
- * more than all who have: its data would be replaced by ours. */
+/* Looks for a reachable node that has refused its vote, perhaps because it cannot serve the entries
+ * that we lack, and whose log is higher than that of every node that voted. The new component would
+ * replace its data. */
 bool core_epoch_force_would_lose_data(struct ls_core *c)
 {
     struct ls_log_pos best = c->last;
@@ -542,15 +549,16 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
     return true;
 }
 
-/* A voter whose own leader is silent and whose log is good for its database may be part of it. */
+/* Only a voter whose log continues its database takes part. The caller checks that its leader is
+ * silent. */
 bool core_epoch_may_vote_for_force(const struct ls_core *c)
 {
     return !core_needs_sst(c) && c->role != LS_ROLE_JOINER &&
            core_quorum_is_voter(&c->latest, &c->me.id);
 }
 
-/* Those that have granted their vote and are the same processes as in the configuration; the others
- * ask to be let in as always. */
+/* The new component keeps the voters that granted their vote and have not restarted since their
+ * admission. Other nodes ask for admission as usual. */
 static bool takes_part(struct ls_core *c, const struct ls_member *m)
 {
     const struct peer *p = core_peers_find(c, &m->id);
@@ -559,7 +567,7 @@ static bool takes_part(struct ls_core *c, const struct ls_member *m)
            m->role == LS_MEMBER_VOTER;
 }
 
-/* Needs a new view, its server having been shown a non-primary one. */
+/* Keeps a member as a voter. If it is not primary, the new view admits it again (rule 10). */
 static void readmit(struct ls_core *c, struct ls_member *m)
 {
     const struct peer *p = core_peers_find(c, &m->id);

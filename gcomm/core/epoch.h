@@ -4,43 +4,51 @@
 
 #include "gcomm/core/internal.h"
 
-#define FORCE_WAIT_US 1000000 /* for the answers of all that are seen */
+#define FORCE_WAIT_US 1000000 /* for the votes of all reachable nodes */
 
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           bool from_empty, uint16_t format);
-/* Stands for a new epoch of the members that are seen; says why when it may not. */
+/* Starts to force a primary component of the reachable nodes, or logs why it cannot. */
 void core_epoch_force(struct ls_core *c);
-/* Whether pc.ignore_quorum or pc.ignore_sb lets those that are seen go on. */
+/* Whether pc.ignore_quorum or pc.ignore_sb lets the reachable nodes continue. */
 bool core_epoch_may_ignore_quorum(struct ls_core *c);
 void core_epoch_force_tick(struct ls_core *c);
-/* Says so when a peer stays in another primary component of this name. */
+/* Logs an error while a peer stays in another primary component with this cluster name. */
 void core_epoch_split_brain_tick(struct ls_core *c);
 bool core_epoch_may_force(const struct ls_core *c);
-/* All that can answer have: on to the catch-up. */
+/* Whether all reachable nodes have voted, or the time for that is over. */
 bool core_epoch_force_has_answers(struct ls_core *c);
-void core_epoch_force_complete(struct ls_core *c); /* first entry of the new epoch, by its leader */
+/* The winner appends the first entry of the new epoch. */
+void core_epoch_force_complete(struct ls_core *c);
 bool core_epoch_may_vote_for_force(const struct ls_core *c);
+/* Another node asks for a vote to force a component. True: this node continues its own attempt, and
+ * does not answer. */
 bool core_epoch_force_wins_tie(struct ls_core *c, const struct ls_uuid *to, uint64_t term);
 void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_epoch_send(struct ls_core *c, const struct ls_uuid *to);
-void core_epoch_announce(struct ls_core *c); /* all, when ours has changed */
-/* Whether what this peer says as a leader or candidate is of a past that ours has ended. */
+/* Sends EPOCH to all peers if our epoch or our primary status has changed. */
+void core_epoch_announce(struct ls_core *c);
+/* Whether the peer is in an earlier epoch or another cluster. Its entries and vote requests are
+ * then ignored. */
 bool core_epoch_is_past(const struct ls_core *c, const struct peer *p);
-/* It belongs to a later epoch of our history than we do. */
+/* Whether the peer is in a later epoch of our cluster. */
 bool core_epoch_is_ahead(const struct ls_core *c, const struct peer *p);
-/* It is in a primary component of another history than ours. */
+/* Whether the peer is in a primary component with another cluster state UUID. */
 bool core_epoch_is_other_cluster(const struct ls_core *c, const struct peer *p);
-/* A peer belongs to a later epoch of our history: we form no component by ourselves. */
+/* Whether our component has ended and a later epoch is known. This node then does not campaign. */
 bool core_epoch_is_superseded(const struct ls_core *c);
-/* A new one was begun here and came to nothing, while the one before it lives on elsewhere. */
+/* Whether an epoch was started here and never committed, while the previous one continues. */
 bool core_epoch_has_failed(struct ls_core *c);
-/* It has complete data, for all that is known: it has not said otherwise since it was let in. */
+/* Whether the peer has complete data as far as is known: it has not asked for an SST since its
+ * admission. */
 bool core_epoch_may_have_data(const struct ls_core *c, const struct peer *p);
+/* Whether a forced campaign asks this peer for its vote. */
 bool core_epoch_force_includes(struct ls_core *c, const struct peer *p);
-/* A component formed now would give up what a member has that is there. Told; the wish is over. */
+/* Whether forcing a component now would lose a reachable node's commits. If so, it logs that and
+ * ends the attempt. */
 bool core_epoch_force_would_lose_data(struct ls_core *c);
-/* It leads a later epoch, or wants to, while our component lives; not one that has the epoch by our
- * vote. */
+/* Whether to ignore a leader or candidate of a later epoch, because our component is still primary.
+ * Our own leader, and the node that we voted for to force that epoch, are not ignored. */
 bool core_epoch_ignores_leader(const struct ls_core *c, const struct peer *p);
 
 #endif

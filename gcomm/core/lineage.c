@@ -45,10 +45,10 @@ bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *c
     return c->stores_views && config->format >= LINEAGE_VERSION;
 }
 
-/* A history can fork wherever it goes on from disks alone, which may be copies, or without a
+/* A history can fork wherever it continues from disks alone, which may be copies, or without a
  * quorum. Both sides may then have the same members at the same seqnos, and the view's number is
  * the only other thing that the server stores. So it leaps by a random amount there. A cluster's
- * first view needs none: its member id is new. */
+ * first view needs no leap: its member id is new. */
 int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next)
 {
     bool may_fork = next->view > 0 && (next->is_bootstrap || core_is_joining(c));
@@ -212,7 +212,7 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
 
 /* ---- the joiner ---- */
 
-/* Without a stored verdict, only the database shows that a write-set was committed. */
+/* Without a stored certification result, only the database shows that a write-set was committed. */
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join)
 {
     struct ls_entry e;

@@ -25,7 +25,8 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join);
 /* Joiner: adds its lineage to a JOIN, if it has one and the peer understands it. */
 void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join);
-/* Joiner: logs the leader's answer, and returns what becomes of the database. */
+/* Joiner: logs the leader's answer, and returns what becomes of the database. diverged: this node's
+ * log has commits that the cluster lacks. */
 enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged);
 
 #endif

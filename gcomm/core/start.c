@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 #define WHY_SIZE 320
-#define LAG_MAX 100000 /* write-sets; further ahead the database has gone on without this log */
+#define LAG_MAX 100000 /* write-sets; a database that is further ahead has run without this log */
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
@@ -147,8 +147,8 @@ static bool is_ahead_by_lag(const struct ls_start_evidence *ev)
            ev->position.seqno - f->last.seqno <= LAG_MAX;
 }
 
-/* A database that is lost, too old, or ahead by a power cut takes nothing from the log's worth. The
- * node stays a voter, or a cluster of two would be stuck after one crash. */
+/* The log stays valid if the database is lost, too old, or ahead of it after a power cut. The node
+ * stays a voter, or a cluster of two would be stuck after one crash. */
 static void check_position(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
 {
     const struct ls_start_files *f = &ev->files;
@@ -289,8 +289,8 @@ static bool is_snapshot(const struct ls_start_evidence *ev, const struct start_l
 }
 
 /* The log has commits that the database may lack, and does not continue the position that
- * grastate.dat vouches for. The storage engine's is no place to continue from, but shows what it
- * has. */
+ * grastate.dat vouches for. The storage engine's position is not trusted as a starting point, but
+ * shows which commits the database has. */
 static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
 {
     const struct ls_start_files *f = &ev->files;
@@ -303,7 +303,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
     bool continues = l.same && stored->seqno >= f->base_seqno;
     /* After a lost vote the database may be inconsistent, and must not continue that cluster. */
     bool doubtful = l.same && f->voted >= stored->seqno;
-    /* The same cluster goes on in a later epoch than the log's, which only that log knows. */
+    /* The same cluster continues in a later epoch than the log's, which only that log knows. */
     bool same = has_position(ev) && ls_uuid_equal(&ev->position.uuid, &f->member_group) &&
                 ls_start_check_files(f, NULL, 0) == LS_WHY_NOTHING;
 

@@ -1,9 +1,9 @@
 /* The decision at a start: which cluster, which member, whose data (rules 16, 34 and 35).
  *
  * Pure functions from evidence to a plan with a reason. The replication engine, the provider,
- * lockstepctl and the simulator gather the evidence and carry out the plan; none of them decides.
- * Evidence that is expensive is gathered on demand: the plan then names it, and the caller decides
- * again. Files that cannot be read never get here, because gathering them fails. */
+ * lockstepctl and the simulator collect the evidence and carry out the plan; none of them decides.
+ * Expensive evidence is collected on demand: the plan then names it, and the caller asks again.
+ * Files that cannot be read never get here, because collecting the evidence fails. */
 #ifndef LS_CORE_START_H
 #define LS_CORE_START_H
 
@@ -153,7 +153,7 @@ struct ls_start_answer {
     struct ls_uuid epoch_id;
     bool diverged;     /* the cluster lacks entries that this node's log has as committed */
     uint8_t lineage;   /* enum ls_lineage_result; 0: the leader has not compared views */
-    bool lacks_commit; /* with `parted`: the last committed write-set is one of those entries */
+    bool lacks_commit; /* with `diverged`: its last committed write-set is among them */
 };
 
 /* Rule 35, before an admission replaces the log: LS_START_CONTINUE or LS_START_REFUSE. The plan's
