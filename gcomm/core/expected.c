@@ -90,7 +90,7 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
         const struct ls_member *old = continues ? ls_config_find(before, &m->id) : NULL;
 
         is_new[i] = old == NULL;
-        m->expected = 0; /* a joiner's own word does not count */
+        m->expected = 0; /* what a joiner claims for itself does not count */
         m->expected = next->format >= LS_FORMAT_EXPECTED &&
                       (is_established(m) || (old != NULL && is_established(old)));
     }

@@ -1,4 +1,4 @@
-/* Decides when the cluster format may be raised, and who may join after that. */
+/* Decides when the cluster format may be raised, and which nodes may join after that. */
 #include "gcomm/core/format.h"
 
 #include "gcomm/core/actions.h"
@@ -62,7 +62,7 @@ void core_format_request(struct ls_core *c, uint16_t format)
     }
 }
 
-/* The old configuration's members must be able to read the entry too: it needs their majority. */
+/* The old configuration's members must be able to read the entry too: it needs their quorum. */
 bool core_format_apply(struct ls_core *c, struct ls_config *next)
 {
     uint16_t supports;

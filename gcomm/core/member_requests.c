@@ -34,8 +34,9 @@ static void forget_eviction(struct ls_core *c, uint32_t at)
             (c->evicted_count - at) * sizeof(c->evicted_gone[0]));
 }
 
-/* Who was out and has been let in again is shut out no more: that word was taken back while we did
- * not hear it, and as the next leader we would remove a sound member. */
+/* Forgets the eviction of a node that was removed and has been admitted again. The eviction was
+ * lifted without this node hearing of it, and as the next leader it would remove a healthy
+ * member. */
 void core_member_requests_evictions_committed(struct ls_core *c)
 {
     for (uint32_t i = c->evicted_count; i-- > 0;) {

@@ -1,5 +1,5 @@
-/* The leader changes the configuration: who leaves, who is dead, who comes, who votes (rules 8 to
- * 10 and 13). */
+/* The leader's changes of the configuration: it removes leaving and failed members, admits joiners
+ * and promotes learners (rules 8 to 10 and 13). */
 #include "gcomm/core/reconfigure.h"
 
 #include "gcomm/core/actions.h"
@@ -36,12 +36,12 @@ static bool heard_since(struct ls_core *c, const struct ls_uuid *id, int64_t lim
         return true;
     }
     if (p != NULL && c->role == LS_ROLE_LEADER && core_epoch_is_ahead(c, p)) {
-        return false; /* it has gone over, and is no follower of ours (rule 17) */
+        return false; /* it is in a later epoch, and does not follow us (rule 17) */
     }
     return !c->params.isolated && p != NULL && p->up && c->now_us - p->heard_us <= limit_us;
 }
 
-/* It may be writing what we have sent. */
+/* How long the peer may be silent while it writes the entries in flight. */
 static int64_t writing_us(const struct peer *p)
 {
     return p != NULL ? (int64_t)(p->progress.inflight_bytes / WRITE_BYTES_PER_US) : 0;
@@ -75,10 +75,10 @@ bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id)
     return core_reconfigure_is_seen(core, id);
 }
 
-/* Its process is gone: a reconnect was refused. When all are about to die, one a moment before the
- * others, those must not shrink the group first: then only they could bring it back, and not the
- * majority of all that was there. So the dead one's vote stays for a while, where it does no harm.
- */
+/* A refused reconnect shows that the process is gone. A crashed voter still stays for quiet_us,
+ * where that does no harm. If all nodes crash in quick succession, the last ones must not shrink
+ * the cluster first: only they could then restart it, and not any quorum of the original
+ * members. */
 static bool has_crashed(struct ls_core *c, const struct ls_member *m, const struct peer *p)
 {
     return !p->up && p->unreachable &&
@@ -90,7 +90,7 @@ static bool has_crashed(struct ls_core *c, const struct ls_member *m, const stru
 static bool has_failed(struct ls_core *c, const struct ls_member *m)
 {
     const struct peer *p = core_peers_find(c, &m->id);
-    int64_t heard_us = c->leader.since_us; /* before that it may have had nothing to say to us */
+    int64_t heard_us = c->leader.since_us; /* before our election it had no reason to send to us */
 
     if (ls_uuid_equal(&m->id, &c->me.id)) {
         return false;
@@ -107,7 +107,7 @@ static bool has_failed(struct ls_core *c, const struct ls_member *m)
     return c->now_us - heard_us > c->params.suspect_us + writing_us(p);
 }
 
-/* Whoever is lost next, the others are a majority. */
+/* Whether the configuration keeps its quorum after the loss of any one member. */
 static bool can_spare_one(const struct ls_config *config)
 {
     uint32_t total = ls_config_votes(config);
@@ -120,10 +120,10 @@ static bool can_spare_one(const struct ls_config *config)
     return true;
 }
 
-/* When all are stopped together (a site that goes down, pods that are all deleted), those who are
- * asked first must not shrink the group to the last one, without whose disk it would never come
- * back. So a leaver stays for a moment; and when all servers that are there turn out to leave, none
- * of them is removed: any majority of them is the group again. */
+/* Delays the removal of a leaving member. When all nodes are stopped together (a site shuts down,
+ * all pods are deleted), the first ones must not shrink the cluster to the last, whose disk every
+ * restart would then need. If all connected data nodes turn out to be leaving, none is removed
+ * (all_leave()), and any quorum of them can restart the cluster. */
 static bool may_remove_leaver(const struct ls_core *c, int64_t since_us)
 {
     return c->now_us - since_us >= LEAVE_DELAY_US || !can_spare_one(&c->latest);
@@ -204,8 +204,8 @@ static const struct ls_member *find_at(const struct ls_config *config, const cha
     return NULL;
 }
 
-/* Said when it is done: it is wanted in each tick until it can be committed. Who leaves says so
- * himself. */
+/* Logs removals once they are proposed; they are computed in every tick until they can commit. A
+ * node that leaves logs that itself. */
 static void log_removals(struct ls_core *c, const struct ls_config *next)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
@@ -234,8 +234,8 @@ bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p)
            ls_hash128_equal(mine.chain, p->join.pos.chain);
 }
 
-/* Who comes with the address of a member that is not connected stands in its place, with a new
- * disk: the one before cannot be there any more. Its vote would be missed in the next outage. */
+/* Removes a disconnected member whose address the joiner has. The joiner is that node with a new
+ * disk, so the old member cannot return, and its vote would be missed in the next outage. */
 static void replace_lost(struct ls_core *c, const struct ls_member *m, struct ls_config *next)
 {
     for (uint32_t i = next->count; i-- > 0;) {
@@ -248,8 +248,8 @@ static void replace_lost(struct ls_core *c, const struct ls_member *m, struct ls
     }
 }
 
-/* Lets one in: new, or again with another incarnation. Its vote stays with it only when it kept the
- * log that it voted and acknowledged with. */
+/* Admits a node, or a new incarnation of a member. A voter stays one only if it has kept the log
+ * with which it voted and acknowledged. */
 static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 {
     const struct ls_member *old = ls_config_find(next, &p->id);
@@ -276,8 +276,8 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
     return true;
 }
 
-/* The joiner's index is rebuilt from what is above the commit cut (contract 2.4). False: our log
- * begins behind it, and an index without all of that would decide otherwise than ours (P2). */
+/* The joiner rebuilds its certification index from the entries above the commit cut (contract 2.4).
+ * Without all of them it would get other certification results than ours (P2). */
 bool core_reconfigure_find_joiner_base(struct ls_core *c, struct ls_log_pos *base)
 {
     if (!c->log.find_seqno(c->log.ctx, c->cut_committed, base)) {
@@ -292,10 +292,11 @@ void core_reconfigure_postpone_join(struct ls_core *c, struct peer *p)
     core_members_refuse(c, p, LS_REFUSE_HISTORY,
                         "the leader's write-set log does not reach back to the commit cut yet; the "
                         "join is retried");
-    p->join.wanted = false; /* or each tick would make a view for it */
+    p->join.wanted = false; /* or every tick would make a view for it */
 }
 
-/* Let in already, so that it holds no cut back any more, but not welcomed yet. */
+/* Whether the node is admitted, so that it no longer holds back the commit cut, but has had no
+ * WELCOME yet. */
 static bool is_waiting(const struct ls_config *config, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(config, &p->id);
@@ -311,8 +312,8 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        p->join.wanted &=
-            !core_member_requests_is_evicted(c, &p->id); /* it may have asked before that */
+        /* It may have asked before its eviction. */
+        p->join.wanted &= !core_member_requests_is_evicted(c, &p->id);
         if (!p->join.wanted || !p->up || core_format_refuses(c, p) ||
             core_reach_defers_join(c, p)) {
             continue;
@@ -327,8 +328,8 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
     return changed;
 }
 
-/* Those whose server was shown a non-primary view, ourselves included: the same members, a new view
- * (rule 10). */
+/* Admits again the members that are non-primary, this node included: a new view with the same
+ * members (rule 10). */
 static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
 {
     bool changed = false;
@@ -349,8 +350,8 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
             m->state = LS_NODE_JOINER;
             changed = true;
             if (p != NULL) {
-                p->progress.nonprimary =
-                    false; /* one view for one word of it, heard or not after that */
+                /* One view for each report, even if no further acknowledgement arrives. */
+                p->progress.nonprimary = false;
                 core_bulk_withdraw(c, &p->id);
             }
         }
@@ -358,9 +359,9 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
     return changed;
 }
 
-/* After an outage of all the configuration still shows those as full members whom nobody has met
- * since: they may never come back, and would be waited for as donors. One that lives says its state
- * again when it sees this. */
+/* After a total outage the configuration still shows complete data for members that the leader has
+ * not met since. They may never return, and joiners would wait for them as donors. A member that is
+ * running reports its state again when it sees UNDEFINED. */
 static void reset_unmet_states(struct ls_core *c, struct ls_config *next)
 {
     for (uint32_t i = 0; i < next->count; i++) {
@@ -373,13 +374,16 @@ static void reset_unmet_states(struct ls_core *c, struct ls_config *next)
     }
 }
 
-/* A learner that keeps pace may vote where the others can go on without it (Raft section 4.2.1):
- * it holds what was committed an election time-out ago. One that is some entries behind and gets
- * nothing may be what a quorum needs when others fail, and then nobody may have those entries.
- * Where the others cannot go on without it, as beside a sole voter, everything would wait for what
- * it lacks, for ever if it lost its log then: there it has to hold all. A far one never does while
- * somebody writes, and a sole voter for good is worse than a moment's wait: after a while it will
- * do, too. */
+/* Whether a learner has caught up enough to be promoted (Raft section 4.2.1).
+ *
+ * If the other voters are a quorum without it, it must keep pace: it holds what was committed an
+ * election timeout ago. A learner that lags and receives nothing might be needed for a quorum after
+ * a failure, when no node may have the entries that it lacks.
+ *
+ * If they are not, as beside a sole voter, every commit would wait for those entries, and for ever
+ * if the learner then lost its log. So it must hold all that is committed. A distant learner never
+ * does under write load, and a permanent sole voter is worse than a short wait, so keeping pace for
+ * NEAR_US is enough too. */
 static bool holds_enough(struct ls_core *c, struct peer *p, const struct ls_config *next)
 {
     uint32_t total = ls_config_votes(next);
@@ -408,7 +412,7 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
             m->role = LS_MEMBER_VOTER;
             if (holds_enough(c, p, next)) {
                 m->early_vote = !full;
-                return true; /* one by one: each is sure to leave the quorum alive */
+                return true; /* one at a time, so that each is checked against the quorum */
             }
             m->role = LS_MEMBER_LEARNER;
         }
@@ -439,8 +443,9 @@ static bool has_possible_leader(const struct ls_core *c, const struct ls_config 
     return false;
 }
 
-/* Alive, and our log has what it lacks. One for which it does not reach back takes a copy as a
- * learner, once that is committed: a majority that needs its vote for it would wait for ever. */
+/* Whether the member can acknowledge a new entry: it is alive, and our log has what it lacks.
+ * Otherwise it must become a learner and receive an SST. That change needs a commit itself, so a
+ * quorum that depended on this member would wait for ever. */
 static bool can_commit(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
@@ -476,7 +481,7 @@ void core_reconfigure_propose(struct ls_core *c)
     is_view = change_leavers(c, &next);
     is_view |= change_failed(c, &next);
     if (core_is_leaving(c)) {
-        /* a configuration of nobody could never be committed: the last one goes when it is alone */
+        /* An empty configuration could never commit, so the last member leaves without an entry. */
         is_view |= next.count > 1 && may_remove_leaver(c, c->leave_us) &&
                    ls_config_remove(&next, &c->me.id);
     } else {
@@ -484,8 +489,8 @@ void core_reconfigure_propose(struct ls_core *c)
         is_view |= change_nonprimary(c, &next);
     }
     if (!has_possible_leader(c, &next)) {
-        /* Nobody could ever lead the rest: whom it can, the leaver makes a voter before it goes. If
-         * it can make none, it goes without an answer, and the group waits for its return. */
+        /* No remaining member could ever lead. A leaving leader first promotes a learner, if it
+         * can. Otherwise it leaves without confirmation, and the cluster waits for its return. */
         next = c->latest;
         is_view = false;
     }

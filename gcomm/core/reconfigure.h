@@ -4,17 +4,17 @@
 
 #include "gcomm/core/internal.h"
 
-/* Up, and heard of within the suspect time-out; within quiet_us. */
+/* Whether the node is connected and was heard within suspect_us (seen), or quiet_us (heard). */
 bool core_reconfigure_is_seen(struct ls_core *c, const struct ls_uuid *id);
 bool core_reconfigure_is_heard(struct ls_core *c, const struct ls_uuid *id);
-/* Within two and a half heartbeats: it follows us, or has begun not to. */
+/* The same within two and a half heartbeats: it still follows us, or has only just stopped. */
 bool core_reconfigure_is_fresh(struct ls_core *c, const struct ls_uuid *id);
-/* Longer ago than limit_us, or a tick ago when isolated. */
+/* Whether a quorum was last seen more than limit_us ago. The limit is 0 for an isolated node. */
 bool core_reconfigure_is_quorum_lost(const struct ls_core *c, int64_t limit_us);
 void core_reconfigure_propose(struct ls_core *c); /* proposes the next change, if any */
-/* The joiner's log is a part of ours. */
+/* Whether our log continues the joiner's, so that an IST is possible. */
 bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p);
-/* Where a joiner's index begins to be rebuilt. False: our log does not reach back so far. */
+/* Finds where a joiner's new log starts: at the commit cut. False: our log starts later. */
 bool core_reconfigure_find_joiner_base(struct ls_core *c, struct ls_log_pos *base);
 void core_reconfigure_postpone_join(struct ls_core *c, struct peer *p);
 
