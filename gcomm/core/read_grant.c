@@ -4,8 +4,8 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 
-#define NEAR_US 1000  /* a round trip that is longer by less costs commits nothing to speak of */
-#define LATE_US 10000 /* mean time by which a holder may acknowledge later than a quorum */
+#define NEAR_US 1000      /* a round trip that is longer by less hardly delays commits */
+#define LATE_US 10000     /* mean time by which a holder may acknowledge later than a quorum */
 #define STALLED_US 200000 /* and the longest; with READ_LEASE_US, what it can cost a commit */
 #define FORGIVEN_US 5000000
 
@@ -111,8 +111,8 @@ static void note_lateness(const struct ls_core *c, struct peer *p, uint64_t inde
     }
 }
 
-/* A follower does not know which readers hold a lease, so it counts on all of them. The leader
- * needs no waiting for: its reads cover its whole log. */
+/* A follower does not know which readers hold a lease, so it waits for all of them. It need not
+ * wait for the leader, whose reads cover its whole log. */
 static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config *config,
                                  uint64_t index)
 {

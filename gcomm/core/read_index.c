@@ -20,10 +20,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What we may have acknowledged, in an earlier life of this process, too: all of the log, once it
- * ends with an entry of this term. Only this term's leader made that, so everything before it is as
- * in the leader's log, and has all that older terms committed. Before that a stale tail might be
- * named, and the reader would wait for entries that never commit. */
+/* The highest index that this node may have acknowledged, also before a restart: its whole log,
+ * once that ends with an entry of this term. Only this term's leader made that entry, so the log
+ * equals the leader's up to there, and has all commits of older terms. Until then it returns false:
+ * the log may end in a stale tail, and the reader would wait for entries that never commit. */
 static bool acknowledged(const struct ls_core *c, uint64_t *index)
 {
     *index = c->last.index;
@@ -176,7 +176,7 @@ void core_read_index_on_event(struct ls_core *c, uint64_t token)
         finish_leased(c);
     } else if (!c->reads.running) {
         start_round(c);
-        core_read_index_progress(c); /* a sole voter needs nobody */
+        core_read_index_progress(c); /* a sole voter needs no answer */
     }
 }
 
@@ -188,11 +188,11 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
     uint64_t index;
 
     if (p != NULL && core_epoch_is_past(c, p)) {
-        return; /* its term is not ours, whatever its number */
+        return; /* terms of different epochs are not comparable */
     }
     if (m->term != c->term || !acknowledged(c, &index) || core_quorum_log_is_discarded(c) ||
         !core_lease_may_answer(c, from, m)) {
-        return; /* the reader repeats */
+        return; /* the reader asks again */
     }
     bool granted =
         (m->u.read.round & READ_LEASE_ROUND) != 0 && p != NULL && core_read_grant_give(c, p);

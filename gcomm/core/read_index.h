@@ -12,7 +12,7 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
 void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_read_index_progress(struct ls_core *c);
 void core_read_index_fail(struct ls_core *c);
-/* One question of a round (lease.c has rounds of its own). */
+/* Sends one request of a round. lease.c and read_lease.c have rounds of their own. */
 void core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round);
 void core_read_index_tick(struct ls_core *c);
 

@@ -1,11 +1,12 @@
-/* Submissions: from the origin's hand to an entry of the log (rules 1, 4, 5).
+/* Takes submissions from their origin into the log (rules 1, 4 and 5).
  *
- * The origin sends a submission to the leader of a term, tagged with that term, only once its own
- * log matches that leader's first entry of the term: from then on an id that is not in its log is
- * not in the leader's either, apart from what it sent in this very term. A leader takes only
- * submissions of its own term, and each id once (a window above the origin's lowest unsettled id):
- * so nothing is ordered twice, and nothing is lost by a change of leader.
- * A big one is ordered by the same rule, its payload goes apart (bulk.c). */
+ * The origin sends a submission to the leader, tagged with the term, only once its own log matches
+ * the leader's up to that term's first entry. From then on, an id that is not in its log is not in
+ * the leader's either, unless it was sent in this term. A leader accepts only submissions of its
+ * own term, and each id once, in a window above the origin's lowest unsettled id. So nothing is
+ * ordered twice, and a change of leader loses nothing.
+ *
+ * A large write-set is ordered by the same rule, but its payload travels apart (bulk.c). */
 #include "gcomm/core/submit.h"
 
 #include "gcomm/core/actions.h"
@@ -36,7 +37,7 @@ static struct submission *find(struct ls_core *c, uint64_t id)
     return id >= w->low && id < w->next && slot(w, id)->id == id ? slot(w, id) : NULL;
 }
 
-/* The one under way behind *id, which is 0 at first: `while ((s = next(c, &id)) != NULL)`. */
+/* Iterates over the submissions in flight, from *id = 0: `while ((s = next(c, &id)) != NULL)`. */
 static struct submission *next(struct ls_core *c, uint64_t *id)
 {
     for (int i = core_is_big_id(*id); i < 2; i++) {
@@ -119,16 +120,16 @@ static uint8_t flags_of(uint8_t type)
     return type == LS_ENTRY_WRITESET ? LS_EF_SEQNO : 0;
 }
 
-/* ---- our big payloads ---- */
+/* ---- local large payloads ---- */
 
-/* A leader that was asked for it may order it still, also when nobody waits for it any more: only
- * then is its end known. */
+/* A cancelled submission is still sent if this term's leader has received its SUBMIT. That leader
+ * may still order it, and only then is its outcome known. */
 static bool needs_sending(const struct ls_core *c, const struct submission *s)
 {
     return s->recipients != NULL && s->index == 0 && (!s->cancelled || s->sent_term == c->term);
 }
 
-/* Where we note what a node got; NULL when there have been more nodes than a group has. */
+/* Finds or adds a recipient; NULL if there have been more than a cluster has members. */
 static struct recipient *recipient_find(struct submission *s, const struct ls_uuid *to)
 {
     for (uint32_t i = 0; i < s->recipient_count; i++) {
@@ -154,7 +155,8 @@ static void send_payload(struct ls_core *c, struct submission *s, struct recipie
     k->held = false;
 }
 
-/* Longer each time: who has no room for it would be sent gigabytes again and again. */
+/* The timeout backs off, or a node without space for the payload would be sent gigabytes again and
+ * again. */
 static bool is_overdue(const struct ls_core *c, const struct submission *s,
                        const struct recipient *k)
 {
@@ -175,7 +177,7 @@ static void send_to_members(struct ls_core *c, struct submission *s)
     }
 }
 
-/* What another node says of one of ours: that it holds it, or that it asks for it. */
+/* Handles HELD for a local payload: the peer holds it, or the leader asks about it. */
 void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
 {
     struct submission *own =
@@ -188,8 +190,8 @@ void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct 
     } else if (to != NULL && m->term == c->term) {
         to->held = m->u.submit.size != 0 || m->u.submit.low != 0;
         if (m->u.submit.size == 0 && to->held) {
-            /* The leader has it and still waits: what others said of it came before it knew of the
-             * submission. They get it again, and say so again. */
+            /* The leader has the payload and still waits, so the other nodes' reports came before
+             * it knew of the submission. They are sent the payload again, and report again. */
             for (uint32_t i = 0; i < own->recipient_count; i++) {
                 own->recipients[i].held = &own->recipients[i] == to;
             }
@@ -197,7 +199,7 @@ void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct 
     }
 }
 
-/* It has not happened, and will not: who waits for big payloads waits for this one no more. */
+/* Rejects a submission that can never be ordered, and stops tracking its payload. */
 static void abandon(struct ls_core *c, struct submission *s)
 {
     struct ls_sub_id sub = own_id(c, s->id);
@@ -221,8 +223,8 @@ void core_submit_bulk_resend(struct ls_core *c, const struct ls_uuid *to, bool f
     }
 }
 
-/* Members come and go, connections break, and who took the origin for gone drops what it sent:
- * whoever should hold a payload and did not say so in time gets it again. */
+/* Sends a payload again to each member that has not confirmed it in time. Members change,
+ * connections break, and a node drops the payloads of an origin that it considers gone. */
 void core_submit_bulk_tick(struct ls_core *c)
 {
     struct submission *s;
@@ -247,8 +249,8 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
 
     LS_ASSERT(c->role == LS_ROLE_LEADER && s->index == 0);
     if (ls_config_find(&c->latest, &c->me.id) == NULL) {
-        /* We leave: behind the entry that says so nothing of ours has a place in the order. What
-         * went to nobody is not ordered; the rest ends with our membership. */
+        /* This node's removal is in the log, and none of its submissions may follow that entry. One
+         * that was never sent is rejected; the rest end with the membership. */
         if (s->sent_term == 0) {
             reject(c, s->id);
             settle(c, s);
@@ -261,7 +263,8 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
         return;
     }
     if (payload == NULL && s->state != NULL) {
-        /* we read it ourselves; a copy, since the action outlives the submission */
+        /* The core decodes this entry itself. It takes a copy, since the action outlives the
+         * submission. */
         void *copy = core_scratch(c, s->size);
         memcpy(copy, s->state, s->size);
         payload = copy;
@@ -327,14 +330,14 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
     } else if (synced_with_leader(c)) {
         send_own(c, s);
     } else {
-        c->submit.sent_term = 0; /* it goes once the leader's log is known, in this term, too */
+        c->submit.sent_term = 0; /* send it once our log matches the leader's, even in this term */
     }
 }
 
-/* What a leader of an earlier term was asked for may be in logs that we do not see, and be ordered
- * by a leader that comes after ours, until an entry of a later term is committed: that one is in
- * the log of every leader to come, and so is what is ahead of it, which is what we have (Ongaro's
- * thesis, 3.6.2). Only then has it not happened. */
+/* Rejects the cancelled submissions that can no longer be ordered. One that was sent in an earlier
+ * term may be in a log that we do not see, and a future leader may order it. That ends when an
+ * entry of a later term commits: every future leader has that entry and the log before it, which
+ * equals ours (Raft section 3.6.2). */
 void core_submit_cancelled_tick(struct ls_core *c)
 {
     struct ls_log_pos decided;
@@ -365,7 +368,7 @@ void core_submit_on_cancel(struct ls_core *c, uint64_t id)
     }
 }
 
-/* After a change of leader, and when connections were lost: what is not in the log goes again. */
+/* Submits again what is not in the log, after a change of leader or a lost connection. */
 void core_submit_resend(struct ls_core *c)
 {
     bool lead = c->role == LS_ROLE_LEADER;
@@ -411,7 +414,8 @@ void core_submit_new_term(struct ls_core *c)
 
     while ((s = next(c, &id)) != NULL) {
         for (uint32_t i = 0; i < s->recipient_count; i++) {
-            s->recipients[i].held = false; /* who still holds it tells the new leader and us */
+            /* Its holders report again, to the new leader and to us. */
+            s->recipients[i].held = false;
         }
     }
     core_bulk_new_term(c);
@@ -425,7 +429,8 @@ void core_submit_appended(struct ls_core *c, const struct ls_entry *e)
         struct submission *s = find(c, e->sub.id);
         if (e->sub.id >= window_of(c, e->sub.id)->next ||
             (s != NULL && s->hash != e->payload_hash)) {
-            /* Under ids that come again what is new would be taken for what was ordered then. */
+            /* This process would reuse ids, and take new write-sets for ones that were ordered
+             * before. */
             core_members_failed(
                 c, "the cluster has write-sets from this process that it does not know: its "
                    "machine was restored from a snapshot that includes memory. Restart this node");
@@ -469,8 +474,8 @@ void core_submit_committed(struct ls_core *c, uint64_t index)
     core_bulk_committed(c, index);
 }
 
-/* Rule 5: with the component goes the knowledge of what became of them. Those that are in some log
- * may still be ordered: they are applied as if remote then. */
+/* Rule 5: without a primary component, the outcome of the submissions in flight is unknown. One
+ * that is in some log may still be ordered, and is then applied like a remote write-set. */
 void core_submit_drop_all(struct ls_core *c)
 {
     struct submission *s;
@@ -487,7 +492,7 @@ void core_submit_drop_all(struct ls_core *c)
     core_bulk_drop_own(c);
 }
 
-/* ---- the leader takes them ---- */
+/* ---- the leader ---- */
 
 void core_submit_forget_ids(struct peer *p)
 {

@@ -8,14 +8,15 @@
 #define BULK_CHECK_US 1000000
 #define BULK_RESEND_US 5000000 /* plus 4 us a byte: then an unconfirmed payload is sent again */
 
-/* Bytes of big payloads that are known here and wait for their place in the order. */
+/* Bytes of the large payloads that are known here and not yet ordered. */
 uint64_t core_submit_big_bytes_waiting(struct ls_core *c);
 void core_submit_on_event(struct ls_core *c, const struct ls_event *ev);
 void core_submit_on_cancel(struct ls_core *c, uint64_t id);
 void core_submit_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_submit_cancelled_tick(struct ls_core *c);
 void core_submit_resend(struct ls_core *c);
-/* A connection to this node is there: it gets what it does not hold. fresh: it holds nothing. */
+/* A peer has connected: sends it the payloads that it lacks. fresh: it has restarted, and holds
+ * none. */
 void core_submit_bulk_resend(struct ls_core *c, const struct ls_uuid *to, bool fresh);
 void core_submit_bulk_tick(struct ls_core *c);
 void core_submit_appended(struct ls_core *c, const struct ls_entry *e);
@@ -24,9 +25,9 @@ void core_submit_committed(struct ls_core *c, uint64_t index);
 void core_submit_drop_all(struct ls_core *c);
 bool core_submit_create(struct ls_core *c);
 void core_submit_destroy(struct ls_core *c);
-void core_submit_forget_ids(struct peer *p); /* of what it has submitted */
+void core_submit_forget_ids(struct peer *p); /* the ids accepted from it */
 void core_submit_new_term(struct ls_core *c);
-/* Another node speaks of a big payload of ours. */
+/* A peer's HELD about a large payload of this node. */
 void core_submit_own_held(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 
 #endif
