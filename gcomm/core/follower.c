@@ -1,4 +1,5 @@
-/* Following: what the leader sends (Raft section 3.5), and acknowledgements. */
+/* The follower: appends the leader's entries, truncates conflicting ones, and acknowledges (Raft
+ * section 3.5). */
 #include "gcomm/core/follower.h"
 
 #include "gcomm/core/actions.h"
@@ -29,7 +30,7 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
     c->follower.leader_suspected = false;
     c->epoch.forcing = false;
     if (!ls_uuid_is_zero(leader)) {
-        c->epoch.force_until_us = 0; /* a component exists: the request for one is over */
+        c->epoch.force_until_us = 0; /* a component exists, so none needs to be forced */
         core_ddl_recovery_yield(c);
     }
     c->leader.append_due = false;
@@ -39,7 +40,7 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
         c->follower.ack_index = 0;
         c->follower.ack_to_count = 0;
         c->follower.spare = 0;   /* it came from the previous leader */
-        c->submit.sent_term = 0; /* what was handed over while we knew no leader goes out now */
+        c->submit.sent_term = 0; /* send what was submitted while no leader was known */
         core_act_role(c);
     }
 }
@@ -59,7 +60,8 @@ void core_follower_forget_matches(struct ls_core *c)
     }
 }
 
-/* A higher term: no vote in it yet, nobody's acknowledgement counts, our log is matched anew. */
+/* Enters a higher term: this node has not voted in it, no acknowledgement counts yet, and the log
+ * must be matched again. */
 void core_follower_set_term(struct ls_core *c, uint64_t term)
 {
     struct ls_action *a;
@@ -89,7 +91,7 @@ static void send_nack(struct ls_core *c, const struct ls_uuid *to, const struct 
 {
     struct ls_msg *m;
 
-    /* every message in flight would draw the same answer: once is enough for a while */
+    /* Every APPEND in flight would draw the same NACK, so it is not repeated for a while. */
     if (c->follower.nack_index == pos->index && c->follower.nack_payload == need_payload &&
         c->now_us - c->follower.nack_us < 50000) {
         return;
@@ -105,9 +107,9 @@ static void send_nack(struct ls_core *c, const struct ls_uuid *to, const struct 
     m->u.ack.delivered = c->delivered;
 }
 
-/* The leader that let us in died, and the next one, which does not know yet that we began anew,
- * takes us for a voter, who has no need of verdicts. It may need our acknowledgement to find out,
- * so we take what it sends and ask to be let in once more. */
+/* Rejoins if a write-set arrives without a certification result that this node needs. The leader
+ * that admitted it has failed, and the next one still takes it for a voter, which needs no results.
+ * That leader may need our acknowledgement to learn otherwise, so the entry is still appended. */
 static void note_verdict(struct ls_core *c, const struct ls_entry *e)
 {
     if (core_is_joining(c) || e->type != LS_ENTRY_WRITESET || e->index > c->verdicts_upto ||
@@ -131,7 +133,7 @@ bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool 
     for (uint32_t i = 0; i < m->u.append.count; i++) {
         struct ls_entry e = m->u.append.entries[i];
         if (e.index <= c->commit) {
-            continue; /* committed: it is the same one */
+            continue; /* committed, so it is the same entry */
         }
         if (e.index <= c->last.index) {
             struct ls_log_pos mine;
@@ -139,7 +141,7 @@ bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool 
                 continue;
             }
             if (c->follower.matched.term != 0 && e.index <= c->follower.matched.index) {
-                return false; /* it contradicts what we acknowledged to it in this very term */
+                return false; /* it contradicts what we acknowledged in this term */
             }
             core_store_truncate(c, e.index);
             if (c->role == LS_ROLE_LEFT) {
@@ -193,8 +195,8 @@ static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
     }
 }
 
-/* Where the leader may go on from when its message does not fit: what we have matched in this term,
- * else what is committed, which every leader's log contains. */
+/* Where the leader should resume when its APPEND does not fit: at what is matched in this term,
+ * else at our commit index, which every leader's log contains. */
 static struct ls_log_pos resume_pos(struct ls_core *c)
 {
     struct ls_log_pos pos;
@@ -221,9 +223,9 @@ bool core_follower_prev_fits(struct ls_core *c, const struct ls_log_pos *prev)
     return core_store_pos_at(c, prev->index, &mine) && ls_hash128_equal(mine.chain, prev->chain);
 }
 
-/* Whether the message contradicts what we hold for decided: the leader belongs to an epoch that
- * began without us, after ours had gone on. The chain covers all before, so one place of each is
- * enough. */
+/* Whether the message contradicts an entry that is committed here. Its leader then belongs to an
+ * epoch that was started without this node, from an older state. The chain hash covers all earlier
+ * entries, so it is enough to check `prev` and the last committed entry of the message. */
 static bool history_differs(struct ls_core *c, const struct ls_msg *m)
 {
     const struct ls_log_pos *prev = &m->u.append.prev;
@@ -260,10 +262,10 @@ static void on_divergence(struct ls_core *c, const struct ls_uuid *from)
     core_states_join(&c->states, JOIN_ON_DIVERGE);
 }
 
-/* Entries that our disk does not hold yet need no answer of their own: the one that counts comes
- * with the sync. Nor does the word of a commit, or of what the leader's disk holds (`acked` before
- * it came), when the leader knows all that we hold. Messages that say nothing are what a busy group
- * has most of. */
+/* Whether an APPEND needs an acknowledgement of its own. New entries that are not yet on disk do
+ * not: the one that counts follows the sync. Nor does a new commit index or leader_held (`acked` is
+ * the previous one), if the leader knows all that we hold. Such acknowledgements would be most of a
+ * busy cluster's messages. */
 static bool needs_answer(struct ls_core *c, const struct ls_msg *m, uint64_t last_before,
                          uint64_t acked)
 {
@@ -275,7 +277,8 @@ static bool needs_answer(struct ls_core *c, const struct ls_msg *m, uint64_t las
            c->now_us - c->follower.ack_sent_us >= c->params.heartbeat_us / 4;
 }
 
-/* A link or a disk that is too slow shows here, and in no queue of ours. */
+/* Notes since when this log has lacked committed entries. A slow link or disk shows here, and in no
+ * local queue. */
 static void note_behind(struct ls_core *c, uint64_t committed)
 {
     if (c->follower.behind_index != 0 && c->last.index < c->follower.behind_index) {
@@ -308,11 +311,11 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
 
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT ||
         (c->role == LS_ROLE_JOINER && c->old.count == 0)) {
-        return; /* a joiner that kept its log may be a voter to be: the group may need its answer */
+        return; /* a joiner that kept its log continues, since the quorum may need its answer */
     }
     if (m->term < c->term) {
         struct ls_log_pos pos = resume_pos(c);
-        send_nack(c, from, &pos, false); /* tells a stale leader the term */
+        send_nack(c, from, &pos, false); /* tells a stale leader our term */
         return;
     }
     if (m->term > c->term) {
@@ -434,16 +437,16 @@ void core_follower_flush(struct ls_core *c)
     c->follower.ack_sent_us = c->now_us;
 }
 
-/* The leader hears of us at the pace of the heartbeats that we cannot answer meanwhile, or it would
- * remove us for our silence. Nothing new is acknowledged: where nothing is matched yet in this
- * term, what our log begins with, which is committed. */
+/* While a long APPEND arrives, its heartbeats queue behind it. The follower keeps acknowledging at
+ * their pace, or the leader would remove it as silent. It acknowledges nothing new; if nothing is
+ * matched yet in this term, it names its log's base, which is committed. */
 void core_follower_arriving(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
     c->follower.leader_heard_us = c->now_us;
     c->quorum_seen_us = c->now_us;
-    c->lease.backed_us = c->now_us; /* the questions that would tell are behind the entry, too */
+    c->lease.backed_us = c->now_us; /* the lease rounds queue behind the entry too */
     core_election_reset(c);
     if (c->now_us - c->follower.ack_sent_us < c->params.heartbeat_us) {
         return;
@@ -457,7 +460,7 @@ void core_follower_arriving(struct ls_core *c)
 
 void core_follower_tick(struct ls_core *c)
 {
-    /* what was applied since the last acknowledgement: the commit cut waits for it */
+    /* Report what was applied since the last acknowledgement: the commit cut waits for it. */
     if (c->role == LS_ROLE_FOLLOWER && c->follower.matched.term != 0 &&
         c->applied != c->follower.applied_sent &&
         c->now_us - c->follower.ack_sent_us >= STALE_ACK_US) {

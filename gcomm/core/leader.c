@@ -1,4 +1,5 @@
-/* The leader: appends, sends, counts (Raft section 3.5), and its periodic duties. */
+/* The leader: appends entries, replicates them and tracks each peer's progress (Raft section 3.5).
+ * It also sends heartbeats and proposes the commit cut. */
 #include "gcomm/core/leader.h"
 
 #include "gcomm/core/actions.h"
@@ -50,8 +51,8 @@ void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struc
     c->leader.append_due = true;
 }
 
-/* Progress of a peer from here on: its log is assumed to equal ours up to `from` until it objects.
- */
+/* Restarts replication to a peer. Its log is assumed to equal ours up to `from`, until it sends a
+ * NACK. */
 void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
 {
     p->progress.next = from + 1;
@@ -62,8 +63,9 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
     p->progress.own_sent = 0;
 }
 
-/* What the others may count as held by us: with ack.level=all nobody counts for himself (P6), all
- * wait for our word. It never passes another node that holds a read lease (rule 32). */
+/* The index that a follower may count as held by the leader (P6). With ack.level=all it is the
+ * commit index, so that no follower commits by itself. It never passes what another node with a
+ * read lease has acknowledged (rule 32). */
 static uint64_t held_to_report(const struct ls_core *c, const struct peer *p)
 {
     uint64_t held = c->params.ack_all ? c->commit : core_store_self_held(c);
@@ -91,13 +93,16 @@ static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const stru
     return m;
 }
 
+/* Whether the peer needs entries from before our base. It is then refused, unless another node can
+ * take over and serve it (rule 30). */
 static bool cannot_serve(struct ls_core *c, struct peer *p)
 {
     if (p->progress.next > c->base.index) {
         return false;
     }
     if (c->now_us - p->progress.probed_us > REPROBE_US) {
-        p->progress.probed_us = c->now_us; /* it may have restarted with more than it said */
+        /* It may have restarted with a longer log than it reported. */
+        p->progress.probed_us = c->now_us;
         core_leader_track(c, p, c->base.index);
         return false;
     }
@@ -119,7 +124,7 @@ void core_leader_heartbeat(struct ls_core *c, struct peer *p)
     begin_append(c, p, &prev);
 }
 
-/* One message of what comes next for this peer; false when there is nothing it may have now. */
+/* Sends the peer its next APPEND. False: nothing may be sent to it now. */
 static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool verdicts)
 {
     struct ls_log_pos prev;
@@ -138,10 +143,10 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
             break;
         }
         if (!c->log.entry_get(c->log.ctx, last + 1, &e)) {
-            break; /* appended in this very step: the next flush has it. Or it cannot be read */
+            break; /* unreadable, or appended in this step and left to the next flush */
         }
         if ((e.flags & LS_EF_BIG) && !first) {
-            break; /* a big entry travels alone */
+            break; /* a large entry travels alone */
         }
         if ((e.flags & LS_EF_BIG) && !verdicts && core_bulk_is_coming(c, &e.sub, &p->id)) {
             break;
@@ -175,15 +180,17 @@ static bool counts_for_itself(struct ls_core *c, const struct peer *p)
            core_quorum_pair_is_majority(c, &c->me.id, &p->id);
 }
 
-/* Whether somebody there may wait for the news that goes from `told` to `now`: for a write of his
- * own, or because nothing more is under way to this peer that would bring them. */
+/* Whether the peer should learn at once that an index has risen from `sent` to `now`: one of its
+ * own write-sets may wait for that, or no later entry is in flight to it whose notice would bring
+ * the news. */
 static bool is_awaited(const struct peer *p, uint64_t sent, uint64_t now)
 {
     return sent < now && (p->progress.own_sent > sent || now + 1 >= p->progress.next);
 }
 
-/* A peer that can count by itself (P6) needs no notice of the commit, but at once the word that our
- * disk holds what it was sent: with that and its own disk it knows after one round trip. */
+/* A peer that is a quorum with the leader (P6) needs no notice of the commit. It needs to learn at
+ * once that our disk holds what it was sent: with that and its own disk, it commits after one round
+ * trip. */
 static bool needs_notice(struct ls_core *c, const struct peer *p)
 {
     uint64_t held = held_to_report(c, p);
@@ -200,7 +207,8 @@ static bool needs_notice(struct ls_core *c, const struct peer *p)
     return is_awaited(p, p->progress.commit_sent, c->commit);
 }
 
-/* Its own disk is slower than that of the others: the commit is news to it all the same. */
+/* A peer whose disk is slower than the quorum's cannot count the commit by itself, and needs a
+ * notice after all. */
 static bool lacks_commit_index(const struct ls_core *c, const struct peer *p)
 {
     return p->progress.commit_sent < c->commit && p->progress.match < c->commit;
@@ -218,13 +226,13 @@ static void send_to(struct ls_core *c, struct peer *p)
         return;
     }
     if (m == NULL) {
-        /* only in the pending configuration: it is told once that is committed */
+        /* It is only in the pending configuration, and gets WELCOME once that is committed. */
         return;
     }
     if (m->role == LS_MEMBER_LEARNER) {
-        /* Learners get what is certified here, with the verdicts: their index starts in the middle.
-         * One that is about to vote has had what came before it joined; now the group waits for it.
-         */
+        /* A learner gets only certified entries, with their results, because its certification
+         * index starts in the middle of the log. One whose promotion is pending has had everything
+         * from before its admission, and the quorum now waits for it, so it gets all entries. */
         if (next == NULL || next->role == LS_MEMBER_LEARNER) {
             limit = c->commit < c->delivered ? c->commit : c->delivered;
         }
@@ -277,8 +285,8 @@ static void note_progress(struct ls_core *c, struct peer *p, uint64_t index)
     c->leader.append_due = true;
 }
 
-/* An acknowledgement that was sent before the member knew the commit of the view that let it in
- * again says nothing new. */
+/* Whether the member knew the commit of its latest admission when it sent this acknowledgement. If
+ * not, its LS_ACK_NONPRIMARY is out of date. */
 static bool knows_its_view(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
 {
     const struct ls_member *member = ls_config_find(&c->latest, &p->id);
@@ -286,9 +294,9 @@ static bool knows_its_view(struct ls_core *c, const struct peer *p, const struct
     return member != NULL && m->u.ack.commit >= member->joined_index;
 }
 
-/* We stepped down since nobody answered, and what we had said before has come through after all:
- * it made them our followers once more, who would wait for a leader that is none. Nobody else can
- * lead this term. */
+/* This node stepped down for lack of answers, but its delayed messages have arrived after all. The
+ * peers follow it again, and would wait for a leader that does not exist. No other node can lead
+ * this term, so it campaigns at once. */
 static bool is_followed_again(const struct ls_core *c)
 {
     return c->role == LS_ROLE_FOLLOWER && ls_uuid_is_zero(&c->leader_id) &&
@@ -330,9 +338,9 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
     }
 }
 
-/* A follower asks for what follows all that it knows to be committed. When our log begins later
- * than that, its own may still reach our oldest entry: only when it has said no to that, too, for a
- * while (older messages are still under way) is it beyond help. */
+/* Resumes after a NACK, which may name only the follower's commit index. If our log starts later
+ * than that, the follower's may still reach our base, so the leader probes there. It gives up only
+ * if the NACKs continue for PROBE_LIMIT_US, because earlier ones may still be in flight. */
 static void resume_at(struct ls_core *c, struct peer *p, uint64_t index)
 {
     if (index >= c->base.index) {
@@ -356,7 +364,7 @@ void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg 
         return;
     }
     if (m->u.ack.pos.index > c->last.index) {
-        return; /* nothing of ours: a confused or hostile peer */
+        return; /* beyond our log: a faulty or hostile peer */
     }
     if (m->flags & LS_ACK_NEED_PAYLOAD) {
         struct ls_entry e;
@@ -372,16 +380,17 @@ void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg 
     c->leader.append_due = true;
 }
 
-/* What it has not applied is in its own log. What it has not got is in those of the others, which
- * keep no more than is above the cut: when the leader dies, its vote may need theirs. */
+/* Whether the peer has received nearly all of the log. What it has not applied is then in its own
+ * log. What it has not received is only in the other nodes' logs, which keep just what is above the
+ * commit cut; if the leader fails, the quorum may need this peer, and it needs those entries. */
 static bool has_log(const struct ls_core *c, const struct peer *p)
 {
     return p->progress.match + (uint64_t)c->params.lag_limit >= c->commit;
 }
 
-/* One that was not met yet may be there all the same, or come back for what it lacks of the log.
- * One that falls behind for ever must not have all the others keep everything for ever: it has what
- * it has not applied in its own log (P4). */
+/* Whether this member holds back the commit cut. One that the leader has not met yet does: it may
+ * be running, or return for an IST. One that lags far behind does not, or every node would keep the
+ * log for ever; it has the unapplied entries in its own log (P4). */
 static bool holds_cut(const struct ls_core *c, const struct ls_member *m, const struct peer *p)
 {
     if (p != NULL && p->progress.applied >= 0 &&
@@ -404,8 +413,9 @@ static bool any_is_low_on_space(const struct ls_core *c)
     return c->params.low_on_space;
 }
 
-/* What we had applied lag_us ago, up to twice as long, while somebody is short of room: their logs
- * keep all above the cut, and full disks have all wait for the slowest (P4). */
+/* Sets lag_floor while any member is low on space, to what was applied here one to two lag_us ago.
+ * Every log keeps all entries above the commit cut, so a full disk would make the whole cluster
+ * wait for its slowest member (P4). */
 static void sample_applied(struct ls_core *c)
 {
     if (c->now_us - c->leader.lag_us >= c->params.lag_us) {
@@ -444,7 +454,8 @@ static void propose_cut(struct ls_core *c, bool any)
     core_leader_propose(c, LS_ENTRY_CUT, NULL, 0, size, ls_hash64(buf, size), buf);
 }
 
-/* Every voter with data holds the log up to here, by configurations old and new. */
+/* The index up to which every voter with data holds the log, in the old and the latest
+ * configuration. */
 static uint64_t held_by_data(struct ls_core *c)
 {
     const struct ls_config *configs[] = {&c->old, &c->latest};
@@ -465,8 +476,8 @@ static uint64_t held_by_data(struct ls_core *c)
     return held;
 }
 
-/* Rule 15: an arbitrator keeps what a voter with data lacks. It cannot see that by itself, and the
- * commit cut, which waits for what is applied, would have it keep far more. */
+/* Rule 15: an arbitrator keeps the entries that a voter with data lacks. It cannot see which those
+ * are, and the commit cut, which waits until entries are applied, would make it keep far more. */
 static void report_to_arbitrators(struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
@@ -492,12 +503,12 @@ void core_leader_tick(struct ls_core *c)
     if (core_quorum_majority(c, core_reconfigure_is_fresh)) {
         c->quorum_seen_us = c->now_us;
     } else if (core_quorum_majority(c, core_reconfigure_is_heard)) {
-        /* silent, but not for long, or busy with what it was sent */
+        /* The quorum has been silent only briefly, or is busy writing what it was sent. */
         if (core_reconfigure_is_quorum_lost(c, c->params.quiet_us)) {
             c->quorum_seen_us = c->now_us - c->params.quiet_us;
         }
     } else if (core_reconfigure_is_quorum_lost(c, c->params.quiet_us)) {
-        /* Raft section 6.2: a leader without a majority steps down, so that it misleads nobody. */
+        /* Raft section 6.2: a leader without a quorum steps down, so that no node waits for it. */
         core_log(c, LS_LOGGER_INFO,
                  "leader of term %llu: lost contact with the quorum, stepping down",
                  (unsigned long long)c->term);

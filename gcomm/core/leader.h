@@ -15,7 +15,7 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from);
 void core_leader_tick(struct ls_core *c);
 void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg *m);
-/* The arbitrator's side: what it need not keep (rule 15). */
+/* On the arbitrator: notes how far it may purge its log (rule 15). */
 void core_leader_on_spare(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 
 #endif

@@ -1,4 +1,4 @@
-/* Other nodes: connections, and what each of them acknowledged. */
+/* The table of peers: their connections, and what each has acknowledged. */
 #include "gcomm/core/peers.h"
 
 #include "gcomm/core/actions.h"
@@ -110,9 +110,8 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     } else if (ls_uuid_equal(id, &c->leader_id)) {
         c->follower.leader_suspected = false;
         core_election_reset(c);
-        c->follower.ack_index = 0; /* nor may our last acknowledgement have come there */
-        c->submit.sent_term =
-            0; /* submissions may be lost, too: once more (the leader drops twins) */
+        c->follower.ack_index = 0; /* our last acknowledgement may have been lost */
+        c->submit.sent_term = 0; /* so may submissions: resend them; the leader drops duplicates */
     }
     core_submit_bulk_resend(c, id, fresh);
     if (c->role == LS_ROLE_CANDIDATE) {
@@ -133,8 +132,8 @@ void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreac
     p->unreachable_us = c->now_us;
     core_lease_reset(c);
     if (ls_uuid_equal(id, &c->leader_id) && c->role != LS_ROLE_LEADER) {
-        /* Rule 13: a closed connection is suspicion. A short random pause keeps two from standing
-         * at the same moment. */
+        /* Rule 13: a closed connection makes the leader suspect. A short random delay keeps two
+         * followers from campaigning at the same moment. */
         int64_t soon = c->now_us + 5000 + (int64_t)ls_prng_below(&c->prng, 40000);
         c->follower.leader_suspected = true;
         if (soon < c->candidate.due_us) {
@@ -149,10 +148,10 @@ void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreac
     }
 }
 
-/* A huge entry takes its time on a slow line, and what its sender says meanwhile waits behind it.
- * Its bytes are a sign of life as good as a heartbeat: who would stand for election, or turn
- * non-primary, would have it sent once more from its beginning each time (rule 13). Only those of
- * what a leader sends say so of a leader: one that has stepped down sends other things. */
+/* Counts the bytes of a long message as a heartbeat (rule 13). On a slow link a huge entry takes
+ * long, and the sender's other messages queue behind it. A node that campaigned or turned
+ * non-primary meanwhile would be sent it again from the start, every time. Only an APPEND shows
+ * that the sender still leads: a leader that has stepped down sends other messages. */
 void core_peers_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type)
 {
     struct peer *p = core_peers_find(c, id);
@@ -169,8 +168,8 @@ void core_peers_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t
     }
 }
 
-/* An acknowledgement counts when it is of this term and its hash is that of our own log (rule 2).
- * One that runs ahead of us is kept until we have come so far. */
+/* An acknowledgement counts if it is of this term and has our own log's chain hash (rule 2). One
+ * that is ahead of our log is kept until the log reaches it. */
 static void recheck_ack(struct ls_core *c, struct peer *p)
 {
     struct ls_log_pos mine;

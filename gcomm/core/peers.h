@@ -12,7 +12,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
                       uint16_t format);
 void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreachable);
 void core_peers_on_arriving(struct ls_core *c, const struct ls_uuid *id, uint8_t type);
-/* In a configuration in force (the committed or a pending one). */
+/* Whether the node is in a configuration in force: `old`, or a pending `latest`. */
 bool core_peers_is_member(const struct ls_core *c, const struct ls_uuid *id);
 void core_peers_recheck_acks(struct ls_core *c);
 
