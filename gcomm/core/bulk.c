@@ -91,8 +91,9 @@ void core_bulk_lost(struct ls_core *c, const struct ls_sub_id *sub, const struct
     }
 }
 
-/* It is ordered as soon as a majority holds it. The others get it from its origin all the same,
- * most of them in the next moment: it would go twice to who is sent it with the entry now. */
+/* Whether the payload is probably still in flight from its origin to this peer. It is ordered as
+ * soon as a quorum holds it, and most other nodes have it a moment later. Sending it with the entry
+ * now would send it twice. */
 bool core_bulk_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to)
 {
     const struct bulk_payload *s = payload_find(c, sub);
@@ -102,7 +103,7 @@ bool core_bulk_is_coming(struct ls_core *c, const struct ls_sub_id *sub, const s
            (ls_uuid_equal(&sub->origin, &c->me.id) || (origin != NULL && origin->up));
 }
 
-/* Payloads travel apart from their entries, and may come late or once more. */
+/* Whether the entry is in our log already. Payloads travel apart, and may arrive late or twice. */
 static bool is_done(const struct ls_core *c, const struct ls_sub_id *sub)
 {
     for (uint32_t i = 0; i < BIG_DONE; i++) {
@@ -131,7 +132,8 @@ static bool holders_are_majority(struct ls_core *c, const struct bulk_payload *s
     return 2 * sum > ls_config_votes(config);
 }
 
-/* Nothing of who has left, or has died and come back, is ordered behind that. */
+/* No submission is ordered after the entry that removes its origin or admits a later
+ * incarnation. */
 bool core_bulk_is_of_member(const struct ls_core *c, const struct ls_sub_id *sub)
 {
     const struct ls_member *origin = ls_config_find(&c->latest, &sub->origin);
@@ -162,8 +164,9 @@ static void send_held(struct ls_core *c, const struct bulk_payload *s, const str
     m->u.submit.payload = NULL;
 }
 
-/* HELD without a size is not about holding. From the leader: what of this one? `low` tells whether
- * the leader has it. From the origin: I know nothing of it, forget it. */
+/* HELD with size 0 reports no payload. From the leader it asks the origin about a submission, and
+ * `low` says whether the leader has the payload. From the origin it answers that the submission is
+ * unknown, and can be forgotten. */
 void core_bulk_send_status(struct ls_core *c, const struct ls_sub_id *sub, const struct ls_uuid *to,
                            bool here)
 {
@@ -176,7 +179,7 @@ void core_bulk_send_status(struct ls_core *c, const struct ls_sub_id *sub, const
     m->u.submit.entry_flags = LS_EF_BIG;
 }
 
-/* The leader counts, and the origin need not send it again. */
+/* Reports to the leader, which counts the holders, and to the origin, which need not resend. */
 static void report_held(struct ls_core *c, const struct bulk_payload *s)
 {
     if (!ls_uuid_is_zero(&c->leader_id) && c->role != LS_ROLE_LEADER) {
@@ -192,7 +195,7 @@ void core_bulk_on_held_event(struct ls_core *c, const struct ls_event *ev)
     struct bulk_payload *s = payload_find(c, &ev->u.held.sub);
 
     if (s != NULL && s->here) {
-        return; /* once more: what is in the log may be truncated, and is needed again then */
+        return; /* a duplicate: the payload stays, in case its entry is truncated */
     }
     if (ls_config_find(&c->latest, &ev->u.held.sub.origin) == NULL || is_done(c, &ev->u.held.sub)) {
         core_act(c, LS_ACT_DROP_PAYLOAD)->u.sub = ev->u.held.sub;
@@ -218,7 +221,7 @@ void core_bulk_forget(struct ls_core *c, const struct ls_sub_id *sub)
     }
 }
 
-/* The origin, which holds it, asks for its place in the order. */
+/* Leader: the origin, which holds the payload, has submitted it. */
 void core_bulk_submitted(struct ls_core *c, const struct ls_sub_id *sub, uint32_t size,
                          uint64_t hash)
 {
@@ -251,7 +254,7 @@ void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m
     s = payload_find(c, &m->u.submit.sub);
     if (s != NULL && s->index != 0) {
         add_holder(s, &p->id);
-        c->leader.append_due = true; /* its entry waits for that */
+        c->leader.append_due = true; /* its entry was withheld from this peer until now */
     }
     if (is_done(c, &m->u.submit.sub)) {
         return;
@@ -263,8 +266,9 @@ void core_bulk_on_held(struct ls_core *c, struct peer *p, const struct ls_msg *m
     }
 }
 
-/* Origins that are members no more will not ask for what they sent. One that joins or restarted may
- * have sent already what its new membership is not committed for here. */
+/* Drops the payloads of origins that were removed or have restarted, which will never submit them.
+ * A new member or incarnation may send payloads before its admission is committed here; those
+ * stay. */
 void core_bulk_origin_gone(struct ls_core *c, const struct ls_config *config)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
@@ -278,9 +282,9 @@ void core_bulk_origin_gone(struct ls_core *c, const struct ls_config *config)
     }
 }
 
-/* An origin that took the component for lost has told its clients that it does not know what became
- * of what it sent. They have looked, and may have written it again: what was not ordered by now
- * must not be. */
+/* Withdraws the unordered submissions of an origin that was non-primary. It has told its clients
+ * that the outcome is unknown. They may have checked and repeated the transaction, so what is not
+ * ordered by now must never be. */
 void core_bulk_withdraw(struct ls_core *c, const struct ls_uuid *origin)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
@@ -290,7 +294,7 @@ void core_bulk_withdraw(struct ls_core *c, const struct ls_uuid *origin)
     }
 }
 
-/* What was on its way over a connection that broke does not come any more. */
+/* A payload that was in flight on the broken connection will not arrive. */
 void core_bulk_peer_up(struct ls_core *c, const struct ls_uuid *id)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
@@ -318,8 +322,9 @@ static void ordered_tick(struct ls_core *c, size_t i)
     }
 }
 
-/* Some are never asked for: the origin gave up, or lost the component and does not know. Should one
- * be ordered after all, we fetch it with its entry. What the leader was asked for stays. */
+/* Expires payloads that are never submitted: the origin has cancelled, or has turned non-primary
+ * and dropped the submission. If one is ordered after all, it arrives with its entry. The leader
+ * keeps a submitted payload, and asks its origin about it. */
 void core_bulk_tick(struct ls_core *c)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
@@ -339,7 +344,7 @@ void core_bulk_tick(struct ls_core *c)
     }
 }
 
-/* Who holds what others wait for says so to a new leader. */
+/* Reports the unordered payloads of other origins again, for a new leader. */
 void core_bulk_report(struct ls_core *c)
 {
     for (size_t i = 0; i < c->bulk.count; i++) {
@@ -360,7 +365,7 @@ uint64_t core_bulk_bytes(const struct ls_core *c)
     return bytes;
 }
 
-/* ---- what becomes of them with the log ---- */
+/* ---- changes of the term and the log ---- */
 
 void core_bulk_new_term(struct ls_core *c)
 {
@@ -372,7 +377,7 @@ void core_bulk_new_term(struct ls_core *c)
         if (s->here) {
             add_holder(s, &c->me.id);
         } else if (s->index == 0) {
-            payload_remove(c, i); /* only hearsay of the last term */
+            payload_remove(c, i); /* known only from the last term's reports */
         }
     }
 }
@@ -393,7 +398,8 @@ void core_bulk_appended(struct ls_core *c, const struct ls_entry *e)
         if (st != NULL) {
             st->index = e->index;
             st->ordered_us = c->now_us;
-            st->late = c->role != LS_ROLE_LEADER; /* only we know then who is being sent it */
+            /* Only the leader that ordered it tracks its holders. */
+            st->late = c->role != LS_ROLE_LEADER;
         }
     }
 }
@@ -420,7 +426,7 @@ void core_bulk_committed(struct ls_core *c, uint64_t index)
             continue;
         }
         if (c->role == LS_ROLE_LEADER && !s->late) {
-            drop_payload(c, s); /* others may still say that they hold it */
+            drop_payload(c, s); /* keep the record: more HELD reports may come */
         } else {
             payload_remove(c, i);
         }

@@ -1,5 +1,5 @@
-/* Who is in: joining, leaving, what a committed configuration means, and loss of quorum (rules 8 to
- * 11, 16, 17).
+/* Membership as this node sees it: joining, leaving, the effects of a committed configuration, and
+ * loss of quorum (rules 8 to 11, 16 and 17).
  *
  * A restarted voter keeps voting, because its log counts after a total outage, while it asks to be
  * admitted to the server's view again. Until then it commits but delivers nothing. A node that has
@@ -152,13 +152,14 @@ void core_members_start_leave(struct ls_core *c)
 
 /* ---- what a committed configuration means ---- */
 
-/* Members know entries for committed that others than those of the group were when a component was
- * formed without a majority of the last one, and they had been in that. */
+/* Whether the joiner has committed entries that the cluster lacks. That happens to members of the
+ * previous epoch when a component is formed without a quorum of it. */
 static bool has_diverged(struct ls_core *c, const struct peer *p)
 {
     struct ls_log_pos mine;
 
-    if (!p->join.need_state && p->join.pos.index < c->base.index) { /* our log cannot tell */
+    if (!p->join.need_state && p->join.pos.index < c->base.index) {
+        /* Our log does not reach back: go by the epoch. */
         return p->epoch_known && !ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id);
     }
     return p->join.pos.index > c->last.index ||
@@ -223,11 +224,11 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     p->acked = 0;
 }
 
-/* A voter that lacks what our log has no more, where nothing is committed without its vote. It
- * would become a learner and take a copy, which is a commit. What it has acknowledged and was
- * committed stands before our base, which was: so its log may begin there, as with a snapshot of
- * Raft (section 7), and it stays the voter that it is. Its database is of before: it does not lead,
- * and asks for a copy. */
+/* Resets the log of a voter that the quorum needs, and whose log ends before ours begins (rule 11).
+ * Such a node would normally become a learner and receive an SST, but that change needs a commit.
+ * Every committed entry that it has acknowledged precedes our base, which is committed too. So its
+ * log may restart there, as with a Raft snapshot (section 7), and it stays a voter. Its database is
+ * older than the new log, so it does not lead, and asks for an SST. */
 void core_members_rebase_voters(struct ls_core *c)
 {
     struct ls_log_pos base;
@@ -263,7 +264,7 @@ void core_members_transfer_to_best(struct ls_core *c)
         struct peer *p = &c->peers[i];
         const struct ls_member *m = ls_config_find(&c->committed, &p->id);
         if (p->up && m != NULL) {
-            core_leader_heartbeat(c, p); /* the commit of our leave */
+            core_leader_heartbeat(c, p); /* carries the commit of our removal */
             if (ls_member_votes_with_data(m) &&
                 (best == NULL || p->progress.match > best->progress.match)) {
                 best = p;
@@ -309,7 +310,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
     } else if (me == NULL && core_is_leaving(c)) {
         core_states_leave(&c->states, LEAVE_ON_REMOVAL);
     } else if (me == NULL && !core_is_joining(c)) {
-        /* the others took us for dead: ask to be let in again */
+        /* The leader took this node for failed: ask for admission again. */
         core_log(c, LS_LOGGER_INFO, "This node was removed from the cluster. Rejoining");
         if (core_is_primary(c)) {
             core_members_nonprimary(c);
@@ -323,7 +324,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
         struct peer *p = core_peers_find(c, &before->members[i].id);
         if (p != NULL && ls_config_find(&c->committed, &p->id) == NULL) {
             p->wants_leave = false;
-            core_leader_heartbeat(c, p); /* a leaver waits to hear that it may go */
+            core_leader_heartbeat(c, p); /* a leaving node waits for the commit of its removal */
         }
     }
     if (core_is_removed(c)) {
@@ -331,7 +332,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
         return;
     }
     if (me == NULL || me->role != LS_MEMBER_VOTER) {
-        /* elected with an older configuration, this is the one that took our vote: others lead */
+        /* This node was elected under an older configuration. The new one takes its vote away. */
         core_members_transfer_to_best(c);
         core_follower_become(c, &ls_uuid_zero);
         return;
@@ -343,18 +344,19 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
             p->join.member.incarnation == m->incarnation &&
             (m->role == LS_MEMBER_LEARNER || core_reconfigure_can_continue(c, p)) &&
             core_store_pos_at(c, index, &joined)) {
-            /* a voter that cannot go on after all stays unanswered until it is a learner */
+            /* A voter whose log cannot be continued after all gets no answer until it is a
+             * learner. */
             send_welcome(c, p, &joined, &c->committed);
         }
     }
 }
 
-/* ---- another history ---- */
+/* ---- another cluster ---- */
 
-/* What a history has acknowledged may be nowhere else than here. For one that an empty node has
- * founded, by mistake or for want of its volume, no node gives that up unless a person has said so,
- * by taking its grastate.dat away; for one that was founded with data a person has said so there.
- */
+/* Whether this node refuses to replace its data with that cluster's (rule 17). It may have the only
+ * copy of acknowledged commits, and a cluster may have been bootstrapped from an empty node by
+ * mistake, or because a volume was missing. The operator must then remove grastate.dat here. A
+ * bootstrap from a node with data is itself the operator's decision. */
 static bool protects_data_from(const struct ls_core *c, const struct ls_uuid *group,
                                bool from_empty)
 {
@@ -390,9 +392,9 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     core_ddl_recovery_on_join(p, m);
     core_reach_on_join(c, p, m);
     if (c->role != LS_ROLE_LEADER) {
-        /* A joiner asks everybody it knows, and only a leader lets it in. Where there is none, who
-         * has been removed hears from nobody else that we are there: we ask only voters for votes.
-         */
+        /* A joiner asks all its peers, and only a leader admits it. Without a leader, a removed
+         * node would hear nothing from us, since only voters are asked for votes. So it is sent our
+         * epoch. */
         if (!core_is_primary(c) && !core_quorum_votes(c, &p->id)) {
             core_epoch_send(c, &p->id);
         }
@@ -410,14 +412,14 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
                             "to an empty value on a member and restart this node");
         return;
     }
-    /* Here and not at the admission: a request may be outdated, and the submissions behind it on
-     * the connection are still waited for. */
+    /* Withdraw here and not at the admission. The request may be outdated, and then the origin
+     * still waits for the submissions that follow it on the connection. */
     core_bulk_withdraw(c, &p->id);
     if (p->join.welcomed_us != 0 && c->now_us - p->join.welcomed_us < WELCOME_RETRY_US) {
-        return; /* sent before our answer came: that is on its way */
+        return; /* it was sent before our WELCOME arrived */
     }
-    /* Also when it was let in before and the answer was lost: by a new view, since what its index
-     * is rebuilt from belongs to the commit cut in force where it joins. */
+    /* A node whose WELCOME was lost gets a new view too, because it must rebuild its certification
+     * index from the commit cut in force at its admission. */
     p->join.member = m->u.join.me;
     p->join.pos = m->u.join.pos;
     p->join.need_state = m->u.join.need_state != 0;
@@ -429,8 +431,8 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     core_reconfigure_propose(c);
 }
 
-/* A log cannot hold what is younger than the leader's term, nor begin behind the entry that lets us
- * in, and the cut lies where the log begins or before. */
+/* A log has no entry of a later term than the leader's, and does not start after the admitting
+ * entry. The commit cut of a new log is at or before its base. */
 static bool is_valid_welcome(const struct ls_msg *m)
 {
     const struct ls_log_pos *base = &m->u.welcome.base;
@@ -443,8 +445,8 @@ static bool is_valid_welcome(const struct ls_msg *m)
 
 static void follow(struct ls_core *c, const struct ls_uuid *leader)
 {
-    core_follower_forget_matches(
-        c); /* of another leader, maybe of another epoch, and of this very term */
+    /* The matches may be with another leader, even in this term if its epoch differs. */
+    core_follower_forget_matches(c);
     c->role = LS_ROLE_FOLLOWER;
     c->leader_id = *leader;
     c->follower.leader_heard_us = c->now_us;
@@ -503,8 +505,8 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         return;
     }
     if (other) {
-        /* Our log is of another history, whose data are given up for this one's: terms and votes
-         * count within a history. Here we begin as a learner, promised nothing to anybody. */
+        /* Our log is of another cluster, and is discarded. Terms and votes count only within one
+         * cluster state UUID, and this node starts here as a learner that has promised nothing. */
         if (!core_needs_sst(c)) { /* the provider warns of the data that the SST replaces */
             core_log(c, LS_LOGGER_INFO,
                      "The cluster state UUID is %s, this node's was %s: discarding the write-set "
@@ -516,20 +518,21 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     }
     if (m->term < c->term && c->role != LS_ROLE_JOINER &&
         ls_uuid_equal(&config->epoch_id, &c->latest.epoch_id)) {
-        return; /* of one epoch; our NACK tells a leader of another one our term */
+        return; /* a stale leader of our epoch; one of another epoch learns our term by NACK */
     }
     if (m->term > c->term) {
         core_follower_set_term(c, m->term);
     }
     if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || core_needs_sst(c))) {
-        return; /* asked for before it was known that our data are not good for it: asked again */
+        return; /* requested before we knew that an IST is impossible; JOIN is repeated */
     }
     if (!c->me.no_data) {
         c->keep = config->group;
     }
     core_reach_on_welcome(c, from, m);
     follow(c, from);
-    /* within one history: the data of another one have no position in this one anyway */
+    /* Divergence counts only within one cluster: another cluster's data has no position here
+     * anyway. */
     bool diverged = (core_has_diverged(c) || (m->flags & LS_WELCOME_DIVERGED) != 0) &&
                     ls_uuid_equal(&config->group, &c->latest.group);
     if (m->u.welcome.from_log) {
@@ -540,7 +543,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         c->fate = core_lineage_on_welcome(c, m, diverged);
         c->awaits_data = !c->me.no_data;
         c->verdicts_upto = m->u.welcome.joined_index;
-        c->joined_term = m->u.welcome.joined_pos.term; /* kept with the log that begins */
+        c->joined_term = m->u.welcome.joined_pos.term; /* stored in the new log's context */
         core_store_reset_log(c, &m->u.welcome.base, m->u.welcome.base_cut, config,
                              m->u.welcome.joined_index, diverged);
     }
@@ -564,8 +567,8 @@ void core_members_refuse(struct ls_core *c, struct peer *p, uint8_t reason, cons
     snprintf(m->u.refuse.text, sizeof(m->u.refuse.text), "%s", text);
 }
 
-/* Said again as long as it is so, and many times at once by way of a narrow link: a line now and
- * then is enough. */
+/* Logs a refusal now and then. The peer repeats it while its cause lasts, and a slow link delivers
+ * many at once. */
 static void log_refusal(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
     if (p->refusal_logged == m->u.refuse.reason &&
@@ -588,14 +591,14 @@ void core_members_on_refuse(struct ls_core *c, struct peer *p, const struct ls_m
         }
         if (m->u.refuse.reason == LS_REFUSE_REMOVED && !ls_uuid_is_zero(&c->leader_id) &&
             !ls_uuid_equal(&c->leader_id, &p->id)) {
-            return; /* said before we were let in again: our leader knows better */
+            return; /* sent before we were admitted again; only our leader can say so */
         }
         if (core_is_leaving(c)) {
             core_members_left(c, "left the cluster");
             return;
         }
         if (m->term < c->term && core_is_primary(c)) {
-            return; /* a stale leader: ours knows better */
+            return; /* from a stale leader */
         }
         log_refusal(c, p, m);
         if (core_is_primary(c)) {
@@ -636,7 +639,7 @@ void core_members_on_leave(struct ls_core *c, struct peer *p, const struct ls_ms
     core_reconfigure_propose(c);
 }
 
-/* ---- duties of everybody ---- */
+/* ---- duties of every node ---- */
 
 void ls_core_get_seen(struct ls_core *c, struct ls_config *out)
 {
@@ -667,8 +670,9 @@ static void send_join(struct ls_core *c)
 
     LS_ASSERT(core_is_joining(c) && c->role != LS_ROLE_LEADER);
     c->asked_us = c->now_us;
-    /* Also what only the database knows to be committed: a component that was formed without it
-     * (pc.bootstrap) would bring other write-sets of the same seqnos, and they would be skipped. */
+    /* Include what only the database knows to be committed. A component that was forced without
+     * this node (pc.bootstrap) has other write-sets at those seqnos, and they would be skipped
+     * here. */
     if (!core_store_pos_at(c, c->data_index > c->commit ? c->data_index : c->commit, &pos)) {
         pos = c->base;
     }
@@ -717,7 +721,7 @@ void core_members_tick(struct ls_core *c)
     if (core_needs_view(c) && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
         c->now_us - c->follower.leader_heard_us >
             (core_epoch_is_superseded(c) ? c->params.election_max_us : c->params.suspect_us)) {
-        /* one that asks for no votes is not told that it was removed */
+        /* A node that never campaigns would not be told of its removal. */
         core_states_join(&c->states, JOIN_ON_ASK);
     }
     if (!core_is_primary(c) && c->now_us - c->follower.leader_heard_us > c->params.suspect_us &&

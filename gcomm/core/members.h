@@ -26,10 +26,11 @@ void core_members_refuse(struct ls_core *c, struct peer *p, uint8_t reason, cons
 void core_members_config_committed(struct ls_core *c, const struct ls_config *before,
                                    uint64_t index);
 void core_members_left(struct ls_core *c, const char *text);
-/* Out for good, though a new process can be a member. */
+/* Leaves with an error. This process cannot rejoin, but a new one can. */
 void core_members_failed(struct ls_core *c, const char *text);
 void core_members_nonprimary(struct ls_core *c);
-/* Leader: to the voter with data whose log reaches furthest, if there is one. */
+/* Leader: transfers leadership to the voter with data whose log reaches furthest, if there is
+ * one. */
 void core_members_transfer_to_best(struct ls_core *c);
 
 #endif
