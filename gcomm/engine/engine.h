@@ -128,6 +128,7 @@ struct ls_stream_event {
     char text[240];            /* LEFT */
     bool failed;               /* LEFT: log or disk failed; only a new process can go on */
     struct ls_log_pin *pin;
+    struct ls_log_held place; /* ENTRY: for ls_log_pin_again(); valid as long as `pin` */
 };
 
 enum ls_rc ls_engine_create(const struct ls_engine_options *opt,

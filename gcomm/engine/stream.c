@@ -180,10 +180,13 @@ static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *ou
                                  struct ls_log_held *held)
 {
     const struct ls_sub_id *sub = &out->entry.sub;
+    struct ls_log_pin *segment = held->pin;
 
     if (!ls_log_load(e->log, held, &out->entry)) {
         return LS_E_CORRUPT;
     }
+    out->place = *held;
+    out->place.pin = segment;
     out->pin = held->pin;
     bool small = out->entry.size <= LS_LOG_COPY_BYTES;
     if (small && !ls_log_secure(e->log, &out->pin, &out->entry)) {

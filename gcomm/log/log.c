@@ -380,11 +380,33 @@ static enum ls_rc cut_segment(struct ls_log *log, size_t i, const struct ls_log_
 /* Everything from index on goes; the log holds more than that. The end mark is synced at once: what
  * is written over the cut entries next may reach the disk in part only, and the rest of them, which
  * were durable, would be taken for entries that the log has lost. */
+/* A truncation has made an old segment the active one, which needs every offset. */
+static enum ls_rc restore_offsets(struct ls_log *log, struct ls_error *err)
+{
+    struct ls_segment *s = ls_log_active(log);
+    uint32_t *all = ls_offsets_read_all(s);
+
+    if (all == NULL) {
+        return ls_error_set(err, LS_E_CORRUPT, "%s is corrupt, or there is no memory for its index",
+                            s->path);
+    }
+    ls_mutex_lock(&log->lock);
+    free(s->offsets);
+    s->offsets = all;
+    s->offsets_room = s->count;
+    s->spacing = 1;
+    ls_mutex_unlock(&log->lock);
+    return LS_OK;
+}
+
 static enum ls_rc truncate_to(struct ls_log *log, const struct ls_log_pos *last,
                               struct ls_error *err)
 {
     enum ls_rc rc = drop_later_segments(log, last->index, err);
 
+    if (rc == LS_OK && ls_log_active(log)->spacing > 1) {
+        rc = restore_offsets(log, err);
+    }
     if (rc == LS_OK && log->last.index > last->index) {
         rc = cut_segment(log, (size_t)(last->index - ls_log_active(log)->base.index), last, err);
     }

@@ -193,11 +193,16 @@ bool ls_log_is_intact(const struct ls_log_pin *pin);
  * there is no pin to give back. */
 struct ls_log_held {
     struct ls_log_pin *pin;
-    const uint8_t *bytes;
+    const uint8_t *bytes; /* the entry's own once load() has succeeded; before, */
+    const uint8_t *end;
+    uint32_t skip; /* so many entries precede it there (offsets.h) */
     uint64_t index;
 };
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out);
 bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *out);
+/* One more reference to a pin from ls_log_hold(). It covers every entry for which hold() gives the
+ * same pin, and load() reads them under it even after a reset. */
+struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin);
 /* [R] the payload is what was written: for who applies or sends it, since a page may have been read
  * from the disk anew (what was written a moment ago need not be looked at before it is sent: the
  * receiver does). Logs the reason when it is not. Takes as long as its bytes do: not under a

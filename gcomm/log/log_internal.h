@@ -12,6 +12,7 @@
 #include "gcomm/log/keys.h"
 #include "gcomm/log/log.h"
 #include "gcomm/log/names.h"
+#include "gcomm/log/offsets.h"
 #include "gcomm/log/segment.h"
 #include "wsrep/os/thread.h"
 

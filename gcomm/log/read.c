@@ -52,9 +52,9 @@ static struct ls_segment *find_segment(const struct ls_log *log, uint64_t index)
     return log->segments[lo];
 }
 
-/* A published entry's segment, referenced, and its bytes. NULL when not held. */
-static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, const uint8_t **bytes,
-                                     uint64_t *offset)
+/* A published entry's segment, referenced, and the way to it. NULL when not held. */
+static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, struct ls_offsets_way *way,
+                                     const uint8_t **map)
 {
     struct ls_segment *s = NULL;
 
@@ -62,8 +62,8 @@ static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, const u
     if (index > log->segments[0]->base.index && index <= log->last.index) {
         s = find_segment(log, index);
         LS_ASSERT(index - s->base.index <= s->count);
-        *offset = ls_segment_offset(s, index - s->base.index - 1);
-        *bytes = s->map + *offset;
+        *way = ls_offsets_find(s, index - s->base.index - 1);
+        *map = s->map;
         ls_segment_ref(s);
     }
     ls_mutex_unlock(&log->lock);
@@ -173,9 +173,9 @@ static bool get_unpinned(struct ls_log *log, uint64_t index, bool peek, struct l
         return ls_backlog_get(log, index, out);
     }
     const struct ls_segment *s = find_segment(log, index);
-    uint64_t offset = ls_segment_offset(s, index - s->base.index - 1);
-    const uint8_t *bytes =
-        index > log->last.index ? log->buf + (offset - s->used) : s->map + offset;
+    size_t i = index - s->base.index - 1;
+    const uint8_t *bytes = index > log->last.index ? log->buf + (ls_segment_offset(s, i) - s->used)
+                                                   : ls_offsets_follow(s, ls_offsets_find(s, i));
 
     if (!load_entry(log, s, bytes, index, out)) {
         return false;
@@ -191,10 +191,12 @@ bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out)
 
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out)
 {
-    uint64_t offset;
-    struct ls_segment *s = hold_entry(log, index, &out->bytes, &offset);
+    struct ls_offsets_way way = {0};
+    const uint8_t *map;
+    struct ls_segment *s = hold_entry(log, index, &way, &map);
 
-    out->index = index;
+    *out =
+        (struct ls_log_held){.bytes = way.bytes, .end = way.end, .skip = way.skip, .index = index};
     out->pin = s != NULL ? &s->pin : NULL;
     return s != NULL;
 }
@@ -221,6 +223,9 @@ bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *
 {
     /* The pin is the first member of its segment. */
     struct ls_segment *s = (struct ls_segment *)held->pin;
+
+    held->bytes = ls_offsets_follow(s, (struct ls_offsets_way){held->bytes, held->end, held->skip});
+    held->skip = 0;
     bool ok = load_entry(log, s, held->bytes, held->index, out) &&
               (s->cipher == NULL || decrypt_pinned(log, held, out));
 
@@ -438,12 +443,10 @@ static struct ls_segment *hold_seqno(struct ls_log *log, int64_t seqno, size_t *
  * referenced segment do not change. */
 static bool segment_entry(struct ls_log *log, struct ls_segment *s, size_t i, struct ls_entry *out)
 {
-    const uint8_t *bytes;
-
     ls_mutex_lock(&log->lock);
-    bytes = s->map + ls_segment_offset(s, i);
+    struct ls_offsets_way way = ls_offsets_find(s, i);
     ls_mutex_unlock(&log->lock);
-    return load_entry(log, s, bytes, s->base.index + i + 1, out);
+    return load_entry(log, s, ls_offsets_follow(s, way), s->base.index + i + 1, out);
 }
 
 bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
@@ -498,16 +501,20 @@ void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verd
 {
     uint8_t code = ls_log_verdict_code((uint8_t)verdict);
     struct ls_error err;
-    const uint8_t *bytes;
-    uint64_t offset;
-    struct ls_segment *s = hold_entry(log, index, &bytes, &offset);
+    struct ls_offsets_way way;
+    struct ls_entry found;
+    const uint8_t *map;
+    struct ls_segment *s = hold_entry(log, index, &way, &map);
 
     if (s == NULL) {
         return;
     }
+    const uint8_t *bytes = ls_offsets_follow(s, way);
+    uint64_t offset = (uint64_t)(bytes - map);
     /* A verdict that is lost is found again by certifying again, so a failed write only loses time.
      * The reference keeps the writer from using these bytes for another entry meanwhile. */
     if (bytes[LS_ENTRY_VERDICT_OFFSET] != code &&
+        (way.skip == 0 || load_entry(log, s, bytes, index, &found)) &&
         ls_file_write_at(s->fd, &code, 1, offset + LS_ENTRY_VERDICT_OFFSET, s->path, &err) !=
             LS_OK) {
         ls_warn("write-set log: cannot store the certification result of entry %" PRIu64

@@ -1,5 +1,6 @@
 #include "gcomm/log/segment.h"
 
+#include "gcomm/log/log.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/file.h"
 
@@ -47,6 +48,7 @@ enum ls_rc ls_segment_open(int fd, const char *path, const struct ls_segment_hea
     }
     atomic_init(&s->pin.refs, 1);
     s->fd = fd;
+    s->spacing = 1;
     s->number = h->number;
     s->base = h->base;
     s->data_start = h->data_start;
@@ -93,6 +95,13 @@ bool ls_segment_reserve_offsets(struct ls_segment *s, size_t count)
     s->offsets = bigger;
     s->offsets_room = room;
     return true;
+}
+
+struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin)
+{
+    LS_ASSERT(!pin->of_entry);
+    ls_segment_ref((struct ls_segment *)pin);
+    return pin;
 }
 
 void ls_segment_unref(struct ls_segment *s)

@@ -47,6 +47,7 @@ struct ls_segment {
     size_t count;
     uint32_t *offsets; /* in units of LS_LOG_ALIGN; those at and above count are the writer's */
     size_t offsets_room;
+    uint32_t spacing;   /* there is an offset for one entry in so many (offsets.h) */
     const uint8_t *map; /* the widest one; the narrower ones stay for those who hold pointers */
     struct {
         const uint8_t *at;
@@ -78,10 +79,11 @@ static inline unsigned ls_segment_pins(struct ls_segment *s)
     return atomic_load_explicit(&s->pin.refs, memory_order_acquire) - 1;
 }
 
-/* Bytes of entry i, which stand below `used`. */
+/* Bytes of entry i, which stand below `used`; in a thinned segment, of the last entry up to i that
+ * has an offset. */
 static inline uint64_t ls_segment_offset(const struct ls_segment *s, size_t i)
 {
-    return (uint64_t)s->offsets[i] * LS_LOG_ALIGN;
+    return (uint64_t)s->offsets[i / s->spacing] * LS_LOG_ALIGN;
 }
 
 #endif

@@ -79,6 +79,9 @@ enum ls_rc ls_log_table_push(struct ls_log *log, struct ls_segment *s, struct ls
         log->segments[log->segment_count++] = s;
         log->dir_writes++;
     }
+    if (log->segment_count > LS_OFFSETS_WHOLE_SEGMENTS) {
+        ls_offsets_thin(log->segments[log->segment_count - 1 - LS_OFFSETS_WHOLE_SEGMENTS]);
+    }
     ls_mutex_unlock(&log->lock);
     return rc;
 }
@@ -360,15 +363,17 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
     }
     free(temp);
     ls_cipher_wipe(h.data_key, sizeof(h.data_key));
-    if (rc == LS_OK && !ls_segment_reserve_offsets(*out, count)) {
+    size_t offsets = (count + s->spacing - 1) / s->spacing;
+    if (rc == LS_OK && !ls_segment_reserve_offsets(*out, offsets)) {
         rc = ls_error_set(err, LS_E_NOMEM, "no memory to copy %s", s->path);
         ls_segment_unref(*out);
         *out = NULL;
     }
     if (rc == LS_OK) {
         if (count > 0) {
-            memcpy((*out)->offsets, s->offsets, count * sizeof(*s->offsets));
+            memcpy((*out)->offsets, s->offsets, offsets * sizeof(*s->offsets));
         }
+        (*out)->spacing = s->spacing;
         (*out)->count = count;
         (*out)->used = used;
     }

@@ -279,8 +279,10 @@ static bool prepare_connect(struct ls_provider *p, const char *state_donor)
     ls_transfer_context_reset(p->transfer, state_donor);
     ls_recv_context_reset(p->recv, position);
     ls_delivery_context_reset(p->delivery);
+    char log_dir[sizeof(p->settings.gcache_dir)];
+    memcpy(log_dir, p->settings.gcache_dir, sizeof(log_dir));
     ls_mutex_unlock(&p->lock);
-    ls_queue_reopen(&p->queue);
+    ls_queue_reopen(&p->queue, log_dir);
     return true;
 }
 

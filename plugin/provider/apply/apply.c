@@ -242,6 +242,21 @@ static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item 
     }
 }
 
+/* False: the payload cannot be read. */
+static bool load_payload(struct ls_provider *p, struct ls_item *item)
+{
+    if (item->payload != NULL) {
+        item->payload = ls_log_regain(item->pin, item->payload);
+        return item->payload != NULL;
+    }
+    struct ls_engine *e = ls_node_use_engine(p);
+    bool ok = e != NULL && ls_item_load(item, ls_engine_log(e));
+    if (e != NULL) {
+        ls_node_drop_engine(p);
+    }
+    return ok;
+}
+
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop)
 {
@@ -253,8 +268,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         finish(p, &r);
         return;
     }
-    item->payload = ls_log_regain(item->pin, item->payload);
-    if (item->payload == NULL) {
+    if (!load_payload(p, item)) {
         ls_fatal_unreadable(p, item->seqno);
     }
     r.pin = item->pin;

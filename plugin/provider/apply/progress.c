@@ -60,6 +60,6 @@ void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
 
     do {
         length = ls_queue_length(&p->queue);
-        ls_engine_recv_queue(e, (uint32_t)length);
+        ls_engine_recv_queue(e, length < UINT32_MAX ? (uint32_t)length : UINT32_MAX);
     } while (length != ls_queue_length(&p->queue));
 }

@@ -171,6 +171,7 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
 
     ls_log_shed(ev->pin);
     ev->pin = NULL; /* the item's now */
+    item.place = ev->place;
     item.change = (flags & LS_WS_CHANGE) != 0;
     if (ls_ws_is_fragment(flags)) {
         item.stream = true;

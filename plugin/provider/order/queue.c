@@ -1,6 +1,8 @@
 /* The apply queue's blocks of items, and which applier is woken when. */
 #include "plugin/provider/order/queue.h"
 
+#include "plugin/provider/order/overflow.h"
+
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -8,6 +10,7 @@
 #include <string.h>
 
 #define BLOCK_ITEMS 512u
+#define REFILL_ITEMS 64u
 /* Small write-sets take less time than waking another thread for them, which would then wait for
  * its place in the commit order: whoever is at work takes them as well, unless it is too much for
  * one. */
@@ -23,23 +26,6 @@ struct ls_handed {
     struct ls_handed *next;
     struct ls_item item;
 };
-
-struct ls_item ls_item_of_entry(const struct ls_entry *e, struct ls_log_pin *pin, bool pass,
-                                int64_t depends_on)
-{
-    return (struct ls_item){
-        .type = LS_ITEM_APPLY,
-        .pass = pass,
-        .size = e->size,
-        .seqno = e->seqno,
-        .depends_on = depends_on,
-        .index = e->index,
-        .payload = e->payload,
-        .origin = e->sub.origin,
-        .incarnation = e->sub.incarnation,
-        .pin = pin,
-    };
-}
 
 static struct ls_item_block *block_new(void)
 {
@@ -62,37 +48,45 @@ void ls_queue_init(struct ls_queue *q)
 void ls_queue_destroy(struct ls_queue *q)
 {
     LS_ASSERT(q->head == q->tail && q->handed == NULL);
+    ls_overflow_destroy(q->overflow);
     free(q->first);
     ls_cond_destroy(&q->cond);
     ls_mutex_destroy(&q->lock);
 }
 
-void ls_queue_reopen(struct ls_queue *q)
+void ls_queue_reopen(struct ls_queue *q, const char *dir)
 {
+    ls_overflow_destroy(q->overflow);
     ls_mutex_lock(&q->lock);
+    LS_ASSERT(q->far == 0);
+    q->overflow = ls_overflow_create(dir);
+    q->refilling = false;
     q->blocked = false;
     q->closed = false;
     ls_mutex_unlock(&q->lock);
 }
 
-bool ls_item_is_barrier(const struct ls_item *item)
-{
-    return item->type != LS_ITEM_APPLY;
-}
-
 static void sample(struct ls_queue *q)
 {
-    uint64_t length = q->tail - q->head;
+    uint64_t length = q->tail - q->head + q->far;
     q->sum += length;
     q->samples++;
     q->max = length > q->max ? length : q->max;
     q->min = length < q->min ? length : q->min;
 }
 
+static bool needs_refill(const struct ls_queue *q)
+{
+    return q->far > 0 && !q->refilling && q->tail - q->head < REFILL_ITEMS;
+}
+
 static bool needs_another(const struct ls_queue *q)
 {
     const struct ls_item *next = &q->first->items[q->head % BLOCK_ITEMS];
 
+    if (q->head == q->tail && q->far > 0) {
+        return false; /* a handed item may belong behind those of the overflow */
+    }
     if (q->handed != NULL) {
         return true;
     }
@@ -108,7 +102,8 @@ static bool needs_another(const struct ls_queue *q)
 /* Unlocks. One sleeper is woken at a time, and wakes the next when it leaves too much behind. */
 static void release(struct ls_queue *q)
 {
-    bool wake = q->sleepers > 0 && !q->waking && !q->blocked && needs_another(q);
+    bool wake =
+        q->sleepers > 0 && !q->waking && !q->blocked && (needs_refill(q) || needs_another(q));
 
     q->waking = q->waking || wake;
     ls_mutex_unlock(&q->lock);
@@ -119,7 +114,16 @@ static void release(struct ls_queue *q)
 
 static void note_length(struct ls_queue *q)
 {
-    atomic_store(&q->length, q->tail - q->head + q->handed_count);
+    atomic_store(&q->length, q->tail - q->head + q->far + q->handed_count);
+}
+
+static void append(struct ls_queue *q, const struct ls_item *item, int64_t put_us)
+{
+    q->last->items[q->tail % BLOCK_ITEMS] = *item;
+    q->last->items[q->tail % BLOCK_ITEMS].put_us = put_us;
+    if (++q->tail % BLOCK_ITEMS == 0) {
+        q->last = q->last->next = block_new();
+    }
 }
 
 void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
@@ -127,10 +131,13 @@ void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
     ls_mutex_lock(&q->lock);
     LS_ASSERT(!q->closed);
     sample(q);
-    q->last->items[q->tail % BLOCK_ITEMS] = *item;
-    q->last->items[q->tail % BLOCK_ITEMS].put_us = ls_clock_us();
-    if (++q->tail % BLOCK_ITEMS == 0) {
-        q->last = q->last->next = block_new();
+    if (q->far == 0 && q->tail - q->head < LS_QUEUE_NEAR_ITEMS) {
+        append(q, item, ls_clock_us());
+    } else {
+        ls_mutex_unlock(&q->lock);
+        ls_overflow_push(q->overflow, item);
+        ls_mutex_lock(&q->lock);
+        q->far++;
     }
     note_length(q);
     release(q);
@@ -206,12 +213,40 @@ static void take_next(struct ls_queue *q, struct ls_item *item)
     note_length(q);
 }
 
+/* Moves the next items from the overflow to the blocks. Unlocks meanwhile. After a failure
+ * `refilling` stays set, so that nothing passes the items that are lost. */
+static void refill(struct ls_queue *q)
+{
+    struct ls_item items[REFILL_ITEMS];
+    size_t wanted = q->far < REFILL_ITEMS ? (size_t)q->far : REFILL_ITEMS;
+    size_t count = 0;
+
+    q->refilling = true;
+    ls_mutex_unlock(&q->lock);
+    while (count < wanted && ls_overflow_pop(q->overflow, &items[count])) {
+        count++;
+    }
+    ls_mutex_lock(&q->lock);
+    for (size_t i = 0; i < count; i++) {
+        append(q, &items[i], 0);
+    }
+    q->far -= count;
+    q->refilling = count < wanted;
+    if (count < wanted) {
+        append(q, &(struct ls_item){.type = LS_ITEM_LOST}, 0);
+    }
+}
+
 bool ls_queue_take(struct ls_queue *q, struct ls_item *item)
 {
     bool got;
 
     ls_mutex_lock(&q->lock);
-    while (!q->closed && (q->blocked || !needs_another(q))) {
+    while (!q->closed && (q->blocked || needs_refill(q) || !needs_another(q))) {
+        if (!q->blocked && needs_refill(q)) {
+            refill(q);
+            continue;
+        }
         q->sleepers++;
         ls_cond_wait_turn(&q->cond, &q->lock);
         q->sleepers--;
@@ -232,12 +267,14 @@ bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item)
     bool got;
 
     ls_mutex_lock(&q->lock);
-    got = ls_queue_length(q) > 0;
+    got = q->head != q->tail || q->handed != NULL;
+    q->far = 0;
     if (got) {
         take_next(q, item);
     }
+    note_length(q);
     ls_mutex_unlock(&q->lock);
-    return got;
+    return got || (q->overflow != NULL && ls_overflow_pop_left(q->overflow, item));
 }
 
 void ls_queue_done(struct ls_queue *q)
@@ -277,7 +314,7 @@ uint64_t ls_queue_length(const struct ls_queue *q)
 void ls_queue_reset_stats(struct ls_queue *q)
 {
     ls_mutex_lock(&q->lock);
-    q->max = q->min = q->tail - q->head;
+    q->max = q->min = q->tail - q->head + q->far;
     q->sum = q->samples = 0;
     ls_mutex_unlock(&q->lock);
 }

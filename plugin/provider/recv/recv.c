@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
@@ -74,6 +75,9 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
 {
     bool over = p->recv->no_state || p->recv->parted_at > 0;
 
+    if (item->type == LS_ITEM_LOST) {
+        ls_fatal_unreadable(p, ls_monitor_position(&p->apply_order) + 1);
+    }
     if (ls_item_is_barrier(item)) {
         if (!over || item->type == LS_ITEM_FINAL) {
             do_barrier(p, recv_ctx, item);

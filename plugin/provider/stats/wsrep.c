@@ -92,7 +92,7 @@ static void take_orders(struct ls_provider *p, struct snapshot *s)
     s->commit_late = p->commit_order.out_of_order;
     ls_mutex_unlock(&p->commit_order.lock);
     ls_mutex_lock(&p->queue.lock);
-    s->queue_now = p->queue.tail - p->queue.head;
+    s->queue_now = p->queue.tail - p->queue.head + p->queue.far;
     s->queue_max = p->queue.max;
     s->queue_min = p->queue.min;
     s->queue_samples = p->queue.samples;

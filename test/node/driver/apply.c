@@ -58,6 +58,7 @@ wsrep_cb_status_t apply_event(struct trx *trx, const wsrep_ws_handle_t *handle, 
 {
     struct change c;
 
+    wait_while_held();
     trx->meta = *meta;
     if (meta->gtid.seqno <= 0 || handle->opaque == NULL) {
         violation("apply_cb with seqno %lld, opaque %p", (long long)meta->gtid.seqno,

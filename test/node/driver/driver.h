@@ -71,6 +71,7 @@ void violation(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 extern _Atomic int64_t violations;
 
 /* One line "event …" on stdout. */
+void wait_while_held(void);
 void say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* ---- the database (database.c) ---- */

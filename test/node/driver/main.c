@@ -29,6 +29,16 @@ bool opt_bin_log;
 struct counters counters;
 _Atomic int64_t violations;
 
+static atomic_bool stalled;
+static bool held_paused;
+
+void wait_while_held(void)
+{
+    while (stalled) {
+        usleep(10000);
+    }
+}
+
 void say(const char *fmt, ...)
 {
     char text[1024];
@@ -82,6 +92,7 @@ static const struct argp_option options[] = {
     {"gap-empty", 4, NULL, 0, "and have nothing to write", 0},
     {"sst-pause", 1, NULL, 0, "the donor pauses the provider while it copies", 0},
     {"binary-log", 5, NULL, 0, "the server says that it has one", 0},
+    {"hold", 6, NULL, 0, "applies nothing, and completes no SST, until `release`", 0},
     {"trace", 2, "FILE", 0, "log every call", 0},
     {0},
 };
@@ -135,6 +146,9 @@ static error_t parse_text(int key, char *arg)
         break;
     case 5:
         opt_bin_log = true;
+        break;
+    case 6:
+        stalled = true;
         break;
     case 2:
         cfg.trace = arg;
@@ -269,6 +283,19 @@ static void run_disconnect(bool held)
     say("disconnected");
 }
 
+/* Until `release` nothing is applied: the appliers stall, or the provider is paused. */
+static void run_hold(bool on, bool paused)
+{
+    if (paused) {
+        provider->pause(provider);
+    } else if (held_paused) {
+        provider->resume(provider);
+    }
+    held_paused = paused;
+    stalled = on && !paused;
+    say("%s", on ? "hold" : "release");
+}
+
 static void run_sync(void)
 {
     wsrep_gtid_t gtid = {.seqno = WSREP_SEQNO_UNDEFINED};
@@ -369,6 +396,8 @@ static bool run_command(char *line)
         run_pause(atoi(rest));
     } else if (strcmp(verb, "desync") == 0 || strcmp(verb, "resync") == 0) {
         run_desync(verb[0] == 'd');
+    } else if (strcmp(verb, "hold") == 0 || strcmp(verb, "release") == 0) {
+        run_hold(verb[0] == 'h', strcmp(rest, "pause") == 0);
     } else if (strcmp(verb, "sync") == 0) {
         run_sync();
     } else if (strcmp(verb, "options") == 0) {

@@ -346,6 +346,7 @@ static void *receive_state(void *arg)
         ls_cond_broadcast(&server.changed);
         ls_mutex_unlock(&server.lock);
     }
+    wait_while_held();
     st = provider->sst_received(provider, &gtid, NULL, rc >= 0 ? 0 : -ETIMEDOUT);
     TRACE("joi", "sst_received %s rc=%d -> %s", gtid_text(&gtid), rc >= 0 ? 0 : -1,
           status_name(st));

@@ -35,7 +35,7 @@ static void test_order_and_growth(void **state)
     struct ls_item item;
 
     ls_queue_init(&q);
-    ls_queue_reopen(&q);
+    ls_queue_reopen(&q, ".");
     for (int64_t n = 0; n < 5000; n++) {
         put(&q, LS_ITEM_APPLY, n);
         if (n % 3 == 0) {
@@ -59,7 +59,7 @@ static void test_closed_keeps_items(void **state)
     struct ls_item item;
 
     ls_queue_init(&q);
-    ls_queue_reopen(&q);
+    ls_queue_reopen(&q, ".");
     put(&q, LS_ITEM_FINAL, 1);
     put(&q, LS_ITEM_APPLY, 2);
     take(&q, &item);
@@ -80,7 +80,7 @@ static void test_handed_over(void **state)
 
     ls_queue_init(&q);
     assert_false(ls_queue_hand(&q, &handed));
-    ls_queue_reopen(&q);
+    ls_queue_reopen(&q, ".");
     put(&q, LS_ITEM_APPLY, 3);
     put(&q, LS_ITEM_APPLY, 6);
     handed.seqno = 5;
@@ -144,7 +144,7 @@ static void test_barriers_among_threads(void **state)
     ls_thread t[THREADS];
 
     ls_queue_init(&s.q);
-    ls_queue_reopen(&s.q);
+    ls_queue_reopen(&s.q, ".");
     for (int i = 0; i < THREADS; i++) {
         assert_true(ls_thread_start(&t[i], "take", take_main, &s));
     }
@@ -187,7 +187,7 @@ static void test_burst_wakes_all(void **state)
         ls_mutex_init(&s.lock);
         ls_cond_init(&s.all_out);
         ls_queue_init(&s.q);
-        ls_queue_reopen(&s.q);
+        ls_queue_reopen(&s.q, ".");
         if (round % 2 == 1) {
             put(&s.q, LS_ITEM_VIEW, 1);
             assert_true(ls_queue_take(&s.q, &item));
