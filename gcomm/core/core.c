@@ -17,6 +17,7 @@
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_index.h"
@@ -268,6 +269,7 @@ static void on_tick(struct ls_core *c)
         return;
     }
     core_store_refresh_base(c);
+    core_prefetch_resume(c); /* the host may have had no memory for a read */
     if (c->role == LS_ROLE_LEADER) {
         core_leader_tick(c);
     } else {
@@ -353,6 +355,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_LOG_WRITTEN:
         core_store_written(c, event->u.index);
+        break;
+    case LS_EV_LOG_READ:
+        core_prefetch_resume(c);
         break;
     case LS_EV_DELIVERED:
         c->delivered = event->u.index;
@@ -489,7 +494,8 @@ uint64_t ls_core_needed_index(const struct ls_core *core, uint64_t min_match)
     if (core->me.no_data) {
         return core->follower.spare + 1 < needed ? core->follower.spare + 1 : needed;
     }
-    if (core->log.find_seqno(core->log.ctx, core->cut_committed, &at_cut) &&
+    if ((core->log.find_segment != NULL ? core->log.find_segment : core->log.find_seqno)(
+            core->log.ctx, core->cut_committed, &at_cut) &&
         at_cut.index + 1 < needed) {
         needed = at_cut.index + 1;
     }

@@ -23,6 +23,7 @@
 #define LS_CORE_CORE_H
 
 #include "gcomm/core/message.h"
+#include "gcomm/core/need.h"
 
 #include <stddef.h>
 
@@ -51,6 +52,11 @@ struct ls_core_log {
     /* The position of the last entry whose seqno is at or below the given one. False: the log does
      * not reach back so far. */
     bool (*find_seqno)(void *ctx, int64_t seqno, struct ls_log_pos *out);
+    /* Rule 43. True: in this step that read does not wait for the disk. False: the host has begun
+     * it, and LOG_READ follows. NULL: no read ever waits. */
+    bool (*prepare)(void *ctx, const struct ls_need *need);
+    /* find_seqno() without a read, for a purge: the base of that segment. NULL: find_seqno(). */
+    bool (*find_segment)(void *ctx, int64_t seqno, struct ls_log_pos *out);
     void *ctx;
 };
 
@@ -160,7 +166,8 @@ enum ls_event_type {
     /* The log is written up to index. Reported from an entry above background_bytes on, until it
      * covers the last entry. */
     LS_EV_LOG_WRITTEN,
-    LS_EV_FORGET, /* stop expecting this missing node (rule 40) */
+    LS_EV_FORGET,   /* stop expecting this missing node (rule 40) */
+    LS_EV_LOG_READ, /* a read that prepare() began has ended (rule 43) */
 };
 
 struct ls_event {

@@ -19,6 +19,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
@@ -473,6 +474,10 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
     if (m->term != c->term || c->role == LS_ROLE_LEADER) {
         return; /* a later campaign replaces this one */
     }
+    if (!core_prefetch_pos(c, pos->index)) {
+        core_prefetch_defer_fetch(c, from, pos);
+        return;
+    }
     if (pos->index < c->base.index) {
         mine = c->base; /* it may hold that much without knowing it to be committed */
     } else if (!core_store_pos_at(c, pos->index, &mine)) {
@@ -486,9 +491,19 @@ void core_election_on_fetch(struct ls_core *c, const struct ls_uuid *from, const
     }
     last = mine.index;
     while (last < c->last.index && last - mine.index < c->params.fetch_entries &&
-           bytes < 1024 * 1024 && c->log.entry_get(c->log.ctx, last + 1, &e)) {
-        if ((e.flags & LS_EF_BIG) && last > mine.index) {
+           bytes < 1024 * 1024) {
+        bool at_hand = core_prefetch_entry(c, last + 1);
+
+        if (at_hand && (!c->log.entry_get(c->log.ctx, last + 1, &e) ||
+                        ((e.flags & LS_EF_BIG) && last > mine.index))) {
             break;
+        }
+        if (!at_hand || !core_prefetch_payload(c, &e)) {
+            if (last > mine.index) {
+                break;
+            }
+            core_prefetch_defer_fetch(c, from, pos);
+            return;
         }
         last++;
         bytes += e.size;
@@ -517,6 +532,10 @@ void core_election_on_entries(struct ls_core *c, const struct ls_uuid *from, con
     bool need_payload;
 
     if (m->term != c->term || !wants_entries(c, from)) {
+        return;
+    }
+    if ((m->flags & LS_APPEND_READING) != 0) {
+        core_election_reset(c);
         return;
     }
     if (!c->epoch.forcing && m->u.append.count > 0 &&

@@ -41,7 +41,9 @@ struct peer_progress {
      * those after the higher of the two, and before `next`. */
     uint64_t floor;
 
+    struct ls_log_pos sent; /* of entry next - 1, if it has that index */
     uint64_t inflight_bytes;
+    uint64_t ack_waits; /* `match` moves here once the log is read (rule 43); 0: nowhere */
     struct pace pace;
     uint64_t commit_sent;
     uint64_t held_sent;
@@ -72,6 +74,7 @@ struct peer_join {
     struct ls_member member;
     struct ls_lineage lineage;     /* count 0: it offered none */
     struct ls_log_pos last_commit; /* index 0: it named none */
+    bool awaits_cut;               /* see core_prefetch_holds_cut() */
     bool heard;
     bool heard_need_state;      /* it needs an SST, so it is no recovery source, */
     bool heard_ddl_interrupted; /* unless all nodes crashed during DDL */
@@ -137,6 +140,13 @@ struct peer_reach {
     int64_t logged_us;
 };
 
+/* A FETCH that waits for the log to be read (rule 43). */
+struct peer_fetch {
+    uint64_t term; /* 0: none does */
+    struct ls_log_pos pos;
+    int64_t told_us;
+};
+
 /* Another node that we have a connection to, or that is a member. */
 struct peer {
     struct ls_uuid id;
@@ -154,6 +164,7 @@ struct peer {
     struct peer_placement placement;
     struct peer_read_lease read_lease;
     struct peer_reach reach;
+    struct peer_fetch fetch;
 
     /* leader only: its other requests */
     bool wants_leave;
@@ -507,6 +518,7 @@ struct ls_core {
 
     int64_t cut; /* last one in the log */
     int64_t cut_committed;
+    bool awaits_read; /* something waits for the host to read the log (rule 43) */
 
     /* Three configurations. `committed` is the one at the commit index, and `latest` the one at the
      * end of the log. `old` is the one whose quorum is always needed. It is usually `committed`,

@@ -11,6 +11,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
@@ -57,6 +58,8 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
 {
     p->progress.next = from + 1;
     p->progress.floor = from;
+    p->progress.sent = c->last;
+    p->progress.ack_waits = 0;
     p->progress.inflight_bytes = 0;
     p->progress.commit_sent = 0;
     p->progress.held_sent = 0;
@@ -114,14 +117,36 @@ static bool cannot_serve(struct ls_core *c, struct peer *p)
     return true;
 }
 
+/* The position before what this peer gets next. It is remembered, so that no heartbeat reads. */
+static bool find_prev(struct ls_core *c, struct peer *p, struct ls_log_pos *prev)
+{
+    uint64_t index = p->progress.next - 1;
+
+    if (p->progress.sent.index != index || index < c->base.index) {
+        if (!core_prefetch_pos(c, index) || !core_store_pos_at(c, index, prev)) {
+            return false;
+        }
+        p->progress.sent = *prev;
+    }
+    *prev = p->progress.sent;
+    return true;
+}
+
+/* While that position is read, the peer is asked for the end of our log, as after an election. It
+ * hears its leader, and its NACK repeats where it is. */
 void core_leader_heartbeat(struct ls_core *c, struct peer *p)
 {
     struct ls_log_pos prev;
 
-    if (!p->up || cannot_serve(c, p) || !core_store_pos_at(c, p->progress.next - 1, &prev)) {
+    if (!p->up || cannot_serve(c, p)) {
         return;
     }
-    begin_append(c, p, &prev);
+    if (find_prev(c, p, &prev)) {
+        begin_append(c, p, &prev);
+    } else if (!core_prefetch_pos(c, p->progress.next - 1) &&
+               c->now_us - p->progress.sent_us >= c->params.heartbeat_us) {
+        begin_append(c, p, &c->last);
+    }
 }
 
 /* Sends the peer its next APPEND. False: nothing may be sent to it now. */
@@ -135,6 +160,10 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
     uint64_t low = p->progress.match > p->progress.floor ? p->progress.match : p->progress.floor;
     bool meta_only = false;
 
+    if (!find_prev(c, p, &prev)) {
+        return false;
+    }
+    struct ls_log_pos sent = prev;
     while (last < limit && last - (p->progress.next - 1) < MESSAGE_ENTRIES &&
            bytes < MESSAGE_BYTES) {
         bool first = last == p->progress.next - 1;
@@ -142,7 +171,7 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
             (p->progress.inflight_bytes + bytes >= c->params.window_bytes && last > low)) {
             break;
         }
-        if (!c->log.entry_get(c->log.ctx, last + 1, &e)) {
+        if (!core_prefetch_entry(c, last + 1) || !c->log.entry_get(c->log.ctx, last + 1, &e)) {
             break; /* unreadable, or appended in this step and left to the next flush */
         }
         if ((e.flags & LS_EF_BIG) && !first) {
@@ -151,17 +180,21 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
         if ((e.flags & LS_EF_BIG) && !verdicts && core_bulk_is_coming(c, &e.sub, &p->id)) {
             break;
         }
+        meta_only = (e.flags & LS_EF_BIG) && !verdicts && core_bulk_is_held(c, &e.sub, &p->id);
+        if (!meta_only && !core_prefetch_payload(c, &e)) {
+            break;
+        }
         last++;
+        sent = ls_entry_pos(&e);
         bytes += e.size + ENTRY_OVERHEAD;
         if (e.type == LS_ENTRY_WRITESET && ls_uuid_equal(&e.sub.origin, &p->id)) {
             p->progress.own_sent = last;
         }
         if (e.flags & LS_EF_BIG) {
-            meta_only = !verdicts && core_bulk_is_held(c, &e.sub, &p->id);
             break;
         }
     }
-    if (last < p->progress.next || !core_store_pos_at(c, p->progress.next - 1, &prev)) {
+    if (last < p->progress.next) {
         return false;
     }
     m = begin_append(c, p, &prev);
@@ -170,6 +203,7 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
     m->flags |=
         (uint8_t)((meta_only ? LS_APPEND_META_ONLY : 0) | (verdicts ? LS_APPEND_VERDICTS : 0));
     p->progress.next = last + 1;
+    p->progress.sent = sent;
     p->progress.inflight_bytes += bytes;
     return true;
 }
@@ -273,6 +307,11 @@ static void note_progress(struct ls_core *c, struct peer *p, uint64_t index)
         for (uint64_t i = from + 1; i <= index; i++) {
             struct ls_entry e;
             uint64_t size = ENTRY_OVERHEAD;
+            if (!core_prefetch_entry(c, i)) {
+                p->progress.ack_waits = index;
+                index = i - 1;
+                break;
+            }
             if (c->log.entry_get(c->log.ctx, i, &e)) {
                 size += e.size;
             }
@@ -282,6 +321,20 @@ static void note_progress(struct ls_core *c, struct peer *p, uint64_t index)
     }
     p->progress.match = index;
     p->progress.probed_us = 0;
+    c->leader.append_due = true;
+}
+
+void core_leader_resume(struct ls_core *c)
+{
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        struct peer *p = &c->peers[i];
+        uint64_t index = p->progress.ack_waits;
+
+        if (index != 0 && p->acked >= index) {
+            p->progress.ack_waits = 0;
+            note_progress(c, p, index);
+        }
+    }
     c->leader.append_due = true;
 }
 
@@ -325,6 +378,7 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
         p->progress.low_on_space = (m->flags & LS_ACK_LOW_ON_SPACE) != 0;
         p->progress.in_sst = (m->flags & LS_ACK_IN_SST) != 0;
         p->progress.nonprimary = (m->flags & LS_ACK_NONPRIMARY) && knows_its_view(c, p, m);
+        p->progress.ack_waits = p->acked < m->u.ack.pos.index ? m->u.ack.pos.index : 0;
         if (p->acked >= m->u.ack.pos.index) {
             note_progress(c, p, m->u.ack.pos.index);
         }
@@ -368,7 +422,8 @@ void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg 
     }
     if (m->flags & LS_ACK_NEED_PAYLOAD) {
         struct ls_entry e;
-        if (c->log.entry_get(c->log.ctx, m->u.ack.pos.index + 1, &e)) {
+        if (core_prefetch_entry(c, m->u.ack.pos.index + 1) &&
+            c->log.entry_get(c->log.ctx, m->u.ack.pos.index + 1, &e)) {
             core_bulk_lost(c, &e.sub, &p->id);
         }
     }
@@ -444,7 +499,8 @@ static void propose_cut(struct ls_core *c, bool any)
             cut = p == NULL ? -1 : p->progress.applied;
         }
     }
-    if (cut <= c->cut || (!any && cut - c->cut < c->params.cut_interval)) {
+    if (cut <= c->cut || (!any && cut - c->cut < c->params.cut_interval) ||
+        core_prefetch_holds_cut(c)) {
         return;
     }
     buf = core_scratch(c, 16);

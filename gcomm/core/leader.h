@@ -10,6 +10,8 @@
 void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struct ls_sub_id *sub,
                          uint8_t flags, uint32_t size, uint64_t hash, const void *payload);
 void core_leader_heartbeat(struct ls_core *c, struct peer *p);
+/* Goes on with what has waited for the log to be read. */
+void core_leader_resume(struct ls_core *c);
 void core_leader_flush(struct ls_core *c);
 void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from);
 void core_leader_tick(struct ls_core *c);

@@ -140,9 +140,8 @@ static bool follow_link(struct ls_core *c, struct ls_view_link *link)
     return true;
 }
 
-/* `config` admits the joiner. If its database is proven, that continues after *base. */
-static enum ls_lineage_result check(struct ls_core *c, const struct peer *p,
-                                    const struct ls_config *config, struct ls_log_pos *base)
+enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *p,
+                                          const struct ls_config *config, struct ls_log_pos *base)
 {
     const struct ls_lineage *l = &p->join.lineage;
     struct ls_view_link link = config->previous;
@@ -180,7 +179,7 @@ static enum ls_lineage_result check(struct ls_core *c, const struct peer *p,
 void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welcome)
 {
     struct ls_log_pos base = {0};
-    enum ls_lineage_result result = check(c, p, welcome->u.welcome.config, &base);
+    enum ls_lineage_result result = core_lineage_check(c, p, welcome->u.welcome.config, &base);
 
     welcome->flags |= LS_WELCOME_LINEAGE;
     welcome->u.welcome.lineage = (uint8_t)result;

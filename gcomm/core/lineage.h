@@ -29,4 +29,8 @@ void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls
  * log has commits that the cluster lacks. */
 enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged);
 
+/* `config` admits the joiner. If its database is proven, that continues after *base. */
+enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *p,
+                                          const struct ls_config *config, struct ls_log_pos *base);
+
 #endif

@@ -18,6 +18,7 @@
 #include "gcomm/core/lineage.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_index.h"
@@ -239,6 +240,7 @@ void core_members_rebase_voters(struct ls_core *c)
         if (!p->up || !p->join.wanted || !p->join.need_state || !core_quorum_votes(c, &p->id) ||
             p->progress.match >= c->base.index ||
             (p->join.rebased_us != 0 && c->now_us - p->join.rebased_us < WELCOME_RETRY_US) ||
+            !core_prefetch_admission(c, p) || !core_prefetch_pos(c, c->config_index) ||
             !core_reconfigure_find_joiner_base(c, &base) || base.index > c->commit) {
             continue;
         }
@@ -341,7 +343,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
         const struct ls_member *m = &c->committed.members[i];
         struct peer *p = core_peers_find(c, &m->id);
         if (m->joined_index == index && p != NULL && p->join.wanted && p->up &&
-            p->join.member.incarnation == m->incarnation &&
+            p->join.member.incarnation == m->incarnation && core_prefetch_welcome(c, p) &&
             (m->role == LS_MEMBER_LEARNER || core_reconfigure_can_continue(c, p)) &&
             core_store_pos_at(c, index, &joined)) {
             /* A voter whose log cannot be continued after all gets no answer until it is a

@@ -89,6 +89,7 @@ enum ls_append_flag {
     LS_APPEND_META_ONLY = 1, /* the only entry is large, and the receiver holds its payload */
     LS_APPEND_VERDICTS = 2,  /* to learners: the entries carry their certification results */
     LS_APPEND_LEASED = 4,    /* other nodes hold read leases, and all have what leader_held says */
+    LS_APPEND_READING = 8,   /* ENTRIES without any: the answer is being read; since version 4 */
 };
 
 enum ls_read_flag {

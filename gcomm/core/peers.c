@@ -10,6 +10,7 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
@@ -85,6 +86,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     p->refused_us = 0; /* the last refusal may have been lost with the old connection */
     p->join.rebased_us = 0;
     p->epoch_known = false;
+    p->fetch.term = 0;
     core_epoch_send(c, id);
     core_reach_peer_up(c, p);
     p->progress.probed_us = 0;
@@ -179,7 +181,7 @@ static void recheck_ack(struct ls_core *c, struct peer *p)
         p->ack.index < c->base.index) {
         return;
     }
-    if (!core_store_pos_at(c, p->ack.index, &mine)) {
+    if (!core_prefetch_pos(c, p->ack.index) || !core_store_pos_at(c, p->ack.index, &mine)) {
         return;
     }
     if (!ls_hash128_equal(mine.chain, p->ack.chain)) {

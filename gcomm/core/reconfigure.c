@@ -13,6 +13,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/store.h"
@@ -315,7 +316,7 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         /* It may have asked before its eviction. */
         p->join.wanted &= !core_member_requests_is_evicted(c, &p->id);
         if (!p->join.wanted || !p->up || core_format_refuses(c, p) ||
-            core_reach_defers_join(c, p)) {
+            !core_prefetch_admission(c, p) || core_reach_defers_join(c, p)) {
             continue;
         }
         if (is_waiting(next, p) && !core_reconfigure_can_continue(c, p) &&

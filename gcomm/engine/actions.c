@@ -147,7 +147,12 @@ static enum ls_rc append_to_log(struct ls_engine *e, const struct ls_entry *entr
                                 struct ls_error *err)
 {
     struct ls_piece pieces[4] = {{.data = entry->payload, .len = entry->size}};
+    struct ls_log_loan loan;
 
+    if (entry->payload != NULL && entry->size > LS_LOG_LARGE_BYTES &&
+        engine_blob_lend_received(e, entry, &loan)) {
+        return ls_log_append_lent(e->log, entry, &loan, err);
+    }
     if (entry->payload != NULL || entry->size == 0) {
         return ls_log_append(e->log, entry, pieces, entry->size > 0 ? 1 : 0, err);
     }
@@ -155,7 +160,7 @@ static enum ls_rc append_to_log(struct ls_engine *e, const struct ls_entry *entr
         struct blob *b = find_blob(e, entry);
 
         if (b != NULL) {
-            struct ls_log_loan loan = engine_blob_lend(e, b);
+            loan = engine_blob_lend(e, b);
             return ls_log_append_lent(e->log, entry, &loan, err);
         }
     } else if (is_own(e, &entry->sub)) {
@@ -314,12 +319,35 @@ static void persist_vote(struct ls_engine *e, uint64_t term, const struct ls_uui
 
 /* ---- sends ---- */
 
+/* The core has prepared the entry (rule 43). A large payload, which is sent alone, is lent. */
+static bool gather_entry(struct ls_engine *e, const struct ls_msg *msg, uint64_t index,
+                         struct ls_entry *entry, struct ls_net_payload *out)
+{
+    struct ls_log_loan loan;
+
+    if ((msg->flags & LS_APPEND_META_ONLY) != 0) {
+        bool found = engine_corruption_entry_get(e, index, entry);
+        entry->payload = NULL;
+        return found;
+    }
+    if (msg->u.append.first == msg->u.append.last && ls_log_lend(e->log, index, &loan)) {
+        if (!engine_corruption_entry_get(e, index, entry)) {
+            loan.release(loan.ctx, loan.payload);
+            return false;
+        }
+        entry->payload = loan.payload;
+        out->release = loan.release;
+        out->release_ctx = loan.ctx;
+        return true;
+    }
+    return engine_corruption_payload_get(e, index, entry);
+}
+
 static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
                            struct ls_net_payload *out)
 {
     uint64_t first = msg->u.append.first;
     uint64_t last = msg->u.append.last;
-    bool meta_only = (msg->flags & LS_APPEND_META_ONLY) != 0;
     size_t count;
 
     if (last < first || first == 0) {
@@ -328,9 +356,7 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
     count = (size_t)(last - first + 1);
     e->send_entries = grow(e->send_entries, &e->send_cap, count, sizeof(*e->send_entries));
     for (size_t i = 0; i < count; i++) {
-        struct ls_entry *entry = &e->send_entries[i];
-        if (meta_only ? !engine_corruption_entry_get(e, first + i, entry)
-                      : !engine_corruption_payload_get(e, first + i, entry)) {
+        if (!gather_entry(e, msg, first + i, &e->send_entries[i], out)) {
             if (!engine_corruption_found(e)) {
                 ls_warn("Cannot send log entry %" PRIu64
                         ": it was purged from the write-set log. The node that needs it will "
@@ -339,14 +365,6 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
             }
             return false;
         }
-        if (meta_only) {
-            entry->payload = NULL;
-        } else if (first + i <= e->aged && !engine_corruption_payload_ok(e, entry)) {
-            return false; /* who gets it would end the connection over it, each time */
-        }
-    }
-    if (last <= e->aged) { /* it catches up, and everybody waits for this thread */
-        ls_log_read_ahead(e->log, last + 1);
     }
     out->entries = e->send_entries;
     out->entry_count = (uint32_t)count;

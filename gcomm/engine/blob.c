@@ -4,9 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* free() returns a larger block to the kernel page by page, which the loop must not wait for. */
-#define FREE_HERE_BYTES ((size_t)32 << 20)
-
 struct blob *engine_blob_resize(struct blob *old, size_t size)
 {
     struct blob *b = realloc(old, sizeof(*b) + size);
@@ -47,18 +44,10 @@ struct blob *engine_blob_create(const struct ls_piece *pieces, size_t count, siz
     return b;
 }
 
-static void freed(void *arg)
-{
-}
-
 void engine_blob_unref(struct ls_engine *e, struct blob *b)
 {
-    if (b == NULL || --b->refs > 0) {
-        return;
-    }
-    if (b->size <= FREE_HERE_BYTES || e->loop == NULL ||
-        ls_loop_work(e->loop, free, freed, b) != LS_OK) {
-        free(b);
+    if (b != NULL && --b->refs == 0) {
+        ls_loop_free(e->loop, b, b->size);
     }
 }
 
@@ -70,4 +59,33 @@ static void give_back(void *ctx, const void *payload)
 struct ls_log_loan engine_blob_lend(struct ls_engine *e, struct blob *b)
 {
     return (struct ls_log_loan){.payload = b->bytes, .release = give_back, .ctx = e};
+}
+
+struct received {
+    struct ls_engine *engine;
+    void *buffer;
+    size_t size;
+};
+
+static void free_received(void *ctx, const void *payload)
+{
+    struct received *r = ctx;
+
+    ls_loop_free(r->engine->loop, r->buffer, r->size);
+    free(r);
+}
+
+bool engine_blob_lend_received(struct ls_engine *e, const struct ls_entry *entry,
+                               struct ls_log_loan *out)
+{
+    struct received *r = malloc(sizeof(*r));
+
+    if (r == NULL || (r->buffer = ls_net_take_buffer(e->net, entry->payload)) == NULL) {
+        free(r);
+        return false;
+    }
+    r->engine = e;
+    r->size = entry->size;
+    *out = (struct ls_log_loan){.payload = entry->payload, .release = free_received, .ctx = r};
+    return true;
 }

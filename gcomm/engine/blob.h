@@ -14,5 +14,8 @@ struct blob *engine_blob_create(const struct ls_piece *pieces, size_t count, siz
 void engine_blob_unref(struct ls_engine *e, struct blob *b);
 /* Turns a reference into a loan for the log. */
 struct ls_log_loan engine_blob_lend(struct ls_engine *e, struct blob *b);
+/* The same for a large entry in the message that is being handled. False: it must be copied. */
+bool engine_blob_lend_received(struct ls_engine *e, const struct ls_entry *entry,
+                               struct ls_log_loan *out);
 
 #endif

@@ -51,11 +51,6 @@ bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_
     return ls_log_recent_base(e->log).seqno <= seqno && note_damage(e);
 }
 
-bool engine_corruption_payload_ok(struct ls_engine *e, const struct ls_entry *entry)
-{
-    return ls_log_payload_is_whole(e->log, entry) || note_damage(e);
-}
-
 /* ---- other programs ---- */
 
 #define FILES_WATCH_US 1000000

@@ -11,7 +11,6 @@ bool engine_corruption_entry_get(struct ls_engine *e, uint64_t index, struct ls_
 /* As the first, and with the payload of a write-set, which that may leave out. */
 bool engine_corruption_payload_get(struct ls_engine *e, uint64_t index, struct ls_entry *out);
 bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_log_pos *out);
-bool engine_corruption_payload_ok(struct ls_engine *e, const struct ls_entry *entry);
 bool engine_corruption_found(const struct ls_engine *e);
 void engine_corruption_tick(struct ls_engine *e); /* at each tick */
 

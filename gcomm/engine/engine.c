@@ -22,6 +22,7 @@
 #include "gcomm/engine/minority.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/peers.h"
+#include "gcomm/engine/prefetch.h"
 #include "gcomm/engine/purge.h"
 #include "gcomm/engine/read_index.h"
 #include "gcomm/engine/recovery.h"
@@ -263,6 +264,7 @@ static void turn_end(void *ctx)
     engine_submit_take_queue(e);
     if (!e->left) {
         feed_reports(e);
+        engine_prefetch_collect(e);
     }
     if (e->turn_dirty && !e->left) {
         struct ls_event ev = {.type = LS_EV_FLUSH};
@@ -289,8 +291,7 @@ static void turn_end(void *ctx)
 static void housekeeping(struct ls_engine *e)
 {
     e->housekeeping_us = e->now_us + HOUSEKEEPING_US;
-    e->aged = e->aging;
-    e->aging = e->last_appended;
+    ls_log_age(e->log);
     engine_watchdog_disk_begin(e);
     engine_purge_log(e);
     engine_watchdog_disk_end(e);
@@ -718,6 +719,7 @@ void ls_engine_destroy(struct ls_engine *e)
         e->net = NULL;
     }
     if (e->core != NULL) {
+        ls_log_cancel_reads(e->log); /* they wake the loop */
         engine_finish(e, "the replication engine was stopped");
         engine_submit_fail_all(e, true);
     }

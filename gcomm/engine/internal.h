@@ -390,9 +390,7 @@ struct ls_engine {
     uint64_t last_appended;
     uint64_t commit_owed; /* committed, but not yet written and in the stream; 0: nothing is */
     struct ls_log_pin *evicting; /* eviction.c */
-    uint64_t aged;         /* written a second ago or earlier: maybe read from the disk anew, */
-    uint64_t aging;        /* and soon this, too */
-    struct own_index *own; /* ring: own submissions in the log, not yet committed */
+    struct own_index *own;       /* ring: own submissions in the log, not yet committed */
     size_t own_head, own_count, own_cap;
     struct ls_entry *send_entries;
     size_t send_cap;

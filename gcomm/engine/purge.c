@@ -11,7 +11,6 @@
 #include "gcomm/engine/purge.h"
 
 #include "gcomm/engine/actions.h"
-#include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/retention.h"
 #include "gcomm/engine/stream.h"
@@ -124,7 +123,8 @@ static void purge(struct ls_engine *e, size_t seconds, bool give_up)
     if (oldest->cursor < keep) {
         keep = oldest->cursor;
     }
-    if (!engine_corruption_find_seqno(e, own_cut(oldest), &cut)) {
+    if (!ls_log_find_segment(e->log, own_cut(oldest), &cut) ||
+        cut.index < ls_log_recent_base(e->log).index) {
         return; /* the log starts behind the cut: all of it is needed */
     }
     if (cut.index + 1 < keep) {

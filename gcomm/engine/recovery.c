@@ -5,6 +5,7 @@
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/prefetch.h"
 #include "gcomm/engine/retention.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/log/aside.h"
@@ -381,7 +382,9 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
         }
         e->identity.durable_index = ls_log_last(e->log).index;
     }
-    e->last_appended = e->aged = e->aging = ls_log_last(e->log).index;
+    e->last_appended = ls_log_last(e->log).index;
+    ls_log_age(e->log); /* twice: nothing was written just now */
+    ls_log_age(e->log);
     return ls_identity_write(e->identity_file, &e->identity, err);
 }
 
@@ -480,7 +483,7 @@ static bool core_find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
 {
     struct ls_engine *e = ctx;
 
-    return ls_log_find_unwritten(e->log, seqno, out) ||
+    return ls_log_find_unwritten(e->log, seqno, out) || ls_log_find_prepared(e->log, seqno, out) ||
            engine_corruption_find_seqno(e, seqno, out) || ls_log_find_archived(e->log, seqno, out);
 }
 
@@ -518,6 +521,8 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
         .log = {.base = core_log_base,
                 .entry_get = core_entry_get,
                 .find_seqno = core_find_seqno,
+                .prepare = engine_prefetch_prepare,
+                .find_segment = engine_prefetch_find_segment,
                 .ctx = e},
     };
     struct ls_member *me = &start.me;

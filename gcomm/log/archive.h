@@ -3,7 +3,7 @@
  * start reads only their headers; their entries are checked when they are read. Internal to the
  * log.
  *
- * Only the writer reads entries. It changes the records under the log's lock. */
+ * Only the writer asks for entries. It changes the records under the log's lock. */
 #ifndef LS_LOG_ARCHIVE_H
 #define LS_LOG_ARCHIVE_H
 
@@ -17,15 +17,12 @@ struct ls_archived {
     uint32_t key_id;
 };
 
-struct ls_archive_reader;
-
 struct ls_archive {
     struct ls_archived *segments; /* oldest first; the log's first open segment follows the last */
     size_t count;
     size_t room;
     size_t lost; /* the first so many end at a corrupt one, and only wait for their removal */
     uint64_t bytes;
-    struct ls_archive_reader *readers; /* of segments that were read recently */
 };
 
 /* Under the lock. False: no memory. */
@@ -39,11 +36,9 @@ void ls_archive_free(struct ls_archive *a);
 struct ls_log_pos ls_archive_base(const struct ls_log *log, size_t i);
 uint32_t ls_archive_begun(const struct ls_log *log, size_t i);
 
-/* The payload is valid until ls_archive_rest() or ls_archive_pop(). */
-bool ls_archive_get(struct ls_log *log, uint64_t index, struct ls_entry *out);
+/* Both read the file unless a batch has the entry (prefetch.h). */
+bool ls_archive_get(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out);
 bool ls_archive_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
-/* Frees the readers that are no longer in use. */
-void ls_archive_rest(struct ls_archive *a);
 /* Segment i cannot be used. Unless the cause is temporary, the log starts after it from now on. */
 void ls_archive_failed(struct ls_log *log, size_t i, enum ls_rc rc, const char *why);
 

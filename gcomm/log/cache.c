@@ -58,6 +58,7 @@ struct ls_log_pin *ls_log_take_burst(struct ls_log *log, uint64_t keep_from)
         return NULL;
     }
     s->cache = LS_CACHE_SETTLED;
+    ls_prefetch_evicted(log, &log->segments[i + 1]->base);
     ls_segment_ref(s);
     return &s->pin;
 }

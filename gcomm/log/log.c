@@ -228,7 +228,7 @@ enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err)
     enum ls_rc rc = ls_log_flush(log, err);
     const struct ls_segment *s = ls_log_active(log);
 
-    ls_archive_rest(&log->archive);
+    ls_prefetch_trim(log);
     if (rc == LS_OK && log->backlog.count == 0 &&
         (has_other_key(log, s) || (s->count > 0 && s->begun_s <= log->limits.end_s))) {
         rc = roll(log, err);
@@ -450,6 +450,7 @@ enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *
         }
         last = ls_entry_pos(&e);
     }
+    ls_prefetch_forget(log, &last);
     rc = truncate_to(log, &last, &why);
     return rc == LS_OK ? LS_OK : ls_log_fail(log, &why, err);
 }
@@ -529,6 +530,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
         free(fresh);
         return ls_log_fail(log, &why, err);
     }
+    ls_prefetch_forget(log, &(struct ls_log_pos){0});
     replace_table(log, s, fresh, &old, &old_count);
     /* The archive, which may be thousands of files, goes with the next purges. */
     rc = drop_old_segments(log, old, old_count, &why);
@@ -539,6 +541,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
 
 static void free_log(struct ls_log *log)
 {
+    ls_prefetch_free(log);
     ls_backlog_free(log);
     for (size_t i = 0; i < log->segment_count; i++) {
         ls_segment_unref(log->segments[i]);
@@ -579,6 +582,7 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
     }
     ls_mutex_init(&log->lock);
     ls_large_init(&log->backlog.thread, opt);
+    ls_prefetch_init(log, opt);
     log->max_bytes = opt->max_bytes;
     log->segment_bytes_given = opt->segment_bytes != 0;
     log->segment_bytes = opt->segment_bytes != 0 ? (opt->segment_bytes + 4095) & ~(uint64_t)4095

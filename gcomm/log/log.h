@@ -16,6 +16,7 @@
 #define LS_LOG_LOG_H
 
 #include "gcomm/core/entry.h"
+#include "gcomm/core/need.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
 
@@ -41,8 +42,9 @@ struct ls_log_options {
     size_t (*context)(void *ctx, void *buf, size_t size);
     size_t context_max;
     void *context_ctx;
-    /* A large entry is written, and the next flush publishes it. Called with context_ctx on the
-     * log's thread; it must not block or call the log. May be NULL. */
+    /* A large entry is written, and the next flush publishes it; or ls_log_collect() has a read.
+     * Called with context_ctx on a thread of the log; it must not block or call the log. May be
+     * NULL. */
     void (*written)(void *ctx);
     bool rebooted; /* the machine was started anew since the log was last open: bytes that were not
                       synced may be missing in the middle, which is then no damage */
@@ -209,8 +211,26 @@ struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin);
  * lock that the writer waits for. */
 bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e);
 
-/* [W] What begins with this entry, some MiB of it, is read soon: the disk is asked for it. */
-void ls_log_read_ahead(struct ls_log *log, uint64_t index);
+/* Reading for other nodes without waiting for the disk (rule 43, prefetch.h). All are [W]. */
+
+/* True: until the next ls_log_collect(), ls_log_tend() or ls_log_age(), this read finds its bytes
+ * in memory, or finds that the log starts later. False: a thread reads them. The read is
+ * ls_log_peek(), ls_log_find_prepared(), or for a payload ls_log_get(); above LS_LOG_LARGE_BYTES,
+ * ls_log_lend(). */
+bool ls_log_prepare(struct ls_log *log, const struct ls_need *need);
+/* In each turn. delivered: the certification results up to there are stored. True: a read has
+ * ended. Sets *corrupt if it has found that in a recent segment. */
+bool ls_log_collect(struct ls_log *log, uint64_t delivered, bool *corrupt);
+/* Ends the reads in progress; `written` is not called for them afterwards. */
+void ls_log_cancel_reads(struct ls_log *log);
+/* Once a second: what was written before the last call may have left the page cache. */
+void ls_log_age(struct ls_log *log);
+/* A large payload that was prepared, checked and in clear. The log must outlive the loan. */
+bool ls_log_lend(struct ls_log *log, uint64_t index, struct ls_log_loan *out);
+/* ls_log_find_seqno() in the whole log, but false also when it was not prepared. */
+bool ls_log_find_prepared(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
+/* The base of the segment that has that answer, archived or not. It reads nothing. */
+bool ls_log_find_segment(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 
 /* [R] highest index whose seqno in force is at or below seqno, among what is flushed; the base
  * counts as well. False when the recent segments start later. */

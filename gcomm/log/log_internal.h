@@ -13,6 +13,7 @@
 #include "gcomm/log/log.h"
 #include "gcomm/log/names.h"
 #include "gcomm/log/offsets.h"
+#include "gcomm/log/prefetch.h"
 #include "gcomm/log/segment.h"
 #include "wsrep/os/thread.h"
 
@@ -59,6 +60,7 @@ struct ls_log {
     size_t pending;  /* entries in it */
     bool end_marked; /* nothing was written behind the last end mark */
     struct ls_backlog backlog;
+    struct ls_prefetch prefetch;
     uint64_t evict_from; /* no segment with a lower number is to be evicted; UINT64_MAX: none is */
     struct ls_log_limits limits;
     struct ls_log_plain *plain; /* decrypted payloads that ls_log_get() gave out without a pin */
@@ -106,6 +108,8 @@ enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error
 
 /* read.c: frees log->plain. */
 void ls_log_forget_plain(struct ls_log *log);
+/* Limits the messages about a corrupt entry, which is asked for again and again. */
+bool ls_log_may_tell_bad(struct ls_log *log);
 
 /* append.c: writes what is buffered, and publishes it. */
 enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err);

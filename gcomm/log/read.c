@@ -13,7 +13,6 @@
 
 #define COPIED_MOST ((uint64_t)16 << 20) /* beyond this, copies are shed */
 #define TELL_US 5000000
-#define AHEAD_BYTES ((size_t)8 << 20)
 
 /* The pin of an encrypted or a secured entry. It holds one reference to the segment. */
 struct entry_pin {
@@ -70,8 +69,7 @@ static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, struct 
     return s;
 }
 
-/* Who needs what has gone bad asks for it again and again. */
-static bool may_tell_bad(struct ls_log *log)
+bool ls_log_may_tell_bad(struct ls_log *log)
 {
     int64_t told_us = atomic_load(&log->bad_told_us);
     int64_t now_us = ls_clock_us();
@@ -89,7 +87,7 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
 
     if (!ls_entry_head_read(bytes, s->cipher != NULL, s->key, &head) || head.h.index != index ||
         (s->cipher != NULL && !ls_seal_open_header(s->cipher, &head))) {
-        if (may_tell_bad(log)) {
+        if (ls_log_may_tell_bad(log)) {
             ls_error_log("write-set log: the header of entry %" PRIu64
                          " in %s is corrupt. Check the disk; after a restart this node receives "
                          "what it lacks by IST or SST",
@@ -104,7 +102,7 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
 
 static bool tell_corrupt(struct ls_log *log, uint64_t index, const char *or_else)
 {
-    if (may_tell_bad(log)) {
+    if (ls_log_may_tell_bad(log)) {
         ls_error_log("write-set log: entry %" PRIu64
                      " is corrupt%s. Check the disk; after a restart this node receives what it "
                      "lacks by IST or SST",
@@ -167,10 +165,13 @@ void ls_log_forget_plain(struct ls_log *log)
 static bool get_unpinned(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out)
 {
     if (index <= log->segments[0]->base.index) {
-        return ls_archive_get(log, index, out);
+        return ls_archive_get(log, index, peek, out);
     }
     if (index > log->tail.index) {
         return ls_backlog_get(log, index, out);
+    }
+    if (ls_prefetch_get(log, index, peek, out)) {
+        return true;
     }
     const struct ls_segment *s = find_segment(log, index);
     size_t i = index - s->base.index - 1;
@@ -248,29 +249,6 @@ bool ls_log_get(struct ls_log *log, uint64_t index, struct ls_entry *out, struct
     }
     *pin = held.pin;
     return true;
-}
-
-void ls_log_read_ahead(struct ls_log *log, uint64_t index)
-{
-    size_t left = AHEAD_BYTES;
-    const struct ls_segment *first;
-    uint64_t from;
-    size_t i = 0;
-
-    if (index <= log->segments[0]->base.index || index > log->last.index) {
-        return;
-    }
-    first = find_segment(log, index);
-    while (log->segments[i] != first) {
-        i++;
-    }
-    from = ls_segment_offset(first, index - first->base.index - 1);
-    for (; left > 0 && i < log->segment_count; i++, from = 0) {
-        const struct ls_segment *s = log->segments[i];
-        size_t size = s->used - from < left ? (size_t)(s->used - from) : left;
-        ls_file_read_ahead(s->map + from, size);
-        left -= size;
-    }
 }
 
 static void drop_payload(struct entry_pin *p)

@@ -43,7 +43,8 @@ void ls_conn_free(struct conn *c)
 {
     LS_ASSERT(c->tcp == NULL);
     ls_outq_clear(&c->out);
-    free(c->in);
+    ls_hasher_destroy(c->long_frame.hasher);
+    ls_loop_free(c->net->loop, c->in, c->in_len);
     free(c);
 }
 
@@ -248,10 +249,12 @@ void ls_conn_parse(struct conn *c)
             protocol_error(c, "a message before the end of the handshake");
             return;
         }
+        ls_long_frame_arriving(c, &f);
         if (c->in_len - c->in_pos < ls_frame_total(&f)) {
             return;
         }
         c->in_pos += (size_t)ls_frame_total(&f);
+        ls_long_frame_complete(c);
         if (ls_frame_check_body(&f, body, &err) != LS_OK) {
             protocol_error(c, err.text);
         } else if (c->state == CONN_UP) {
@@ -259,6 +262,7 @@ void ls_conn_parse(struct conn *c)
         } else {
             ls_handshake_frame(c, &f, body);
         }
+        ls_long_frame_handled(c->net);
     }
 }
 
@@ -292,6 +296,9 @@ static bool reserve_input(struct conn *c)
         return true;
     }
     capacity = c->in_capacity < first ? first : c->in_capacity * 2;
+    if (c->long_frame.hasher != NULL && held >= LS_NET_LONG_BYTES) {
+        capacity = c->long_frame.total + first; /* for good, because realloc() may copy */
+    }
     grown = realloc(c->in, capacity);
     if (grown == NULL) {
         return false;
@@ -477,7 +484,7 @@ static bool payload_piece(const struct ls_msg *msg, const struct ls_net_payload 
 {
     *out = (struct ls_piece){.data = NULL, .len = 0};
     if (msg->type == LS_MSG_SUBMIT) {
-        if (payload != NULL && payload->piece_count > 0) {
+        if (payload->piece_count > 0) {
             if (i < payload->piece_count) {
                 *out = payload->pieces[i];
             }
@@ -486,7 +493,7 @@ static bool payload_piece(const struct ls_msg *msg, const struct ls_net_payload 
         *out = (struct ls_piece){.data = msg->u.submit.payload, .len = msg->u.submit.size};
         return i == 0;
     }
-    if (payload == NULL || i >= payload->entry_count) {
+    if (i >= payload->entry_count) {
         return false;
     }
     if (ls_wire_has_payload(msg, &payload->entries[i])) {
@@ -528,6 +535,17 @@ static bool queue_payload(struct conn *c, const struct ls_msg *msg,
     return true;
 }
 
+/* Clears payload->release once the queue has the loan. */
+static bool lend_payload(struct conn *c, struct ls_net_payload *payload)
+{
+    if (!ls_outq_lend(&c->out, payload->entries[0].payload, payload->entries[0].size,
+                      payload->release, payload->release_ctx)) {
+        return false;
+    }
+    payload->release = NULL;
+    return true;
+}
+
 /* Offers a large payload to the socket in place. Returns the number of bytes written. */
 static size_t write_direct(struct conn *c, const struct ls_msg *msg,
                            const struct ls_net_payload *payload)
@@ -539,7 +557,8 @@ static size_t write_direct(struct conn *c, const struct ls_msg *msg,
     size_t n = 0;
 
     /* A queue that does not fit into one write must go out first. */
-    if (c->blocked || ls_outq_pieces(&c->out, blocks, WRITE_PIECES) == WRITE_PIECES) {
+    if (c->blocked || c->out.loans > 0 ||
+        ls_outq_pieces(&c->out, blocks, WRITE_PIECES) == WRITE_PIECES) {
         return 0;
     }
     for (size_t i = 0; n < WRITE_PIECES && payload_piece(msg, payload, i, &piece); i++) {
@@ -551,10 +570,10 @@ static size_t write_direct(struct conn *c, const struct ls_msg *msg,
 }
 
 enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
-                                const struct ls_net_payload *payload)
+                                struct ls_net_payload *payload)
 {
-    uint32_t count = payload != NULL ? payload->entry_count : 0;
-    const struct ls_entry *entries = payload != NULL ? payload->entries : NULL;
+    uint32_t count = payload->entry_count;
+    const struct ls_entry *entries = payload->entries;
     size_t bound = ls_wire_message_bound(msg, count);
     size_t payload_here = payload_bytes(msg, payload);
     size_t size = bound + payload_here;
@@ -577,10 +596,12 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
     }
     LS_ASSERT(payload_here == payload_size);
     ls_outq_commit(&c->out, used);
-    if (payload_size >= DIRECT_BYTES) {
+    if (payload_size >= DIRECT_BYTES && payload->release == NULL) {
         direct = write_direct(c, msg, payload);
     }
-    if (!c->broken && payload_size > 0 && !queue_payload(c, msg, payload, direct)) {
+    if (!c->broken && payload_size > 0 &&
+        !(payload->release != NULL ? lend_payload(c, payload)
+                                   : queue_payload(c, msg, payload, direct))) {
         ls_conn_break(c, "out of memory for the send queue");
     }
     if (c->broken) {

@@ -64,6 +64,13 @@ struct stall {
     bool stalled;
 };
 
+/* The frame at the head of a connection's buffer, while long_frame.c hashes it. */
+struct long_frame {
+    struct ls_hasher *hasher; /* NULL: there is none */
+    size_t hashed;            /* up to this offset in the frame */
+    size_t total;
+};
+
 struct conn {
     struct ls_net *net;
     struct conn *next;
@@ -117,6 +124,7 @@ struct conn {
     uint32_t sst_methods;     /* of the peer's HELLO */
     struct ls_net_sst_id sst; /* with the purpose SST */
     struct stall stall;
+    struct long_frame long_frame;
     struct ls_outq out;
 };
 
@@ -240,6 +248,8 @@ struct ls_net {
     struct peer *peers;
     struct endpoint *endpoints;
     struct name *names;
+    void *buffer; /* of the long frame that is being handled */
+    size_t buffer_bytes;
     struct ls_wire_decoder decoder;
     struct warn_slot warns[WARN_SLOTS];
     /* Rate limit of TLS handshakes (admit.c): the time up to which unknown hosts [0] and the hosts
@@ -285,7 +295,7 @@ void ls_conn_flush(struct conn *c);
 void ls_conn_send(struct conn *c, const void *data, size_t len);
 void ls_conn_signal(struct conn *c, uint8_t type, uint64_t value);
 enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
-                                const struct ls_net_payload *payload);
+                                struct ls_net_payload *payload);
 
 /* ---- handshake.c: from a connected socket to a peer that is up ---- */
 void ls_handshake_accepted(void *ctx, struct ls_tcp *tcp); /* listener's callback, ctx is the net */
@@ -376,5 +386,10 @@ void ls_bulk_closed(struct conn *c, const char *why);
 void ls_bulk_fail(struct peer *p, enum ls_rc rc);
 void ls_bulk_tick(struct ls_net *net, int64_t now_us);
 void ls_bulk_chunk(struct conn *c, const struct ls_frame *f, const uint8_t *body);
+
+/* long_frame.c. For each frame: as its bytes come, once in_pos is behind it, and after its use. */
+void ls_long_frame_arriving(struct conn *c, const struct ls_frame *f);
+void ls_long_frame_complete(struct conn *c);
+void ls_long_frame_handled(struct ls_net *net);
 
 #endif

@@ -397,8 +397,13 @@ enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struc
                        const struct ls_net_payload *payload)
 {
     struct conn *c = main_of(net, to);
+    struct ls_net_payload rest = payload != NULL ? *payload : (struct ls_net_payload){0};
+    enum ls_rc rc = c == NULL ? LS_E_CLOSED : ls_conn_send_message(c, msg, &rest);
 
-    return c == NULL ? LS_E_CLOSED : ls_conn_send_message(c, msg, payload);
+    if (rest.release != NULL) { /* the queue has not taken it */
+        rest.release(rest.release_ctx, rest.entries[0].payload);
+    }
+    return rc;
 }
 
 enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,

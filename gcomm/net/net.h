@@ -149,9 +149,17 @@ struct ls_net_payload {
     uint32_t entry_count;
     const struct ls_piece *pieces;
     size_t piece_count;
+    /* Not NULL: the payload of the one entry is not copied, and stays in place until this is
+     * called with release_ctx. That happens whatever the result, possibly within the call. */
+    void (*release)(void *ctx, const void *payload);
+    void *release_ctx;
 };
 enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struct ls_msg *msg,
                        const struct ls_net_payload *payload);
+/* Within `message`, for one entry above LS_NET_LONG_BYTES: the memory that this payload lies in,
+ * for free(). NULL: it stays the connection's. */
+#define LS_NET_LONG_BYTES ((uint32_t)1 << 20)
+void *ls_net_take_buffer(struct ls_net *net, const void *payload);
 enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
                               uint64_t value);
 /* Starts sending a large payload of at most 8 pieces, in chunks of 256 KiB on the bulk connection.

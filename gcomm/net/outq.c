@@ -7,12 +7,16 @@
 #include <string.h>
 
 #define BLOCK_BYTES ((size_t)64 << 10)
+#define LOAN_SLICE_BYTES ((size_t)1 << 20)
 
 struct ls_outq_block {
     struct ls_outq_block *next;
     size_t pos;
     size_t len;
     size_t capacity;
+    const uint8_t *lent; /* not NULL: the bytes, in place of `data` */
+    void (*release)(void *ctx, const void *data);
+    void *ctx;
     uint8_t data[];
 };
 
@@ -33,7 +37,18 @@ static struct ls_outq_block *block_create(struct ls_outq *q, size_t size)
     b->next = NULL;
     b->pos = 0;
     b->len = 0;
+    b->lent = NULL;
     return b;
+}
+
+static void block_append(struct ls_outq *q, struct ls_outq_block *b)
+{
+    if (q->tail != NULL) {
+        q->tail->next = b;
+    } else {
+        q->head = b;
+    }
+    q->tail = b;
 }
 
 uint8_t *ls_outq_reserve(struct ls_outq *q, size_t size)
@@ -45,12 +60,7 @@ uint8_t *ls_outq_reserve(struct ls_outq *q, size_t size)
         if (b == NULL) {
             return NULL;
         }
-        if (q->tail != NULL) {
-            q->tail->next = b;
-        } else {
-            q->head = b;
-        }
-        q->tail = b;
+        block_append(q, b);
     }
     return b->data + b->len;
 }
@@ -85,6 +95,22 @@ bool ls_outq_put(struct ls_outq *q, const void *data, size_t len)
     return true;
 }
 
+bool ls_outq_lend(struct ls_outq *q, const void *data, size_t len,
+                  void (*release)(void *ctx, const void *data), void *ctx)
+{
+    struct ls_outq_block *b = malloc(sizeof(*b));
+
+    if (b == NULL) {
+        return false;
+    }
+    *b = (struct ls_outq_block){
+        .len = len, .capacity = len, .lent = data, .release = release, .ctx = ctx};
+    block_append(q, b);
+    q->bytes += len;
+    q->loans++;
+    return true;
+}
+
 static bool is_huge(size_t size, size_t limit)
 {
     return size > limit / 2;
@@ -114,6 +140,12 @@ size_t ls_outq_pieces(const struct ls_outq *q, struct ls_piece *pieces, size_t m
     size_t n = 0;
 
     for (const struct ls_outq_block *b = q->head; b != NULL && n < max; b = b->next) {
+        if (b->lent != NULL) {
+            size_t len = b->len - b->pos < LOAN_SLICE_BYTES ? b->len - b->pos : LOAN_SLICE_BYTES;
+
+            pieces[n++] = (struct ls_piece){.data = b->lent + b->pos, .len = len};
+            break;
+        }
         if (b->len > b->pos) {
             pieces[n++] = (struct ls_piece){.data = b->data + b->pos, .len = b->len - b->pos};
         }
@@ -123,7 +155,11 @@ size_t ls_outq_pieces(const struct ls_outq *q, struct ls_piece *pieces, size_t m
 
 static void block_release(struct ls_outq *q, struct ls_outq_block *b)
 {
-    if (q->spare == NULL && b->capacity == BLOCK_BYTES) {
+    if (b->lent != NULL) {
+        q->loans--;
+        b->release(b->ctx, b->lent);
+        free(b);
+    } else if (q->spare == NULL && b->capacity == BLOCK_BYTES) {
         q->spare = b;
     } else {
         free(b);

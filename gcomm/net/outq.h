@@ -16,6 +16,7 @@ struct ls_outq {
     struct ls_outq_block *tail;
     struct ls_outq_block *spare; /* one emptied block, so that steady traffic allocates nothing */
     size_t bytes;
+    size_t loans;
     size_t huge;      /* size of the huge message in the queue; 0: none */
     size_t huge_left; /* bytes from the head to that message's end */
 };
@@ -25,6 +26,9 @@ struct ls_outq {
 uint8_t *ls_outq_reserve(struct ls_outq *q, size_t size);
 void ls_outq_commit(struct ls_outq *q, size_t used);
 bool ls_outq_put(struct ls_outq *q, const void *data, size_t len);
+/* Queues bytes that stay where they are, until release(ctx, data). False: no memory. */
+bool ls_outq_lend(struct ls_outq *q, const void *data, size_t len,
+                  void (*release)(void *ctx, const void *data), void *ctx);
 
 /* Whether a message of `size` bytes fits into a queue of at most `limit` bytes. A huge message
  * (over half the limit) fits if the bytes before it are within the limit, and raises the limit by
@@ -34,7 +38,7 @@ bool ls_outq_admits(const struct ls_outq *q, size_t size, size_t limit);
 /* Records that the last message had `size` bytes. Some of them may have been sent already. */
 void ls_outq_note(struct ls_outq *q, size_t size, size_t limit);
 
-/* The first max pieces; returns how many there are. */
+/* The first max pieces; returns how many there are. They end with at most 1 MiB of a loan. */
 size_t ls_outq_pieces(const struct ls_outq *q, struct ls_piece *pieces, size_t max);
 /* Drops n bytes from the head. */
 void ls_outq_consume(struct ls_outq *q, size_t n);

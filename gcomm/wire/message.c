@@ -10,6 +10,8 @@
 /* Every body begins with u8 flags and u64 term; the fields of each type follow in the order of its
  * put_ function. */
 
+#define APPEND_FIXED_SIZE (1 + 8 + 40 + 8 + 8 + 4) /* the body before the first entry */
+
 /* ---- parts ---- */
 
 static void put_pos(struct ls_writer *w, const struct ls_log_pos *p)
@@ -88,6 +90,12 @@ bool ls_wire_has_payload(const struct ls_msg *msg, const struct ls_entry *e)
     return e->size > 0 && e->payload != NULL && (msg->flags & LS_APPEND_META_ONLY) == 0;
 }
 
+bool ls_wire_has_one_entry(const struct ls_frame *f)
+{
+    return (f->type == LS_MSG_APPEND || f->type == LS_MSG_ENTRIES) &&
+           f->body_size == APPEND_FIXED_SIZE + LS_WIRE_ENTRY_SIZE;
+}
+
 static void put_entry(struct ls_writer *w, const struct ls_msg *msg, const struct ls_entry *e)
 {
     bool verdicts = (msg->flags & LS_APPEND_VERDICTS) != 0;
@@ -107,8 +115,9 @@ static void put_entry(struct ls_writer *w, const struct ls_msg *msg, const struc
 }
 
 /* Takes the entry's payload from *payload, of which *left bytes are unread. */
-static enum ls_rc get_entry(struct ls_reader *r, uint8_t msg_flags, const uint8_t **payload,
-                            uint32_t *left, struct ls_entry *e, struct ls_error *err)
+static enum ls_rc get_entry(const struct ls_wire_decoder *d, struct ls_reader *r, uint8_t msg_flags,
+                            const uint8_t **payload, uint32_t *left, struct ls_entry *e,
+                            struct ls_error *err)
 {
     bool carries;
 
@@ -142,7 +151,7 @@ static enum ls_rc get_entry(struct ls_reader *r, uint8_t msg_flags, const uint8_
     e->payload = *payload;
     *payload += e->size;
     *left -= e->size;
-    if (ls_hash64(e->payload, e->size) != e->payload_hash) {
+    if ((d->hashed ? d->payload_hash : ls_hash64(e->payload, e->size)) != e->payload_hash) {
         return ls_error_set(err, LS_E_PROTO, "log entry %llu arrived with a corrupt payload",
                             (unsigned long long)e->index);
     }
@@ -199,7 +208,7 @@ static enum ls_rc get_append(struct ls_wire_decoder *d, struct ls_reader *r, con
         return rc;
     }
     for (uint32_t i = 0; i < count; i++) {
-        rc = get_entry(r, m->flags, &payload, &payload_size, &d->entries[i], err);
+        rc = get_entry(d, r, m->flags, &payload, &payload_size, &d->entries[i], err);
         if (rc != LS_OK) {
             return rc;
         }

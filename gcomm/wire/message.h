@@ -27,11 +27,16 @@ size_t ls_wire_message_encode(const struct ls_msg *msg, const struct ls_entry *e
 /* Does this entry's payload travel in this message? */
 bool ls_wire_has_payload(const struct ls_msg *msg, const struct ls_entry *e);
 
+/* The frame has the type and size of a message with exactly one entry. */
+bool ls_wire_has_one_entry(const struct ls_frame *f);
+
 /* Memory that decoding reuses: one per receiving thread. Zero-initialise. */
 struct ls_wire_decoder {
     struct ls_entry *entries;
     uint32_t capacity;
     struct ls_config config;
+    bool hashed; /* the caller has hashed the payload of this frame, which has one entry */
+    uint64_t payload_hash;
 };
 void ls_wire_decoder_free(struct ls_wire_decoder *d);
 

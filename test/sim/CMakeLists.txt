@@ -10,6 +10,7 @@ add_test(NAME sim_seeds COMMAND ls-sim --file ${CMAKE_CURRENT_SOURCE_DIR}/seeds.
 add_test(NAME sim_all COMMAND ls-sim --seeds 1..200)
 add_test(NAME sim_backups COMMAND ls-sim --seeds 1..30 --profile backups)
 add_test(NAME sim_archives COMMAND ls-sim --seeds 1..40 --profile archives)
+add_test(NAME sim_reads COMMAND ls-sim --seeds 1..90 --profile reads)
 add_test(NAME sim_cuts COMMAND ls-sim --seeds 1..40 --profile cuts)
 add_test(NAME sim_donors COMMAND ls-sim --seeds 1..40 --profile donors)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)

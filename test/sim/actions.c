@@ -5,6 +5,7 @@
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
+#include "test/sim/slow_reads.h"
 #include "wsrep/base/assert.h"
 
 #include <inttypes.h>
@@ -148,6 +149,7 @@ static void do_send(struct ls_node *n, const struct ls_action *a)
     int to = a->u.send.to.b[15];
 
     ls_background_check_sent(n, &a->u.send.msg);
+    ls_slow_reads_check_sent(n, &a->u.send.msg);
     if (to >= n->world->count || !n->up[to] || !ls_uuid_equal(&n->up_id[to], &a->u.send.to)) {
         return; /* no connection to this one */
     }
@@ -283,11 +285,13 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         break;
     case LS_ACT_TRUNCATE:
         do_truncate(n, a->u.index);
+        ls_slow_reads_forget(n);
         break;
     case LS_ACT_RESET:
         n->sync_target = 0;
         n->sync_done_at = LS_SIM_NEVER;
         ls_disk_reset(&n->disk, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
+        ls_slow_reads_forget(n);
         ls_server_reset(n, &a->u.reset.base);
         ls_backups_settle(n, a);
         break;

@@ -5,6 +5,7 @@
 #include "test/sim/backups.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
+#include "test/sim/slow_reads.h"
 #include "test/sim/streams.h"
 #include "test/sim/text.h"
 #include "test/sim/workload.h"
@@ -109,7 +110,7 @@ static struct ls_core *make_core(struct ls_node *n)
                               .context_size = first->context_size,
                               .seed = ls_prng_next(&w->rng),
                               .params = n->params,
-                              .log = ls_disk_core_log(d)};
+                              .log = ls_slow_reads_start(n)};
 
     struct ls_core *core = ls_core_create(&s, &err);
     if (core == NULL) {
@@ -377,6 +378,7 @@ void ls_host_step(struct ls_node *n, struct ls_event *ev)
         ls_world_trace(w, n, "> %s", line);
     }
     n->event = ev;
+    ls_slow_reads_begin_step(n);
     ls_core_step(n->core, ev);
     const char *broken = ls_core_check_invariants(n->core);
     if (broken != NULL) {
@@ -550,6 +552,7 @@ static void compute_due(struct ls_node *n)
                        n->sync_done_at,
                        ls_workload_due(n),
                        n->kill_at,
+                       ls_slow_reads_due(n),
                        n->background.done_at};
 
     for (size_t i = 0; i < sizeof(other) / sizeof(other[0]); i++) {
@@ -609,6 +612,7 @@ void ls_host_turn(struct ls_node *n)
     }
     ls_stream_clients_turn(n);
     ls_releases_turn(n);
+    ls_slow_reads_turn(n);
     ls_host_step(n, &flush);
     if (n->running && (n->left || n->kill_at <= w->now)) {
         ls_host_stop(n);

@@ -224,6 +224,7 @@ static const struct ls_profile profiles[] = {
      .sync_majority = 0.5},
     {.name = "leases", .leases = true}, /* draws like "streams" */
     {.name = "large", .background = true},
+    {.name = "reads", .slow_reads = true},
     {.name = "archives",
      LAN,
      LOAD,
@@ -285,8 +286,13 @@ const struct ls_profile *ls_profile_find(const char *name)
 
 const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t seed)
 {
+    static const char *const catching_up[] = {
+        "archives", "backups", "pair", "storm", "elections", "churn", "hands", "formats", "odd"};
     struct ls_prng rng;
 
+    if (p->slow_reads) {
+        return ls_profile_find(catching_up[seed % (sizeof(catching_up) / sizeof(catching_up[0]))]);
+    }
     if (p->leases || p->background) {
         p = ls_profile_find("streams");
     }

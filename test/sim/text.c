@@ -212,7 +212,8 @@ static const char *event_name(uint8_t type)
         "MESSAGE", "PEER_UP", "PEER_DOWN",    "ARRIVING", "RESENT",
         "SUBMIT",  "GIVE_UP", "PAYLOAD_HELD", "LOG_HELD", "DELIVERED",
         "APPLIED", "READ",    "PARAMS",       "REFORM",   "WEIGHT",
-        "EVICT",   "FLUSH",   "RAISE_FORMAT", "REACH",    "LOG_WRITTEN"};
+        "EVICT",   "FLUSH",   "RAISE_FORMAT", "REACH",    "LOG_WRITTEN",
+        "FORGET",  "LOG_READ"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

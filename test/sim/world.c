@@ -128,6 +128,7 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
     w->profile.streams = profile->streams;
+    w->profile.slow_reads = profile->slow_reads;
     if (profile->leases) { /* clocks at the bound that leases assume, and more stalls */
         w->profile.leases = true;
         w->profile.clock_jumps = 0;

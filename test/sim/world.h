@@ -21,6 +21,7 @@
 #define LS_SIM_MAX_STAGED 512 /* big payloads held and not settled, a node */
 #define LS_SIM_CLIENTS 3      /* with streaming transactions, a node */
 #define LS_SIM_RELEASES 4096  /* so many of a node's last processes are remembered */
+#define LS_SIM_BATCHES 64     /* of its log that a node keeps at hand */
 
 struct ls_world;
 
@@ -115,6 +116,18 @@ struct ls_server {
     uint64_t last_trx_id;
 };
 
+/* slow_reads.c */
+struct ls_sim_reads {
+    struct ls_log_pos aged, aging; /* what follows is at hand */
+    int64_t age_at;
+    uint64_t commit; /* before this step */
+    struct ls_sim_batch {
+        struct ls_need need;
+        uint64_t count; /* of entries; 0: none */
+        int64_t at;     /* when it is read; then, when it was last used */
+    } reading[2], batches[LS_SIM_BATCHES];
+};
+
 struct ls_backup {
     struct ls_database db;   /* not valid: there is none */
     int64_t next_view_seqno; /* of the cluster's first view after it; 0: none yet */
@@ -174,6 +187,7 @@ struct ls_node {
         uint64_t commit_owed;
         bool awaited; /* by the core */
     } background;
+    struct ls_sim_reads slow_reads;
     uint8_t role;
     uint64_t role_term;
     uint64_t led_term;   /* the last one it led, 0: none */

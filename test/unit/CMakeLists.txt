@@ -40,6 +40,7 @@ ls_test(test_log_encrypted SOURCES log/test_log_encrypted.c log/long_fixture.c l
 ls_test(test_log_large SOURCES log/test_log_large.c log/held_write.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_file_write_pieces_at)
 ls_test(test_log_cache SOURCES log/test_log_cache.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_clock_wall_ms)
 ls_test(test_log_names SOURCES log/test_log_names.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_file_unlink -Wl,--wrap=ls_file_rename -Wl,--wrap=ls_link_set -Wl,--wrap=ls_link_hard)
+ls_test(test_log_prefetch SOURCES log/test_log_prefetch.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_file_read_at)
 ls_test(test_log_watch SOURCES log/test_log_watch.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_reader SOURCES log/test_log_reader.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_identity SOURCES log/test_identity.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)

@@ -340,14 +340,6 @@ void ls_file_unmap(const uint8_t *map, size_t size)
     LS_ASSERT(rc == 0);
 }
 
-void ls_file_read_ahead(const uint8_t *at, size_t size)
-{
-    uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
-    uintptr_t from = (uintptr_t)at & ~(page - 1);
-
-    (void)madvise((void *)from, size + ((uintptr_t)at - from), MADV_WILLNEED);
-}
-
 void ls_file_expect_read(int fd, uint64_t offset, uint64_t size)
 {
     (void)posix_fadvise(fd, (off_t)offset, (off_t)size, POSIX_FADV_WILLNEED);

@@ -72,9 +72,7 @@ enum ls_rc ls_file_sync_open_dir(int fd, const char *dir, struct ls_error *err);
 enum ls_rc ls_file_map(int fd, size_t size, const uint8_t **out, const char *what,
                        struct ls_error *err);
 void ls_file_unmap(const uint8_t *map, size_t size);
-/* Starts reading a part of a mapping from the disk, without waiting for it. */
-void ls_file_read_ahead(const uint8_t *at, size_t size);
-/* The same for a part of a file. */
+/* Starts reading a part of a file from the disk, without waiting for it. */
 void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
 /* Starts to write this part to the disk. The next sync reports an error. */
 void ls_file_begin_writeback(int fd, uint64_t offset, uint64_t size);

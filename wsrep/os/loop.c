@@ -392,3 +392,17 @@ enum ls_rc ls_loop_work(struct ls_loop *loop, void (*work)(void *arg), void (*do
     LS_ASSERT(rc == 0);
     return LS_OK;
 }
+
+static void freed(void *arg)
+{
+}
+
+void ls_loop_free(struct ls_loop *loop, void *block, size_t size)
+{
+    static const size_t free_here_bytes = (size_t)32 << 20;
+
+    if (size <= free_here_bytes || loop == NULL ||
+        ls_loop_work(loop, free, freed, block) != LS_OK) {
+        free(block);
+    }
+}

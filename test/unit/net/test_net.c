@@ -269,6 +269,49 @@ static void test_large_messages(void **state)
     node_stop(b);
 }
 
+static void count_release(void *ctx, const void *payload)
+{
+    ++*(atomic_uint *)ctx;
+}
+
+/* The receiver hashes it as it arrives. Each loan is released once, sent or not. */
+static void test_lent_entry(void **state)
+{
+    struct node *a = node_start_id(1);
+    struct node *b = node_start_id(2);
+    uint32_t size = (9 << 20) + 3;
+    uint8_t *data = malloc(size);
+    atomic_uint released = 0;
+    struct ls_msg msg = {.type = LS_MSG_APPEND};
+
+    for (size_t i = 0; i < size; i++) {
+        data[i] = (uint8_t)(i * 31 >> 11);
+    }
+    struct ls_entry large = entry_of(1, data, size), small = entry_of(2, data, 100000);
+    struct ls_net_payload copied = {.entries = &small, .entry_count = 1};
+    struct ls_net_payload lent = {
+        .entries = &large, .entry_count = 1, .release = count_release, .release_ctx = &released};
+    assert_int_equal(node_send(a, b, &msg, &lent), LS_E_CLOSED);
+    assert_int_equal(released, 1);
+    node_know(a, b);
+    assert_connected(a, b);
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(node_send(a, b, &msg, &lent), LS_OK);
+        assert_int_equal(node_send(a, b, &msg, &copied), LS_OK);
+    }
+    wanted = 4;
+    assert_true(node_wait(b, a, has_messages));
+    assert_int_equal(node_seen(b, a).downs, 0);
+    large.payload_hash++;
+    assert_int_equal(node_send(a, b, &msg, &lent), LS_OK);
+    assert_true(node_wait(b, a, up_twice));
+    assert_int_equal(node_seen(b, a).entry_bytes, 2 * ((uint64_t)size + small.size));
+    node_stop(a);
+    node_stop(b);
+    assert_int_equal(released, 4);
+    free(data);
+}
+
 static void test_submit_in_pieces(void **state)
 {
     struct node *a = node_start_id(1);
@@ -657,6 +700,7 @@ int main(void)
         cmocka_unit_test(test_drop),
         cmocka_unit_test(test_isolate),
         cmocka_unit_test(test_large_messages),
+        cmocka_unit_test(test_lent_entry),
         cmocka_unit_test(test_submit_in_pieces),
         cmocka_unit_test(test_slow_reader),
         cmocka_unit_test(test_huge_message),
