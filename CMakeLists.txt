@@ -1,6 +1,6 @@
 # Lockstep: one library per second-level folder, each with the same few lines.
 cmake_minimum_required(VERSION 3.20)
-project(lockstep VERSION 0.1.0 LANGUAGES C)
+project(lockstep VERSION 0.2.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
@@ -19,7 +19,8 @@ set(LS_SANITIZE "" CACHE STRING "address, thread, fuzzer or empty")
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
                     -Wpointer-arith -Wno-unused-parameter -fno-omit-frame-pointer
                     -fvisibility=hidden)
-add_compile_definitions(_GNU_SOURCE LS_VERSION="${PROJECT_VERSION}")
+add_compile_definitions(_GNU_SOURCE LS_VERSION="${PROJECT_VERSION}" LS_VERSION_MAJOR=${PROJECT_VERSION_MAJOR}
+                        LS_VERSION_MINOR=${PROJECT_VERSION_MINOR})
 if(LS_WERROR)
   add_compile_options(-Werror)
 endif()

@@ -36,7 +36,7 @@ install(FILES plugin/provider/lockstep.7 DESTINATION share/man/man7)
 install(FILES plugin/arbitrator/lockstep-arbitrator.8 plugin/health/lockstep-health.8 scripts/service/garb-systemd.8
         DESTINATION share/man/man8)
 install(CODE "file(CREATE_LINK lockstep-arbitrator.8 \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/man/man8/garbd.8\" SYMBOLIC)")
-install(FILES README.md CONTRIBUTING.md LICENSE DESTINATION share/doc/lockstep)
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION share/doc/lockstep)
 install(DIRECTORY docs scripts/examples DESTINATION share/doc/lockstep)
 # Paths that release 0.1.0 installed stay valid, as links to the pages that have their subjects.
 foreach(link configuration.md=reference/options.md failures.md=operating/failures.md

@@ -184,7 +184,7 @@ maria_declare_plugin(lockstep_status){
     PLUGIN_LICENSE_GPL,
     start,
     stop,
-    0x0001,
+    LS_VERSION_MAJOR << 8 | LS_VERSION_MINOR,
     vars,
     settings,
     LS_VERSION,
