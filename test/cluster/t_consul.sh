@@ -4,7 +4,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 need dig
-consul=$("$LS_ROOT/scripts/install-consul") || exit 1
+consul=$("$LS_ROOT/scripts/install-consul") || exit 77 # skipped; the script has said why
 LS_OWN_PORTS=yes
 test_begin
 must with_plugin
