@@ -28,7 +28,9 @@ void ls_option_warn_if_repeated(const struct ls_options *o, const struct ls_opti
     if (def == NULL || (def->flags & LS_OPT_TRIGGER) != 0) {
         return; /* each setting of a trigger takes effect */
     }
-    while (ls_options_next_pair(&rest, &later, NULL) == LS_OK) {
+    /* Parsing the rest once for each pair is quadratic, and scripts set all options at once. A
+     * known name has nothing to escape, so a repetition of it appears literally. */
+    while (strstr(rest, def->name) != NULL && ls_options_next_pair(&rest, &later, NULL) == LS_OK) {
         if (strcmp(later.name, pair->name) != 0) {
             continue;
         }

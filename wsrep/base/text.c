@@ -146,41 +146,55 @@ static size_t smaller(size_t a, size_t b)
     return a < b ? a : b;
 }
 
-/* Optimal string alignment distance, keeping the last three rows of its matrix. */
-size_t ls_text_distance(const char *a, const char *b)
+/* Optimal string alignment distance, keeping the last three rows of its matrix. SIZE_MAX as soon
+ * as it is known to exceed `limit`, which for most pairs of names takes few rows or none. */
+static size_t distance_within(const char *a, const char *b, size_t limit)
 {
-    size_t rows[3][LS_TEXT_DISTANCE_MAX_BYTES + 1] = {{0}};
+    uint8_t rows[3][LS_TEXT_DISTANCE_MAX_BYTES + 1] = {{0}};
     size_t a_len = strlen(a), b_len = strlen(b);
 
-    if (a_len > LS_TEXT_DISTANCE_MAX_BYTES || b_len > LS_TEXT_DISTANCE_MAX_BYTES) {
+    if (a_len > LS_TEXT_DISTANCE_MAX_BYTES || b_len > LS_TEXT_DISTANCE_MAX_BYTES ||
+        (a_len > b_len ? a_len - b_len : b_len - a_len) > limit) {
         return SIZE_MAX;
     }
     for (size_t j = 0; j <= b_len; j++) {
-        rows[0][j] = j;
+        rows[0][j] = (uint8_t)j;
     }
     for (size_t i = 1; i <= a_len; i++) {
-        size_t *row = rows[i % 3];
-        const size_t *above = rows[(i + 2) % 3], *two_above = rows[(i + 1) % 3];
+        uint8_t *row = rows[i % 3];
+        const uint8_t *above = rows[(i + 2) % 3], *two_above = rows[(i + 1) % 3];
+        size_t least = i;
 
-        row[0] = i;
+        row[0] = (uint8_t)i;
         for (size_t j = 1; j <= b_len; j++) {
-            row[j] = smaller(smaller(above[j], row[j - 1]) + 1,
-                             above[j - 1] + !same_letter(a[i - 1], b[j - 1]));
+            size_t cost = smaller(smaller(above[j], row[j - 1]) + 1,
+                                  (size_t)above[j - 1] + !same_letter(a[i - 1], b[j - 1]));
             if (i > 1 && j > 1 && same_letter(a[i - 1], b[j - 2]) &&
                 same_letter(a[i - 2], b[j - 1])) {
-                row[j] = smaller(row[j], two_above[j - 2] + 1);
+                cost = smaller(cost, (size_t)two_above[j - 2] + 1);
             }
+            row[j] = (uint8_t)cost;
+            least = smaller(least, cost);
+        }
+        if (least > limit) { /* the minimum of a row never falls */
+            return SIZE_MAX;
         }
     }
     return rows[a_len % 3][b_len];
 }
 
+size_t ls_text_distance(const char *a, const char *b)
+{
+    return distance_within(a, b, SIZE_MAX);
+}
+
 const char *ls_text_nearer(const char *word, const char *best, const char *candidate)
 {
-    size_t distance = ls_text_distance(word, candidate);
-
     /* One slip in three characters at most: beyond that the offer would mislead. */
-    if (distance > (strlen(word) + 1) / 3) {
+    size_t limit = (strlen(word) + 1) / 3;
+    size_t distance = distance_within(word, candidate, limit);
+
+    if (distance > limit) {
         return best;
     }
     return best == NULL || distance < ls_text_distance(word, best) ? candidate : best;

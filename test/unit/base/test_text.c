@@ -67,6 +67,28 @@ static void the_nearest_name_is_offered(void **state)
     assert_null(ls_text_nearer(huge, NULL, "x"));
 }
 
+/* ls_text_nearer() stops early, and must still agree with the whole distance. */
+static void stopping_early_changes_no_offer(void **state)
+{
+    char words[3 * 3 * 3 * 3 * 3 * 3][7];
+    const size_t count = sizeof(words) / sizeof(words[0]);
+
+    (void)state;
+    for (size_t i = 0; i < count; i++) {
+        size_t len = 0;
+        for (size_t n = i; n > 0; n /= 3) {
+            words[i][len++] = (char)('a' + n % 3);
+        }
+        words[i][len] = '\0';
+    }
+    for (size_t i = 0; i < count * count; i++) {
+        const char *word = words[i / count], *name = words[i % count];
+
+        assert_int_equal(ls_text_nearer(word, NULL, name) != NULL,
+                         ls_text_distance(word, name) <= (strlen(word) + 1) / 3);
+    }
+}
+
 static void utf8_is_decoded_strictly(void **state)
 {
     static const struct {
@@ -100,6 +122,7 @@ int main(void)
         cmocka_unit_test(blanks_and_quotes_are_removed),
         cmocka_unit_test(utf16_is_recognised),
         cmocka_unit_test(utf8_is_decoded_strictly),
+        cmocka_unit_test(stopping_early_changes_no_offer),
         cmocka_unit_test(the_nearest_name_is_offered),
     };
 
