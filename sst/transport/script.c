@@ -68,7 +68,7 @@ void *ls_script_redirect(const void *request, size_t size, const struct ls_scrip
 
 /* ---- options ---- */
 
-/* The value if the line is "--[loose-]name=value", where '_' stands for '-'; else NULL. */
+/* The value if the line is "--[loose-]name[=value]", where '_' stands for '-'; else NULL. */
 static const char *value_in(const char *line, const char *name)
 {
     static const char loose[] = "--loose";
@@ -83,7 +83,7 @@ static const char *value_in(const char *line, const char *name)
     for (; *name != '\0' && (*line == *name || (*line == '_' && *name == '-')); name++) {
         line++;
     }
-    return *name == '\0' && *line == '=' ? line + 1 : NULL;
+    return *name == '\0' && strchr("=\n", *line) != NULL ? line + (*line == '=') : NULL;
 }
 
 /* As the scripts read it: the last value in the first group that has one. False: it is not set. */
@@ -110,13 +110,15 @@ static bool is_set(const char *const *groups, const char *name)
     return find(groups, name, value);
 }
 
-/* What the joiner's script listens with. Any of the t* options in [sst] hides all of the server's.
- */
+/* What the joiner's script listens with. */
 struct files {
     bool ca, certificate, key;
 };
 
-static struct files files_of(const struct ls_script_options *o, const char *const *groups)
+/* Any of the t* options in [sst] hides all of the server's. by_role: the script is of MariaDB
+ * 10.11.19 or later, and also reads ssl-server-*. */
+static struct files files_of(const struct ls_script_options *o, const char *const *groups,
+                             bool by_role)
 {
     const char *const sst[] = {o->sst, NULL};
     struct files f = {is_set(sst, "tca") || is_set(sst, "tcapath"), is_set(sst, "tcert"),
@@ -126,18 +128,20 @@ static struct files files_of(const struct ls_script_options *o, const char *cons
         f = (struct files){is_set(groups, "ssl-ca") || is_set(groups, "ssl-capath"),
                            is_set(groups, "ssl-cert"), is_set(groups, "ssl-key")};
     }
-    f.ca |= is_set(groups, "ssl-server-ca") || is_set(groups, "ssl-server-capath");
-    f.certificate |= is_set(groups, "ssl-server-cert");
-    f.key |= is_set(groups, "ssl-server-key");
+    if (by_role) {
+        f.ca |= is_set(groups, "ssl-server-ca") || is_set(groups, "ssl-server-capath");
+        f.certificate |= is_set(groups, "ssl-server-cert");
+        f.key |= is_set(groups, "ssl-server-key");
+    }
     return f;
 }
 
 /* Only socat has TLS. encrypt=1 is a shared key for the backup stream alone. */
-static enum ls_script_tls mariabackup_tls(const struct ls_script_options *o)
+static enum ls_script_tls mariabackup_tls(const struct ls_script_options *o, bool by_role)
 {
-    const char *const groups[] = {o->server, o->sst, o->backup, NULL}, *const sst[] = {o->sst,
-                                                                                       NULL};
-    struct files f = files_of(o, groups);
+    const char *const groups[] = {o->server, o->sst, o->xtrabackup, o->mariabackup, NULL};
+    const char *const sst[] = {o->sst, NULL};
+    struct files f = files_of(o, groups, by_role);
     char value[VALUE_SIZE];
     long encrypt = find(groups, "encrypt", value) ? strtol(value, NULL, 10) : 0;
     bool by_mode =
@@ -155,10 +159,10 @@ static enum ls_script_tls mariabackup_tls(const struct ls_script_options *o)
 }
 
 /* Without ssl-mode, the server's own certificate is enough to ask for stunnel. */
-static enum ls_script_tls rsync_tls(const struct ls_script_options *o)
+static enum ls_script_tls rsync_tls(const struct ls_script_options *o, bool by_role)
 {
     const char *const groups[] = {o->server, o->sst, NULL};
-    struct files f = files_of(o, groups);
+    struct files f = files_of(o, groups, by_role);
     char value[VALUE_SIZE];
 
     if (find(groups, "ssl-mode", value) ? strcasecmp(value, "DISABLED") == 0
@@ -171,17 +175,29 @@ static enum ls_script_tls rsync_tls(const struct ls_script_options *o)
     return f.certificate && f.key ? LS_SCRIPT_ENCRYPTS : LS_SCRIPT_LACKS_KEY;
 }
 
+/* The server's version does not prove that of a script, so both kinds of script must encrypt. */
 enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_script_method method)
 {
-    return method == LS_SCRIPT_MARIABACKUP ? mariabackup_tls(o)
-           : method == LS_SCRIPT_RSYNC     ? rsync_tls(o)
-                                           : LS_SCRIPT_PLAIN;
+    if (method != LS_SCRIPT_MARIABACKUP && method != LS_SCRIPT_RSYNC) {
+        return LS_SCRIPT_PLAIN;
+    }
+    enum ls_script_tls (*tls_of)(const struct ls_script_options *, bool) =
+        method == LS_SCRIPT_RSYNC ? rsync_tls : mariabackup_tls;
+    enum ls_script_tls tls = tls_of(o, true);
+
+    return tls == LS_SCRIPT_ENCRYPTS && tls_of(o, false) != LS_SCRIPT_ENCRYPTS
+               ? LS_SCRIPT_OLD_IS_PLAIN
+               : tls;
+}
+
+static uint32_t unless_encrypted(const struct ls_script_options *o, enum ls_script_method method)
+{
+    return ls_script_tls(o, method) == LS_SCRIPT_ENCRYPTS ? 0 : method;
 }
 
 uint32_t ls_script_plain_methods(const struct ls_script_options *o)
 {
-    return (mariabackup_tls(o) == LS_SCRIPT_ENCRYPTS ? 0 : LS_SCRIPT_MARIABACKUP) |
-           (rsync_tls(o) == LS_SCRIPT_ENCRYPTS ? 0 : LS_SCRIPT_RSYNC);
+    return unless_encrypted(o, LS_SCRIPT_MARIABACKUP) | unless_encrypted(o, LS_SCRIPT_RSYNC);
 }
 
 static bool has_stunnel_in(const char *dirs)

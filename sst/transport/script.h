@@ -37,8 +37,9 @@ void *ls_script_redirect(const void *request, size_t size, const struct ls_scrip
 struct ls_script_options {
     const char *server; /* --mysqld */
     const char *sst;
-    const char *backup; /* xtrabackup and mariabackup */
-    bool has_stunnel;   /* see ls_script_finds_stunnel() */
+    const char *xtrabackup;
+    const char *mariabackup;
+    bool has_stunnel; /* see ls_script_finds_stunnel() */
 };
 
 bool ls_script_finds_stunnel(void);
@@ -50,6 +51,7 @@ enum ls_script_tls {
     LS_SCRIPT_ENCRYPTS,
     LS_SCRIPT_LACKS_KEY,
     LS_SCRIPT_LACKS_STUNNEL,
+    LS_SCRIPT_OLD_IS_PLAIN, /* it rests on ssl-server-*, which those older scripts ignore */
 };
 enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_script_method method);
 

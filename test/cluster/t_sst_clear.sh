@@ -39,6 +39,10 @@ sst_group "tkey=$CERTS/node.key"
 node_launch 2
 expect "so does rsync with a key but no certificate" by_tunnel
 
+sst_group ssl-mode=REQUIRED ssl-{server,client}-key="$CERTS/node.key" ssl-{server,client}-cert="$CERTS/node.pem"
+node_launch 2 --wsrep-sst-method=mariabackup
+expect "and mariabackup with files for each role, which older scripts ignore" by_tunnel
+
 sst_group "${key[@]}"
 expect "doctor runs without stunnel" doctor_on_1 STUNNEL_BIN=
 expect "and predicts that the script fails" finding sst-encryption warning node1 "stunnel is not installed"

@@ -52,7 +52,7 @@ static void check_certificate(struct ls_doctor *d, const struct ls_ctl_node *n)
 
 /* The groups of the option files that the SST scripts read, as my_print_defaults prints them. */
 struct groups {
-    struct ls_ctl_buf server, sst, backup;
+    struct ls_ctl_buf server, sst, xtrabackup, mariabackup;
     bool has_provider;
 };
 
@@ -66,8 +66,10 @@ static void collect(const struct ls_ctl_setting *s, void *ctx)
         g->has_provider = g->has_provider || strcmp(s->name, "wsrep-provider") == 0;
     } else if (strcmp(s->group, "sst") == 0) {
         to = &g->sst;
-    } else if (strcmp(s->group, "mariabackup") == 0 || strcmp(s->group, "xtrabackup") == 0) {
-        to = &g->backup;
+    } else if (strcmp(s->group, "xtrabackup") == 0) {
+        to = &g->xtrabackup;
+    } else if (strcmp(s->group, "mariabackup") == 0) {
+        to = &g->mariabackup;
     }
     if (to != NULL) {
         ls_ctl_buf_add(to, "--%s%s%s\n", s->name, s->value != NULL ? "=" : "",
@@ -85,11 +87,13 @@ static bool read_script_tls(const struct ls_ctl_node *n, enum ls_script_method m
 
     *out = ls_script_tls(
         &(struct ls_script_options){ls_ctl_buf_text(&g.server), ls_ctl_buf_text(&g.sst),
-                                    ls_ctl_buf_text(&g.backup), ls_script_finds_stunnel()},
+                                    ls_ctl_buf_text(&g.xtrabackup), ls_ctl_buf_text(&g.mariabackup),
+                                    ls_script_finds_stunnel()},
         method);
     ls_ctl_buf_free(&g.server);
     ls_ctl_buf_free(&g.sst);
-    ls_ctl_buf_free(&g.backup);
+    ls_ctl_buf_free(&g.xtrabackup);
+    ls_ctl_buf_free(&g.mariabackup);
     return known;
 }
 
@@ -135,6 +139,13 @@ static void check_sst_encryption(struct ls_doctor *d, const struct ls_ctl_node *
         return;
     }
     if (tunnels || (known && tls == LS_SCRIPT_ENCRYPTS)) {
+        return;
+    }
+    if (known && tls == LS_SCRIPT_OLD_IS_PLAIN) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, "Also set tkey and tcert in [sst].",
+                         "The TLS of an SST by %s rests on ssl-server-*. The scripts of MariaDB "
+                         "10.11.18 and before ignore these, and may send all data in clear text.",
+                         name);
         return;
     }
     const char *fix = method == LS_SCRIPT_OTHER ? "Use wsrep_sst_method=mariabackup."

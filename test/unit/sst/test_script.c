@@ -41,7 +41,7 @@ static void test_only_host_and_port_are_replaced(void **state)
 
 static uint32_t plain(const char *server, const char *sst, const char *backup)
 {
-    return ls_script_plain_methods(&(struct ls_script_options){server, sst, backup, true});
+    return ls_script_plain_methods(&(struct ls_script_options){server, sst, "", backup, true});
 }
 
 static void test_scripts_that_encrypt_are_recognised(void **state)
@@ -63,7 +63,7 @@ static void test_scripts_that_encrypt_are_recognised(void **state)
 
 static void test_scripts_that_only_seem_to_encrypt_are_plain(void **state)
 {
-    struct ls_script_options o = {"--ssl-ca=a\n--ssl-cert=c\n--ssl-key=k\n", "", "", false};
+    struct ls_script_options o = {"--ssl-ca=a\n--ssl-cert=c\n--ssl-key=k\n", "", "", "", false};
 
     assert_int_equal(ls_script_tls(&o, LS_SCRIPT_RSYNC), LS_SCRIPT_LACKS_STUNNEL);
     assert_int_equal(ls_script_plain_methods(&o), LS_SCRIPT_ALL);
@@ -75,6 +75,33 @@ static void test_scripts_that_only_seem_to_encrypt_are_plain(void **state)
     assert_int_equal(plain("--ssl-key=k\n", "", ""), LS_SCRIPT_ALL);
     assert_int_equal(plain("", "", "--encrypt=1\n"), LS_SCRIPT_ALL);
     assert_int_equal(plain("", "--encrypt=yes\n", ""), LS_SCRIPT_ALL);
+}
+
+/* The scripts of MariaDB 10.11.18 ignore ssl-server-*, and then send in clear text. */
+static void test_files_for_one_role_prove_nothing(void **state)
+{
+    struct ls_script_options o = {"", "--ssl-server-cert=c\n--ssl-server-key=k\n", "", "", true};
+
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_RSYNC), LS_SCRIPT_OLD_IS_PLAIN);
+    o.server = "--ssl-mode=REQUIRED\n";
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_OLD_IS_PLAIN);
+    assert_int_equal(ls_script_plain_methods(&o), LS_SCRIPT_ALL);
+    assert_int_equal(plain("--ssl-key=k\n", "--ssl-mode=REQUIRED\n--ssl-server-cert=c\n", ""),
+                     LS_SCRIPT_ALL);
+    o.server = "--ssl-mode=REQUIRED\n--ssl-cert=c\n--ssl-key=k\n";
+    assert_int_equal(ls_script_plain_methods(&o), 0);
+}
+
+static void test_the_value_counts_that_the_script_takes(void **state)
+{
+    struct ls_script_options o = {"", "--tkey=k\n--tcert=c\n", "--encrypt=0\n", "--encrypt=3\n",
+                                  true};
+
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_PLAIN);
+    o.xtrabackup = "";
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_ENCRYPTS);
+    o.mariabackup = "--encrypt=3\n--encrypt\n";
+    assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_PLAIN);
 }
 
 static void test_the_joiner_connects_only_to_this_machine(void **state)
@@ -96,6 +123,8 @@ int main(void)
         cmocka_unit_test(test_only_host_and_port_are_replaced),
         cmocka_unit_test(test_scripts_that_encrypt_are_recognised),
         cmocka_unit_test(test_scripts_that_only_seem_to_encrypt_are_plain),
+        cmocka_unit_test(test_files_for_one_role_prove_nothing),
+        cmocka_unit_test(test_the_value_counts_that_the_script_takes),
         cmocka_unit_test(test_the_joiner_connects_only_to_this_machine),
     };
 
