@@ -126,10 +126,10 @@ static bool has_position(const char *output)
 
 static int run_child(char **args, size_t count, const struct ls_recover_job *job)
 {
-    /* Relative to the data directory: a socket's path has 107 bytes at most. */
+    /* Relative to the data directory: a socket's path has 107 bytes at most. The child writes no
+     * pid file, and that option must stay: a log_bin without a name is named after it. */
     static const char *const own[] = {"--disable-log-error", "--skip-networking",
-                                      "--socket=lockstep-recovery.sock",
-                                      "--pid-file=lockstep-recovery.pid"};
+                                      "--socket=lockstep-recovery.sock"};
     const size_t own_count = sizeof(own) / sizeof(own[0]);
     const char **argv =
         calloc(count + PATH_COUNT + own_count + job->option_count + 1, sizeof(*argv));
