@@ -19,6 +19,7 @@ check_missing_by_address() {
     expect "by its address" ctl_json "[m['name'] for m in j['missing']] == ['$address'] and j['expected_from'] == 'wsrep_cluster_address'"
     expect "so does doctor" eval "ctl_exits 1 1 doctor && ctl_said '$address is missing'"
     expect "and verify" eval "ctl_exits 3 1 verify && ctl_said '$address is not compared'"
+    expect "and tls status" eval "ctl_exits 1 1 tls status && ctl_said '^$address +unknown .*is missing'"
     expect "and migrate check" eval "ctl_exits 1 1 migrate check && ctl_said '^blocker +$address is missing'"
     expect "and /health" eventually report "j['up'] and not j['healthy'] and '$address' in j['missing'][0]['name']"
     expect "remove refuses, and says why" eval "ctl_exits 4 1 remove --yes node3 && ctl_said '$1'"
@@ -35,6 +36,7 @@ check_fence() {
     expect "in JSON too" ctl_exits 1 2 status --json
     expect "for each node" ctl_json 'j["fenced"] and [p["code"] for p in j["problems"] if p["level"] != "note"] == ["fenced"] * len(j["nodes"])'
     expect "so does doctor" eval "ctl_exits 1 2 doctor && ctl_said 'fenced by app@'"
+    expect "tls status does not take one node for all" eval "ctl_exits 1 2 tls status && ctl_said '^(node3|other nodes) '"
     expect "and /health" eventually report 'not j["up"] and "node1 is fenced by app@" in j["problems"][0]["title"]'
     must ctl_exits 0 1 migrate unfence --yes "$state"
     expect "afterwards it is healthy" eventually ctl_exits 0 2 status

@@ -74,4 +74,5 @@ expect "a node whose server is down still reaches the others" root_exits 0 3 ver
 must sql 1 "DROP VIEW mysql.lockstep_admin_login"
 expect "an account whose password is not stored is left alone" root_exits 4 1 admin-login
 must sql 1 "CREATE VIEW mysql.lockstep_admin_login AS SELECT 1"
-expect "until --rotate, also after the restore of a dump" root_exits 0 1 admin-login --rotate --connect-timeout=30
+expect "until --rotate, also after the restore of a dump" root_exits 1 1 admin-login --rotate --connect-timeout=30
+expect "which does not count the stopped node as done" eval "ctl_said 'node3: is missing' && ctl_said 'works on 2 of 3 nodes'"

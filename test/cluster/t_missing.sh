@@ -30,6 +30,9 @@ expect "doctor names it" eval "ctl_exits 1 1 doctor && ctl_said 'node4 is missin
 expect "verify is incomplete" ctl_exits 3 1 verify --json
 expect "and names it" ctl_json 'j["result"] == "incomplete" and [n["node"] for n in j["nodes_left_out"]] == ["node4"]'
 expect "unless the nodes are named" ctl_exits 0 1 verify --node "127.0.0.1:$(node_port 1)" --node "127.0.0.1:$(node_port 2)"
+expect "tls status names it" eval "ctl_exits 1 1 tls status && ctl_said '^node4 +unknown .*is missing: it crashed'"
+expect "conflicts is incomplete" eval "ctl_exits 1 1 conflicts && ctl_said 'node4: is missing'"
+expect "unless the nodes are named" ctl_exits 0 1 conflicts --node "127.0.0.1:$(node_port 1)"
 expect "migrate check is not ready" eval "ctl_exits 1 1 migrate check && ctl_said '^blocker +node4 is missing'"
 expect "/health names it" eventually report 'j["up"] and not j["healthy"] and "summary" not in j and j["problems"][0]["title"] == "node4 is missing"'
 expect "but the node stays in rotation" health_is 1 /health 200

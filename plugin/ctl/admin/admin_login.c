@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/output.h"
@@ -38,6 +39,23 @@ static void await_account(struct ls_ctl_node *n, int64_t deadline_us)
     }
 }
 
+/* Adds a row for each missing node, and returns their number. */
+static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
+{
+    json_t *absent = ls_ctl_absent(c, false), *node;
+    size_t count = json_array_size(absent), i;
+
+    json_array_foreach(absent, i, node)
+    {
+        ls_ctl_warn("%s: %s. It gets the login when it rejoins", ls_ctl_json_get(node, "name"),
+                    ls_ctl_json_get(node, "problem"));
+        json_array_append_new(rows, json_pack("{s:O,s:O}", "node", json_object_get(node, "name"),
+                                              "problem", json_object_get(node, "problem")));
+    }
+    json_decref(absent);
+    return count;
+}
+
 static enum ls_ctl_exit try_nodes(void)
 {
     json_t *rows = json_array();
@@ -56,8 +74,10 @@ static enum ls_ctl_exit try_nodes(void)
                                         ls_ctl_json_text(n->mysql == NULL ? n->error : NULL)));
     }
     failed = ls_ctl_cluster_warn(&c);
+    failed += add_absent(rows, &c);
     ls_ctl_say(failed == 0 ? LS_CTL_GOOD : LS_CTL_WARN,
-               "The admin login works on %zu of %zu nodes.%s", c.count - failed, c.count,
+               "The admin login works on %zu of %zu nodes.%s", json_array_size(rows) - failed,
+               json_array_size(rows),
                failed == 0 ? " As root on any node, lockstepctl needs no options." : "");
     ls_ctl_print_json(
         json_pack("{s:b,s:s,s:o}", "ok", failed == 0, "user", LS_CTL_ADMIN_USER, "nodes", rows));
@@ -146,7 +166,8 @@ const struct ls_ctl_command ls_ctl_admin_login_command = {
         "The password replicates to the data directory of every node, where root can read it and "
         "no SQL account can. Run it once, as root on any Synced node of a Lockstep or Galera "
         "cluster. It can be repeated, and asks no question.\n\n"
-        "It then logs in to the other nodes. The exit code is 1 if that fails on any.",
+        "It then logs in to the other nodes. The exit code is 1 if that fails on any, or a node is "
+        "missing.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

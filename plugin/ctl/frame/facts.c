@@ -118,3 +118,37 @@ json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c)
     }
     return missing;
 }
+
+static void add_absent(json_t *absent, const char *name, char *problem)
+{
+    json_array_append_new(absent, json_pack("{s:o, s:o}", "name", ls_ctl_json_text(name), "problem",
+                                            ls_ctl_json_text(problem)));
+    free(problem);
+}
+
+json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
+{
+    const struct ls_ctl_node *witness = c->listed ? NULL : ls_ctl_missing_witness(c);
+    json_t *absent = json_array(), *row;
+    size_t i;
+
+    if (witness == NULL) {
+        return absent;
+    }
+    json_t *missing = ls_ctl_missing_explained(c);
+    json_array_foreach(missing, i, row)
+    {
+        if (with_arbitrators || !ls_ctl_member_is(row, "arbitrator")) {
+            add_absent(absent, ls_ctl_json_get(row, "name"),
+                       ls_ctl_format("is missing: %s", ls_ctl_json_get(row, "detail")));
+        }
+    }
+    json_decref(missing);
+    /* Without quorum, Galera lists only the nodes that it still reaches. */
+    if (witness->provider == LS_CTL_GALERA && !ls_ctl_has_quorum(witness)) {
+        add_absent(absent, "other nodes",
+                   ls_ctl_format("are unknown: %s has no quorum. Name all nodes with --node",
+                                 witness->name));
+    }
+    return absent;
+}

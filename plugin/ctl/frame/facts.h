@@ -15,5 +15,8 @@ const struct ls_ctl_node *ls_ctl_missing_witness(const struct ls_ctl_cluster *c)
 json_t *ls_ctl_missing(const struct ls_ctl_cluster *c);
 /* The same, each with the "level" and the "detail" of its problem. */
 json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c);
+/* The nodes that a report on all of c->nodes lacks, each with a "name" and a "problem". None with
+ * --node, where the operator has said which nodes count. */
+json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators);
 
 #endif

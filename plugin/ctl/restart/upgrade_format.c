@@ -2,6 +2,7 @@
 #include "plugin/ctl/restart/upgrade_format.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 
@@ -57,6 +58,18 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
     return LS_CTL_OK;
 }
 
+static void warn_of_absent(struct ls_ctl_node *n)
+{
+    json_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true), *node;
+    size_t i;
+
+    json_array_foreach(absent, i, node)
+    {
+        ls_ctl_warn("%s is missing, so its release is not checked", ls_ctl_json_get(node, "name"));
+    }
+    json_decref(absent);
+}
+
 static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format)
 {
     const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
@@ -64,6 +77,7 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format)
     char value[24];
 
     print_members(n);
+    warn_of_absent(n);
     if (obstacle[0] != '\0') {
         return ls_ctl_fail(
             LS_CTL_REFUSED,

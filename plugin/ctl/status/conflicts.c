@@ -2,6 +2,7 @@
 #include "plugin/ctl/status/conflicts.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
@@ -230,6 +231,22 @@ static void print_summary(struct summary *s)
                                 s->keys_hidden, "skipped", s->skipped));
 }
 
+static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
+{
+    json_t *absent = ls_ctl_absent(c, false), *node;
+    size_t i;
+
+    json_array_foreach(absent, i, node)
+    {
+        char *why = ls_ctl_format("%s: %s", ls_ctl_json_get(node, "name"),
+                                  ls_ctl_json_get(node, "problem"));
+
+        json_array_append_new(s->skipped, ls_ctl_json_text(why));
+        free(why);
+    }
+    json_decref(absent);
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct summary s = {json_object(), json_object(), json_array(), .skipped = json_array()};
@@ -251,6 +268,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
             free(why);
         }
     }
+    skip_absent(&s, &c);
     json_array_foreach(s.skipped, i, line)
     {
         if (s.nodes == 0) {
@@ -280,7 +298,8 @@ const struct ls_ctl_command ls_ctl_conflicts_command = {
         "keys come from the latest 100 conflicts of each node.\n\n"
         "It needs the status plugin, and the `PROCESS` privilege to see keys. The exit code is 1 "
         "if "
-        "some nodes could not be asked. The JSON has `total`, `tables`, `keys`, `latest`, "
+        "a node is missing or could not be asked. The JSON has `total`, `tables`, `keys`, "
+        "`latest`, "
         "`keys_hidden` and `skipped`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,

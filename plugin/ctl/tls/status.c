@@ -3,6 +3,7 @@
 #include "plugin/ctl/tls/status.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/tls/files.h"
 #include "plugin/ctl/tls/node_tls.h"
@@ -190,6 +191,24 @@ static void check_node(json_t *row, const struct ls_ctl_node *n)
     }
 }
 
+/* An expired certificate may be why a node is missing. */
+static void add_absent(json_t *rows, const struct ls_ctl_cluster *c)
+{
+    json_t *absent = ls_ctl_absent(c, true), *node;
+    size_t i;
+
+    json_array_foreach(absent, i, node)
+    {
+        json_t *row = add_row(rows);
+
+        json_object_set(row, "node", json_object_get(node, "name"));
+        json_object_set_new(row, "address", json_string(""));
+        json_object_set_new(row, "tls", json_string("unknown"));
+        set_problem(row, ls_ctl_json_get(node, "problem"));
+    }
+    json_decref(absent);
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_cluster c;
@@ -203,6 +222,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         for (size_t i = 0; i < c.count; i++) {
             check_node(add_row(rows), c.nodes[i]);
         }
+        add_absent(rows, &c);
         code = print(rows, "nodes", "NODE|TLS|>DAYS LEFT|STATUS", "node", "tls");
     } else {
         ls_ctl_cluster_warn(&c);
@@ -216,7 +236,8 @@ const struct ls_ctl_command ls_ctl_tls_status_command = {
     .summary = "Show which nodes use TLS, and when their certificates expire",
     .description =
         "Asks every node whether replication uses TLS, and for how many days the certificate "
-        "that it has loaded is valid. An arbitrator cannot be asked: check its files.\n\n"
+        "that it has loaded is valid. A missing node is a problem. An arbitrator cannot be asked: "
+        "check its files.\n\n"
         "With `--dir`, checks files instead: the dates, that the key belongs to the certificate "
         "and is not public, and that `ca.pem` has signed it for both ends of a connection. Exits "
         "with 1 if anything is wrong.",
