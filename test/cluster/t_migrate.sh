@@ -35,7 +35,9 @@ go() {
 }
 
 go lockstep
+must sql 2 "SET wsrep_on = OFF; ALTER TABLE mysql.innodb_table_stats FORCE"
 expect "verify can be repeated" migrate 0 verify
+expect "and takes what mariadb-upgrade does for no SST" ctl_said "^No node has received an SST"
 expect "a repeated fence does not stop the new cluster" migrate 4 fence --to lockstep --yes
 
 for i in 1 2 3; do must sed -i 's/^wsrep-provider-options="/&ack.level=all;/' "$(node_dir "$i")/my.cnf"; done

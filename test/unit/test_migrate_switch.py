@@ -161,12 +161,31 @@ class Switch(unittest.TestCase):
         self.assertNotIn("plugin-load-add=lockstep_status", lines)
         self.assertEqual(lines[-1], "innodb_flush_log_at_trx_commit = 1")
 
+    def active(self):
+        return [line for line in self.cnf.read_text().splitlines() if not line.startswith("#")]
+
+    def test_the_plugin_is_added_where_the_server_keeps_it(self):
+        (self.dir / "lockstep_status.so").touch()
+        later = self.dir / "later.cnf"
+        added = b"plugin-load-add=lockstep_status"
+        for provider in ("galera", "lockstep"):  # configuration management may have changed that line already
+            later.write_bytes(b"[mariadb]\r\nplugin_load=server_audit\r\n")
+            self.configure(provider, f"plugin_dir={self.dir}\n!include {later}\n")
+            for _ in range(2):
+                self.switch("lockstep")
+                self.assertEqual(later.read_bytes(), b"[mariadb]\r\nplugin_load=server_audit\r\n" + added + b"\r\n")
+                self.assertNotIn(added, self.cnf.read_bytes())
+
+    def test_the_plugin_leaves_any_list(self):
+        self.configure("lockstep", "plugin-load=lockstep_status.so\nplugin_load_add=a;lockstep_status:b=b.so\n")
+        self.switch("galera")
+        self.assertEqual(self.active()[3:], ['plugin-load=""', 'plugin_load_add="a;b=b.so"'])
+
     def test_the_plugins_settings_go_with_it(self):
         self.configure("lockstep",
                        "plugin-load-add=lockstep_status\nlockstep_health_port=9200\nlock_wait_timeout=9000\n")
         self.switch("galera")
-        active = [line for line in self.cnf.read_text().splitlines() if not line.startswith("#")]
-        self.assertEqual(active[3:], ["lock_wait_timeout=9000"])
+        self.assertEqual(self.active()[3:], ["lock_wait_timeout=9000"])
 
     def test_keeps_escaped_quotes(self):
         self.configure("lockstep", 'wsrep_provider_options="log.sync=none;socket.ssl_cipher=a\\"b"\n')
@@ -191,6 +210,7 @@ class Switch(unittest.TestCase):
         self.assertEqual(self.files(), before)
         self.refused(f"stopped at {UUID}:7", "--position", f"{UUID}:8")
         self.refused("did not stop last", "--bootstrap")
+        self.refused(f"--position {UUID}:7", "--bootstrap")
         self.assertIn("not a UUID:SEQNO", self.switch("galera", "--position", "7", code=2))
         with open(self.data / "ibdata1", "w") as held:
             fcntl.lockf(held, fcntl.LOCK_EX)

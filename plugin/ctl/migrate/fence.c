@@ -250,7 +250,7 @@ static void note_stamps(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
     json_decref(plan->stamps);
     plan->stamps = json_array();
     for (size_t i = 0; i < c->count; i++) {
-        json_array_append_new(plan->stamps, json_integer(ls_migrate_stamp(c->nodes[i])));
+        json_array_append_new(plan->stamps, json_integer(ls_migrate_stamps(c->nodes[i]).newest));
     }
 }
 

@@ -238,9 +238,7 @@ static void check_network(struct report *r, const struct ls_ctl_node *first)
             "and a write-set crosses the link once for each node");
     }
     if (option_is_on(n, "socket.ssl") && option_has_text(n, "socket.ssl_cipher")) {
-        add(r, WARNING,
-            "Lockstep speaks only TLS 1.3: check that socket.ssl_cipher names such "
-            "cipher suites, or remove it");
+        add(r, NOTE, "Lockstep uses TLS 1.3, so older ciphers in socket.ssl_cipher have no effect");
     }
 }
 
@@ -295,6 +293,12 @@ static void check_to_galera(struct report *r)
     }
     if (option_is_on(n, "socket.ssl") || option_has_text(n, "socket.ssl_key")) {
         add(r, WARNING, "Under Galera an SST is encrypted only if the [sst] group sets that up");
+    }
+    if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
+        ls_ctl_json_number(n->variables, "lockstep_health_agent_port", 0) > 0) {
+        add(r, WARNING,
+            "The health endpoint goes with the status plugin, so load balancers will take the "
+            "node for dead. Start lockstep-health.service after the switch");
     }
     add(r, NOTE, "Galera needs its ports for IST (4568) and SST (4444) open between the nodes");
     add(r, NOTE, "After an outage of all nodes you may have to bootstrap Galera by hand");

@@ -1,5 +1,5 @@
-/* Every line that names a provider or its options is changed, not only the last one: which groups
- * a server reads depends on its version. */
+/* Every line that names a provider or its options is changed, not only the last one, so that none
+ * is left behind when another is removed. */
 #include "plugin/ctl/migrate/option_edits.h"
 
 #include "gcomm/options/option_table.h"
@@ -22,6 +22,8 @@ struct search {
     enum ls_ctl_provider target;
     const char *library;
     bool loads_plugin;
+    char *plugin_path; /* the line behind which the plugin can be added */
+    int plugin_line;
 };
 
 char *ls_migrate_strip_own_options(const char *options)
@@ -68,27 +70,78 @@ static bool is_own_variable(const char *name)
     return own;
 }
 
-/* Takes value. A file may be included twice. */
-static void add_edit(struct ls_migrate_edits *edits, const struct ls_ctl_setting *s, char *value)
+/* The edit of that line; a new one keeps it. A file may be included twice, also by two names. */
+static struct ls_migrate_edit *edit_of(struct ls_migrate_edits *edits, const char *path, int line)
 {
     for (size_t i = 0; i < edits->count; i++) {
-        if (edits->items[i].line == s->line && ls_file_is_same(edits->items[i].path, s->path)) {
-            free(value);
-            return;
+        if (ls_file_is_same(edits->items[i].path, path)) {
+            path = edits->items[i].path;
+            if (edits->items[i].line == line) {
+                return &edits->items[i];
+            }
         }
     }
     edits->items = ls_ctl_grow(edits->items, edits->count + 1, sizeof(*edits->items));
-    edits->items[edits->count++] = (struct ls_migrate_edit){
-        ls_ctl_format("%s", s->path), s->line, ls_ctl_format("%s", s->name), value, NULL};
+    edits->items[edits->count] =
+        (struct ls_migrate_edit){.path = ls_ctl_format("%s", path), .line = line, .kept = true};
+    return &edits->items[edits->count++];
 }
 
+/* Takes value. */
+static void add_edit(struct ls_migrate_edits *edits, const struct ls_ctl_setting *s, char *value)
+{
+    struct ls_migrate_edit *edit = edit_of(edits, s->path, s->line);
+
+    free(edit->name);
+    free(edit->value);
+    edit->name = ls_ctl_format("%s", s->name);
+    edit->value = value;
+    edit->kept = false;
+}
+
+static void place_plugin(struct search *search, const struct ls_ctl_setting *s)
+{
+    free(search->plugin_path);
+    search->plugin_path = ls_ctl_format("%s", s->path);
+    search->plugin_line = s->line;
+}
+
+/* For free(). The server takes both ';' and ':' for separators. */
+static char *other_plugins(const char *list)
+{
+    struct ls_ctl_buf kept = {0};
+
+    ls_ctl_buf_add(&kept, "%s", "");
+    for (size_t size; *list != '\0'; list += size + (list[size] != '\0')) {
+        size = strcspn(list, ";:");
+        char *item = ls_ctl_format("%.*s", (int)size, list);
+
+        if (size > 0 && strstr(item, STATUS_PLUGIN) == NULL) {
+            ls_ctl_buf_add(&kept, "%s%s", kept.size > 0 ? ";" : "", item);
+        }
+        free(item);
+    }
+    return kept.text;
+}
+
+/* plugin-load drops what earlier lines have added. */
 static void check_plugin(struct search *search, const struct ls_ctl_setting *s)
 {
-    bool alone = strcmp(s->value, STATUS_PLUGIN) == 0 || strcmp(s->value, STATUS_PLUGIN ".so") == 0;
+    bool replaces = strcmp(s->name, "plugin-load") == 0;
+    bool names_ours = strstr(s->value, STATUS_PLUGIN) != NULL;
 
-    search->loads_plugin = search->loads_plugin || strstr(s->value, STATUS_PLUGIN) != NULL;
-    if (search->target == LS_CTL_GALERA && alone && strcmp(s->name, "plugin-load-add") == 0) {
-        add_edit(search->edits, s, NULL);
+    search->loads_plugin = names_ours || (search->loads_plugin && !replaces);
+    if (replaces) {
+        place_plugin(search, s);
+    }
+    if (search->target == LS_CTL_GALERA && names_ours) {
+        char *others = other_plugins(s->value);
+
+        if (others[0] == '\0' && !replaces) {
+            free(others);
+            others = NULL;
+        }
+        add_edit(search->edits, s, others);
     }
 }
 
@@ -115,6 +168,7 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
     } else if (search->target == LS_CTL_GALERA && is_lazy_flush(s)) {
         add_edit(search->edits, s, ls_ctl_format("1"));
     } else if (strcmp(s->name, "wsrep-provider") == 0) {
+        place_plugin(search, s);
         if (strcmp(s->value, search->library) != 0 && strcasecmp(s->value, "none") != 0) {
             add_edit(search->edits, s, ls_ctl_format("%s", search->library));
         }
@@ -141,17 +195,17 @@ static bool is_plugin_installed(void)
 }
 
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
-                           const char *library)
+                           const char *library, bool add_plugin)
 {
-    struct search search = {edits, target, library, false};
+    struct search search = {.edits = edits, .target = target, .library = library};
 
     *edits = (struct ls_migrate_edits){0};
     (void)ls_ctl_option_files_read(check_setting, &search, NULL); /* main() has reported errors */
-    /* Towards Lockstep, every edit is of wsrep_provider, and the last one counts. */
-    if (target == LS_CTL_LOCKSTEP && edits->count > 0 && !search.loads_plugin &&
-        is_plugin_installed()) {
-        edits->items[edits->count - 1].added = "plugin-load-add=" STATUS_PLUGIN;
+    if (add_plugin && search.plugin_path != NULL && !search.loads_plugin && is_plugin_installed()) {
+        edit_of(edits, search.plugin_path, search.plugin_line)->added =
+            "plugin-load-add=" STATUS_PLUGIN;
     }
+    free(search.plugin_path);
 }
 
 static void add_value(struct ls_ctl_buf *out, const char *value)
@@ -178,8 +232,12 @@ static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, 
 {
     size_t key = strcspn(line, "=") + 1;
 
-    ls_ctl_buf_add(out, "# Before lockstepctl migrate: %.*s%s", size + ending, line,
-                   ending == 0 ? "\n" : "");
+    if (edit->kept) {
+        ls_ctl_buf_add(out, "%.*s", size + ending, line);
+    } else {
+        ls_ctl_buf_add(out, "# Before lockstepctl migrate: %.*s%s", size + ending, line,
+                       ending == 0 ? "\n" : "");
+    }
     if (edit->value != NULL) {
         ls_ctl_buf_bytes(out, line, key + strspn(line + key, " \t"));
         add_value(out, edit->value);

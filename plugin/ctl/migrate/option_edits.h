@@ -11,6 +11,7 @@ struct ls_migrate_edit {
     char *name;
     char *value;       /* the new one; NULL: the line is only commented out */
     const char *added; /* a further line behind it, or NULL */
+    bool kept;         /* the line itself stays as it is */
 };
 
 struct ls_migrate_edits {
@@ -18,9 +19,10 @@ struct ls_migrate_edits {
     size_t count;
 };
 
-/* Finds the lines that must change so that the server loads `library`, and can start with it. */
+/* Finds the lines that must change so that the server loads `library`, and can start with it.
+ * add_plugin: Lockstep is to get its status plugin. */
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
-                           const char *library);
+                           const char *library, bool add_plugin);
 /* Each file is replaced as a whole, and keeps each old line as a comment. */
 enum ls_rc ls_migrate_edits_apply(const struct ls_migrate_edits *edits, struct ls_error *err);
 void ls_migrate_edits_free(struct ls_migrate_edits *edits);

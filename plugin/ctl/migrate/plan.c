@@ -180,14 +180,41 @@ struct ls_gtid ls_migrate_position(const struct ls_ctl_node *n)
     return at;
 }
 
-/* InnoDB reports the change time of the .frm file. The wsrep tables are altered at each start. */
-int64_t ls_migrate_stamp(struct ls_ctl_node *n)
+/* InnoDB reports the change time of the .frm file. */
+static void add_stamp(struct ls_migrate_stamps *s, struct ls_ctl_node *n, const char *schema,
+                      const char *table)
 {
-    char *text =
-        ls_ctl_value(n, "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
-                        "WHERE table_schema = 'mysql' AND table_name = 'innodb_table_stats'");
+    char *text = ls_ctl_value(n,
+                              "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
+                              "WHERE table_schema = '%s' AND table_name = '%s' "
+                              "AND engine = 'InnoDB'",
+                              schema, table);
     int64_t stamp = text != NULL ? strtoll(text, NULL, 10) : 0;
 
+    if (stamp > 0) {
+        s->oldest = s->oldest == 0 || stamp < s->oldest ? stamp : s->oldest;
+        s->newest = stamp > s->newest ? stamp : s->newest;
+    }
     free(text);
-    return stamp;
+}
+
+/* No single table tells: mariadb-upgrade, which Debian runs after a start, alters the server's,
+ * and clients alter their own. */
+struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
+{
+    struct ls_migrate_stamps s = {0};
+    json_t *tables = ls_ctl_rows(n, "SELECT table_schema AS s, table_name AS t "
+                                    "FROM information_schema.tables WHERE table_schema NOT IN "
+                                    "('mysql', 'sys', 'information_schema', 'performance_schema') "
+                                    "ORDER BY 1, 2 LIMIT 10");
+    json_t *table;
+    size_t i;
+
+    add_stamp(&s, n, "mysql", "innodb_table_stats");
+    json_array_foreach(tables, i, table)
+    {
+        add_stamp(&s, n, ls_ctl_json_get(table, "s"), ls_ctl_json_get(table, "t"));
+    }
+    json_decref(tables);
+    return s;
 }

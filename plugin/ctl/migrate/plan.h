@@ -15,7 +15,7 @@ struct ls_migrate_plan {
     bool pause_is_bound;     /* the cluster was up before `verify` looked */
     int64_t members;         /* with arbitrators */
     json_t *addresses;
-    json_t *stamps; /* ls_migrate_stamp() of each node at the fence; NULL or too short: unknown */
+    json_t *stamps; /* the newest stamp of each node at the fence; NULL or too short: unknown */
 };
 
 /* The options --to and --state. */
@@ -48,7 +48,10 @@ void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_clus
 void ls_migrate_refresh(struct ls_ctl_cluster *c);
 /* Zero UUID if the node shows none. */
 struct ls_gtid ls_migrate_position(const struct ls_ctl_node *n);
-/* When a file that every SST replaces was last written on this node; 0: unknown. */
-int64_t ls_migrate_stamp(struct ls_ctl_node *n);
+/* When some files that every SST replaces were last written on this node; 0: unknown. */
+struct ls_migrate_stamps {
+    int64_t oldest, newest;
+};
+struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n);
 
 #endif

@@ -59,8 +59,10 @@ static enum ls_ctl_exit check_position(const struct ls_migrate_stopped *s, const
         return ls_ctl_fail(
             LS_CTL_REFUSED,
             "This node did not stop last (safe_to_bootstrap is 0), "
-            "so other nodes may have newer data. Bootstrap the one that did, or give "
-            "the --position that `migrate fence` printed. Nothing was changed");
+            "so other nodes may have newer data. Nothing was changed. Bootstrap the one that did. "
+            "If none did, bootstrap the one with the highest seqno in grastate.dat, and add its "
+            "position. This node's is: --position %s:%" PRId64,
+            LS_UUID_STR(&at->uuid), at->seqno);
     }
     return LS_CTL_OK;
 }

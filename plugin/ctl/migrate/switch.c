@@ -292,9 +292,13 @@ static void print_plan(const struct job *job)
     for (size_t i = 0; i < job->edits.count; i++) {
         const struct ls_migrate_edit *e = &job->edits.items[i];
 
-        ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
-                   e->value != NULL ? "becomes " : "is commented out",
-                   e->value != NULL ? e->value : "");
+        if (!e->kept) {
+            ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
+                       e->value == NULL ? "is commented out" : "becomes ",
+                       e->value == NULL      ? ""
+                       : e->value[0] == '\0' ? "empty"
+                                             : e->value);
+        }
         if (e->added != NULL) {
             ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added);
         }
@@ -391,7 +395,8 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
     if (code != LS_CTL_OK) {
         return code;
     }
-    ls_migrate_edits_find(&job->edits, job->target, library);
+    ls_migrate_edits_find(&job->edits, job->target, library,
+                          job->target == LS_CTL_LOCKSTEP && !keeps_fence(job));
     find_stale(job);
     print_plan(job);
     return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))

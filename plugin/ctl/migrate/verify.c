@@ -160,11 +160,11 @@ static json_t *report_copies(const struct ls_ctl_cluster *c, const struct ls_mig
     for (size_t i = 0; i < c->count; i++) {
         struct ls_ctl_node *n = c->nodes[i];
         int64_t before = json_integer_value(json_array_get(plan->stamps, i));
-        int64_t now = ls_migrate_stamp(n);
+        int64_t now = ls_migrate_stamps(n).oldest;
 
         if (before == 0 || now == 0) {
             ls_ctl_say(LS_CTL_PLAIN, "Whether %s has received an SST is unknown.", n->name);
-        } else if (before != now) {
+        } else if (now > before) {
             ls_ctl_say(LS_CTL_WARN,
                        "%s has received an SST: its files have changed since the fence.", n->name);
             json_array_append_new(copied, ls_ctl_json_text(n->name));
