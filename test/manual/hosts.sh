@@ -39,11 +39,12 @@ cached_root() {
     ) 7>"/var/tmp/lockstep-hosts-$RELEASE.lock" >&2 && echo "$root"
 }
 
-# overlay NAME LOWER: a root in $LS_WORK/NAME, whose changes go to $LS_WORK/NAME.upper.
+# overlay NAME LOWER: a root in $LS_WORK/NAME, whose changes go to $LS_WORK/NAME.upper. Its syncs do nothing, so that
+# `doctor` does not measure the one disk that all hosts share.
 overlay() {
     local root=$LS_WORK/$1
     mkdir -p "$root" "$root.upper" "$root.work" &&
-        mount -t overlay overlay -o "lowerdir=$2,upperdir=$root.upper,workdir=$root.work,redirect_dir=on" "$root"
+        mount -t overlay overlay -o "lowerdir=$2,upperdir=$root.upper,workdir=$root.work,redirect_dir=on,volatile" "$root"
 }
 
 # What all hosts share: the package, names and keys of each other, and of systemd's own units only the journal and D-Bus.
