@@ -12,6 +12,7 @@
 #define CONFLICT_SHARE 0.01
 #define MIN_CONFLICTS 100
 #define MIN_CAUSAL_READS 1000
+#define MIN_LATENCIES 100
 #define SHORT_WINDOW_S 3600
 #define LOW_DISK_BYTES (1024.0 * 1024 * 1024)
 #define SMALL_LOG_BYTES (1024.0 * 1024 * 1024)
@@ -127,6 +128,17 @@ static void check_causal_reads(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
+/* Galera shows min/mean/max/deviation/count. A few slow write-sets after a start say nothing.
+ * -1: unknown. */
+static double replication_ms(const struct ls_ctl_node *n)
+{
+    const char *text = ls_ctl_status(n, "wsrep_evs_repl_latency");
+    const char *mean = strchr(text, '/'), *count = strrchr(text, '/');
+
+    return mean != NULL && strtod(count + 1, NULL) >= MIN_LATENCIES ? strtod(mean + 1, NULL) * 1000
+                                                                    : -1;
+}
+
 double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
 {
     json_t *members = ls_doctor_members(n);
@@ -136,9 +148,8 @@ double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
         double ms = ls_doctor_number(json_array_get(members, i), "rtt_ms", -1);
         longest = ms > longest ? ms : longest;
     }
-    const char *mean = strchr(ls_ctl_status(n, "wsrep_evs_repl_latency"), '/'); /* min/mean/... */
-    if (json_array_size(members) == 0 && mean != NULL && strtod(mean + 1, NULL) > 0) {
-        longest = strtod(mean + 1, NULL) * 1000;
+    if (json_array_size(members) == 0) {
+        longest = replication_ms(n);
     }
     json_decref(members);
     return longest;

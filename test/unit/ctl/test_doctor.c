@@ -84,7 +84,8 @@ static void missing_and_odd_values_find_nothing(void **state)
     expect_findings("{\"wsrep_evs_repl_latency\": \"0/0/0/0/0\", \"lockstep_log_sync_ms\": \"\","
                     "\"wsrep_flow_control_paused\": \"-nan\", \"lockstep_member_row_00\": \"[\"}",
                     "");
-    expect_findings("{\"wsrep_evs_repl_latency\": \"0.01/0.04/0.09/0.001/20\"}", "round-trip");
+    expect_findings("{\"wsrep_evs_repl_latency\": \"0.01/0.04/0.09/0.001/200\"}", "round-trip");
+    expect_findings("{\"wsrep_evs_repl_latency\": \"0.01/0.22/0.43/0.2/2\"}", "");
 }
 
 int main(void)
