@@ -33,6 +33,7 @@ class DriverForm:
         Metric("CPU s per 1,000 write-sets", LESS),
         Metric("certify p50, ms", LESS),
         Metric("certify p99, ms", LESS),
+        Metric("certify p99.9, ms", TOLD),
         Metric("longest gap, ms", TOLD),
     )
     sizes = {"128 B": 128, "1 KiB": 1024, "16 KiB": 16384, "1 MiB": 1048576}
@@ -136,6 +137,7 @@ class DriverForm:
             "CPU s per 1,000 write-sets": cpu * 1e3 / sum(commits),
             "certify p50, ms": percentile_ms("certify_us_p50"),
             "certify p99, ms": percentile_ms("certify_us_p99"),
+            "certify p99.9, ms": percentile_ms("certify_us_p999"),
             "longest gap, ms": max(int(result["longest_gap_ms"]) for result in results[:len(writing)]),
         }
 
@@ -203,6 +205,7 @@ class SysbenchForm:
             raise
         self.version = f"{answer['provider']} in MariaDB {answer['server']}"
         self.pids = [int(pid) for pid in answer["pids"].split(",")]
+        self.sockets = answer["sockets"].split(",")
 
     def answer(self, seconds):
         line = self.servers.line(seconds)

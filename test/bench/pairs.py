@@ -18,12 +18,13 @@ Result = dict[str, float]
 
 
 class Setup(NamedTuple):
-    """What differs from the defaults. galera-4's servers always have FLUSH."""
+    """What differs from the defaults."""
 
     form: type
     cnf: tuple[str, ...] = ()  # on both sides
     options: str = ""  # of Lockstep
     env: dict[str, str] = {}  # for the script `servers`
+    galera_cnf: tuple[str, ...] = (FLUSH,)
 
 
 def positive(text: str) -> int:
@@ -63,7 +64,7 @@ def clusters(args: argparse.Namespace, setup: Setup) -> Iterator[list]:
     """A's and B's. In the end the nodes of each must hold the same data."""
     with contextlib.ExitStack() as stack:
         both = []
-        for letter, path, options, cnf in (("A", args.a, "", (FLUSH,)), ("B", args.b, setup.options, ())):
+        for letter, path, options, cnf in (("A", args.a, "", setup.galera_cnf), ("B", args.b, setup.options, ())):
             env = dict(setup.env, BENCH_CNF="\n".join(cnf + setup.cnf))
             both.append(setup.form(Side(letter, os.path.abspath(path), options,
                                         f"{ROOT}/build/test/node/driver/ls-driver", ["--rand-type=uniform"], env)))

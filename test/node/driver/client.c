@@ -543,7 +543,8 @@ static void print_result(const struct histogram *certify, const struct histogram
            "bf_refused=%lld replays=%lld replay_failures=%lld aborted_before_certify=%lld "
            "tois=%lld toi_failures=%lld applied_failed=%lld longest_gap_ms=%lld "
            "certify_us_avg=%.0f certify_us_p50=%lld certify_us_p95=%lld certify_us_p99=%lld "
-           "certify_us_max=%lld commit_us_p50=%lld commit_us_p99=%lld violations=%lld\n",
+           "certify_us_p999=%lld certify_us_max=%lld commit_us_p50=%lld commit_us_p99=%lld "
+           "violations=%lld\n",
            seconds, SINCE(commits), (double)SINCE(commits) / seconds, SINCE(applied), cpu,
            cpu * 1e6 / (double)(SINCE(commits) > 0 ? SINCE(commits) : 1), SINCE(cert_failures),
            SINCE(unordered_failures), SINCE(bf_aborts), SINCE(bf_refused), SINCE(replays),
@@ -553,6 +554,7 @@ static void print_result(const struct histogram *certify, const struct histogram
            (long long)histogram_percentile_us(certify, 50),
            (long long)histogram_percentile_us(certify, 95),
            (long long)histogram_percentile_us(certify, 99),
+           (long long)histogram_percentile_us(certify, 99.9),
            (long long)histogram_percentile_us(certify, 100),
            (long long)histogram_percentile_us(commit_hist, 50),
            (long long)histogram_percentile_us(commit_hist, 99), (long long)violations);

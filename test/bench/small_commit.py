@@ -1,0 +1,80 @@
+"""The rows of `settings` that are no throughput: what one small commit costs a follower, how often it is not yet
+visible there, and the tail of `certify`."""
+
+import argparse
+import itertools
+import time
+from typing import NamedTuple
+
+import pairs
+from child import cpu_seconds
+from forms import DriverForm, Side, SysbenchForm
+from pairs import Result, Setup
+from sqlclient import Connection
+
+# Longer than Lockstep takes to move its leader to the only writer.
+WARM_SECONDS = 7
+
+
+class InsertForm(SysbenchForm):
+    """One client inserts one row at a time on node 1. With the cell ("read",) it then looks for the row on node 2."""
+
+    def __init__(self, side: Side) -> None:
+        super().__init__(side)
+        self.writer, *self.followers = (Connection(socket) for socket in self.sockets)
+        self.writer.execute("CREATE TABLE bench.small (id INT PRIMARY KEY)")
+        self.ids = itertools.count()
+
+    def catch_up(self) -> None:
+        for follower in self.followers:
+            follower.execute("SET wsrep_sync_wait=1")
+            follower.execute("SELECT 1 FROM bench.small LIMIT 1")
+            follower.execute("SET wsrep_sync_wait=0")
+
+    def measure(self, cell: tuple, seconds: int) -> Result:
+        self.catch_up()
+        commits = missing = 0
+        cpu = -cpu_seconds(self.pids[1:])
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            row = next(self.ids)
+            self.writer.execute(f"INSERT INTO bench.small VALUES ({row})")
+            commits += 1
+            if cell == ("read",):
+                missing += not self.followers[0].execute(f"SELECT id FROM bench.small WHERE id = {row}")
+        self.catch_up()
+        cpu += cpu_seconds(self.pids[1:])
+        return {"commits/s": commits / seconds, "follower µs": cpu * 1e6 / commits / len(self.followers),
+                "missing %": 100 * missing / commits}
+
+
+class Row(NamedTuple):
+    title: str
+    setup: Setup
+    cell: tuple
+    figures: dict[str, str]  # a metric, and the words for it
+
+
+ROWS = {
+    "follower": Row("One client inserts single rows, both with flush=0", Setup(InsertForm, galera_cnf=()), ("write",),
+                    {"commits/s": "commits a second", "follower µs": "CPU time of a follower for each, in µs"}),
+    "stale": Row("The same, 0.5 ms round trip", Setup(InsertForm, env={"BENCH_ONE_WAY_US": "250"}, galera_cnf=()),
+                 ("read",), {"commits/s": "commits a second", "missing %": "rows not yet on another node, in %"}),
+    "tail": Row("Provider alone, `log.sync=none`, 16 clients on each node write 16 KiB",
+                Setup(DriverForm, options="log.sync=none"), ("16 KiB", 16, "all"),
+                {"write-sets/s": "write-sets a second", "certify p99.9, ms": "p99.9 of `certify`, in ms"}),
+}
+
+
+def report(args: argparse.Namespace) -> None:
+    rows = [ROWS[name] for name in args.only if name in ROWS]
+    if rows:
+        print("\n| Setting | Figure | galera-4 | Lockstep |\n|---|---|--:|--:|")
+    for row in rows:
+        with pairs.clusters(args, row.setup) as both:
+            for cluster in both:
+                cluster.measure(row.cell, WARM_SECONDS)
+            results = pairs.in_turn(both, args.pairs, lambda cluster: cluster.measure(row.cell, args.seconds))
+        for place, (metric, words) in enumerate(row.figures.items()):
+            values = (f"{value:,.{int(value < 100)}f}" for value in pairs.medians(results, metric))
+            pairs.print_row("" if place else row.title, words, *values)
