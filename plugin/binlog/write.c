@@ -10,7 +10,7 @@
 #define GTID_TRANSACTIONAL 4
 #define GTID_DDL 32
 #define OPTION_EXPLICIT_TIMESTAMPS (UINT32_C(1) << 24)
-#define VARIABLES_FIXED 23 /* bytes of those below, without the name of the time zone */
+#define VARIABLES_FIXED 23 /* bytes of those below, without zone name and defaults */
 
 static struct ls_writer begin(uint32_t time_s, uint8_t type, uint32_t server_id, uint8_t *out)
 {
@@ -76,10 +76,11 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
 {
     struct ls_writer w = begin(q->time_s, LS_EVENT_QUERY, q->server_id, out);
     size_t zone = strnlen(q->time_zone, UINT8_MAX);
+    size_t defaults = q->defaults != NULL ? 2 + 4 * (size_t)q->default_count : 0;
 
     w = ls_writer_init(w.pos, most - LS_EVENT_HEADER);
     ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
-    ls_put_u16(&w, (uint16_t)(VARIABLES_FIXED + zone));
+    ls_put_u16(&w, (uint16_t)(VARIABLES_FIXED + zone + defaults));
     ls_put_u8(&w, LS_QUERY_OPTIONS);
     ls_put_u32(&w, q->explicit_timestamps ? OPTION_EXPLICIT_TIMESTAMPS : 0);
     ls_put_u8(&w, LS_QUERY_SQL_MODE);
@@ -91,6 +92,14 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
     ls_put_u8(&w, LS_QUERY_TIME_ZONE);
     ls_put_u8(&w, (uint8_t)zone);
     ls_put_bytes(&w, q->time_zone, zone);
+    if (q->defaults != NULL) {
+        ls_put_u8(&w, LS_QUERY_COLLATIONS);
+        ls_put_u8(&w, q->default_count);
+        for (size_t i = 0; i < q->default_count; i++) {
+            ls_put_u16(&w, q->defaults[i][0]);
+            ls_put_u16(&w, q->defaults[i][1]);
+        }
+    }
     ls_put_u8(&w, 0); /* ends the name of the database */
     ls_put_bytes(&w, q->text, strlen(q->text));
     return w.failed ? 0 : end(out, (size_t)(w.pos - out));

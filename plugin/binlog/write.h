@@ -22,6 +22,10 @@ struct ls_query_plan {
     uint64_t sql_mode;
     uint16_t connection, server; /* collations; the first also gives the text's character set */
     bool explicit_timestamps;    /* explicit_defaults_for_timestamp */
+    /* character_set_collations, as pairs: a character set's primary collation, and the collation
+     * that it defaults to. NULL: the server has no such variable. */
+    const uint16_t (*defaults)[2];
+    uint8_t default_count;
 };
 /* Returns the size; 0: it needs more than `most`, which is at least LS_EVENT_MADE_MAX. */
 size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t most);

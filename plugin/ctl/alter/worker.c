@@ -18,6 +18,7 @@
 #define RETRY_MOST_US 10000000
 #define GUARD_POLL_US 2000
 #define LOG_OVERFLOWS 3
+#define COLLATIONS "character_set_collations" /* from MariaDB 11.2 on */
 
 /* While the statement waits for a lock, so does everything else on its table, appliers too: hence
  * the short timeouts. The other settings make the result the same on every node. */
@@ -28,9 +29,12 @@ static const char session[] =
     "auto_increment_increment=1, auto_increment_offset=1, foreign_key_checks=1, unique_checks=1, "
     "check_constraint_checks=1";
 #define SQL_MODE_BITS (1U << 22 | 1U << 26 | 1U << 30) /* of that sql_mode */
-static const char *const shared[] = {"time_zone", "innodb_strict_mode",
+static const char *const shared[] = {"time_zone",
+                                     "innodb_strict_mode",
                                      "explicit_defaults_for_timestamp",
-                                     "system_versioning_alter_history"};
+                                     "system_versioning_alter_history",
+                                     "old_mode",
+                                     COLLATIONS};
 
 struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct ls_ctl_node *n)
 {
@@ -51,18 +55,49 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
     return open;
 }
 
+#define APPLICABILITY "information_schema.COLLATION_CHARACTER_SET_APPLICABILITY"
 #define COLLATION_ID(variable)                                                                     \
-    "SELECT ID AS n FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY "                \
-    "WHERE FULL_COLLATION_NAME = @@" variable
+    "SELECT ID AS n FROM " APPLICABILITY " WHERE FULL_COLLATION_NAME = @@" variable
+
+static bool has_variable(const struct ls_alter_run *r, const char *name)
+{
+    return json_object_get(r->node->variables, name) != NULL;
+}
+
+/* The workers' value of COLLATIONS, as the pairs of a query event. While that variable is empty,
+ * IS_DEFAULT marks the primary collation of each character set. */
+static bool read_defaults(struct ls_alter_run *r, const char *what, uint16_t pairs[UINT8_MAX][2],
+                          uint8_t *count)
+{
+    json_t *rows =
+        ls_alter_rows(r, what,
+                      "SET STATEMENT " COLLATIONS " = '' FOR SELECT p.ID AS charset, d.ID AS id "
+                      "FROM " APPLICABILITY " d JOIN " APPLICABILITY
+                      " p USING (CHARACTER_SET_NAME) WHERE p.IS_DEFAULT = 'Yes' "
+                      "AND FIND_IN_SET(CONCAT(d.CHARACTER_SET_NAME, '=', d.FULL_COLLATION_NAME), "
+                      "'%s') ORDER BY 1",
+                      ls_ctl_variable(r->node, COLLATIONS));
+
+    for (*count = 0; *count < UINT8_MAX && *count < json_array_size(rows); ++*count) {
+        pairs[*count][0] = (uint16_t)ls_ctl_json_number(json_array_get(rows, *count), "charset", 0);
+        pairs[*count][1] = (uint16_t)ls_ctl_json_number(json_array_get(rows, *count), "id", 0);
+    }
+    json_decref(rows);
+    return rows != NULL;
+}
 
 bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int64_t timestamp,
                               struct ls_ctl_buf *hex)
 {
     const char *what = "read the server's settings";
+    bool has_defaults = has_variable(r, COLLATIONS);
+    uint16_t defaults[UINT8_MAX][2];
+    uint8_t default_count = 0;
     int64_t connection, server;
 
     if (!ls_alter_number(r, &connection, what, COLLATION_ID("collation_connection")) ||
-        !ls_alter_number(r, &server, what, COLLATION_ID("collation_server"))) {
+        !ls_alter_number(r, &server, what, COLLATION_ID("collation_server")) ||
+        (has_defaults && !read_defaults(r, what, defaults, &default_count))) {
         return false;
     }
     const struct ls_query_plan query = {
@@ -73,6 +108,8 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
         .sql_mode = SQL_MODE_BITS,
         .connection = (uint16_t)connection,
         .server = (uint16_t)server,
+        .defaults = has_defaults ? (const uint16_t(*)[2])defaults : NULL,
+        .default_count = default_count,
         .explicit_timestamps =
             strcmp(ls_ctl_variable(r->node, "explicit_defaults_for_timestamp"), "ON") == 0};
     uint8_t *event = ls_ctl_alloc(LS_CHANGE_STATEMENT_SIZE);
@@ -105,7 +142,8 @@ bool ls_alter_worker_connect(struct ls_alter_worker *w)
         ok = false;
     }
     for (size_t i = 0; ok && i < sizeof(shared) / sizeof(shared[0]); i++) {
-        ok = ls_ctl_exec(n, "SET SESSION %s = '%s'", shared[i],
+        ok = !has_variable(w->run, shared[i]) ||
+             ls_ctl_exec(n, "SET SESSION %s = '%s'", shared[i],
                          ls_ctl_variable(w->run->node, shared[i]));
     }
     return keep(w, ok);
