@@ -19,6 +19,7 @@
 #include <strings.h>
 
 #define STATUS_SOCKET_US 1000000
+#define LOGIN_TRIES 5
 
 struct ls_ctl_node *ls_ctl_node_new(const char *address)
 {
@@ -257,6 +258,22 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
     return true;
 }
 
+/* A session that has done nothing yet can get error 1213 from MariaDB 11.8 beside DDL. Nothing here
+ * changes data, so it is safe to repeat. */
+static bool open_session(struct ls_ctl_node *n)
+{
+    for (int tries = 1;; tries++) {
+        if (ls_ctl_log_in(n) && read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") &&
+            ls_ctl_refresh(n)) {
+            return true;
+        }
+        ls_ctl_disconnect(n);
+        if (n->error_number != ER_LOCK_DEADLOCK || tries == LOGIN_TRIES) {
+            return false;
+        }
+    }
+}
+
 bool ls_ctl_connect(struct ls_ctl_node *n)
 {
     ls_ctl_disconnect(n);
@@ -268,9 +285,7 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
                  "name all nodes with --node");
         return false;
     }
-    if (!ls_ctl_log_in(n) || !read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") ||
-        !ls_ctl_refresh(n)) {
-        ls_ctl_disconnect(n);
+    if (!open_session(n)) {
         if (!ls_ctl_login_refused(n)) {
             read_without_sql(n);
         }
