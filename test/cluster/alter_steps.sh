@@ -47,7 +47,7 @@ survives() {
     say "    exit code $code"
     { [ "$code" = 0 ] || finishes "${options[@]}"; } && defined 2 t.m "$changed" && { [ -z "${node:-}" ] || comes_back "$node"; } &&
         cluster_wait_size 3 1 2 3 && defined_alike t.m 1 2 3 && model_grows 1 2 3 && nothing_left 2 &&
-        values_are '=' none "$(status 2 wsrep_schema_change)"
+        is_silent status 2 wsrep_schema_change
 }
 
 # at_each_step METHOD [PATTERN COUNT]...

@@ -32,13 +32,13 @@ static size_t series_size(const char *version)
 
 static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
 {
-    const char *state = ls_ctl_status(n, "wsrep_schema_change");
     const char *version = ls_ctl_variable(r->node, "version");
 
-    if (strcmp(state, "none") != 0) {
-        return state[0] == '{'
-                   ? REFUSE(r, "another table is being altered; see lockstepctl status")
-                   : REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
+    if (!ls_alter_has_format_4(n)) {
+        return REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
+    }
+    if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
+        return REFUSE(r, "another table is being altered; see lockstepctl status");
     }
     if (!ls_ctl_is_synced(n)) {
         return REFUSE(r, "%s is not Synced", n->name);

@@ -55,6 +55,8 @@ bool ls_alter_stop(struct ls_alter_run *r, enum ls_alter_end end, const char *fm
 bool ls_alter_failed(struct ls_alter_run *r, const char *what);
 /* False if a signal has arrived. */
 bool ls_alter_sleep(struct ls_alter_run *r, int64_t us);
+/* Whether the node is in a cluster of format 4 or later. It needs no status plugin. */
+bool ls_alter_has_format_4(const struct ls_ctl_node *n);
 /* The time to leave between two statements on triggers. Before cluster format 4, a node's provider
  * may let such a statement fail on a table whose triggers an aborted writer was parsing. Writers
  * parse them right after each of these statements. */

@@ -491,7 +491,7 @@ void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE])
     struct ls_change *c = &p->change;
 
     snprintf(out, LS_CHANGE_TEXT_SIZE, "%s",
-             ls_node_format(p) < LS_FORMAT_CHANGES ? "unavailable" : "none");
+             ls_node_format(p) < LS_FORMAT_CHANGES ? "unavailable" : "");
     ls_mutex_lock(&c->lock);
     if (c->state.role != LS_CHANGE_OUT) {
         ls_mutex_lock(&p->lock);

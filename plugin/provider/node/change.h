@@ -41,7 +41,7 @@ bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t siz
  * node has just learned that its database is not from the middle of one. */
 bool ls_change_watch(struct ls_provider *p);
 
-/* The value of wsrep_schema_change. */
+/* The value of wsrep_schema_change; empty if a change could be opened and none is. */
 void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE]);
 
 #endif

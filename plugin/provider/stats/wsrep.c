@@ -321,7 +321,9 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
     add_group(s, a);
     char change[LS_CHANGE_TEXT_SIZE];
     ls_change_describe(p, change);
-    add_text(a, "schema_change", "%s", change);
+    if (change[0] != '\0') { /* in a cluster at rest, the names are exactly Galera's */
+        add_text(a, "schema_change", "%s", change);
+    }
     free(s);
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */
 }
