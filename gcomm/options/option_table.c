@@ -165,6 +165,9 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
     {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},
+    {"rejoin.method", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|ist|sst")},
+    {"rejoin.apply_rate", LS_OPT_INT, QUIET, "100000", AT_LEAST(1)},
+    {"rejoin.copy_rate", LS_OPT_SIZE, QUIET, "0", AT_LEAST(0)},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 

@@ -574,6 +574,10 @@ static void read_sst(const struct ls_options *o, struct ls_provider_settings *ou
                          : strcasecmp(transport, "script") == 0 ? LS_SST_TRANSPORT_SCRIPT
                                                                 : LS_SST_TRANSPORT_AUTO;
     out->sst_timeout_us = ls_options_get_period_us(o, "sst.timeout");
+    out->rejoin_by_ist = strcasecmp(ls_options_get_text(o, "rejoin.method"), "ist") == 0;
+    out->rejoin_by_sst = strcasecmp(ls_options_get_text(o, "rejoin.method"), "sst") == 0;
+    out->rejoin_apply_rate = ls_options_get_int(o, "rejoin.apply_rate");
+    out->rejoin_copy_rate = ls_options_get_int(o, "rejoin.copy_rate");
 }
 
 static void read_log(const struct ls_provider_options *po, struct ls_provider_settings *s)

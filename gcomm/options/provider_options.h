@@ -60,6 +60,8 @@ struct ls_provider_settings {
 
     enum ls_sst_transport_setting sst_transport;
     int64_t sst_timeout_us;
+    bool rejoin_by_ist, rejoin_by_sst; /* rejoin.method */
+    int64_t rejoin_apply_rate, rejoin_copy_rate;
 
     uint32_t fc_limit;
     double fc_factor;

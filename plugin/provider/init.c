@@ -21,6 +21,7 @@
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/rejoin.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -129,6 +130,9 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, &settings);
         rc = check_discard(p, &settings, &err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_rejoin_settle(p, settings.base_dir, &err);
     }
     if (rc == LS_OK) {
         rc = ls_start_position_open(p, &settings, &position, &err);

@@ -404,6 +404,11 @@ enum ls_rc ls_file_lock_shared(int fd, const char *what, struct ls_error *err)
     return lock(fd, LOCK_SH, what, err);
 }
 
+void ls_file_pass_on(int fd)
+{
+    (void)fcntl(fd, F_SETFD, 0);
+}
+
 bool ls_file_is_at(int fd, const char *path)
 {
     struct stat a;

@@ -88,6 +88,8 @@ void ls_file_evict(const char *path);
 enum ls_rc ls_file_lock(int fd, const char *what, struct ls_error *err);
 /* The same, but shared. NFS grants no exclusive lock on a file that is open only for reading. */
 enum ls_rc ls_file_lock_shared(int fd, const char *what, struct ls_error *err);
+/* Lets the programs that this process starts inherit the descriptor, and with it a lock. */
+void ls_file_pass_on(int fd);
 /* False when the name was unlinked or replaced since fd was opened. */
 bool ls_file_is_at(int fd, const char *path);
 /* The opposite, but true only where that is known, and not after an error of the disk. */

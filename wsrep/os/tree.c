@@ -2,10 +2,15 @@
 #include "wsrep/os/tree.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define REMOVE_DESCRIPTORS 16
 
 struct walk {
     unsigned max_depth;
@@ -27,8 +32,8 @@ static void walk_dir(const struct walk *w, int parent, const char *name, unsigne
         return;
     }
     for (const struct dirent *d = readdir(dir); d != NULL; d = readdir(dir)) {
-        if (strcmp(d->d_name, ".") == 0 || strcmp(d->d_name, "..") == 0 ||
-            fstatat(fd, d->d_name, &st, 0) != 0 || !(S_ISDIR(st.st_mode) || S_ISREG(st.st_mode))) {
+        if (ls_tree_is_dots(d->d_name) || fstatat(fd, d->d_name, &st, 0) != 0 ||
+            !(S_ISDIR(st.st_mode) || S_ISREG(st.st_mode))) {
             continue;
         }
         struct ls_tree_entry e = {
@@ -49,4 +54,48 @@ void ls_tree_walk(const char *dir, unsigned max_depth,
                   bool (*visit)(void *ctx, const struct ls_tree_entry *e), void *ctx)
 {
     walk_dir(&(struct walk){max_depth, visit, ctx}, AT_FDCWD, dir, 0);
+}
+
+enum ls_tree_kind ls_tree_kind(const char *path)
+{
+    struct stat st;
+
+    if (lstat(path, &st) != 0) {
+        return LS_TREE_UNKNOWN;
+    }
+    if (S_ISLNK(st.st_mode)) {
+        return LS_TREE_LINK;
+    }
+    return S_ISREG(st.st_mode) ? LS_TREE_FILE : S_ISDIR(st.st_mode) ? LS_TREE_DIR : LS_TREE_SPECIAL;
+}
+
+bool ls_tree_is_dots(const char *name)
+{
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0;
+}
+
+enum ls_rc ls_tree_make_dir(const char *path, const char *like, struct ls_error *err)
+{
+    struct stat st;
+
+    if (stat(like, &st) != 0 || mkdir(path, st.st_mode & ALLPERMS) != 0) {
+        return ls_error_set(err, LS_E_IO, "cannot create %s: %s", path, strerror(errno));
+    }
+    return LS_OK;
+}
+
+static int remove_one(const char *path, const struct stat *st, int type, struct FTW *at)
+{
+    return remove(path);
+}
+
+enum ls_rc ls_tree_remove(const char *path, struct ls_error *err)
+{
+    struct stat st;
+
+    if ((lstat(path, &st) != 0 && errno == ENOENT) ||
+        nftw(path, remove_one, REMOVE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_IO, "cannot remove %s: %s", path, strerror(errno));
 }

@@ -1,6 +1,8 @@
-/* Walks a directory tree that may change meanwhile. */
+/* Directory trees: walks one that may change meanwhile, and makes and removes them. */
 #ifndef LS_OS_TREE_H
 #define LS_OS_TREE_H
+
+#include "wsrep/base/error.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -17,5 +19,16 @@ struct ls_tree_entry {
  * it returns true. Follows symbolic links, and skips what cannot be read. */
 void ls_tree_walk(const char *dir, unsigned max_depth,
                   bool (*visit)(void *ctx, const struct ls_tree_entry *e), void *ctx);
+
+enum ls_tree_kind { LS_TREE_UNKNOWN, LS_TREE_FILE, LS_TREE_DIR, LS_TREE_LINK, LS_TREE_SPECIAL };
+/* A symbolic link is not followed. */
+enum ls_tree_kind ls_tree_kind(const char *path);
+/* "." or "..". */
+bool ls_tree_is_dots(const char *name);
+/* A new directory with the permissions of the directory `like`. */
+enum ls_rc ls_tree_make_dir(const char *path, const char *like, struct ls_error *err);
+/* Removes a file, or a directory with all that it holds on its file system. Follows no link. LS_OK
+ * also if it is missing. */
+enum ls_rc ls_tree_remove(const char *path, struct ls_error *err);
 
 #endif

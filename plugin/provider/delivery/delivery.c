@@ -215,6 +215,8 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     if (own != NULL) {
         decide_own(p, own, e, &res);
     } else if (e->seqno > p->delivery->unneeded_upto) {
+        atomic_fetch_add_explicit(&p->counters.received_keys, res.pass ? view.key_count : 0,
+                                  memory_order_relaxed);
         queue_foreign(p, ev, view.header.flags, &res);
     }
     if (res.pass && (view.header.flags & LS_WS_CHANGE) != 0) {

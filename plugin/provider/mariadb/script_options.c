@@ -6,10 +6,12 @@
 
 #include "sst/transport/script.h"
 #include "wsrep/os/capture.h"
+#include "wsrep/os/process.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { FILE_OPTIONS = 3 };
 
@@ -60,4 +62,35 @@ enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err)
     free(xtrabackup);
     free(mariabackup);
     return rc;
+}
+
+/* Changes the text. */
+static bool names_any(char *text, const char *const *names)
+{
+    bool found = false;
+
+    for (char *c = text; (c = strchr(c, '_')) != NULL; c++) {
+        *c = '-';
+    }
+    for (; *names != NULL; names++) {
+        found = found || strcasestr(text, *names) != NULL;
+    }
+    return found;
+}
+
+bool ls_script_options_may_set(const char *const *names)
+{
+    char *server = NULL, **args = NULL;
+    size_t count = 0;
+    bool found = print_group("--mysqld", &server, NULL) != LS_OK || names_any(server, names) ||
+                 !ls_process_arguments(&args, &count);
+
+    for (size_t i = 0; !found && i < count; i++) {
+        found = names_any(args[i], names);
+    }
+    if (args != NULL) {
+        ls_process_arguments_free(args);
+    }
+    free(server);
+    return found;
 }

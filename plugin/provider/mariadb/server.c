@@ -90,6 +90,18 @@ bool ls_server_is_read_only(void)
     return on;
 }
 
+const char *ls_server_sst_method(void)
+{
+    const char *method = ls_symbols.sst_method != NULL ? *ls_symbols.sst_method : NULL;
+
+    return method != NULL ? method : "";
+}
+
+bool ls_server_has_binlog(void)
+{
+    return ls_symbols.has_binlog == NULL || *ls_symbols.has_binlog;
+}
+
 bool ls_server_rejects_queries(void)
 {
     return ls_symbols.reject_queries != NULL && *ls_symbols.reject_queries != 0;

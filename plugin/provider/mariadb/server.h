@@ -24,6 +24,10 @@ bool ls_server_skips_foreign_keys(void);
 bool ls_server_has_tables(void);
 /* read_only is anything but OFF. */
 bool ls_server_is_read_only(void);
+/* wsrep_sst_method; "": unknown. */
+const char *ls_server_sst_method(void);
+/* log_bin; true also if that is unknown. */
+bool ls_server_has_binlog(void);
 /* wsrep_reject_queries is anything but NONE. */
 bool ls_server_rejects_queries(void);
 unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */

@@ -149,6 +149,7 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
         "the donor's error log may name, and start the server again.",
         why,
         p->data.intact ? "This node's data and position are unchanged."
+        : p->data.kept ? "The next start puts this node's former data back, and rejoins by IST."
                        : "This node needs an SST.");
     leave(p);
     int64_t deadline_us = ls_clock_us() + LEAVE_BEFORE_ABORT_US;

@@ -84,7 +84,7 @@ struct ls_ist {
 struct ls_counters {
     _Atomic uint64_t replicated, replicated_bytes;
     _Atomic uint64_t repl_keys, repl_keys_bytes, repl_data_bytes, repl_other_bytes;
-    _Atomic uint64_t received, received_bytes;
+    _Atomic uint64_t received, received_bytes, received_keys;
     _Atomic uint64_t local_commits, local_cert_failures, local_replays;
     _Atomic uint64_t causal_reads;
     _Atomic uint64_t send_now, send_max, send_min, send_sum, send_samples;
@@ -155,6 +155,8 @@ struct ls_data {
     bool provisioned;     /* an operator put the data there; until the node has joined */
     bool sst_interrupted; /* found so at start */
     bool intact;          /* if an SST aborts the process now, the data are still unchanged */
+    bool kept;            /* the next start puts them back if it does (rule 45) */
+    bool choice_failed;   /* the last start chose an SST, and did not complete it */
     /* The server crashed in the TOI statement ddl_seqno. The database may go on from there only as
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;

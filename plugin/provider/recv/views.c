@@ -19,6 +19,7 @@
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/transfer/rejoin.h"
 
 #include "sst/state/exit_position.h"
 #include "sst/state/gvwstate.h"
@@ -299,7 +300,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         return;
     }
     judge_epoch(p, join);
-    bool known = stream_suffices(p, join);
+    bool known = stream_suffices(p, join) && !ls_rejoin_prefers_sst(p, join);
     /* A server that bootstraps erases its storage engine's position for a moment: until that is
      * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
     if ((join->bootstrap && (known || p->data.ended_clean)) || atomic_load(&p->state.storage_up)) {

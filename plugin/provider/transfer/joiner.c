@@ -11,6 +11,7 @@
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/failed_donors.h"
 #include "plugin/provider/transfer/gtid_domain.h"
+#include "plugin/provider/transfer/rejoin.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
@@ -241,7 +242,7 @@ static bool has_script_succeeded(const struct ask *ask)
 
 /* The server reports an SST only when it has started, which a typo in its options prevents. So the
  * SST is recorded as soon as donor and script have both succeeded; the next start then recovers the
- * position from the storage engine. */
+ * position from the storage engine. Where the former data are kept, it goes back to those. */
 static void wait_received(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
 {
     ls_mutex_lock(&p->lock);
@@ -251,7 +252,7 @@ static void wait_received(struct ls_provider *p, const struct ls_join *join, str
         ls_mutex_lock(&p->lock);
         ls_transport_check_joiner(p);
         last = over(p);
-        if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 &&
+        if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 && !p->data.kept &&
             has_script_succeeded(ask)) {
             ls_mutex_unlock(&p->lock);
             save_copy(p, join, ask);
@@ -448,6 +449,7 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
             "The server's start has failed or was stopped. %s. Fix the error above and start "
             "the server again",
             ask->saved             ? "The SST was complete, and is kept"
+            : p->data.kept         ? "The next start puts this node's former data back"
             : ask->have.seqno >= 0 ? "This node's data and position are unchanged"
                                    : "The donor had not confirmed the SST, so it is repeated");
         return false;
@@ -631,6 +633,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         return false; /* leaving: unless the SST was saved, the file shows no position */
     }
     save_copy(p, join, &ask);
+    ls_rejoin_end(p);
     p->transfer->copied_at = got.granted_at;
     ls_votes_copied(p, got.position.seqno, &got.donor, got.granted_at);
     ls_info("SST received: %s:%lld", LS_UUID_STR(&got.position.uuid),

@@ -1,0 +1,225 @@
+/* Gathers the facts for sst/donor/rejoin.h, and keeps the database's files with sst/state/kept.h.
+ */
+#include "plugin/provider/transfer/rejoin.h"
+
+#include "plugin/provider/mariadb/recover.h"
+#include "plugin/provider/mariadb/script_options.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/transfer/context.h"
+
+#include "sst/donor/donor.h"
+#include "sst/donor/rejoin.h"
+#include "sst/state/kept.h"
+#include "sst/state/recovery_marks.h"
+#include "sst/transport/data_size.h"
+#include "sst/transport/script.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+
+#include <stdio.h>
+
+#define SAMPLE_US 1000000 /* of the gap's arrival, before the rest is estimated from it */
+#define POLL_US 10000
+#define SCRIPT_END_US 60000000
+#define LOGGED_SEQNOS 1000 /* a shorter gap is not worth a line */
+
+enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct ls_error *err)
+{
+    struct ls_kept_dirs dirs = {.data = p->server.data_dir, .state = state_dir};
+    int64_t deadline_us = ls_clock_us() + SCRIPT_END_US;
+    enum ls_kept_outcome outcome;
+    struct ls_error why = {0};
+    enum ls_rc rc;
+
+    if (ls_recover_storage_is_open()) {
+        ls_kept_drop(dirs.data, -1);
+        return LS_OK;
+    }
+    while ((rc = ls_kept_settle(&dirs, &outcome, &why)) == LS_E_BUSY &&
+           ls_clock_us() < deadline_us) { /* each try waits for a second */
+        ls_server_extend_start();
+    }
+    if (rc != LS_OK) {
+        return ls_error_set(err, rc,
+                            "the data from before the failed SST cannot be put back: %s. Fix that, "
+                            "or delete " LS_KEPT_DIR " in the data directory to get another SST",
+                            rc == LS_E_BUSY ? "its script is still running" : why.text);
+    }
+    p->data.choice_failed = outcome != LS_KEPT_NONE;
+    if (outcome == LS_KEPT_PUT_BACK) {
+        ls_info("The SST that the last start chose was not completed. The data from before it are "
+                "back in place");
+        /* It was recovered from the files that the SST had left. */
+        p->server.start_position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
+    } else if (outcome == LS_KEPT_CHANGED) {
+        ls_warn("The SST that the last start chose was not completed, and the files from before it "
+                "have been changed since. They are discarded: this node needs an SST");
+    }
+    return LS_OK;
+}
+
+static bool uses_mariabackup(void)
+{
+    return ls_script_method_of(ls_server_sst_method()) == LS_SCRIPT_MARIABACKUP;
+}
+
+static bool is_replica(const char *data_dir)
+{
+    struct ls_file_list list = {0};
+    bool is = ls_file_list_dir(data_dir, "master", ".info", &list, NULL) != LS_OK || list.count > 0;
+
+    ls_file_list_free(&list);
+    return is;
+}
+
+static struct ls_rejoin_facts gather_own(struct ls_provider *p, const struct ls_join *join)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_rejoin_facts f = {
+        .ist_forced = p->settings.rejoin_by_ist,
+        .sst_forced = p->settings.rejoin_by_sst,
+        .apply_rate = (double)p->settings.rejoin_apply_rate,
+        .copy_rate = (double)p->settings.rejoin_copy_rate,
+        .config = &p->cluster.config,
+        .self = p->cluster.self,
+    };
+    ls_mutex_unlock(&p->lock);
+    f.storage_open = atomic_load(&p->state.storage_up) || ls_recover_storage_is_open();
+    f.irreplaceable = atomic_load(&p->data.ddl_interrupted) ||
+                      ls_recovery_mark_is_set(ls_saved_state_dir(p->data.saved), LS_MARK_RESTORED);
+    f.failed_before = p->data.choice_failed;
+    f.without_log = !join->from_log;
+    f.blocks_donor = !uses_mariabackup();
+    f.replicates = ls_server_has_binlog() || is_replica(p->server.data_dir);
+    f.gap.seqnos = join->joined.seqno - ls_monitor_position(&p->apply_order);
+    (void)ls_file_free_bytes(p->server.data_dir, &f.free_bytes, NULL);
+    return f;
+}
+
+static bool is_subdirectory(const char *dir, const char *of)
+{
+    return ls_file_is_below(dir, of) && !ls_file_is_same(dir, of);
+}
+
+/* The facts that take time to find. */
+static void gather_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
+{
+    static const char *const outer_dirs[] = {"innodb-data-home-dir", "innodb-log-group-home-dir",
+                                             "innodb-undo-directory", "aria-log-dir-path", NULL};
+    static const char *const rejects[] = {"wsrep-sst-donor-rejects-queries", NULL};
+    const char *dir = p->server.data_dir;
+
+    ls_mutex_lock(&p->lock);
+    struct ls_provider_settings s = p->settings;
+    ls_mutex_unlock(&p->lock);
+    f->data_bytes = ls_data_size_to_send(dir, ls_server_sst_method());
+    if (!uses_mariabackup()) {
+        f->not_kept = "only mariabackup leaves a way back to the present data";
+        return;
+    }
+    f->blocks_donor = ls_script_options_may_set(rejects);
+    if (ls_script_options_may_set(outer_dirs) || is_subdirectory(s.gcache_dir, dir) ||
+        is_subdirectory(s.base_dir, dir)) {
+        f->not_kept = "the present data cannot be kept during an SST, because the storage engines' "
+                      "files or the write-set log have a directory of their own";
+    }
+}
+
+/* `lock` is held. The counters began at 0: this is the process's first connection. */
+static struct ls_rejoin_choice choose_now(struct ls_provider *p, struct ls_rejoin_facts *f,
+                                          int64_t begin_us)
+{
+    struct ls_sst_request r = {.joiner = p->cluster.self};
+    struct ls_donor_choice donor;
+
+    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
+    f->has_donor = atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
+                   !ls_link_is_closing(p->link.state) &&
+                   ls_donor_choose(f->config, NULL, &ls_uuid_zero, &r, &donor) == LS_OK;
+    f->gap.received = atomic_load(&p->delivered_seqno) - ls_monitor_position(&p->apply_order);
+    f->gap.keys = atomic_load(&p->counters.received_keys);
+    f->gap.bytes = atomic_load(&p->counters.received_bytes);
+    f->gap.seconds = (double)(ls_clock_us() - begin_us) / 1e6;
+    f->change_open = f->gap.received >= f->gap.seqnos && atomic_load(&p->change.delivering);
+    return ls_rejoin_choose(f);
+}
+
+/* An IST begins as soon as it is certain, or seems faster by a sample of the gap. */
+static struct ls_rejoin_choice choose(struct ls_provider *p, struct ls_rejoin_facts *f)
+{
+    int64_t begin_us = ls_clock_us(), extend_us = 0;
+    bool gathered = false;
+
+    for (;;) {
+        ls_mutex_lock(&p->lock);
+        struct ls_rejoin_choice c = choose_now(p, f, begin_us);
+        bool whole = f->gap.received >= f->gap.seqnos;
+        bool sampled = whole || (f->gap.received > 0 && ls_clock_us() - begin_us >= SAMPLE_US);
+        bool final = c.sst ? whole && gathered : sampled || !c.compared;
+        if (!final && !whole) {
+            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + POLL_US);
+        }
+        ls_mutex_unlock(&p->lock);
+        if (final) {
+            return c;
+        }
+        if (ls_server_told_to_end()) {
+            return (struct ls_rejoin_choice){.line = "Rejoining by IST: the server shuts down"};
+        }
+        if (c.sst && !gathered) {
+            gathered = true;
+            gather_costly(p, f);
+        }
+        if (ls_clock_us() >= extend_us) {
+            extend_us = ls_clock_us() + SAMPLE_US;
+            ls_server_extend_start();
+        }
+    }
+}
+
+/* NULL, or why the files are not kept. */
+static const char *keep_files(struct ls_provider *p, struct ls_error *err)
+{
+    struct ls_kept_dirs dirs = {p->server.data_dir, ls_saved_state_dir(p->data.saved)};
+
+    p->data.kept = ls_kept_make(&dirs, &p->transfer->kept_lock_fd, err) == LS_OK;
+    return p->data.kept ? NULL : err->text;
+}
+
+bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
+{
+    struct ls_error err = {0};
+
+    if (atomic_load(&p->state.storage_up) || join->bootstrap) {
+        return false;
+    }
+    struct ls_rejoin_facts f = gather_own(p, join);
+    struct ls_rejoin_choice c = choose(p, &f);
+    if (c.sst && f.not_kept == NULL) {
+        f.not_kept = c.fits ? keep_files(p, &err) : "the disk has no space for both";
+    }
+    if (c.sst && f.not_kept != NULL && !f.sst_forced) {
+        ls_info("Rejoining by IST: the present data cannot be kept during an SST: %s", f.not_kept);
+        return false;
+    }
+    if (c.sst) {
+        ls_info("%s. %s%s", c.line,
+                p->data.kept ? "The present data are kept until it is complete"
+                             : "If it fails, this node needs another one: ",
+                p->data.kept ? "" : f.not_kept);
+        ls_timeline_add(&p->timeline, "transfer", LS_TIMELINE_INFO, "%s", c.line);
+    } else if (f.sst_forced || f.failed_before || f.gap.seqnos >= LOGGED_SEQNOS) {
+        ls_info("%s", c.line);
+    }
+    return c.sst;
+}
+
+void ls_rejoin_end(struct ls_provider *p)
+{
+    if (p->data.kept) {
+        p->data.kept = false;
+        ls_kept_drop(p->server.data_dir, p->transfer->kept_lock_fd);
+    }
+}

@@ -1,0 +1,178 @@
+/* The database's files during a chosen SST: what a start makes of each point at which it can end.
+ */
+#include "sst/state/kept.h"
+
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#define BEFORE "uuid: 6f1c1a52-0000-4000-8000-000000000001\nseqno: 7\n"
+#define IN_SST "uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\nsafe_to_bootstrap: 0\n"
+
+static const struct ls_kept_dirs dirs = {".", "."};
+static char dir[64];
+static int lock_fd;
+
+/* In place, as a storage engine writes. */
+static void put(const char *path, const char *text)
+{
+    FILE *f = fopen(path, "we");
+
+    assert_non_null(f);
+    assert_true(fputs(text, f) >= 0);
+    assert_int_equal(fclose(f), 0);
+}
+
+static void check_file(const char *path, const char *wanted)
+{
+    char *text;
+    size_t size;
+
+    assert_int_equal(ls_file_read_small(path, 1000, &text, &size, NULL), LS_OK);
+    assert_string_equal(text, wanted);
+    free(text);
+}
+
+static int setup(void **state)
+{
+    snprintf(dir, sizeof(dir), "/tmp/lockstep-test-XXXXXX");
+    assert_non_null(mkdtemp(dir));
+    assert_int_equal(chdir(dir), 0);
+    assert_int_equal(mkdir("shop", 0700), 0);
+    put("shop/orders.ibd", "old orders");
+    put("ibdata1", "old system");
+    put("lockstep-unchecked.dat", "mark");
+    put("lockstep-00000001.sst", "log");
+    put("error.log", "started");
+    put("grastate.dat", BEFORE);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    assert_int_equal(chdir("/"), 0);
+    return ls_tree_remove(dir, NULL) != LS_OK;
+}
+
+static void begin_sst(void)
+{
+    assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_OK);
+    put("grastate.dat", IN_SST);
+    put("sst_in_progress", "");
+    put("error.log", "started, and failed");
+}
+
+static void wipe(void)
+{
+    assert_int_equal(mkdir(".sst", 0700), 0);
+    assert_int_equal(ls_tree_remove("shop", NULL), LS_OK);
+    assert_int_equal(unlink("ibdata1") | unlink("lockstep-unchecked.dat"), 0);
+}
+
+static void settle(enum ls_kept_outcome wanted)
+{
+    enum ls_kept_outcome found;
+
+    ls_file_close(lock_fd);
+    lock_fd = -1;
+    assert_int_equal(ls_kept_settle(&dirs, &found, NULL), LS_OK);
+    assert_int_equal(found, wanted);
+    assert_false(ls_file_exists(LS_KEPT_DIR));
+}
+
+static void test_put_back_over_the_donors_files(void **state)
+{
+    enum ls_kept_outcome found;
+
+    begin_sst();
+    wipe();
+    assert_int_equal(mkdir("shop", 0700) | mkdir("newer", 0700), 0);
+    put("shop/newer.ibd", "new");
+    put("ibdata1", "new system");
+    put("undo001", "new");
+    put("notes.txt", "the operator's");
+    assert_int_equal(ls_kept_settle(&dirs, &found, NULL), LS_E_BUSY);
+    check_file("ibdata1", "new system");
+    settle(LS_KEPT_PUT_BACK);
+    check_file("shop/orders.ibd", "old orders");
+    check_file("ibdata1", "old system");
+    check_file("lockstep-unchecked.dat", "mark");
+    check_file("grastate.dat", BEFORE);
+    check_file("lockstep-00000001.sst", "log");
+    check_file("notes.txt", "the operator's");
+    assert_false(ls_file_exists("shop/newer.ibd") || ls_file_exists("newer") ||
+                 ls_file_exists("undo001") || ls_file_exists(".sst") ||
+                 ls_file_exists("sst_in_progress"));
+    settle(LS_KEPT_NONE);
+}
+
+static void test_server_ran_on_the_whole_database(void **state)
+{
+    begin_sst();
+    put("ibdata1", "old system, recovered");
+    settle(LS_KEPT_PUT_BACK);
+    check_file("ibdata1", "old system, recovered");
+    check_file("grastate.dat", BEFORE);
+    assert_false(ls_file_exists("sst_in_progress"));
+}
+
+static void test_server_ran_on_a_part_of_it(void **state)
+{
+    begin_sst();
+    assert_int_equal(unlink("shop/orders.ibd"), 0);
+    put("ibdata1", "old system, recovered");
+    settle(LS_KEPT_CHANGED);
+    check_file("grastate.dat", IN_SST);
+}
+
+static void test_sst_was_recorded(void **state)
+{
+    begin_sst();
+    wipe();
+    put("ibdata1", "new system");
+    put("grastate.dat", "uuid: 6f1c1a52-0000-4000-8000-000000000001\nseqno: -1\n");
+    settle(LS_KEPT_UNNEEDED);
+    check_file("ibdata1", "new system");
+}
+
+static void test_operator_removed_grastate(void **state)
+{
+    begin_sst();
+    wipe();
+    put("ibdata1", "from a backup");
+    assert_int_equal(unlink("grastate.dat"), 0);
+    settle(LS_KEPT_UNNEEDED);
+    check_file("ibdata1", "from a backup");
+}
+
+static void test_files_elsewhere_are_not_kept(void **state)
+{
+    put("shop/far.isl", "/elsewhere/far.ibd");
+    assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_E_INVAL);
+    assert_int_equal(unlink("shop/far.isl") | symlink("shop", "alias"), 0);
+    assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_E_INVAL);
+    settle(LS_KEPT_NONE);
+    check_file("shop/orders.ibd", "old orders");
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_put_back_over_the_donors_files), TEST(test_server_ran_on_the_whole_database),
+        TEST(test_server_ran_on_a_part_of_it),     TEST(test_sst_was_recorded),
+        TEST(test_operator_removed_grastate),      TEST(test_files_elsewhere_are_not_kept),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
