@@ -36,7 +36,7 @@ static void write_huge(int writer, size_t mib)
     cluster_start(c);
     ls_engine_get_stats(c->nodes[0].engine, &before);
     client_start(&huge, &c->nodes[writer], 1, mib << 20);
-    client_start(&small, &c->nodes[2], 100000, 200);
+    client_start(&small, &c->nodes[writer == 0 ? 2 : 0], 100000, 200);
     small.stop = &stop;
     client_run(&small);
     client_run(&huge);
