@@ -1,4 +1,4 @@
-/* HAProxy's agent-check: who connects gets one line. It never says "ready", which would end the
+/* HAProxy's agent-check: each connection gets one line. It never says "ready", which would end the
  * maintenance that an administrator of HAProxy has set, nor "drain" and "maint", which only "ready"
  * ends. */
 #include "plugin/health/internal.h"

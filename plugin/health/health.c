@@ -63,7 +63,7 @@ void ls_health_stop(struct ls_health *h)
         return;
     }
     ls_health_keeper_stop(h);
-    ls_health_sampler_end(h->sampler); /* who waits is answered, before HTTP goes */
+    ls_health_sampler_end(h->sampler); /* waiting checks are answered before HTTP stops */
     ls_health_http_stop(h);
     ls_health_sampler_destroy(h->sampler);
     ls_mutex_destroy(&h->lock);

@@ -1,4 +1,5 @@
-/* The health endpoint: HTTP for load balancers, people and Prometheus, and HAProxy's agent-check.
+/* The health endpoint: HTTP for load balancers, operators and Prometheus, and HAProxy's
+ * agent-check.
  *
  * One code for the daemon (plugin/health/main.c) and for the server's plugin (plugin/status): they
  * differ in where a sample comes from. */
@@ -27,7 +28,7 @@ struct ls_health_options {
 enum ls_rc ls_health_start(const struct ls_health_options *options,
                            const struct ls_health_source *source, struct ls_health **out,
                            struct ls_error *err);
-/* Answers who waits, closes everything. NULL is allowed. */
+/* Answers the waiting checks and closes everything. NULL is allowed. */
 void ls_health_stop(struct ls_health *h);
 
 #endif

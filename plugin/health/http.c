@@ -1,9 +1,9 @@
-/* HTTP by libmicrohttpd: one thread, every wait is a suspended connection.
+/* HTTP by libmicrohttpd: one thread, and every wait is a suspended connection.
  *
- * A stranger can take connections and say nothing, or a byte now and then. So each has a limit of
- * time from its first moment, whatever it sends, and when nearly all are taken the oldest goes. A
- * check that has been asked is spared: it waits for us, no longer than the sampler's time-out, and
- * its answer fits the socket's buffer whether anybody reads it or not. */
+ * Any client can hold connections and send nothing, or a byte now and then. So each has a time
+ * limit from its start, whatever it sends, and when nearly all are in use the oldest is closed. A
+ * connection with a complete request is spared: it waits no longer than the sampler's timeout, and
+ * its answer fits the socket's buffer whether or not the client reads it. */
 #include "plugin/health/internal.h"
 #include "plugin/health/web/files.h"
 #include "wsrep/os/clock.h"
@@ -238,7 +238,7 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
         *at = r;
         return MHD_YES;
     }
-    if (*upload_size > 0) { /* nobody wants it */
+    if (*upload_size > 0) { /* the body is not needed */
         *upload_size = 0;
         return MHD_YES;
     }
@@ -269,7 +269,7 @@ static void on_completed(void *cls, struct MHD_Connection *connection, void **at
     }
 }
 
-/* What strangers do wrong is nothing for a log. */
+/* Errors of unidentified clients are not logged. */
 static void drop_log(void *cls, const char *fmt, va_list args)
 {
 }

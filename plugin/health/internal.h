@@ -43,7 +43,7 @@ struct ls_health_reply {
 void ls_health_render(const struct ls_health *h, enum ls_health_page page, bool donor_warns,
                       const struct ls_health_sample *s, struct ls_health_reply *out);
 
-/* agent.c: what HAProxy's agent-check is told. */
+/* agent.c: the answer to HAProxy's agent-check. */
 size_t ls_health_agent_line(const struct ls_health_verdict *v, char *out, size_t size);
 
 /* http.c */

@@ -447,8 +447,8 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
     flag(f, "lockstep_donor", v->donor, "1 if the node is a donor or is desynced.");
     flag(f, "lockstep_disabled", disabled,
          "1 if the disabled-file has taken the node out of rotation.");
-    /* also without an answer: who watches for a cluster without one must not be left without data
-     */
+    /* Also without an answer: an alert on a cluster without a primary component needs the
+     * series. */
     flag(f, "lockstep_primary", v->answers && status != NULL && strcmp(status, "Primary") == 0,
          "1 if the node is in a primary component.");
     if (v->answers) {

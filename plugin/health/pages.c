@@ -18,8 +18,8 @@ static bool is_good(enum ls_health_page page, const struct ls_health_verdict *v)
                                        : v->up;
 }
 
-/* Consul takes 429 for a warning: a donor with which nothing else is wrong. Nobody is to write to
- * one where there is another to write to. */
+/* Consul takes 429 for a warning: a donor with which nothing else is wrong. Clients should not
+ * write to it while another node is available. */
 static bool deserves_warning(const struct ls_health *h, enum ls_health_page page,
                              const struct ls_health_sample *s, bool disabled,
                              const struct ls_health_verdict *v)
@@ -71,7 +71,7 @@ static void set_number(json_t *o, const char *key, const struct ls_health_sample
     }
 }
 
-/* null where there is nothing to tell */
+/* null where there is nothing to report */
 static void set_json(json_t *o, const char *key, const struct ls_health_sample *s, const char *name)
 {
     const char *value = ls_health_sample_find(s, name);

@@ -25,15 +25,15 @@ struct ls_health_sampler {
     ls_cond watching; /* the watch waits */
     ls_thread asking, watch;
     bool stop;
-    bool want;        /* somebody waits for a new answer */
-    int64_t asked_us; /* a question is under way since; 0: none */
+    bool want;        /* a check waits for a new answer */
+    int64_t asked_us; /* start of the query in flight; 0: none */
     int64_t taken_us; /* when `last` was asked for; 0: never */
     struct ls_health_sample *last;
     struct ls_health_sample *none;  /* the answer that there is none */
     struct waiter *waiters, **tail; /* by due_us */
 };
 
-/* Answers everybody in the list, with no lock held. */
+/* Answers every waiter in the list, with no lock held. */
 static void answer_all(struct waiter *list, struct ls_health_sample *sample)
 {
     while (list != NULL) {
@@ -87,7 +87,7 @@ static void *asking_thread(void *arg)
         struct ls_health_sample *sample = ls_health_sample_create();
         if (sample != NULL) {
             s->source.ask(s->source.ctx, sample);
-            /* Read without the lock: nobody else changes it while a question is open. */
+            /* Read without the lock: no other thread changes it while a query is in flight. */
             if (ls_clock_us() - s->asked_us >= LS_HEALTH_FRESH_US) {
                 ls_health_sample_add(sample, LS_HEALTH_LATE, "ON");
             }
@@ -110,7 +110,7 @@ static void *asking_thread(void *arg)
     return NULL;
 }
 
-/* Tells those whose time is up while a question is open. */
+/* Answers the checks that time out while a query is in flight. */
 static void *watch_thread(void *arg)
 {
     struct ls_health_sampler *s = arg;
@@ -197,7 +197,8 @@ void ls_health_sampler_destroy(struct ls_health_sampler *s)
     free(s);
 }
 
-/* What can be said at once; NULL: a question has to be asked, or is under way. `lock` is held. */
+/* The sample that can be returned at once; NULL: a query is needed, or is in flight. `lock` is
+ * held. */
 static struct ls_health_sample *ready_answer(const struct ls_health_sampler *s, int64_t now_us,
                                              int64_t fresh_us)
 {

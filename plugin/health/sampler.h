@@ -1,10 +1,10 @@
-/* Asks the server how it is, for all who want to know at once.
+/* Samples the server's status, once for all concurrent checks.
  *
- * One question is under way at a time, on a thread of its own, and only when somebody asks: the
- * answer goes to all who wait, and is good for as long as who asks can take. So a hundred checks a
- * second cost four questions, two thousand at once cost one, and a server that hangs holds up
- * nobody: who has waited for the time-out gets the answer that there is none, and so does everybody
- * while the question is still open. */
+ * One query is in flight at a time, on a thread of its own, and only on demand. Its result goes to
+ * all waiting checks, and is reused while it is fresh enough for the next. So a hundred checks a
+ * second cost four queries, and two thousand at once cost one. A server that hangs blocks no check:
+ * one that has waited for the timeout gets a failed sample, and so does every later one until the
+ * query returns. */
 #ifndef LS_HEALTH_SAMPLER_H
 #define LS_HEALTH_SAMPLER_H
 
@@ -30,10 +30,10 @@ struct ls_health_source {
 
 enum ls_rc ls_health_sampler_start(const struct ls_health_source *source, int64_t timeout_us,
                                    struct ls_health_sampler **out, struct ls_error *err);
-/* Answers all who wait, and who asks from now on, that there is no answer. Waits for a question
- * that is under way. NULL is allowed, here and below. */
+/* Gives all waiting and later checks a failed sample. Waits for a query in flight. NULL is allowed,
+ * here and below. */
 void ls_health_sampler_end(struct ls_health_sampler *s);
-/* After the end, when nobody asks any more. */
+/* After the end, when no check can arrive any more. */
 void ls_health_sampler_destroy(struct ls_health_sampler *s);
 
 /* Waits, for what is not older than LS_HEALTH_FRESH_US: for a caller with a thread of its own. The

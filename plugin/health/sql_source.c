@@ -330,7 +330,7 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
     char why[sizeof(s->told)] = "";
     bool ok = ask_once(s, out, why, sizeof(why));
 
-    if (!ok && kept) { /* the server may have been started anew meanwhile */
+    if (!ok && kept) { /* the server may have been restarted meanwhile */
         ok = ask_once(s, out, why, sizeof(why));
     }
     if (!ok && ask_starting(s, out)) {

@@ -1,5 +1,5 @@
 /* Samples of a server by SQL: one connection that is kept, MariaDB Connector/C. The account needs
- * no privilege at all: what is asked for is shown to everybody who may connect. */
+ * no privilege at all: what is asked for is shown to every account. */
 #ifndef LS_HEALTH_SQL_SOURCE_H
 #define LS_HEALTH_SQL_SOURCE_H
 

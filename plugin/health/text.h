@@ -1,5 +1,5 @@
-/* Text on its way into lines, labels and JSON: names that people have given, cut to a size by
- * somebody, come with it. One byte that is no UTF-8 makes Prometheus refuse the whole page. */
+/* Cleans text for lines, labels and JSON. It includes names that users chose and that may have been
+ * truncated. One byte of invalid UTF-8 makes Prometheus refuse the whole page. */
 #ifndef LS_HEALTH_TEXT_H
 #define LS_HEALTH_TEXT_H
 

@@ -30,9 +30,9 @@ struct able {
     bool donors; /* among them */
 };
 
-/* Who could take traffic, by the states that the group knows; an arbitrator has none to take. When
- * no other server is synced, a donor is better than none: the second server of a new cluster copies
- * the first one. */
+/* Counts the nodes that could take traffic, by the states that the cluster knows; an arbitrator
+ * takes none. If no other node is Synced, a donor is better than none: the second node of a new
+ * cluster receives its SST from the first. */
 static struct able find_able(const struct ls_health_sample *s,
                              const struct ls_health_policy *policy)
 {

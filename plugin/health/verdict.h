@@ -1,4 +1,4 @@
-/* What a sample means for those who send traffic here. A pure function. */
+/* What a sample means for a load balancer. A pure function. */
 #ifndef LS_HEALTH_VERDICT_H
 #define LS_HEALTH_VERDICT_H
 
@@ -17,8 +17,8 @@ struct ls_health_policy {
 struct ls_health_verdict {
     bool answers; /* the server does at all */
     bool up;      /* send traffic: what clustercheck answers */
-    bool donor;   /* gives its state to another, or was desynced */
-    bool writer;  /* up, and the one that a group with a single writer should write to */
+    bool donor;   /* is the donor of an SST, or was desynced */
+    bool writer;  /* up, and the one that a cluster with a single writer should write to */
     bool replica; /* up but for read_only, and not the writer, unless no other could be one */
     size_t count; /* why it is not up, or only partly; for people */
     char reasons[LS_HEALTH_REASONS][LS_HEALTH_REASON_SIZE];
