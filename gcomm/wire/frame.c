@@ -1,3 +1,4 @@
+/* Writes and checks frame headers; see frame.h. */
 #include "gcomm/wire/frame.h"
 
 #include "wsrep/base/assert.h"

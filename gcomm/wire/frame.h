@@ -29,7 +29,7 @@
 #define LS_FRAME_HEADER_SIZE 24
 #define LS_FRAME_BODY_MAX (8u << 20)
 #define LS_FRAME_PAYLOAD_MAX (1u << 31)
-/* What may be sent before the handshake is through. */
+/* What may be sent before the handshake is complete. */
 #define LS_FRAME_HELLO_MAX (16u << 10)
 
 enum ls_frame_type {
@@ -40,7 +40,7 @@ enum ls_frame_type {
     LS_FRAME_PONG = 68,
     LS_FRAME_FLOW = 69, /* enum ls_flow */
     LS_FRAME_CHUNK = 70,
-    LS_FRAME_WANT_APPLIED = 71, /* 1: tell me what you have applied, 0: no more */
+    LS_FRAME_WANT_APPLIED = 71, /* 1: subscribe to the applied seqno, 0: unsubscribe */
     LS_FRAME_APPLIED = 72,      /* a seqno */
     LS_FRAME_EMPTY = 78,        /* a statement of gcomm/core/forming.h */
     LS_FRAME_REPORT = 79,       /* report.h */

@@ -1,3 +1,4 @@
+/* Encodes and decodes the handshake, refusals, signals and chunk headers; see hello.h. */
 #include "gcomm/wire/hello.h"
 
 #include "wsrep/base/assert.h"
@@ -112,7 +113,7 @@ enum ls_rc ls_hello_decode(const uint8_t *body, size_t size, struct ls_hello *ou
     return ok ? LS_OK : ls_error_set(err, LS_E_PROTO, "the handshake message has invalid fields");
 }
 
-/* The layout of a refusal never changes, since it tells of versions that do not match. */
+/* The layout of a refusal never changes, since it reports a version mismatch. */
 size_t ls_refused_encode(uint8_t code, const char *text, uint8_t *out, size_t size)
 {
     char cut[LS_REFUSED_TEXT_SIZE];

@@ -1,5 +1,5 @@
-/* What two nodes say to each other before and beside the core's messages: the handshake (protocol
- * buffers, control.proto) and the small frames of the connection itself (fixed layout). */
+/* What two nodes exchange apart from the core's messages: the handshake (protocol buffers,
+ * control.proto) and the small frames of the connection itself (fixed layout). */
 #ifndef LS_WIRE_HELLO_H
 #define LS_WIRE_HELLO_H
 
@@ -42,8 +42,8 @@ struct ls_hello {
 
 enum ls_refused_code {
     LS_REFUSED_OTHER = 1,
-    LS_REFUSED_SELF = 2,      /* you have reached yourself */
-    LS_REFUSED_CONNECTED = 3, /* we have a living connection already: no fault */
+    LS_REFUSED_SELF = 2,      /* the node has dialled itself */
+    LS_REFUSED_CONNECTED = 3, /* a live connection exists already; not a fault */
     LS_REFUSED_BUSY = 4,      /* not now: try again */
 };
 
@@ -55,7 +55,7 @@ size_t ls_signal_encode(uint8_t type, uint64_t value, uint8_t *out, size_t size)
 #define LS_REFUSED_FRAME_MAX (LS_FRAME_HEADER_SIZE + 3 + LS_REFUSED_TEXT_SIZE)
 #define LS_SIGNAL_FRAME_SIZE (LS_FRAME_HEADER_SIZE + 8)
 
-/* Bodies. LS_E_PROTO with a text for people. */
+/* Bodies. LS_E_PROTO with a text for the error log. */
 enum ls_rc ls_hello_decode(const uint8_t *body, size_t size, struct ls_hello *out,
                            struct ls_error *err);
 enum ls_rc ls_refused_decode(const uint8_t *body, size_t size, uint8_t *code,

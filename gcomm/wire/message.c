@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Every body begins with u8 flags and u64 term; the fields of each type follow in the order of its
- * put_ function. */
+/* Encodes and decodes the core's messages. Every body begins with u8 flags and u64 term; the fields
+ * of each type follow in the order of its put_ function. */
 
 #define APPEND_FIXED_SIZE (1 + 8 + 40 + 8 + 8 + 4) /* the body before the first entry */
 
@@ -23,7 +23,7 @@ static void put_pos(struct ls_writer *w, const struct ls_log_pos *p)
     ls_put_u64(w, p->chain.hi);
 }
 
-/* An index, a term: what the core counts on with. */
+/* Reads an index or a term. The core increments those, so values near the limit are invalid. */
 static uint64_t get_count(struct ls_reader *r)
 {
     uint64_t n = ls_get_u64(r);
@@ -402,7 +402,7 @@ static enum ls_rc get_welcome(struct ls_wire_decoder *d, struct ls_reader *r, st
     }
     m->u.welcome.config = NULL;
     if (!get_bool(r)) {
-        r->failed = true; /* nobody is let in without */
+        r->failed = true; /* every admission carries a configuration */
     }
     if (r->failed) {
         return LS_OK;

@@ -1,7 +1,7 @@
 /* The core's messages as frames: struct ls_msg to bytes and back.
  *
- * Layouts are those of message.c, one function per message, used for both directions' order.
- * Version 1 is strict: a body that is longer or shorter than its fields is an error. */
+ * message.c defines the layouts. Decoding is strict: a body that is longer or shorter than its
+ * fields is an error. */
 #ifndef LS_WIRE_MESSAGE_H
 #define LS_WIRE_MESSAGE_H
 
@@ -14,7 +14,7 @@
 
 #define LS_WIRE_ENTRY_SIZE 88 /* of an entry without its payload */
 
-/* Room that header and body need at most. */
+/* The most bytes that header and body can need. */
 size_t ls_wire_message_bound(const struct ls_msg *msg, uint32_t entry_count);
 
 /* Header and body to out (ls_wire_message_bound() bytes); the payload bytes are to follow on the

@@ -1,4 +1,4 @@
-/* The REPORT frame (wire version 3): what a node tells its peers about itself once a second. Except
+/* The REPORT frame (wire version 3): what a node sends its peers about itself once a second. Except
  * for the seqno after the version, it is only shown to operators.
  *
  *   offset size

@@ -1,3 +1,4 @@
+/* Chooses the donor for an SST request; see donor.h. */
 #include "sst/donor/donor.h"
 
 #include <stdio.h>
@@ -19,7 +20,7 @@ struct rank {
     uint32_t load;
 };
 
-/* Could be one, now or after it has become SYNCED. */
+/* Whether the member could be a donor, now or once it is SYNCED. */
 static bool is_eligible(const struct choice_input *in, const struct ls_member *m)
 {
     return m != in->joiner && m->no_data == 0 && m->stateless == 0;
@@ -65,7 +66,7 @@ static bool is_better(const struct rank *a, const struct rank *b)
     return a->load < b->load;
 }
 
-/* -1: nobody. */
+/* Returns -1 if no member is ready. */
 static int choose_any(const struct choice_input *in)
 {
     struct rank best = {0};
@@ -81,8 +82,8 @@ static int choose_any(const struct choice_input *in)
     return found;
 }
 
-/* A member with this very name; or, as with Galera, one whose name begins so: `db1` is
- * db1.example.com. A long name has lost its end where the members keep it, and is still meant. */
+/* Matches the exact name or, as with Galera, a prefix: `db1` matches db1.example.com. A long name
+ * is truncated in the configuration, and still matches. */
 static bool is_named(const struct ls_member *m, const char *name, size_t len, bool exactly)
 {
     size_t held = strlen(m->name), common = held < len ? held : len;
@@ -152,12 +153,12 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
                     struct ls_donor_choice *out)
 {
     const struct ls_config *c = in->config;
-    const char *wish = in->request->donors[0] != '\0' ? in->request->donors : "*any*";
+    const char *requested = in->request->donors[0] != '\0' ? in->request->donors : "*any*";
     const struct ls_member *d = found >= 0 ? &c->members[found] : NULL;
     struct rank r;
     int n = snprintf(
         out->line, sizeof(out->line), "Member %d.%u (%s) requested state transfer from '%.200s'",
-        ls_config_index_of(c, &in->joiner->id), in->joiner->segment, in->joiner->name, wish);
+        ls_config_index_of(c, &in->joiner->id), in->joiner->segment, in->joiner->name, requested);
 
     if (d == NULL) {
         snprintf(

@@ -6,7 +6,7 @@
 #include "sst/donor/request.h"
 
 /* What is known of a member beyond the configuration. It must come from the log's entries alone:
- * what one node sees of its peers differs from what the next one sees. */
+ * each node sees its peers differently. */
 struct ls_donor_facts {
     int64_t first_seqno; /* oldest write-set it can send; LS_SEQNO_UNDEFINED: not known */
     uint32_t load;       /* compared only: smaller is idler */
@@ -15,20 +15,20 @@ struct ls_donor_facts {
 struct ls_donor_choice {
     uint32_t index; /* in the configuration's members */
     bool ist;       /* the facts say that it can serve IST */
-    char line[600]; /* for the log: who asked, who was chosen and why; also when nobody was */
+    char line[600]; /* for the log: the joiner, the donor and why; or why there is none */
 };
 
 /* config: member states in force at the request. facts: one per member, or NULL. leader: zero uuid
- * when not known.
+ * if unknown.
  *
- * Donors are SYNCED members with data, not stateless, other than the joiner. First the ones named
- * in the request, in that order, by their names or, as with Galera, by how these begin (`db1` is
- * db1.example.com); an empty name (a trailing comma, an empty list) stands for any. Among any: who
- * can serve IST if that is wanted, who is in the joiner's segment, who is not the leader, who has
- * less to do, who comes first.
+ * Donors are SYNCED members with data, not stateless, other than the joiner. Those named in the
+ * request come first, in that order, matched by name or, as with Galera, by prefix (`db1` matches
+ * db1.example.com). An empty name (a trailing comma, an empty list) stands for any member. Among
+ * those the preference is, in this order: it can serve IST if that is wanted, is in the joiner's
+ * segment, is not the leader, has less load, comes first.
  *
- * LS_E_BUSY: nobody can now, ask again later. LS_E_NOTFOUND: none of the named is a member, or the
- * joiner is not. */
+ * LS_E_BUSY: no donor is ready; ask again later. LS_E_NOTFOUND: none of the named nodes is a
+ * member, or the joiner is not. */
 enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor_facts *facts,
                            const struct ls_uuid *leader, const struct ls_sst_request *request,
                            struct ls_donor_choice *out);

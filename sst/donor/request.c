@@ -1,3 +1,4 @@
+/* Encodes, decodes and checks state transfer requests; see request.h. */
 #include "sst/donor/request.h"
 
 #include "wsrep/api/wsrep_api.h"

@@ -34,11 +34,10 @@ void *ls_sst_request_make(const struct ls_sst_request *r, size_t *size);
 enum ls_rc ls_sst_request_decode(const void *data, size_t size, struct ls_sst_request *out,
                                  struct ls_error *err);
 
-/* Whether the joiner's server has written these bytes as stock ones do, a method and an address,
- * each with a NUL, in characters that mean nothing to the donor's scripts. Up to 10.11.18 its
- * server looks at the method and the host alone, and hands what stands before the last @ on to
- * them, and they to socat and stunnel, where a comma, a line end or "!!" begins something else: a
- * file to write to. */
+/* Whether the request has the stock form: a method and an address, each with a NUL, in characters
+ * that mean nothing to the donor's scripts. Up to 10.11.18 the donor's server checks only the
+ * method and the host. It passes what precedes the last @ to the scripts, and they to socat and
+ * stunnel, where a comma, a line end or "!!" starts another option, such as a file to write to. */
 bool ls_sst_request_is_plain(const void *request, size_t size);
 
 /* Whether the joiner wants no data (an arbitrator, or wsrep_sst_method=skip). */
