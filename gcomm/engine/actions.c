@@ -1,5 +1,5 @@
-/* Performs what the core asks for, in its order: what changes the log or the vote before any send
- * behind it. */
+/* Performs the core's actions. Changes to the log and the vote come first, so that no message
+ * announces what is not stored yet. */
 #include "gcomm/engine/actions.h"
 
 #include "gcomm/engine/blob.h"
@@ -22,7 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Grows an array to hold at least `need` items. Our own bookkeeping: without it order is lost. */
+/* Grows an array to at least `need` items. Aborts without memory: skipping the work would break the
+ * order. */
 static void *grow(void *array, size_t *cap, size_t need, size_t item)
 {
     if (need > *cap) {
@@ -37,7 +38,7 @@ static void *grow(void *array, size_t *cap, size_t need, size_t item)
     return array;
 }
 
-/* ---- own submissions in the log: FIFO by index ---- */
+/* ---- local submissions in the log: FIFO by index ---- */
 
 static struct own_index *own_at(struct ls_engine *e, size_t i)
 {
@@ -107,12 +108,13 @@ static bool is_own(const struct ls_engine *e, const struct ls_sub_id *sub)
            ls_uuid_equal(&sub->origin, &e->identity.id);
 }
 
-/* Entries of this member from a life that its files know nothing of. */
-static void notice_older_files(struct ls_engine *e, const struct ls_sub_id *sub)
+/* Warns of this member's own entries from an incarnation that its files do not know: the files are
+ * an older copy. */
+static void warn_of_older_files(struct ls_engine *e, const struct ls_sub_id *sub)
 {
     if (sub->incarnation > e->incarnation_before && sub->incarnation < e->identity.incarnation &&
-        sub->id != 0 && ls_uuid_equal(&sub->origin, &e->identity.id) && !e->older_files_told) {
-        e->older_files_told = true;
+        sub->id != 0 && ls_uuid_equal(&sub->origin, &e->identity.id) && !e->older_files_logged) {
+        e->older_files_logged = true;
         ls_warn(
             "This node was started from an older copy of its files. It receives the missing "
             "write-sets from the cluster, but has forgotten what it acknowledged since the copy, "
@@ -183,9 +185,9 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     bool own = is_own(e, &entry->sub);
     struct ls_error err = {0};
 
-    notice_older_files(e, &entry->sub);
+    warn_of_older_files(e, &entry->sub);
     if (!e->message_verdicts) {
-        copy.verdict = LS_VERDICT_UNKNOWN; /* a claim that nobody made */
+        copy.verdict = LS_VERDICT_UNKNOWN; /* the message carries no certification results */
     }
     e->log_writing = e->log_writing || entry->size > LS_LOG_LARGE_BYTES;
     enum ls_rc rc = append_to_log(e, entry, &err);
@@ -210,7 +212,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     }
 }
 
-/* The mark of what is durable must never lie above the log's end. */
+/* Lowers the durable mark, which must never be above the log's end. */
 static bool lower_durable_mark(struct ls_engine *e, uint64_t to)
 {
     bool lower;
@@ -224,8 +226,8 @@ static bool lower_durable_mark(struct ls_engine *e, uint64_t to)
     return !lower || engine_recovery_write_identity(e);
 }
 
-/* Lowered before, so that a crash in between finds a mark that the log can keep; and after, since
- * the sync thread may have raised it meanwhile. */
+/* Lowers the durable mark twice: before the truncation, so that a crash in between leaves a mark
+ * that the log reaches, and after it, because the sync thread may have raised it meanwhile. */
 static void truncate_log(struct ls_engine *e, uint64_t index)
 {
     struct ls_error err = {0};
@@ -245,8 +247,8 @@ static void truncate_log(struct ls_engine *e, uint64_t index)
     lower_durable_mark(e, index - 1);
 }
 
-/* Where a log begins anew it is durable: a machine that is restarted before the next sync must not
- * give it up. What the sync thread may have raised the mark to meanwhile was of the log before. */
+/* Sets the durable mark to the base of a reset log, so that a reboot before the next sync does not
+ * discard the log. Any value that the sync thread has stored meanwhile refers to the old log. */
 static void mark_base(struct ls_engine *e, uint64_t index)
 {
     bool kept;
@@ -263,10 +265,11 @@ static void mark_base(struct ls_engine *e, uint64_t index)
     }
 }
 
-/* What is true of the log before a reset and of the one behind it, whenever the process dies. While
- * the new log is one of another history, the identity names no group, so that a crash in between
- * cannot pair it with the old database. */
-static void mark_between(struct ls_engine *e, uint64_t base, const struct ls_uuid *group)
+/* Makes the identity valid for both the old and the reset log, because the process may crash at any
+ * point of the reset. If the new log has another cluster state UUID, the identity names none
+ * meanwhile, so that a crash cannot pair that log with the old database. */
+static void prepare_identity_for_reset(struct ls_engine *e, uint64_t base,
+                                       const struct ls_uuid *group)
 {
     bool same = ls_uuid_equal(group, &e->identity.group);
 
@@ -280,7 +283,7 @@ static void mark_between(struct ls_engine *e, uint64_t base, const struct ls_uui
     ls_mutex_unlock(&e->identity_mutex);
 }
 
-/* A snapshot takes the place of our history. */
+/* Replaces the log by the leader's snapshot. */
 static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const void *context,
                       size_t context_size)
 {
@@ -292,7 +295,7 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
     }
     engine_stream_skip(e, base->index);
     engine_submit_fail_all(e, true);
-    mark_between(e, base->index, &group);
+    prepare_identity_for_reset(e, base->index, &group);
     if (!engine_recovery_write_identity(e)) {
         return;
     }
@@ -320,8 +323,8 @@ static void persist_vote(struct ls_engine *e, uint64_t term, const struct ls_uui
 /* ---- sends ---- */
 
 /* The core has prepared the entry (rule 43). A large payload, which is sent alone, is lent. */
-static bool gather_entry(struct ls_engine *e, const struct ls_msg *msg, uint64_t index,
-                         struct ls_entry *entry, struct ls_net_payload *out)
+static bool load_entry(struct ls_engine *e, const struct ls_msg *msg, uint64_t index,
+                       struct ls_entry *entry, struct ls_net_payload *out)
 {
     struct ls_log_loan loan;
 
@@ -343,8 +346,7 @@ static bool gather_entry(struct ls_engine *e, const struct ls_msg *msg, uint64_t
     return engine_corruption_payload_get(e, index, entry);
 }
 
-static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
-                           struct ls_net_payload *out)
+static bool load_entries(struct ls_engine *e, const struct ls_msg *msg, struct ls_net_payload *out)
 {
     uint64_t first = msg->u.append.first;
     uint64_t last = msg->u.append.last;
@@ -356,7 +358,7 @@ static bool gather_entries(struct ls_engine *e, const struct ls_msg *msg,
     count = (size_t)(last - first + 1);
     e->send_entries = grow(e->send_entries, &e->send_cap, count, sizeof(*e->send_entries));
     for (size_t i = 0; i < count; i++) {
-        if (!gather_entry(e, msg, first + i, &e->send_entries[i], out)) {
+        if (!load_entry(e, msg, first + i, &e->send_entries[i], out)) {
             if (!engine_corruption_found(e)) {
                 ls_warn("Cannot send log entry %" PRIu64
                         ": it was purged from the write-set log. The node that needs it will "
@@ -382,7 +384,7 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
         return;
     }
     if (msg->type == LS_MSG_APPEND || msg->type == LS_MSG_ENTRIES) {
-        if (!gather_entries(e, msg, &payload)) {
+        if (!load_entries(e, msg, &payload)) {
             return;
         }
     } else if (msg->type == LS_MSG_SUBMIT && (msg->u.submit.entry_flags & LS_EF_BIG) == 0 &&
@@ -400,7 +402,7 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
         engine_submit_release_pieces(e, acquired);
     }
     if (rc == LS_E_BUSY) {
-        /* a hole in the order of messages is not allowed: better a new connection */
+        /* Messages must arrive without gaps, so reconnect rather than drop one. */
         ls_net_drop(e->net, to, "its send queue is full");
     } else if (rc != LS_OK && rc != LS_E_CLOSED) {
         ls_warn("Cannot send a message of type %u to node %s: %s. Replication to that node may be "
@@ -411,12 +413,12 @@ static void send_message(struct ls_engine *e, const struct ls_uuid *to, const st
 
 /* ---- what the provider sees ---- */
 
-static void set_open(struct ls_engine *e, bool open, bool been_in)
+static void set_open(struct ls_engine *e, bool open, bool was_primary)
 {
-    e->seen_told.count = 0;
+    e->seen_streamed.count = 0;
     ls_mutex_lock(&e->mutex);
     e->open = open;
-    e->been_in = e->been_in || been_in;
+    e->was_primary = e->was_primary || was_primary;
     engine_submit_wake_all(e);
     ls_cond_broadcast(&e->state);
     ls_mutex_unlock(&e->mutex);
@@ -448,14 +450,14 @@ static void welcome(struct ls_engine *e, const struct ls_action *a)
     set_open(e, true, true);
 }
 
-static void tell_nonprimary(struct ls_engine *e, const struct ls_config *seen)
+static void put_nonprimary(struct ls_engine *e, const struct ls_config *seen)
 {
     struct ls_stream_event ev = {.type = LS_STREAM_NONPRIMARY};
 
     ls_mutex_lock(&e->mutex);
     e->unseen_losses++;
     ls_mutex_unlock(&e->mutex);
-    e->seen_told = e->seen_last = *seen;
+    e->seen_streamed = e->seen_last = *seen;
     engine_stream_put(e, &ev, seen);
 }
 
@@ -463,7 +465,7 @@ static void nonprimary(struct ls_engine *e, const struct ls_config *seen)
 {
     set_open(e, false, false);
     engine_submit_fail_all(e, false);
-    tell_nonprimary(e, seen);
+    put_nonprimary(e, seen);
 }
 
 static bool are_same_members(const struct ls_config *a, const struct ls_config *b)
@@ -480,13 +482,13 @@ void engine_actions_follow_seen(struct ls_engine *e)
 {
     struct ls_config seen;
 
-    if (e->seen_told.count == 0 || e->closed) {
+    if (e->seen_streamed.count == 0 || e->closed) {
         return;
     }
     ls_core_get_seen(e->core, &seen);
-    if (!are_same_members(&seen, &e->seen_told) && are_same_members(&seen, &e->seen_last) &&
+    if (!are_same_members(&seen, &e->seen_streamed) && are_same_members(&seen, &e->seen_last) &&
         engine_written_drain(e)) {
-        tell_nonprimary(e, &seen);
+        put_nonprimary(e, &seen);
     }
     e->seen_last = seen;
 }
@@ -515,10 +517,10 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
         truncate_log(e, a->u.index);
         break;
     case LS_ACT_RESET:
-        if (a->u.reset.diverged && e->opt.parted != NULL) {
-            e->opt.parted(e->opt.parted_ctx);
+        if (a->u.reset.diverged && e->opt.diverged != NULL) {
+            e->opt.diverged(e->opt.diverged_ctx);
         } else if (a->u.reset.fate == LS_DATA_REPLACED && e->opt.unproven != NULL) {
-            e->opt.unproven(e->opt.parted_ctx);
+            e->opt.unproven(e->opt.diverged_ctx);
         }
         reset_log(e, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
         break;
@@ -529,8 +531,8 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
     engine_watchdog_disk_end(e);
 }
 
-/* The core knows members by their uuids, people by their names: that of the first goes behind it.
- */
+/* Logs a message of the core, and adds the name of the first peer whose UUID it contains. The core
+ * knows members by UUID, operators by name. */
 static void log_with_name(const struct ls_engine *e, enum ls_logger_level level, const char *text)
 {
     for (size_t i = 0; i < e->peer_count; i++) {
@@ -541,7 +543,7 @@ static void log_with_name(const struct ls_engine *e, enum ls_logger_level level,
             continue;
         }
         end += LS_UUID_STR_SIZE - 1;
-        if (strncmp(end, " (", 2) != 0) { /* the core has put it there itself */
+        if (strncmp(end, " (", 2) != 0) { /* else the core has added the name */
             ls_logger_write(level, "%.*s (%s)%s", (int)(end - text), text, p->name, end);
             return;
         }
@@ -601,7 +603,8 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
     }
 }
 
-/* A vote in a new term is two of them, each a sync; nothing is sent in between. */
+/* Whether a later PERSIST of this step supersedes this one. A vote in a new term yields two, each
+ * would cost a sync, and nothing is sent between them. */
 static bool is_outdated(const struct ls_action *actions, size_t count, size_t at)
 {
     for (size_t i = at + 1; actions[at].type == LS_ACT_PERSIST && i < count; i++) {
@@ -612,8 +615,9 @@ static bool is_outdated(const struct ls_action *actions, size_t count, size_t at
     return false;
 }
 
-/* First all that changes log and vote, then the rest: nothing is sent before, and the log may begin
- * a segment (which stores the core's context) only when it holds all that the core has appended. */
+/* Performs the changes to log and vote first, then the rest. No message may precede them, and a new
+ * segment stores the core's context, so the log may begin one only when it holds all that the core
+ * has appended. */
 void engine_actions_perform(struct ls_engine *e)
 {
     size_t count;

@@ -8,7 +8,8 @@ void engine_actions_perform(struct ls_engine *e);
 bool engine_actions_flush_log(struct ls_engine *e);
 /* This node's submissions up to the index are committed. */
 void engine_actions_commit_own(struct ls_engine *e, uint64_t index);
-/* Once a second without a primary component: others may come in sight, or go out of it. */
+/* Once a second while non-primary: puts another NONPRIMARY in the stream if the set of reachable
+ * members has changed. */
 void engine_actions_follow_seen(struct ls_engine *e);
 
 #endif

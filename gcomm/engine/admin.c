@@ -25,7 +25,7 @@ static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct
     return LS_OK;
 }
 
-enum ls_rc ls_engine_reform(struct ls_engine *e, struct ls_error *err)
+enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err)
 {
     return put(e, &(struct admin_request){.event = LS_EV_FORCE_PRIMARY}, err);
 }

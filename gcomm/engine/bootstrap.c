@@ -19,9 +19,9 @@
 
 #include <stdio.h>
 
-/* At most: a connection that is not answered takes 3 s, but the name servers of a site that has
- * just come up may take longer. */
-#define ASK_US 30000000
+/* Limit of the probe. An unanswered connection attempt takes 3 s, but the name servers of a site
+ * that has just come up may take longer. */
+#define PROBE_LIMIT_US 30000000
 #define QUIET_US 300000 /* an answer follows a connection at once */
 
 void engine_bootstrap_now(struct ls_engine *e)
@@ -31,7 +31,7 @@ void engine_bootstrap_now(struct ls_engine *e)
     if (e->plan.fresh) {
         ls_info("No cluster of this name was found: bootstrapping a new one");
     }
-    /* Who is not there yet comes by itself, with a list of its own. */
+    /* Stop dialling the listed nodes: one that starts later dials this node from its own list. */
     e->bootstrap.probe_until_us = 0;
     ls_net_forget_all(e->net);
     ev.u.bootstrap.group = e->position.uuid;
@@ -43,7 +43,7 @@ void engine_bootstrap_now(struct ls_engine *e)
 
 void engine_bootstrap_start(struct ls_engine *e)
 {
-    e->bootstrap.probe_until_us = e->now_us + ASK_US;
+    e->bootstrap.probe_until_us = e->now_us + PROBE_LIMIT_US;
     e->bootstrap.probe_quiet_us = e->now_us;
     if (!e->plan.fresh) {
         ls_info("Before bootstrapping, checking whether the other nodes have formed a primary "
@@ -70,8 +70,8 @@ void engine_bootstrap_tick(struct ls_engine *e)
     }
 }
 
-/* How far the log of one that waits reaches, it says with the answer to any question for its vote.
- */
+/* Asks a waiting node for the end of its log. A pre-vote serves for that, because every vote
+ * response carries the position. */
 static void ask_position(struct ls_engine *e, const struct ls_uuid *peer)
 {
     struct ls_msg m = {.type = LS_MSG_VOTE_REQ};
@@ -128,9 +128,9 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool 
     engine_finish(e, text);
 }
 
-/* Terms tell what was committed from what somebody had in his log alone; without a log there are
- * numbers only. */
-static bool has_more(struct ls_engine *e, const struct ls_log_pos *theirs)
+/* Whether the peer has newer data. Terms distinguish committed entries from those that only one log
+ * has; without a usable log, only seqnos can be compared. */
+static bool has_newer_data(struct ls_engine *e, const struct ls_log_pos *theirs)
 {
     struct ls_log_pos mine = ls_log_last(e->log);
 
@@ -138,7 +138,7 @@ static bool has_more(struct ls_engine *e, const struct ls_log_pos *theirs)
                                : ls_log_pos_is_higher(theirs, &mine);
 }
 
-/* A node with a state, of the answers of those that wait. */
+/* On a node with data: checks a waiting node's answer for a later epoch or newer data. */
 static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struct ls_msg *msg)
 {
     if (msg->type == LS_MSG_EPOCH && !msg->u.epoch.primary &&
@@ -148,7 +148,7 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
         } else if (msg->u.epoch.epoch >= e->identity.epoch) {
             ask_position(e, peer);
         }
-    } else if (msg->type == LS_MSG_VOTE_RESP && has_more(e, &msg->u.vote.pos)) {
+    } else if (msg->type == LS_MSG_VOTE_RESP && has_newer_data(e, &msg->u.vote.pos)) {
         refuse_behind(e, peer, true);
     }
 }
@@ -162,8 +162,8 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
     if (e->bootstrap.probe_until_us != 0 && !e->left && !e->plan.fresh && !e->bootstrap.bare) {
         compare(e, peer, msg);
     }
-    /* For an empty node whoever has a history counts, also outside of a primary component: after an
-     * outage its members wait for each other. */
+    /* An empty node refuses if any peer has data, even outside a primary component: after an outage
+     * the members wait for each other. */
     if (e->bootstrap.probe_until_us == 0 || e->left || msg->type != LS_MSG_EPOCH ||
         (!e->plan.fresh &&
          (!msg->u.epoch.primary || !ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)))) {

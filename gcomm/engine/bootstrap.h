@@ -4,9 +4,9 @@
 
 #include "gcomm/engine/internal.h"
 
-/* A member dials a missing address after a second at the latest (gcomm/net/internal.h), when the
- * attempt before has failed: where a machine answers, that is at once. The rest is for slow ones.
- */
+/* How long an empty node listens for running members. A member redials a missing address at most a
+ * second after a failed attempt (gcomm/net/internal.h), and an attempt fails at once if the machine
+ * is up. The rest is a margin for slow members. */
 #define BOOTSTRAP_LISTEN_US 1500000
 
 /* Starts the probe. LS_EV_BOOTSTRAP follows at a tick, unless an answer forbids it. */

@@ -80,7 +80,8 @@ static bool fits(struct ls_engine *e, const struct ls_uuid *origin, uint64_t tot
     return true;
 }
 
-/* What an earlier process of this origin has begun nobody will complete. */
+/* Drops the incomplete transfers of the origin's earlier incarnations, which will never
+ * complete. */
 static void drop_unfinished(struct ls_engine *e, const struct ls_sub_id *sub)
 {
     struct bulk_payload **at = &e->bulk.buffered;
@@ -96,7 +97,8 @@ static void drop_unfinished(struct ls_engine *e, const struct ls_sub_id *sub)
     }
 }
 
-/* A transfer that comes late, or again, for what is in the log: nobody would ever drop it. */
+/* Whether the write-set is in the log already. A late or repeated transfer of it is ignored,
+ * because nothing would ever free its buffer. */
 static bool was_ordered(struct ls_engine *e, const struct ls_sub_id *sub)
 {
     for (size_t i = 0; i < BULK_RECV_ORDERED; i++) {
@@ -199,7 +201,7 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
     }
     p = *payload_place(e, sub);
     if (p != NULL && (p->total != total || p->hash != payload_hash)) {
-        return; /* an id is never used twice: not an honest one */
+        return; /* a correct origin never uses an id twice */
     }
     if (p == NULL) {
         p = offset == 0 ? payload_begin(e, sub, total, payload_hash) : NULL;
@@ -209,7 +211,7 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
     }
     p->touched_us = e->now_us;
     if (offset > p->held || offset + len <= p->held) {
-        return; /* a second attempt: what we have stays; or a hole: the next attempt fills it */
+        return; /* a repeat of what is held, or a gap that the next attempt fills */
     }
     if (!payload_grow(p, (size_t)(offset + len))) {
         ls_warn("Out of memory for a large write-set from node %s. It is discarded and will be "
@@ -244,8 +246,8 @@ void engine_bulk_recv_drop(struct ls_engine *e, const struct ls_sub_id *sub)
     }
 }
 
-/* Incomplete ones that stand still, of origins that are gone: nobody will complete them. What is
- * complete is dropped when the core says so. */
+/* Drops incomplete transfers that are stalled, as when their origin is gone. Complete ones are
+ * dropped only when the core says so. */
 void engine_bulk_recv_expire(struct ls_engine *e)
 {
     struct bulk_payload **at = &e->bulk.buffered;

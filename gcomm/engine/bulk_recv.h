@@ -15,9 +15,9 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
 /* The payload, complete and checked, without a new reference; or NULL. */
 struct blob *engine_bulk_recv_find(struct ls_engine *e, const struct ls_sub_id *sub, uint64_t size,
                                    uint64_t hash);
-/* The entry is in our log; with its buffered bytes, or with bytes that came with it. */
+/* The entry is in the log. from_buffer: with the buffered payload, not one that came with it. */
 void engine_bulk_recv_ordered(struct ls_engine *e, const struct ls_sub_id *sub, bool from_buffer);
-/* What was ordered may be needed again. */
+/* The log was truncated, so a write-set that was ordered may have to be buffered again. */
 void engine_bulk_recv_truncated(struct ls_engine *e);
 void engine_bulk_recv_drop(struct ls_engine *e, const struct ls_sub_id *sub);
 void engine_bulk_recv_expire(struct ls_engine *e);

@@ -21,13 +21,13 @@ static bool wanted(struct ls_engine *e, const struct bulk_transfer *s)
 {
     const struct engine_peer *peer = engine_peers_find(e, &s->to);
     struct slot *slot;
-    bool under_way;
+    bool in_flight;
 
     ls_mutex_lock(&e->mutex);
     slot = engine_submit_find_slot(e, s->id);
-    under_way = slot != NULL && !slot->committed;
+    in_flight = slot != NULL && !slot->committed;
     ls_mutex_unlock(&e->mutex);
-    return under_way && !e->left && peer != NULL && peer->up;
+    return in_flight && !e->left && peer != NULL && peer->up;
 }
 
 static void retry_later(struct bulk_transfer *s)
@@ -37,16 +37,17 @@ static void retry_later(struct bulk_transfer *s)
     s->engine->bulk.retries = s;
 }
 
-/* The others do not wait for one that takes a minute; they take turns with it (gcomm/net/bulk.c).
- */
+/* A huge transfer may take a minute. Smaller ones do not wait for it, but share the connection with
+ * it (gcomm/net/bulk.c). */
 static bool is_huge(const struct bulk_transfer *s)
 {
     return s->blob->size > BULK_SEND_PEER_MAX;
 }
 
-/* One that takes nothing must not make us keep what is settled long ago: what it has no room for
- * waits, and is forgotten once it is settled. The leader sends it with the entry then. */
-static bool has_room(const struct engine_peer *peer, const struct bulk_transfer *s)
+/* Limits the bytes in flight to a peer, so that one that does not read cannot pin payloads that
+ * were settled long ago. A transfer above the limit waits, and is dropped once its submission is
+ * settled. The leader then sends the payload with the entry. */
+static bool has_capacity(const struct engine_peer *peer, const struct bulk_transfer *s)
 {
     return is_huge(s) ? !peer->bulk_huge : peer->bulk_bytes + s->blob->size <= BULK_SEND_PEER_MAX;
 }
@@ -57,7 +58,7 @@ static void count_bytes(struct engine_peer *peer, const struct bulk_transfer *s,
         peer->bulk_huge = on;
     } else if (on) {
         peer->bulk_bytes += s->blob->size;
-    } else { /* less, when it was another connection's */
+    } else { /* the count is lower if the transfer began on an earlier connection */
         peer->bulk_bytes -= s->blob->size < peer->bulk_bytes ? s->blob->size : peer->bulk_bytes;
     }
 }
@@ -72,7 +73,7 @@ static void transfer_done(void *arg, enum ls_rc rc)
     }
     for (struct bulk_transfer *w = s->engine->bulk.retries; w != NULL; w = w->next) {
         if (ls_uuid_equal(&w->to, &s->to)) {
-            w->retry_us = 0; /* there is room for it */
+            w->retry_us = 0; /* capacity is free: retry at once */
         }
     }
     if (rc != LS_OK && wanted(s->engine, s)) {
@@ -90,7 +91,7 @@ static void transfer_send(struct bulk_transfer *s, uint64_t hash)
     struct engine_peer *peer = engine_peers_find(e, &s->to);
 
     sub.id = s->id;
-    if (peer != NULL && has_room(peer, s) &&
+    if (peer != NULL && has_capacity(peer, s) &&
         ls_net_send_bulk(e->net, &s->to, &sub, &piece, 1, hash, transfer_done, s) == LS_OK) {
         count_bytes(peer, s, true);
     } else if (wanted(e, s)) {

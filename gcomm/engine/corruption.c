@@ -93,12 +93,12 @@ static void watch_files(struct ls_engine *e)
                      "other nodes have quorum without it. Exclude lockstep-* from whatever rotates "
                      "files, then restart the server",
                      err.text);
-    } else if (err.code != LS_OK && rc != LS_OK && !e->files_told) {
+    } else if (err.code != LS_OK && rc != LS_OK && !e->files_logged) {
         ls_error_log("write-set log: %s. This node tries again; until then, a crash loses its log "
                      "or its vote. Check the directory",
                      err.text);
     }
-    e->files_told = rc != LS_OK && err.code != LS_OK;
+    e->files_logged = rc != LS_OK && err.code != LS_OK;
 }
 
 /* ---- leaving ---- */
@@ -111,7 +111,7 @@ bool engine_corruption_found(const struct ls_engine *e)
 static void leave(struct ls_engine *e)
 {
     struct ls_error err = {.text = "an ordered entry cannot be read from it"};
-    bool stuck = atomic_load(&e->consumer_failed); /* it serves nobody, whoever else goes on */
+    bool stuck = atomic_load(&e->consumer_failed); /* then staying serves no other node */
     bool in_order = engine_disk_full_others_have_quorum(e, true);
 
     if (engine_disk_full_others_have_quorum(e, false) || (stuck && !in_order)) {
@@ -126,8 +126,8 @@ static void leave(struct ls_engine *e)
     if (in_order && e->leave_due_us == 0) {
         ls_engine_leave(e);
     }
-    if (!e->damage_told && !e->log_shortened) {
-        e->damage_told = true;
+    if (!e->damage_logged && !e->log_shortened) {
+        e->damage_logged = true;
         ls_error_log("%s: %s. This node leaves the cluster as soon as the other nodes have quorum "
                      "without it. Then check the disk and restart the server",
                      LOG_DAMAGED, err.text);
@@ -137,7 +137,7 @@ static void leave(struct ls_engine *e)
 void engine_corruption_tick(struct ls_engine *e)
 {
     /* A reader may be the first to find that a file was shortened. */
-    if (e->now_us >= e->files_watch_us || (engine_corruption_found(e) && !e->damage_told)) {
+    if (e->now_us >= e->files_watch_us || (engine_corruption_found(e) && !e->damage_logged)) {
         watch_files(e);
     }
     if (!engine_corruption_found(e)) {
@@ -146,7 +146,7 @@ void engine_corruption_tick(struct ls_engine *e)
     if (!e->left) {
         leave(e);
     }
-    if (e->left) { /* the way to the end of the stream may lead over what cannot be read */
+    if (e->left) { /* the entries before LEFT may be unreadable: skip them */
         engine_stream_skip(e, 0);
         engine_submit_fail_all(e, true);
     }

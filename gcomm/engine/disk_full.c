@@ -14,39 +14,40 @@
 #include "wsrep/os/file.h"
 
 #define MEBIBYTE (UINT64_C(1) << 20)
-/* Of the database's disk: what a fast writer takes until everybody's turn has come. */
+/* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
 #define LEAST_BYTES (64 * MEBIBYTE)
-#define BACK_BYTES (96 * MEBIBYTE)
-#define HUGE_BYTES (16 * MEBIBYTE) /* more than a log has ready for what comes */
-#define LOOK_AGAIN_US 500000
-/* Between two that share a disk: the second has to see that the first has gone. */
+#define REJOIN_BYTES (96 * MEBIBYTE)
+#define HUGE_BYTES (16 * MEBIBYTE) /* more than the log has preallocated */
+#define RECHECK_US 500000
+/* Delay between two nodes that may share a disk: the second must see that the first has left. */
 #define TURN_US 150000
 
-/* What is not known is not short. */
-static bool has_room(const char *dir, uint64_t least, uint64_t *free_bytes)
+/* Unknown free space counts as enough. */
+static bool has_space(const char *dir, uint64_t least, uint64_t *free_bytes)
 {
     return dir == NULL || ls_file_free_bytes(dir, free_bytes, NULL) != LS_OK ||
            *free_bytes >= least;
 }
 
-bool ls_engine_disk_is_short(const char *database_dir)
+bool ls_engine_disk_is_low(const char *database_dir)
 {
     uint64_t free_bytes;
 
-    return !has_room(database_dir, LEAST_BYTES, &free_bytes);
+    return !has_space(database_dir, LEAST_BYTES, &free_bytes);
 }
 
-/* A log whose disk is full ends the node, and whoever has got this write-set would end so. */
+/* A failed write to the log stops the node, and would stop every node that receives this
+ * write-set. */
 bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
 {
     uint64_t free_bytes;
 
     return bytes < HUGE_BYTES ||
-           has_room(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + LEAST_BYTES,
-                    &free_bytes);
+           has_space(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + LEAST_BYTES,
+                     &free_bytes);
 }
 
-static bool suffice_in(struct ls_engine *e, const struct ls_config *config, bool smaller)
+static bool have_quorum_in(struct ls_engine *e, const struct ls_config *config, bool smaller)
 {
     uint32_t weight = ls_config_weight(config);
     uint32_t total = ls_config_votes(config);
@@ -74,10 +75,10 @@ bool engine_disk_full_others_have_quorum(struct ls_engine *e, bool smaller)
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    return suffice_in(e, st.config, smaller) && suffice_in(e, st.old, smaller);
+    return have_quorum_in(e, st.config, smaller) && have_quorum_in(e, st.old, smaller);
 }
 
-static bool its_turn(struct ls_engine *e)
+static bool is_own_turn(struct ls_engine *e)
 {
     struct ls_core_status st;
     int index;
@@ -94,11 +95,11 @@ static bool its_turn(struct ls_engine *e)
 static void disconnect(struct ls_engine *e, const char *whose, uint64_t free_bytes)
 {
     e->disk.full = whose;
-    e->disk.recheck_us = e->now_us + LOOK_AGAIN_US;
+    e->disk.recheck_us = e->now_us + RECHECK_US;
     ls_warn("The disk of the %s is full (%llu KiB free). Disconnecting from the cluster. Free at "
             "least %llu MiB; the node rejoins automatically once there is enough space",
             whose, (unsigned long long)(free_bytes >> 10),
-            (unsigned long long)(BACK_BYTES / MEBIBYTE));
+            (unsigned long long)(REJOIN_BYTES / MEBIBYTE));
 }
 
 /* Removes old segments, which serve only IST, until a write-set of this size fits. */
@@ -143,8 +144,8 @@ static void check_reconnect(struct ls_engine *e)
     if (e->now_us < e->disk.recheck_us) {
         return;
     }
-    e->disk.recheck_us = e->now_us + LOOK_AGAIN_US;
-    if (has_room(e->opt.database_dir, BACK_BYTES, &free_bytes) &&
+    e->disk.recheck_us = e->now_us + RECHECK_US;
+    if (has_space(e->opt.database_dir, REJOIN_BYTES, &free_bytes) &&
         engine_disk_full_log_fits(e, e->disk.needed_bytes) &&
         ls_log_reserve_next(e->log, true, NULL) != LS_E_NOSPC) {
         e->disk.full = NULL;
@@ -154,7 +155,7 @@ static void check_reconnect(struct ls_engine *e)
     }
 }
 
-/* At each turn's end, not at a tick: a fast disk takes megabytes in between. */
+/* Runs at the end of each turn, not at a tick: a fast disk takes megabytes between two ticks. */
 void engine_disk_full_check_log(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
@@ -166,11 +167,11 @@ void engine_disk_full_check_log(struct ls_engine *e)
     }
 }
 
-/* The log gives up all that it can first. What it must keep for some more seconds counts too while
- * this node pauses the cluster for it, unless the disk goes on filling. */
+/* Purges the log as far as possible. What it must keep for a few more seconds also counts as free
+ * while this node triggers flow control for it, unless the disk keeps filling. */
 static bool log_makes_space(struct ls_engine *e, uint64_t *free_bytes)
 {
-    if (engine_purge_all(e) || has_room(e->opt.database_dir, LEAST_BYTES, free_bytes)) {
+    if (engine_purge_all(e) || has_space(e->opt.database_dir, LEAST_BYTES, free_bytes)) {
         return true;
     }
     return atomic_load(&e->purge.log_full) && atomic_load(&e->flow.requested) &&
@@ -186,9 +187,9 @@ void engine_disk_full_tick(struct ls_engine *e)
         check_reconnect(e);
     } else if (!e->open) {
         return;
-    } else if (has_room(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
+    } else if (has_space(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
         e->disk.low_since_us = 0;
-    } else if (its_turn(e) && !log_makes_space(e, &free_bytes)) {
+    } else if (is_own_turn(e) && !log_makes_space(e, &free_bytes)) {
         disconnect(e, "database", free_bytes);
     }
 }

@@ -1,9 +1,10 @@
-/* Life of an engine, and the turns of its loop.
+/* Creates and destroys the replication engine, and runs its event loop.
  *
- * A turn: timers, wake-ups and messages feed the core as they come, each followed by the actions it
- * asks for. At the turn's end the queue of local submissions is taken, what the provider reported
- * is passed on, FLUSH follows, then one write of the log, then the sockets: so everything that came
- * in one turn shares one write, one acknowledgement and one system call per peer. */
+ * In one turn of the loop, timers, wake-ups and messages feed the core as they come, each followed
+ * by its actions. The end of the turn takes the queue of local submissions, passes on the
+ * provider's progress, steps FLUSH, writes the log once, and then flushes the sockets. So
+ * everything that arrives in one turn shares one write, one acknowledgement and one system call per
+ * peer. */
 #include "gcomm/engine/loop.h"
 
 #include "gcomm/engine/actions.h"
@@ -125,7 +126,8 @@ static void feed_reports(struct ls_engine *e)
     }
 }
 
-/* A changed configuration: who is redialled, what is durable about it, whose pause counts. */
+/* Follows a changed configuration: updates the members to redial, the identity file, and whose flow
+ * control requests count. */
 void engine_config_changed(struct ls_engine *e)
 {
     struct ls_core_status st;
@@ -161,8 +163,9 @@ void engine_config_changed(struct ls_engine *e)
     engine_flow_update(e);
 }
 
-/* The file says first that nobody keeps its mark true any more: with log.sync=none the core commits
- * at once what is not on disk, and a node that forgot it must not vote as if it held it. */
+/* Applies new parameters. If log.sync changes, the durable mark is cleared on disk first: with
+ * log.sync=none the core commits entries that are not on disk, and a node that has lost them must
+ * not vote as if it held them. */
 static void apply_params(struct ls_engine *e, struct ls_event *ev)
 {
     bool sync_on = ev->u.params.sync_majority != 0;
@@ -172,7 +175,7 @@ static void apply_params(struct ls_engine *e, struct ls_event *ev)
         e->mark_from = sync_on ? e->last_appended : UINT64_MAX;
         e->identity.durable_index = 0;
         ls_mutex_unlock(&e->identity_mutex);
-        e->sync_asked = 0; /* what is in the log already, too */
+        e->sync_asked = 0; /* sync the existing entries too */
         engine_recovery_write_identity(e);
     }
     engine_step(e, ev);
@@ -201,8 +204,8 @@ static void take_requests(struct ls_engine *e)
         ev.u.params.isolated = e->isolated;
         ev.u.params.low_on_space = e->purge.low_on_disk;
         if (e->disk.full != NULL) {
-            /* whoever isolates a node by hand may want this; the others go on without one whose
-             * disk is full */
+            /* These options may be wanted after a manual isolation. With a full disk they must not
+             * apply: the other nodes continue without this one. */
             ev.u.params.ignore_quorum = ev.u.params.ignore_sb = 0;
         }
     }
@@ -211,8 +214,8 @@ static void take_requests(struct ls_engine *e)
         apply_params(e, &ev);
     }
     for (size_t i = 0; i < count; i++) {
-        struct ls_event give_up = {.type = LS_EV_CANCEL, .u.submit = {.id = ids[i]}};
-        engine_step(e, &give_up);
+        struct ls_event cancel = {.type = LS_EV_CANCEL, .u.submit = {.id = ids[i]}};
+        engine_step(e, &cancel);
     }
     free(ids);
     if (leave && !e->left) {
@@ -222,8 +225,9 @@ static void take_requests(struct ls_engine *e)
     }
 }
 
-/* Those who lose their connections to us go on at once. Our server is told before that: a write
- * that follows on what it reads of the others' progress must find it non-primary. */
+/* Makes this node non-primary first, and cuts its connections a little later. The other nodes
+ * continue as soon as they lose the connections, and a client that sees their progress and then
+ * writes here must find this node non-primary. */
 static void follow_isolation(struct ls_engine *e)
 {
     bool isolate = atomic_load(&e->isolate) || e->disk.full != NULL;
@@ -279,7 +283,7 @@ static void turn_end(void *ctx)
     }
     if (e->disk.full != NULL && !e->isolated) {
         follow_isolation(e);
-        take_requests(e); /* now: what comes in the next turn may be more than there is room for */
+        take_requests(e); /* the next turn may bring more than fits on the disk */
     }
     if (e->config_dirty) {
         engine_config_changed(e);
@@ -296,17 +300,17 @@ static void housekeeping(struct ls_engine *e)
     engine_purge_log(e);
     engine_watchdog_disk_end(e);
     engine_bulk_recv_expire(e);
-    if (e->tls != NULL && e->now_us >= e->tls_tell_us) {
-        if (e->tls_tell_us != 0) { /* at the start it has been told */
+    if (e->tls != NULL && e->now_us >= e->tls_check_us) {
+        if (e->tls_check_us != 0) { /* the start has logged it */
             ls_tls_tell_end(e->tls);
         }
-        e->tls_tell_us = e->now_us + DAY_US;
+        e->tls_check_us = e->now_us + DAY_US;
     }
     if (e->opt.chore != NULL) {
         e->opt.chore(e->opt.chore_ctx);
     }
     if (e->open) {
-        e->wait_told_us = 0;
+        e->wait_logged_us = 0;
         return;
     }
     engine_peers_update_advice(e);
@@ -317,13 +321,13 @@ static void housekeeping(struct ls_engine *e)
     }
 }
 
-/* The allow list counts in a primary component, once the server can be asked for it. */
+/* Enforces the allow list in a primary component, once the server can be asked for it. */
 static void update_guard(struct ls_engine *e)
 {
     bool known = e->opt.allow_counts == NULL || e->opt.allow_counts(e->opt.allow_ctx);
     bool on = e->open && known;
 
-    if (!on || !e->config_dirty) { /* the net knows the members of now */
+    if (!on || !e->config_dirty) { /* only once the network has the current members */
         ls_net_guard(e->net, on);
     }
 }
@@ -379,7 +383,7 @@ static void tick(void *ctx)
     }
 }
 
-/* The turn's end does the work: it follows every wake-up. */
+/* Nothing to do: turn_end() follows every wake-up. */
 static void woken(void *ctx)
 {
 }
@@ -413,7 +417,7 @@ static void *loop_thread(void *arg)
     return NULL;
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 static const char *keep_string(struct ls_engine *e, size_t i, const char *s)
 {
@@ -514,7 +518,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
         ls_engine_destroy(e);
         return rc;
     }
-    e->state_open = true; /* its end is to be marked, whether it ever connects or not */
+    e->state_open = true; /* close it cleanly even if the engine never connects */
     e->stats.id = e->identity.id;
     e->stats.incarnation = e->identity.incarnation;
     *out = e;
@@ -550,7 +554,7 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .segment = e->opt.segment,
         .connect_timeout_us = e->opt.time_wait_us,
         .handshake_timeout_us = e->opt.time_wait_us,
-        /* what the window of entries and our own submissions can fill, and as much again */
+        /* Twice what the window of entries and the local submissions can fill. */
         .queue_limit_bytes = 2 * (size_t)(e->opt.max_pending_bytes + e->opt.params.window_bytes),
         .allow = e->opt.allow,
         .allow_ctx = e->opt.allow_ctx,
@@ -630,14 +634,14 @@ enum ls_rc ls_engine_wait_primary(struct ls_engine *e, int64_t timeout_us, struc
     enum ls_rc rc = LS_OK;
 
     ls_mutex_lock(&e->mutex);
-    while (!e->been_in && !e->closed && rc == LS_OK) {
+    while (!e->was_primary && !e->closed && rc == LS_OK) {
         if (timeout_us < 0) {
             ls_cond_wait(&e->state, &e->mutex);
         } else if (!ls_cond_wait_until(&e->state, &e->mutex, due)) {
             rc = LS_E_TIMEOUT;
         }
     }
-    if (e->been_in) {
+    if (e->was_primary) {
         rc = LS_OK;
     } else if (e->closed) {
         rc = ls_error_set(err, LS_E_CLOSED, "%s", e->closed_text);

@@ -1,8 +1,8 @@
-/* Flow control: a member whose queue of ordered but not applied write-sets is too long, or whose
- * disk has no room for more, asks all to pause; while a synced member asks, new local write-sets
- * wait in ls_engine_submit(). A pause ends with a word of the member, when it goes down or is not
- * synced any more, or when it does not repeat its request in time: one that stands still holds up
- * nobody for long. */
+/* Flow control. A member triggers it when its queue of ordered but unapplied write-sets is too
+ * long, or when its log's disk is nearly full. While a Synced member does so, new local write-sets
+ * wait in ls_engine_submit(). The pause ends when that member releases it, goes down, ceases to be
+ * Synced, or fails to repeat its request in time, so a stalled member cannot block the cluster for
+ * long. */
 #include "gcomm/engine/flow.h"
 
 #include "gcomm/engine/internal.h"
@@ -33,7 +33,7 @@ void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor
     engine_wake_loop(e);
 }
 
-/* True when the pause that we ask for, if any, has to change. */
+/* Whether this node has to trigger or to release flow control. */
 static bool request_is_due(struct ls_engine *e)
 {
     uint32_t length = atomic_load_explicit(&e->flow.recv_queue, memory_order_relaxed);
@@ -42,7 +42,7 @@ static bool request_is_due(struct ls_engine *e)
     bool requested = atomic_load_explicit(&e->flow.requested, memory_order_relaxed);
     bool full = atomic_load_explicit(&e->purge.log_full, memory_order_relaxed);
 
-    if (limit == UINT32_MAX && !e->opt.no_data) { /* an arbitrator asks for the sake of its disk */
+    if (limit == UINT32_MAX && !e->opt.no_data) { /* an arbitrator triggers it for its disk */
         return requested;
     }
     if (full) {
@@ -65,7 +65,7 @@ bool ls_engine_asks_pause(struct ls_engine *e)
     return atomic_load(&e->flow.requested);
 }
 
-static void tell_all(struct ls_engine *e, enum ls_flow why)
+static void signal_peers(struct ls_engine *e, enum ls_flow why)
 {
     e->flow.request_sent_us = e->now_us;
     for (size_t i = 0; i < e->peer_count; i++) {
@@ -86,13 +86,13 @@ static void update_request(struct ls_engine *e)
 
     if (!request_is_due(e)) {
         if (pause && e->now_us - e->flow.request_sent_us >= FLOW_REPEAT_US) {
-            tell_all(e, own_reason(e));
+            signal_peers(e, own_reason(e));
         }
         return;
     }
     pause = !pause;
     atomic_store(&e->flow.requested, pause);
-    tell_all(e, pause ? own_reason(e) : LS_FLOW_GO);
+    signal_peers(e, pause ? own_reason(e) : LS_FLOW_GO);
     ls_mutex_lock(&e->mutex);
     if (pause) {
         e->stats.fc_sent++;
@@ -109,12 +109,12 @@ static const char *reason_text(enum ls_flow why)
                                : "it applies too slowly";
 }
 
-/* Who has us wait, or false. */
+/* Finds a node that triggers flow control; false if there is none. */
 static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char name[LS_NAME_SIZE])
 {
     struct ls_core_status st;
 
-    /* Whether or not we may ask others to wait, our own write-sets wait for our own disk. */
+    /* Local write-sets wait for the local disk, even if this node may not trigger flow control. */
     if (atomic_load(&e->flow.requested) || atomic_load(&e->purge.log_full)) {
         snprintf(out, LS_FLOW_TEXT_SIZE, "%s (this node): %s", e->opt.node_name,
                  reason_text(own_reason(e)));
@@ -140,7 +140,7 @@ static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char 
     return false;
 }
 
-/* The whole pause is put down to the one that had us wait last. */
+/* Attributes the whole pause to the node that triggered it last. */
 static void blame(struct ls_engine_stats *s, const char *name, int64_t took_us)
 {
     uint32_t i = 0;
@@ -206,9 +206,9 @@ void engine_flow_update(struct ls_engine *e)
     } else if (active) {
         ls_mutex_lock(&e->mutex);
         snprintf(e->stats.fc_by, sizeof(e->stats.fc_by), "%s", by);
-        bool tell = !e->flow.logged && ls_clock_us() - e->flow.since_us >= FLOW_LOG_US;
+        bool log_now = !e->flow.logged && ls_clock_us() - e->flow.since_us >= FLOW_LOG_US;
         ls_mutex_unlock(&e->mutex);
-        if (tell) {
+        if (log_now) {
             e->flow.logged = true;
             ls_info("flow control: new write-sets have been waiting for %.1f s on %s",
                     FLOW_LOG_US / 1e6, by);

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOOK_US 100000
+#define CHECK_US 100000
 #define LOG_AFTER_US 2000000 /* a reason that passes sooner is not logged */
 #define LOG_AGAIN_US 60000000
 
@@ -175,10 +175,10 @@ void engine_forming_tick(struct ls_engine *e)
 {
     struct forming *f = &e->forming;
 
-    if (!engine_forming_is_active(e) || e->left || e->now_us < f->look_us) {
+    if (!engine_forming_is_active(e) || e->left || e->now_us < f->check_us) {
         return;
     }
-    f->look_us = e->now_us + LOOK_US;
+    f->check_us = e->now_us + CHECK_US;
     find_places(e);
     const struct ls_forming_step step = ls_forming_decide(&f->rule, f->places, f->count);
     bool chosen = step.verdict == LS_FORMING_BOOTSTRAP || step.verdict == LS_FORMING_INSTALL;

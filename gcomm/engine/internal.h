@@ -1,12 +1,12 @@
-/* The state of the replication engine. Nothing here is seen outside of gcomm/engine; each file's
- * functions are declared in its own header.
+/* The state of the replication engine. It is private to gcomm/engine; each file's functions are
+ * declared in its own header.
  *
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
- * only touches `sync` and, under its lock, the identity. The watchdog thread only reads
- * `watchdog` and `sync`. All other threads come in through engine.h. Locks: `mutex`,
- * `stream.mutex`, `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken while another is
- * held, no callback of the provider is made with one held, and no system call that can block is
- * made under `mutex`, `stream.mutex` or `sync.mutex`. */
+ * only touches `sync` and, under its lock, the identity. The watchdog thread only reads `watchdog`
+ * and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
+ * `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken while another is held, no
+ * callback of the provider is made with one held, and no system call that can block is made under
+ * `mutex`, `stream.mutex` or `sync.mutex`. */
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
@@ -28,23 +28,24 @@
 #define BULK_RECV_ORDERED 256
 #define ADMIN_REQUESTS_MAX 16
 
-/* Bytes of the engine's own. Counted on the loop thread. */
+/* A payload in the replication engine's own memory. References are counted on the loop thread. */
 struct blob {
     uint32_t refs;
     size_t size;
     uint8_t bytes[];
 };
 
-/* Local submissions that the core knows of, and those that are committed but not yet taken from the
- * stream. Guarded by `mutex`; created and, but for the taking, removed by the loop thread. */
+/* A local submission that the core has, or that is committed but not yet taken from the stream.
+ * Guarded by `mutex`. The loop thread creates and removes slots, except that the consumer removes a
+ * committed one when it takes the entry. */
 struct slot {
     struct slot *next;
     uint64_t id;
-    struct ls_submission *sub; /* NULL: nobody waits (forgotten, or a control entry) */
-    struct blob *blob;         /* the bytes, when they are ours */
+    struct ls_submission *sub; /* NULL: no thread waits (forgotten, or a control entry) */
+    struct blob *blob;         /* the payload, once the engine has a copy */
     uint8_t entry_type;
-    bool busy;      /* the loop thread reads the caller's pieces just now */
-    bool committed; /* only the taking from the stream is left */
+    bool busy;      /* the loop thread reads the caller's pieces right now */
+    bool committed; /* it only remains to be taken from the stream */
     uint64_t size;
     uint64_t hash;
     int64_t sent_us;
@@ -64,18 +65,18 @@ struct control_submission {
     struct blob *blob;
 };
 
-/* An event of the stream that is no entry: it comes after entry `after`. */
+/* An event of the stream that is not an entry. It comes after entry `after`. */
 struct mark {
     struct mark *next;
     uint64_t after;
     struct ls_stream_event event;
 };
 
-/* How far the stream is. */
+/* The consumer's position in the stream. */
 struct taken {
     uint64_t cursor; /* next entry to take; 0: before the first CONNECTED */
     int64_t cut;     /* commit cut in force before it */
-    int64_t applied; /* by our own database; -1: not known (samples of purge.c) */
+    int64_t applied; /* by the database; -1: unknown. Only in the samples of purge.c */
 };
 
 struct stream {
@@ -100,7 +101,7 @@ struct sync {
     uint64_t served; /* all up to this one */
     bool failed;
     struct ls_error error;
-    int64_t since_us;         /* of the sync under way; 0: none */
+    int64_t since_us;         /* start of the running sync; 0: none */
     _Atomic uint32_t mean_us; /* of the recent syncs; 0: there was none */
 };
 
@@ -110,11 +111,11 @@ struct watchdog {
     ls_thread thread;
     bool started;
     bool stop;
-    _Atomic int64_t turn_us; /* the loop has last come round; 0: there is none */
+    _Atomic int64_t turn_us; /* time of the loop's last turn; 0: it does not run */
     atomic_int at_disk;      /* the loop's thread is in a call that waits for the disk */
-    int64_t loop_told_us;    /* watch thread: when it was last said; 0: it is well */
-    int64_t sync_told_us;
-    bool disk_told; /* and that it is the disk */
+    int64_t loop_logged_us;  /* watchdog thread: when a stall was last logged; 0: none */
+    int64_t sync_logged_us;
+    bool disk_logged; /* the logged stall was the disk's */
 };
 
 struct engine_peer {
@@ -123,26 +124,26 @@ struct engine_peer {
     char name[LS_NAME_SIZE];
     char addr[LS_ADDR_SIZE];
     bool up;
-    uint64_t bulk_bytes; /* big payloads on their way to it, */
-    bool bulk_huge;      /* and one that is larger than all of them may be */
-    enum ls_flow pause;  /* it asks for a pause, and why */
-    int64_t pause_us;    /* said so last */
+    uint64_t bulk_bytes; /* of large payloads in flight to it */
+    bool bulk_huge;      /* a payload above BULK_SEND_PEER_MAX is in flight too */
+    enum ls_flow pause;  /* whether and why it triggers flow control */
+    int64_t pause_us;    /* when it last said so */
     /* joining.c */
     bool listed; /* it was found at an address in wsrep_cluster_address */
-    bool foreign_told;
+    bool foreign_logged;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
     int64_t announced_us;
     /* forming.c */
     uint64_t statement, statement_sent;
     /* peer_applied.c */
-    bool wants_applied;       /* it is to be told */
-    int64_t applied_told;     /* what it was told last */
-    int64_t applied;          /* what it has told, -1: nothing yet */
-    int64_t applied_moved_us; /* when, or when it was last not waited for */
-    bool applied_lost;        /* it stood still: not waited for until it has caught up */
+    bool wants_applied;       /* it has subscribed to this node's position */
+    int64_t applied_sent;     /* the position last sent to it */
+    int64_t applied;          /* the position that it reported; -1: none yet */
+    int64_t applied_moved_us; /* its last report, or when it last had all that was awaited */
+    bool applied_stalled;     /* it stalled: not waited for until it has caught up */
     /* reports.c */
     struct ls_member_report known;
-    uint64_t received_bytes; /* at the last look */
+    uint64_t received_bytes; /* at the last check */
 };
 
 struct own_index {
@@ -150,7 +151,7 @@ struct own_index {
     uint64_t id;
 };
 
-/* A big payload that is on its way to a peer, or waits for the next attempt. */
+/* A big payload that is in flight to a peer, or waits for the next attempt. */
 struct bulk_transfer {
     struct bulk_transfer *next;
     struct ls_engine *engine;
@@ -189,7 +190,7 @@ struct latency {
 /* bootstrap.c; loop thread */
 struct bootstrap {
     bool requested;
-    bool announce;          /* the next CONNECTED is by our own bootstrap */
+    bool announce;          /* the next CONNECTED is by this node's bootstrap */
     bool bare;              /* of a new cluster without data: no node discards its data for that */
     int64_t probe_until_us; /* 0: not probing */
     int64_t probe_quiet_us; /* when a peer was last being dialled or waited for */
@@ -201,11 +202,11 @@ struct forming {
     char **list; /* wsrep_cluster_address */
     struct ls_forming_place *places;
     uint32_t count;
-    bool joins; /* the core has been told to */
+    bool joins; /* LS_EV_JOIN was stepped */
     enum ls_rc (*chosen)(void *ctx, struct ls_error *err);
     void *chosen_ctx;
     struct ls_forming_step last;
-    int64_t look_us, log_us, listen_until_us;
+    int64_t check_us, log_us, listen_until_us;
 };
 
 /* joining.c; loop thread */
@@ -234,7 +235,7 @@ struct disk {
 /* flow.c */
 struct flow {
     /* loop thread */
-    int64_t request_sent_us;    /* our request for a pause was last sent */
+    int64_t request_sent_us;    /* when this node's request was last sent */
     char culprit[LS_NAME_SIZE]; /* the node that triggered this pause */
     bool logged;                /* this pause */
     /* under mutex */
@@ -254,7 +255,7 @@ struct purge {
     struct taken samples[KEEP_MAX_SECONDS + 1]; /* of the stream, one a second */
     size_t next_sample;
     uint64_t sample_count;
-    int64_t warned_us;         /* of a log that outgrows its disk; 0: not yet */
+    int64_t warned_us;         /* last warning that the log outgrows its disk; 0: none */
     bool more;                 /* the last purge left something to the next */
     bool low_on_disk;          /* the log has to shrink, */
     atomic_bool low_on_memory; /* or the provider's certification index */
@@ -266,7 +267,7 @@ struct purge {
 struct retention {
     struct ls_retention wanted;       /* under mutex */
     uint64_t limit_bytes;             /* of the log, now */
-    bool tight_told;                  /* that the disk is too small for gcache.size */
+    bool tight_logged;                /* warned that the disk is too small for gcache.size */
     int64_t limits_us, report_us;     /* when those are due */
     bool more;                        /* the archive is being purged */
     char keys[LS_LOG_KEYS_TEXT_SIZE]; /* as last logged */
@@ -318,7 +319,7 @@ struct admin {
 
 /* reports.c */
 struct reports {
-    int64_t look_us, send_us;           /* when each is due; loop thread */
+    int64_t check_us, send_us;          /* when each is due; loop thread */
     struct ls_member_reports published; /* under mutex; the loop thread writes it */
 };
 
@@ -329,7 +330,12 @@ struct ls_engine {
 
     struct ls_identity_file *identity_file;
     ls_mutex identity_mutex;
-    uint64_t mark_from; /* the durable mark means nothing below; UINT64_MAX: log.sync=none */
+    /* The durable mark (identity.durable_index) promises that the log is on disk up to there. The
+     * sync thread raises it only to an index at or above mark_from. That is the log's end when
+     * log.sync=majority was switched on, or the base of a reset log: a sync that began earlier
+     * proves nothing about what was acknowledged in between. UINT64_MAX: log.sync=none, and the
+     * mark stays 0 until a clean close. Guarded by identity_mutex. */
+    uint64_t mark_from;
     struct ls_identity identity;
     struct ls_log *log;
     struct ls_gtid position; /* of the database */
@@ -355,66 +361,68 @@ struct ls_engine {
     bool turn_dirty;       /* the core had an event since the last FLUSH */
     bool log_writing;      /* a large entry was appended, and the core waits for LOG_WRITTEN */
     bool log_dirty;        /* appended and not flushed */
-    bool config_dirty;     /* look at the configuration again */
-    bool message_verdicts; /* the APPEND being stepped carries verdicts */
+    bool config_dirty;     /* engine_config_changed() is due */
+    bool message_verdicts; /* the APPEND being stepped carries certification results */
     bool left;
-    bool damage_told;
+    bool damage_logged;
     bool log_shortened;     /* by another program, so the disk is not at fault */
-    bool files_told;        /* that they cannot be restored */
+    bool files_logged;      /* logged that the files cannot be restored */
     int64_t files_watch_us; /* when the files are checked next */
-    bool state_open;        /* identity and log are, as they are to be kept */
+    bool state_open;        /* identity and log are open, and are to be kept */
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
     bool minority;        /* minority.c */
     bool want_applied;    /* applied_option or watch_applied, as the peers know it */
     bool applied_counted; /* applied_by_all is kept current */
-    bool watch_applied;   /* the provider compares itself with the others */
+    bool watch_applied;   /* the provider compares its position with the peers' */
     int64_t cut_us;       /* isolated: when the connections are cut */
     int64_t now_us;
     int64_t left_us;
     int64_t leave_due_us; /* 0: not leaving */
     int64_t housekeeping_us, watch_us;
-    int64_t tls_tell_us;  /* when it is looked at next whether a certificate expires soon */
-    int64_t progress_us;  /* when to look whom we wait for */
-    int64_t wait_told_us; /* when that was logged last */
+    int64_t tls_check_us;   /* next check whether a certificate expires soon */
+    int64_t progress_us;    /* next check of what this node waits for */
+    int64_t wait_logged_us; /* when that was logged last */
     int64_t applied_fed;
     uint64_t delivered_fed;
     uint64_t held_fed;
     uint64_t sync_asked;         /* last index that a sync was asked for */
     uint64_t incarnation_before; /* as the identity file had it at the start */
-    bool older_files_told;
-    /* Out of the primary component: who was seen, as the stream was told (without members: in it),
-     * and a second ago. */
-    struct ls_config seen_told, seen_last;
+    bool older_files_logged;
+    /* While non-primary: the reachable members as last put in the stream, and as seen a second ago.
+     * A change enters the stream only when two successive checks agree. seen_streamed has no
+     * members while this node is primary. */
+    struct ls_config seen_streamed, seen_last;
     uint64_t last_appended;
     uint64_t commit_owed; /* committed, but not yet written and in the stream; 0: nothing is */
     struct ls_log_pin *evicting; /* eviction.c */
-    struct own_index *own;       /* ring: own submissions in the log, not yet committed */
+    struct own_index *own;       /* ring: local submissions in the log, not yet committed */
     size_t own_head, own_count, own_cap;
     struct ls_entry *send_entries;
     size_t send_cap;
     struct engine_peer peers[PEERS_MAX];
     size_t peer_count;
     uint64_t read_token;
-    struct read_batch *reads_asked; /* whose question is under way */
+    struct read_batch *reads_asked; /* the batch whose request is in flight */
 
     /* under mutex */
     ls_mutex mutex;
     ls_cond state;                /* waiting for the primary component */
-    struct read_batch *reads_new; /* who comes now; read_index.c */
+    struct read_batch *reads_new; /* the batch that new readers join; read_index.c */
     struct ls_leased_read leased; /* only the loop thread writes these two */
     int64_t leased_seqno;
     ls_cond applied_moved;
-    int64_t applied_by_all;  /* peer_applied.c; INT64_MAX: nobody is waited for */
-    int64_t applied_awaited; /* highest seqno that anybody waited for */
+    int64_t applied_by_all;  /* peer_applied.c; INT64_MAX: no member is waited for */
+    int64_t applied_awaited; /* highest seqno that a thread has waited for */
     bool open;               /* primary: submissions are taken */
-    bool been_in;            /* there was a primary component with us in it */
+    bool was_primary;        /* this node has been in a primary component */
     bool closed;             /* LEFT is in the stream */
     bool leave;
     bool new_params;
-    /* NONPRIMARY events that the consumer has not handled. Until then it does not know which of its
-     * submissions were lost, and takes no other in their place. */
+    /* Counts the NONPRIMARY events that are in the stream or being handled. The core may be primary
+     * again by then, but the consumer does not know yet which of its submissions were lost. New
+     * submissions and causal reads are therefore refused until the count is 0. */
     unsigned unseen_losses;
     char closed_text[240];
     char advice[LS_ADVICE_SIZE];
@@ -425,13 +433,13 @@ struct ls_engine {
 
     atomic_bool isolate;
     atomic_bool stop;
-    atomic_bool consumer_failed; /* it cannot read what comes next for it */
+    atomic_bool consumer_failed; /* the consumer cannot read its next entry */
     atomic_bool log_damaged;     /* corruption.c: an entry could not be read */
     _Atomic int64_t applied;
     _Atomic uint64_t delivered;
     atomic_bool applied_option;       /* ack.level=applied */
     _Atomic int applied_waiters;      /* in ls_engine_await_applied_once() */
-    atomic_bool applied_wanted_there; /* some peer wants to be told */
+    atomic_bool applied_wanted_there; /* some peer has subscribed to applied_here */
     _Atomic int64_t applied_here;
 
     /* By feature; each struct says what guards its fields. */

@@ -1,4 +1,4 @@
-/* Gathers what the peers answer for the decisions of gcomm/core/start.h, and enforces them.
+/* Collects what the peers answer for the decisions of gcomm/core/start.h, and enforces them.
  *
  * Any node with the cluster's name may connect, since clusters dial addresses that other nodes have
  * by now. But a node asks for admission only where its own configuration leads. Files that are not
@@ -109,9 +109,9 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
     if (p == NULL || leads_to(e, p)) {
         return true;
     }
-    if (!p->foreign_told && !ls_uuid_is_zero(&p->group) &&
+    if (!p->foreign_logged && !ls_uuid_is_zero(&p->group) &&
         e->now_us - p->announced_us >= FOREIGN_PATIENCE_US) {
-        p->foreign_told = true;
+        p->foreign_logged = true;
         ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
                 "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
                 "its address there%s",
@@ -125,7 +125,7 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
 }
 
 /* A bootstrapped copy has this cluster's state UUID and a later epoch. Its entries contradict the
- * log, so the core would give up the database. Its epoch still counts (rule 17), because it may be
+ * log, so the core would discard the database. Its epoch still counts (rule 17), because it may be
  * the cluster that an operator has chosen. */
 static bool is_foreign_leader(struct ls_engine *e, const struct ls_uuid *id)
 {

@@ -6,7 +6,7 @@
 
 /* Before the first ls_net_set_members(). */
 void engine_joining_start(struct ls_engine *e);
-/* Tells the network the members, without the addresses that a copy must not dial. */
+/* Passes the members to the network, without the addresses that a copy must not dial. */
 void engine_joining_set_members(struct ls_engine *e, const struct ls_config *config);
 /* False: the message must not be sent, or must not reach the core. */
 bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,

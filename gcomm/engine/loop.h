@@ -16,9 +16,9 @@
 
 void engine_step(struct ls_engine *e, struct ls_event *ev);
 void engine_wake_loop(struct ls_engine *e);
-/* The end of this membership: LEFT enters the stream, everything handed over is settled. */
+/* Ends this membership: settles every submission and puts LEFT in the stream. */
 void engine_finish(struct ls_engine *e, const char *text);
-/* The same after an error that forbids to go on acknowledging. */
+/* The same after an error that forbids further acknowledgements. */
 void engine_fail(struct ls_engine *e, const char *what, const struct ls_error *err);
 void engine_config_changed(struct ls_engine *e);
 /* Starts to look for the primary component (LS_EV_JOIN). */

@@ -10,7 +10,7 @@
 #include "gcomm/engine/peers.h"
 
 #define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
-#define LOOK_AGAIN_US 50000 /* a waiter looks whether the component is still there */
+#define RECHECK_US 50000    /* a waiter rechecks that the node is still primary */
 
 static bool is_awaited(const struct ls_engine *e)
 {
@@ -31,7 +31,7 @@ void ls_engine_want_applied(struct ls_engine *e, bool on)
 
 void ls_engine_watch_applied(struct ls_engine *e, bool on)
 {
-    e->watch_applied = on; /* the turn's end tells the peers */
+    e->watch_applied = on; /* the end of the turn informs the peers */
 }
 
 int64_t ls_engine_peer_applied(struct ls_engine *e, const struct ls_uuid *peer)
@@ -49,8 +49,8 @@ void ls_engine_applied_to(struct ls_engine *e, int64_t seqno)
     }
 }
 
-/* It may still serve reads, though we do not hear it: as if it had applied nothing, for as long as
- * one that stands still. Who has died is removed before that. */
+/* A disconnected peer may still serve reads. It counts as having applied nothing, and is waited for
+ * as long as a stalled one. A crashed member is removed sooner than that. */
 void engine_peer_applied_down(struct ls_engine *e, struct engine_peer *p)
 {
     p->applied = LS_SEQNO_UNDEFINED;
@@ -70,7 +70,7 @@ void engine_peer_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool
     bool any = false;
 
     p->wants_applied = on;
-    p->applied_told = LS_SEQNO_UNDEFINED;
+    p->applied_sent = LS_SEQNO_UNDEFINED;
     for (size_t i = 0; i < e->peer_count; i++) {
         any |= e->peers[i].up && e->peers[i].wants_applied;
     }
@@ -93,22 +93,22 @@ static bool counts(struct ls_engine *e, const struct ls_member *m, struct engine
     }
     if (p->applied >= wanted) {
         p->applied_moved_us = e->now_us;
-        if (p->applied_lost && atomic_load(&e->applied_option)) {
+        if (p->applied_stalled && atomic_load(&e->applied_option)) {
             ls_info("%s has caught up: commits wait for it again (ack.level=applied)", m->name);
         }
-        p->applied_lost = false;
-    } else if (!p->applied_lost && e->now_us - p->applied_moved_us > PATIENCE_US) {
-        p->applied_lost = true;
+        p->applied_stalled = false;
+    } else if (!p->applied_stalled && e->now_us - p->applied_moved_us > PATIENCE_US) {
+        p->applied_stalled = true;
         if (atomic_load(&e->applied_option)) {
             ls_info("%s has applied nothing for %.1f s: commits do not wait for it "
                     "(ack.level=applied) until it has caught up",
                     m->name, PATIENCE_US / 1e6);
         }
     }
-    return !p->applied_lost;
+    return !p->applied_stalled;
 }
 
-/* What all of them have applied. */
+/* Computes the seqno that all awaited members have applied. */
 void engine_peer_applied_update(struct ls_engine *e)
 {
     struct ls_core_status st;
@@ -137,7 +137,7 @@ void engine_peer_applied_update(struct ls_engine *e)
     ls_mutex_unlock(&e->mutex);
 }
 
-/* Each turn of the loop: the option may have changed, and others want to be told. */
+/* In each turn: follows a change of the option, and reports this node's position to subscribers. */
 void engine_peer_applied_turn(struct ls_engine *e)
 {
     bool awaited = is_awaited(e), begins = awaited && !e->applied_counted;
@@ -164,8 +164,8 @@ void engine_peer_applied_turn(struct ls_engine *e)
     int64_t here = atomic_load_explicit(&e->applied_here, memory_order_relaxed);
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
-        if (p->up && p->wants_applied && p->applied_told != here && here >= 0) {
-            p->applied_told = here;
+        if (p->up && p->wants_applied && p->applied_sent != here && here >= 0) {
+            p->applied_sent = here;
             (void)ls_net_send_signal(e->net, &p->id, LS_SIGNAL_APPLIED, (uint64_t)here);
         }
     }
@@ -189,7 +189,7 @@ void ls_engine_await_applied(struct ls_engine *e, int64_t seqno)
         e->applied_awaited = seqno;
     }
     while (e->open && e->applied_by_all < seqno && is_awaited(e) && !atomic_load(&e->stop)) {
-        ls_cond_wait_until(&e->applied_moved, &e->mutex, ls_clock_us() + LOOK_AGAIN_US);
+        ls_cond_wait_until(&e->applied_moved, &e->mutex, ls_clock_us() + RECHECK_US);
     }
     ls_mutex_unlock(&e->mutex);
 }
@@ -197,7 +197,7 @@ void ls_engine_await_applied(struct ls_engine *e, int64_t seqno)
 void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno)
 {
     ls_mutex_lock(&e->mutex);
-    if (!atomic_load(&e->applied_option)) { /* what is left of the last wait */
+    if (!atomic_load(&e->applied_option)) { /* discard the value of the last wait */
         e->applied_by_all = LS_SEQNO_UNDEFINED;
     }
     e->applied_awaited = seqno > e->applied_awaited ? seqno : e->applied_awaited;

@@ -1,4 +1,5 @@
-/* What the connections bring: peers, messages, chunks; and the line that says whom we wait for. */
+/* Handles the network's callbacks (peers, messages, chunks), and logs what a non-primary node waits
+ * for. */
 #include "gcomm/engine/peers.h"
 
 #include "gcomm/engine/bootstrap.h"
@@ -16,7 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define TELL_AGAIN_US 60000000
+#define LOG_AGAIN_US 60000000
 
 struct engine_peer *engine_peers_find(struct ls_engine *e, const struct ls_uuid *id)
 {
@@ -28,8 +29,8 @@ struct engine_peer *engine_peers_find(struct ls_engine *e, const struct ls_uuid 
     return NULL;
 }
 
-/* A place for a peer: a new one, or that of one that is down; NULL when there are too many. */
-static struct engine_peer *peer_place(struct ls_engine *e, const struct ls_uuid *id)
+/* Returns the peer's slot, a new one, or that of a peer that is down; NULL if the table is full. */
+static struct engine_peer *peer_slot(struct ls_engine *e, const struct ls_uuid *id)
 {
     struct engine_peer *p = engine_peers_find(e, id);
 
@@ -48,7 +49,7 @@ static void on_peer_up(void *ctx, const struct ls_uuid *peer, uint64_t incarnati
                        const char *name, const char *addr)
 {
     struct ls_engine *e = ctx;
-    struct engine_peer *p = peer_place(e, peer);
+    struct engine_peer *p = peer_slot(e, peer);
     struct ls_event ev = {.type = LS_EV_PEER_UP};
 
     if (p == NULL) {
@@ -63,7 +64,8 @@ static void on_peer_up(void *ctx, const struct ls_uuid *peer, uint64_t incarnati
     snprintf(p->addr, sizeof(p->addr), "%s", addr);
     ev.u.peer.peer = *peer;
     ev.u.peer.incarnation = incarnation;
-    ev.u.peer.format = ls_net_peer_version(e->net, peer); /* one number stands for both */
+    /* wire version and format share one number */
+    ev.u.peer.format = ls_net_peer_version(e->net, peer);
     engine_step(e, &ev);
     engine_flow_peer_up(e, peer);
     engine_peer_applied_up(e, p);
@@ -98,10 +100,10 @@ static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable
     engine_step(e, &ev);
 }
 
-/* Connections that were made before there was a primary component may be anybody's, and its servers
- * cannot be asked for the allow list before they are up. So the leader hears the wish to be let in
- * of somebody new only when the list has his address; he repeats it. */
-static bool may_ask_in(struct ls_engine *e, const struct ls_uuid *peer)
+/* The leader accepts a JOIN from a new node only once the allow list has passed its address; the
+ * node repeats the request. Connections from before the primary component are unchecked, because
+ * the server cannot be asked for the list until it is up. */
+static bool may_request_join(struct ls_engine *e, const struct ls_uuid *peer)
 {
     struct ls_core_status st;
 
@@ -120,7 +122,7 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
     struct ls_event ev = {.type = LS_EV_MESSAGE};
 
     if (!engine_joining_may_receive(e, peer, msg) ||
-        (msg->type == LS_MSG_JOIN && !may_ask_in(e, peer)) ||
+        (msg->type == LS_MSG_JOIN && !may_request_join(e, peer)) ||
         (msg->type == LS_MSG_APPEND && !engine_disk_full_entries_fit(e, msg))) {
         return;
     }
@@ -246,8 +248,8 @@ static void line_add(struct line *l, const char *name, const char *addr, bool no
     }
 }
 
-/* Another member has its name: it has given up its log and comes as a new one, from another address
- * perhaps. */
+/* Whether a connected non-member has this member's name. The node has then discarded its log and
+ * returns as a new member, possibly from another address. */
 static bool is_renewed(const struct ls_engine *e, const struct ls_config *config,
                        const struct ls_member *m)
 {
@@ -261,11 +263,11 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
     return false;
 }
 
-/* What a person can do when waiting alone does not help. */
+/* Logs what the operator can do if waiting does not help. */
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
-    if (e->been_in) {
+    if (e->was_primary) {
         if (missing->len > 0 && !e->opt.no_data) {
             ls_info(
                 "This node rejoins automatically when the missing nodes return. Only if they are "
@@ -293,8 +295,8 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
 
 #define OBSTACLE_SIZE 300
 
-/* Where somebody answers and there is no connection all the same: something else than a node of
- * ours, or a node that does not take this one. Empty: nowhere. */
+/* Describes an address that answers but yields no connection: it is not a Lockstep node, or it
+ * refuses this node. Empty if there is none. */
 static void obstacle_text(const struct ls_engine *e, char out[OBSTACLE_SIZE])
 {
     char at[100];
@@ -315,7 +317,7 @@ static void obstacle_text(const struct ls_engine *e, char out[OBSTACLE_SIZE])
     }
 }
 
-/* Where the database stands, for people who compare nodes before they bootstrap one. */
+/* The database's position, for operators who compare nodes before they bootstrap one. */
 static bool position_text(const struct ls_engine *e, char out[LS_GTID_STR_SIZE])
 {
     if (e->opt.no_data || e->position.seqno < 0 || ls_uuid_is_zero(&e->position.uuid)) {
@@ -334,26 +336,26 @@ static void describe_wait(const struct ls_engine *e, const struct line *here, ui
     int n = snprintf(text, LS_WAITING_TEXT_SIZE, "connected to: %s; ",
                      here->len > 0 ? here->text : "no node");
     char *end = text + n;
-    size_t room = LS_WAITING_TEXT_SIZE - (size_t)n;
+    size_t capacity = LS_WAITING_TEXT_SIZE - (size_t)n;
 
     if (members > 0) {
-        n = snprintf(end, room,
+        n = snprintf(end, capacity,
                      "members of the last primary component that are missing: %s; this node has "
                      "write-sets up to seqno %lld",
                      missing->len > 0 ? missing->text : "none", (long long)last);
     } else {
         bool known = position_text(e, at);
         bool alone = here->len == 0 && obstacle[0] == '\0';
-        n = snprintf(end, room, "this node knows no earlier primary component%s%s%s",
+        n = snprintf(end, capacity, "this node knows no earlier primary component%s%s%s",
                      known ? ", its database is at " : "", known ? at : "",
                      alone ? " (no address answers: is another node running?)" : "");
     }
-    if (obstacle[0] != '\0' && (size_t)n < room) {
-        snprintf(end + n, room - (size_t)n, "; %s", obstacle);
+    if (obstacle[0] != '\0' && (size_t)n < capacity) {
+        snprintf(end + n, capacity - (size_t)n, "; %s", obstacle);
     }
 }
 
-/* The others may be there and well: it is this node that has no connection. */
+/* The other nodes may be healthy: it is this node that has disconnected itself. */
 static void describe_isolation(const struct ls_engine *e, char text[LS_WAITING_TEXT_SIZE])
 {
     if (e->disk.full != NULL) {
@@ -366,7 +368,7 @@ static void describe_isolation(const struct ls_engine *e, char text[LS_WAITING_T
     }
 }
 
-/* A member that does not help to a majority yet, or to that of the configuration before. */
+/* Whether a member does not count for quorum yet, in the current or the previous configuration. */
 static bool lacks_vote(const struct ls_core_status *st, const struct ls_uuid *id)
 {
     const struct ls_member *m = ls_config_find(st->config, id);
@@ -412,10 +414,10 @@ void engine_peers_log_waiting(struct ls_engine *e)
     } else {
         describe_wait(e, &here, members, &missing, st.last.seqno, obstacle, text);
     }
-    if (strcmp(text, e->stats.waiting_for) == 0 && e->now_us < e->wait_told_us + TELL_AGAIN_US) {
-        return; /* a night of it must not bury what came before */
+    if (strcmp(text, e->stats.waiting_for) == 0 && e->now_us < e->wait_logged_us + LOG_AGAIN_US) {
+        return; /* a long wait must not flood the error log */
     }
-    e->wait_told_us = e->now_us;
+    e->wait_logged_us = e->now_us;
     ls_info("waiting for a primary component; %s", text);
     ls_mutex_lock(&e->mutex);
     memcpy(e->stats.waiting_for, text, sizeof(e->stats.waiting_for));
@@ -425,7 +427,7 @@ void engine_peers_log_waiting(struct ls_engine *e)
     }
 }
 
-/* Once a second, for whoever ends the wait. */
+/* Once a second: updates the advice for a thread whose wait for a primary component fails. */
 void engine_peers_update_advice(struct ls_engine *e)
 {
     char advice[LS_ADVICE_SIZE] =
@@ -437,7 +439,7 @@ void engine_peers_update_advice(struct ls_engine *e)
 
     ls_core_get_status(e->core, &st);
     obstacle_text(e, obstacle);
-    if (obstacle[0] != '\0') { /* who bootstraps beside a living cluster has two */
+    if (obstacle[0] != '\0') { /* a bootstrap beside a running cluster would create a second one */
         snprintf(advice, sizeof(advice), "%s", obstacle);
     } else if ((st.config == NULL || st.config->count == 0) && position_text(e, at)) {
         snprintf(advice, sizeof(advice),

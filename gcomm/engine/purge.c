@@ -1,13 +1,14 @@
-/* What of the log may go (rule 20): what nobody needs, and what was taken so long ago that the
- * storage engine has it on disk by itself. That is 60 s where the disk allows; a burst that fills
- * it leaves 10 s. Neither is less than what the provider asks for, ten times what the storage
- * engine waits before it flushes (ls_engine_keep(); innodb_flush_log_at_timeout, 1 s by default).
- * When even that leaves no room, new write-sets wait (flow.c) until it does.
+/* Purges the write-set log (rule 20). An entry may go once no node needs it, and it was delivered
+ * so long ago that the storage engine has it on disk. That is 60 s, or 10 s when a burst fills the
+ * disk. Neither is less than what the provider asks for: ten times the storage engine's flush
+ * interval (ls_engine_keep(); innodb_flush_log_at_timeout, 1 s by default). If disk space is still
+ * low, new write-sets wait (flow.c) until a purge frees some.
  *
- * They wait only for what a purge will free. A log that is as small as it gets goes on until the
- * disk refuses a write: somebody else fills the disk then, and the log itself needs hardly more of
- * it, since the spare segment, which is part of the log for that reason and given up only where
- * the present one could not end otherwise, is the next one, and the oldest one the next spare. */
+ * They wait only for what a purge can free. A log at its minimum size continues until the disk
+ * refuses a write. Other files are filling the disk then, and the log needs hardly any more space:
+ * the spare segment becomes the next one, and the oldest becomes the next spare. That is why the
+ * spare counts as part of the log, and is released only if the active segment cannot be completed
+ * otherwise. */
 #include "gcomm/engine/purge.h"
 
 #include "gcomm/engine/actions.h"
@@ -19,17 +20,16 @@
 
 #define KEEP_SECONDS 60
 #define KEEP_LEAST_SECONDS 10
-#define ROOM_LEAST 2 /* times what one node may have under way */
-#define ROOM_BACK 3
-#define TELL_US 60000000
+#define SPACE_LEAST 2 /* free space, in multiples of what one node may have in flight */
+#define SPACE_RESUME 3
+#define WARN_AGAIN_US 60000000
 
 static uint64_t mebibytes(uint64_t bytes)
 {
     return bytes >> 20;
 }
 
-/* What a purge would free if nobody needed it: the spare stays, and so does the segment that is
- * written to. */
+/* What a purge would free if no entry were needed. The spare and the active segment stay. */
 uint64_t engine_purge_excess_bytes(const struct ls_engine *e)
 {
     struct ls_log_stats stats;
@@ -46,29 +46,29 @@ void ls_engine_keep(struct ls_engine *e, unsigned seconds)
     atomic_store(&e->purge.keep_s, seconds < KEEP_MAX_SECONDS ? seconds : KEEP_MAX_SECONDS);
 }
 
-void ls_engine_set_short(struct ls_engine *e, bool on)
+void ls_engine_set_low_on_memory(struct ls_engine *e, bool on)
 {
     atomic_store(&e->purge.low_on_memory, on);
 }
 
-static size_t seconds_to_keep(const struct ls_engine *e, bool is_short)
+static size_t seconds_to_keep(const struct ls_engine *e, bool is_low)
 {
     unsigned least = atomic_load(&e->purge.keep_s);
-    unsigned usual = is_short ? KEEP_LEAST_SECONDS : KEEP_SECONDS;
+    unsigned usual = is_low ? KEEP_LEAST_SECONDS : KEEP_SECONDS;
 
     return least > usual ? least : usual;
 }
 
-/* The part of the log that only time holds back takes as much of the disk as is left free at most.
- */
-static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
+/* Disk space is low when the part of the log that is kept only for its age exceeds the free
+ * space. */
+static bool is_low_on_disk(struct ls_engine *e, uint64_t free_bytes)
 {
     uint64_t extra = engine_purge_excess_bytes(e);
 
     if (extra <= free_bytes && !atomic_load(&e->purge.log_full)) {
         return false;
     }
-    if (e->now_us >= e->purge.warned_us + TELL_US || e->purge.warned_us == 0) {
+    if (e->now_us >= e->purge.warned_us + WARN_AGAIN_US || e->purge.warned_us == 0) {
         e->purge.warned_us = e->now_us;
         ls_warn("The write-set log has grown to %llu MiB and its disk has %llu MiB free. It now "
                 "keeps only the last %zu s (or %llu MiB), so a node that falls behind "
@@ -80,14 +80,15 @@ static bool is_short_of_room(struct ls_engine *e, uint64_t free_bytes)
     return true;
 }
 
-/* False: not known, and the log's own errors tell. */
+/* False: unknown. A full disk then shows in the log's own errors. */
 static bool free_space(const struct ls_engine *e, uint64_t *bytes)
 {
     return ls_file_free_bytes(e->opt.data_dir, bytes, NULL) == LS_OK;
 }
 
-/* An arbitrator has no storage engine and no verdicts: what others may need is all. */
-static void purge_witness(struct ls_engine *e)
+/* An arbitrator has no storage engine and does not certify, so it keeps only what other nodes may
+ * need. */
+static void purge_arbitrator(struct ls_engine *e)
 {
     uint64_t keep = ls_core_needed_index(e->core, 0);
     uint64_t cursor = engine_stream_taken(e).cursor;
@@ -97,24 +98,24 @@ static void purge_witness(struct ls_engine *e)
     }
 }
 
-/* The cut, but not above what our own database had then, and has on disk now (nothing, while it was
- * being copied): a node that is far behind holds up no cut (see lag_limit), and its log is all that
- * it has of what is below. */
+/* The commit cut, capped at what the database had applied then and so has on disk now (nothing,
+ * during an SST). A node that is far behind does not hold the cut back (see lag_limit), and its log
+ * is its only copy of the write-sets below the cut. */
 static int64_t own_cut(const struct taken *oldest)
 {
     return oldest->applied < oldest->cut ? oldest->applied : oldest->cut;
 }
 
-/* Removes what neither others, nor a restart of our own, nor the last `seconds` need. A restart
- * certifies again what was taken without its verdict being kept: it needs all above the cut in
- * force there; the core's own cut may be far ahead of what a node behind has taken. With `give_up`
- * those who lack what is older than that are no more thought of. */
-static void purge(struct ls_engine *e, size_t seconds, bool give_up)
+/* Removes what is not needed by other nodes, by a restart of this node, or for the last `seconds`.
+ * A restart re-certifies the entries whose results were not stored, so it needs everything above
+ * the cut in force there; the core's cut may be far ahead of what a lagging node has taken.
+ * `ignore_laggards`: nodes that need older entries than that no longer hold the log. */
+static void purge(struct ls_engine *e, size_t seconds, bool ignore_laggards)
 {
     const struct taken *oldest =
         &e->purge
              .samples[(e->purge.next_sample + KEEP_MAX_SECONDS - seconds) % (KEEP_MAX_SECONDS + 1)];
-    uint64_t keep = ls_core_needed_index(e->core, give_up ? oldest->cursor : 0);
+    uint64_t keep = ls_core_needed_index(e->core, ignore_laggards ? oldest->cursor : 0);
     struct ls_log_pos cut;
 
     if (e->purge.sample_count <= seconds) {
@@ -125,7 +126,7 @@ static void purge(struct ls_engine *e, size_t seconds, bool give_up)
     }
     if (!ls_log_find_segment(e->log, own_cut(oldest), &cut) ||
         cut.index < ls_log_recent_base(e->log).index) {
-        return; /* the log starts behind the cut: all of it is needed */
+        return; /* the log starts after the cut: all of it is needed */
     }
     if (cut.index + 1 < keep) {
         keep = cut.index + 1;
@@ -135,11 +136,12 @@ static void purge(struct ls_engine *e, size_t seconds, bool give_up)
     }
 }
 
-/* Early: what the commit cut lets go now is old enough to go some seconds later. */
-static void tell_shortage(struct ls_engine *e, bool is_short)
+/* Reports low space to the core early: what the commit cut releases now can be purged only some
+ * seconds later. */
+static void report_low_space(struct ls_engine *e, bool is_low)
 {
-    if (is_short != e->purge.low_on_disk) {
-        e->purge.low_on_disk = is_short;
+    if (is_low != e->purge.low_on_disk) {
+        e->purge.low_on_disk = is_low;
         ls_mutex_lock(&e->mutex);
         e->new_params = true;
         ls_mutex_unlock(&e->mutex);
@@ -149,10 +151,10 @@ static void tell_shortage(struct ls_engine *e, bool is_short)
 void engine_purge_log(struct ls_engine *e)
 {
     uint64_t free_bytes = UINT64_MAX;
-    bool is_short;
+    bool is_low;
 
     if (e->opt.no_data) {
-        purge_witness(e);
+        purge_arbitrator(e);
         return;
     }
     e->purge.samples[e->purge.next_sample] = engine_stream_taken(e);
@@ -161,13 +163,13 @@ void engine_purge_log(struct ls_engine *e)
     e->purge.next_sample = (e->purge.next_sample + 1) % (KEEP_MAX_SECONDS + 1);
     e->purge.sample_count++;
     free_space(e, &free_bytes);
-    is_short = is_short_of_room(e, free_bytes);
-    tell_shortage(e, is_short || atomic_load(&e->purge.low_on_memory));
-    purge(e, seconds_to_keep(e, is_short), false);
+    is_low = is_low_on_disk(e, free_bytes);
+    report_low_space(e, is_low || atomic_load(&e->purge.low_on_memory));
+    purge(e, seconds_to_keep(e, is_low), false);
 }
 
-/* Thousands of files may go when somebody who needed them has come up: a few in each tick, since
- * everybody waits for the loop. */
+/* Thousands of files may become purgeable when a node has caught up. Each tick removes only a few,
+ * because replication waits for the loop. */
 void engine_purge_continue(struct ls_engine *e)
 {
     if (!e->purge.more) {
@@ -175,17 +177,17 @@ void engine_purge_continue(struct ls_engine *e)
     }
     e->purge.more = false;
     if (e->opt.no_data) {
-        purge_witness(e);
+        purge_arbitrator(e);
     } else {
         purge(e, seconds_to_keep(e, e->purge.low_on_disk), false);
     }
 }
 
-/* What may go at once when room is short. */
+/* Purges all that may go when disk space is low. */
 static void purge_most(struct ls_engine *e)
 {
     if (e->opt.no_data) {
-        purge_witness(e);
+        purge_arbitrator(e);
     } else {
         purge(e, seconds_to_keep(e, true), true);
     }
@@ -200,19 +202,19 @@ bool engine_purge_all(struct ls_engine *e)
     return e->purge.more || e->retention.more;
 }
 
-/* Room for what is under way here and at others, who hear of it later; as long as waiting can make
- * some. */
+/* Makes new write-sets wait unless there is space for those in flight here and on other nodes,
+ * which learn of the pause later. They wait only while a purge can still free space. */
 void engine_purge_check_space(struct ls_engine *e)
 {
     bool full = atomic_load(&e->purge.log_full);
-    uint64_t room = e->opt.max_pending_bytes * (full ? ROOM_BACK : ROOM_LEAST);
+    uint64_t needed_bytes = e->opt.max_pending_bytes * (full ? SPACE_RESUME : SPACE_LEAST);
     uint64_t free_bytes;
     bool wait;
 
     if (!free_space(e, &free_bytes)) {
         return;
     }
-    wait = free_bytes < room && engine_purge_excess_bytes(e) > 0;
+    wait = free_bytes < needed_bytes && engine_purge_excess_bytes(e) > 0;
     if (wait) {
         purge_most(e);
         wait = engine_purge_excess_bytes(e) > 0;

@@ -50,7 +50,7 @@ static void batch_finish(struct read_batch *b, enum ls_rc rc, uint64_t index, in
     b->index = index;
     b->seqno = seqno;
     ls_mutex_unlock(&b->mutex);
-    ls_cond_broadcast(&b->done); /* who wakes needs the lock at once: it is free now */
+    ls_cond_broadcast(&b->done); /* after the unlock: a woken thread needs the lock at once */
     batch_drop(b);
 }
 
@@ -85,7 +85,7 @@ enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_
     bool first;
 
     ls_mutex_lock(&e->mutex);
-    if (!e->open || e->unseen_losses > 0) { /* what is here may have been given up since */
+    if (!e->open || e->unseen_losses > 0) { /* the local data may have been discarded since */
         ls_mutex_unlock(&e->mutex);
         return LS_E_NOT_PRIMARY;
     }
@@ -184,7 +184,7 @@ void engine_read_index_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, 
     batch_finish(b, rc, index, entry.seqno);
     ls_mutex_lock(&e->mutex);
     if (e->reads_new != NULL) {
-        engine_wake_loop(e); /* this turn may have asked before */
+        engine_wake_loop(e); /* this turn may be past engine_read_index_issue() */
     }
     ls_mutex_unlock(&e->mutex);
 }

@@ -1,4 +1,4 @@
-/* Opens the identity file and the write-set log at a start, gathers the evidence for the decision
+/* Opens the identity file and the write-set log at a start, collects the evidence for the decision
  * (gcomm/core/start.h), and carries out its plan. */
 #include "gcomm/engine/recovery.h"
 
@@ -91,8 +91,9 @@ void engine_recovery_log_plan(const struct ls_start_plan *plan)
     }
 }
 
-/* Members are numbered in the order of their ids. The first to come is to be the first, as
- * operators and the server's suites expect (auto_increment_offset follows the number). */
+/* Members are numbered in the order of their ids. The id starts with the time, so that the first
+ * node to start is numbered first, as operators and the server's suites expect
+ * (auto_increment_offset follows the number). */
 static struct ls_uuid new_member_id(void)
 {
     struct ls_prng prng;
@@ -209,8 +210,8 @@ int64_t ls_engine_given_upto(const struct ls_engine *e)
     return e->evidence.files.rebooted || last.index == 0 ? INT64_MAX : last.seqno;
 }
 
-/* Never used before, also when the identity file is an older copy that somebody put back: what the
- * node submits now must not be taken for what it submitted then. */
+/* Returns an incarnation that was never used, even if the identity file is a restored older copy.
+ * New submissions must not be mistaken for those of an earlier process. */
 static uint64_t next_incarnation(uint64_t before)
 {
     uint64_t now_ms = (uint64_t)ls_clock_wall_ms();
@@ -218,7 +219,8 @@ static uint64_t next_incarnation(uint64_t before)
     return now_ms > before ? now_ms : before + 1;
 }
 
-/* What is written by a newer version must not keep a node from starting anew that was asked to. */
+/* `discard`: the node was asked to start over, which a file from a newer release must not
+ * prevent. */
 static enum ls_rc open_identity(struct ls_engine *e, bool discard, enum ls_rc *state,
                                 struct ls_error *err)
 {
@@ -248,7 +250,7 @@ static uint64_t hash_text(const char *text)
 }
 
 /* Without a position, a start that is asked to start over needs nothing of the files. */
-static bool starts_anew(const struct ls_start_evidence *ev)
+static bool starts_over(const struct ls_start_evidence *ev)
 {
     return ev->position.seqno < 0 && (ev->bootstrap || ev->data.saved >= LS_SAVED_MISSING);
 }
@@ -260,7 +262,7 @@ static enum ls_rc read_identity(struct ls_engine *e, struct opening *o, struct l
     enum ls_rc rc = ls_file_read_boot_id(o->boot_id, err);
 
     if (rc == LS_OK) {
-        rc = open_identity(e, starts_anew(&e->evidence), state, err);
+        rc = open_identity(e, starts_over(&e->evidence), state, err);
     }
     if (rc == LS_OK) {
         rc = settle_aside(e, state, err);
@@ -285,7 +287,7 @@ static enum ls_rc read_files(struct ls_engine *e, struct opening *o, struct ls_e
     close_log(e);
     rc = open_log(e, o->source.rebooted, &damaged, &why);
     o->source.damaged = o->source.damaged || damaged; /* opening has cut the damage off */
-    if (rc == LS_E_CORRUPT || (rc == LS_E_VERSION && starts_anew(&e->evidence))) {
+    if (rc == LS_E_CORRUPT || (rc == LS_E_VERSION && starts_over(&e->evidence))) {
         ls_info("Cannot read the write-set log: %s", why.text);
         e->log = NULL;
     } else if (rc != LS_OK) {
@@ -294,7 +296,7 @@ static enum ls_rc read_files(struct ls_engine *e, struct opening *o, struct ls_e
     return LS_OK;
 }
 
-static enum ls_rc gather(struct ls_engine *e, struct opening *o, struct ls_error *err)
+static enum ls_rc collect_evidence(struct ls_engine *e, struct opening *o, struct ls_error *err)
 {
     struct ls_start_evidence *ev = &e->evidence;
     enum ls_start_action what = (enum ls_start_action)e->plan.action;
@@ -309,7 +311,7 @@ static enum ls_rc gather(struct ls_engine *e, struct opening *o, struct ls_error
         return rc;
     }
     o->source.log = e->log;
-    ls_evidence_gather(&o->source, &ev->files, NULL);
+    ls_evidence_collect(&o->source, &ev->files, NULL);
     if (!e->guarded) {
         ev->files.last_commit = LS_SEQNO_UNDEFINED;
     }
@@ -335,7 +337,7 @@ static enum ls_rc decide(struct ls_engine *e, struct opening *o, struct ls_error
             }
             return carry_out(e, err);
         }
-        enum ls_rc rc = gather(e, o, err);
+        enum ls_rc rc = collect_evidence(e, o, err);
         if (rc != LS_OK) {
             return rc;
         }
@@ -374,9 +376,9 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
     snprintf(e->identity.boot_id, sizeof(e->identity.boot_id), "%s", o.boot_id);
     e->mark_from = e->opt.params.sync_majority ? 0 : UINT64_MAX;
     if (!e->opt.params.sync_majority) {
-        e->identity.durable_index = 0; /* not known again until a clean end */
+        e->identity.durable_index = 0; /* not known again until a clean close */
     } else {
-        rc = ls_log_sync(e->log, err); /* the core takes what it finds as durable */
+        rc = ls_log_sync(e->log, err); /* the core treats the whole log as durable */
         if (rc != LS_OK) {
             return rc;
         }
@@ -417,7 +419,8 @@ void engine_recovery_close(struct ls_engine *e, bool clean)
     }
 }
 
-/* The history that a bootstrap goes on with. The identity names it with the first configuration. */
+/* Chooses the cluster state UUID and seqno for a bootstrap. The identity file records the UUID with
+ * the first configuration. */
 void engine_recovery_prepare_bootstrap(struct ls_engine *e)
 {
     struct ls_prng prng;
@@ -436,9 +439,10 @@ void engine_recovery_prepare_bootstrap(struct ls_engine *e)
     }
 }
 
-/* What is known to be committed: what was delivered, hence has a verdict, and all before. The
- * database alone proves nothing: it may have come from a donor on the other side of a partition,
- * while our log ends in entries of the same seqnos that were never committed. */
+/* The last index known to be committed: a delivered entry, which has a certification result, and
+ * all before it. The database's position alone proves nothing. It may come from a donor on the
+ * other side of a partition, while the local log ends in uncommitted entries with the same
+ * seqnos. */
 uint64_t ls_engine_known_index(struct ls_engine *e)
 {
     uint64_t base = ls_log_recent_base(e->log).index;
@@ -487,7 +491,7 @@ static bool core_find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
            engine_corruption_find_seqno(e, seqno, out) || ls_log_find_archived(e->log, seqno, out);
 }
 
-/* The address others are told: ours, or empty when only they can see it. */
+/* The address to announce. Empty if only the other nodes can see it. */
 static void fill_address(struct ls_engine *e, char out[LS_ADDR_SIZE])
 {
     struct ls_address a;

@@ -4,12 +4,12 @@
 
 #include "gcomm/engine/internal.h"
 
-#define LOOK_US 200000
+#define CHECK_US 200000
 #define SEND_US 1000000
 
 void engine_reports_changed(struct ls_engine *e)
 {
-    e->reports.look_us = 0;
+    e->reports.check_us = 0;
 }
 
 void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const struct ls_report *r)
@@ -42,7 +42,7 @@ static struct ls_report own_report(struct ls_engine *e)
     return r;
 }
 
-static void look_at(struct ls_engine *e, struct engine_peer *p)
+static void check_link(struct ls_engine *e, struct engine_peer *p)
 {
     struct ls_net_link link = {.round_trip_us = -1};
 
@@ -67,10 +67,10 @@ void engine_reports_tick(struct ls_engine *e)
     struct ls_member_reports now;
     struct ls_core_status st;
 
-    if (e->now_us < r->look_us) {
+    if (e->now_us < r->check_us) {
         return;
     }
-    r->look_us = e->now_us + LOOK_US;
+    r->check_us = e->now_us + CHECK_US;
     now = (struct ls_member_reports){.own = own_report(e)};
     bool due = e->now_us >= r->send_us || now.own.drained != r->published.own.drained;
     if (due) {
@@ -83,7 +83,7 @@ void engine_reports_tick(struct ls_engine *e)
         if (!is_shown(&st, &p->id) || now.count == LS_MAX_MEMBERS) {
             continue;
         }
-        look_at(e, p);
+        check_link(e, p);
         if (p->known.connected && (due || p->known.round_trip_us < 0)) {
             ls_net_send_report(e->net, &p->id, &now.own);
         }

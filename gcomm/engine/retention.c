@@ -1,5 +1,5 @@
 /* Rule 20 says what the log must keep (purge.c); this file sets what it keeps beyond that, and
- * tells the core how far back that reaches (rule 30).
+ * reports to the core how far back that reaches (rule 30).
  *
  * Without gcache.size the limit is a share of the space that the log could have: what is free and
  * what it has already. It therefore shrinks as other files grow. A reserve stays free in any case,
@@ -154,8 +154,8 @@ static bool fit_to_disk(struct ls_engine *e, const struct ls_log_stats *log, uns
     }
     limits->tight = fits < limits->bytes;
     limits->bytes = limits->tight ? fits : limits->bytes;
-    if (limits->tight && !by_disk && !e->retention.tight_told) {
-        e->retention.tight_told = true;
+    if (limits->tight && !by_disk && !e->retention.tight_logged) {
+        e->retention.tight_logged = true;
         ls_warn(
             "The disk of the write-set log has no space for gcache.size (%llu MiB). The log "
             "keeps what fits, at present %llu MiB, so a node that was away needs an SST sooner. "

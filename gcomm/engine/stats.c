@@ -27,11 +27,11 @@ static void count_bucket(struct latency *l, double seconds)
 
 static void forget(struct latency *l)
 {
-    l->count = 0; /* the histogram goes on: who scrapes it takes differences */
+    l->count = 0; /* the histogram continues: monitoring takes differences */
     l->mean = l->m2 = l->min = l->max = 0;
 }
 
-/* Welford's running mean and variance; begun anew each minute, as wsrep_evs_repl_latency is. */
+/* Welford's running mean and variance; restarted each minute, as wsrep_evs_repl_latency is. */
 void engine_stats_add_latency(struct latency *l, double seconds, int64_t now_us)
 {
     if (now_us - l->since_us >= LATENCY_PERIOD_US) {
@@ -196,6 +196,6 @@ void ls_engine_reset_stats(struct ls_engine *e)
     forget(&e->latency);
     e->stats.fc_sent = 0;
     e->stats.fc_recv = 0;
-    e->flow.paused_at_reset_ns = paused_ns(e); /* the sum itself goes on, too */
+    e->flow.paused_at_reset_ns = paused_ns(e); /* the total continues too */
     ls_mutex_unlock(&e->mutex);
 }

@@ -136,7 +136,7 @@ static void take_mark(struct ls_engine *e, struct ls_stream_event *out)
     }
 }
 
-/* Under the stream's lock, so that the log is not dropped between the look and the taking. The loop
+/* Under the stream's lock, so that the log is not dropped between the check and the pin. The loop
  * waits for that lock: nothing is read yet. */
 static enum ls_rc take_entry(struct ls_engine *e, struct ls_stream_event *out,
                              struct ls_log_held *held)

@@ -1,15 +1,15 @@
-/* Local submissions: the queue that client threads fill, and the table of those under way.
+/* Local submissions: the queue that client threads fill, and the table of those in flight.
  *
  *   IDLE -> QUEUED -> BUSY -> ORDERING -> SETTLED      (states of struct ls_submission)
  *
- * QUEUED  in the queue; may be taken out again
- * BUSY    before_send and hashing; for a big one, which is also copied, this is done by the
- *         submitting thread and QUEUED follows
- * ORDERING  in the table as a slot: the core has it. The slot outlives the submission when nobody
- *         waits any more, with the bytes copied.
- * SETTLED own was handed out, or rejected is being called.
+ * QUEUED    in the queue; may be taken out again
+ * BUSY      before_send and hashing. A big one is also copied; the submitting thread does all
+ *           that, and QUEUED follows
+ * ORDERING  in the table as a slot: the core has it. If its thread stops waiting, the slot
+ *           outlives the submission, with a copy of the bytes
+ * SETTLED   own was handed out, or rejected is being called
  *
- * The core takes ids within a window, so the queue is held back while the lowest id under way is
+ * The core takes ids within a window, so the queue is held back while the lowest id in flight is
  * LS_CORE_MAX_PENDING behind. A big one has a window of its own, and may take minutes. */
 #include "gcomm/engine/submit.h"
 
@@ -89,9 +89,9 @@ static bool is_huge(const struct ls_engine *e, uint64_t size)
     return is_big(e, size) && size > big_limit(e);
 }
 
-/* Nobody waits for what is larger than his own: the small ones are bounded by their number, the big
- * ones by their bytes, and of the huge ones there is one at a time. */
-static bool has_room(const struct ls_engine *e, uint64_t size)
+/* A submission never waits for a larger class. Small ones are limited by their number, big ones by
+ * their bytes, and huge ones go one at a time. */
+static bool has_capacity(const struct ls_engine *e, uint64_t size)
 {
     if (e->flow.active || e->submit.pending >= e->opt.max_pending) {
         return false;
@@ -103,11 +103,12 @@ static bool has_room(const struct ls_engine *e, uint64_t size)
            e->submit.pending_big_bytes + size <= big_limit(e);
 }
 
-/* Thousands may wait, and each commit makes room for one. So one is woken at a time, and wakes the
- * next when it leaves room: the small ones all need the same. The big ones are few. */
+/* Wakes one small waiter. Thousands may wait, and each commit frees capacity for one. They all need
+ * the same, so the woken thread wakes the next if capacity remains. Big waiters are few, and are
+ * woken together. */
 static void wake_small(struct ls_engine *e)
 {
-    if (e->submit.small_waiters > 0 && !e->submit.waking && has_room(e, 0)) {
+    if (e->submit.small_waiters > 0 && !e->submit.waking && has_capacity(e, 0)) {
         e->submit.waking = true;
         ls_cond_signal(&e->submit.capacity);
     }
@@ -115,7 +116,7 @@ static void wake_small(struct ls_engine *e)
 
 static void wake_big(struct ls_engine *e)
 {
-    if (e->submit.big_waiters > 0 && has_room(e, 0)) {
+    if (e->submit.big_waiters > 0 && has_capacity(e, 0)) {
         ls_cond_broadcast(&e->submit.big_capacity);
     }
 }
@@ -189,7 +190,7 @@ static void dequeue(struct ls_engine *e, struct ls_submission *s)
 
 /* ---- client threads ---- */
 
-/* Everything that takes time in a big one, off the loop thread. Room is reserved already. */
+/* Copies and hashes a big submission, off the loop thread. Its capacity is reserved already. */
 static void prepare_big(struct ls_submission *s)
 {
     struct blob *copy = s->copy;
@@ -226,7 +227,7 @@ static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
     return true;
 }
 
-static void wait_for_room(struct ls_engine *e, uint64_t size)
+static void wait_for_capacity(struct ls_engine *e, uint64_t size)
 {
     if (is_big(e, size)) {
         e->submit.big_waiters++;
@@ -258,7 +259,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
             rc = LS_E_INTERRUPTED;
         } else if (!e->open || e->unseen_losses > 0) {
             rc = LS_E_NOT_PRIMARY;
-        } else if (no_wait || has_room(e, s->size)) {
+        } else if (no_wait || has_capacity(e, s->size)) {
             reserve(e, s->size);
             if (s->copy != NULL) {
                 s->state = SUB_BUSY;
@@ -272,7 +273,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
             engine_batching_note(e, s);
             rc = LS_OK;
         } else if (kick == atomic_load(&e->submit.kick)) {
-            wait_for_room(e, s->size);
+            wait_for_capacity(e, s->size);
         }
         if (rc != LS_E_BUSY) {
             wake_small(e);
@@ -335,7 +336,7 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     return LS_OK;
 }
 
-static void push_give_up(struct ls_engine *e, uint64_t id)
+static void push_cancelled(struct ls_engine *e, uint64_t id)
 {
     if (e->submit.cancelled_count == e->submit.cancelled_cap) {
         e->submit.cancelled_cap = e->submit.cancelled_cap == 0 ? 16 : 2 * e->submit.cancelled_cap;
@@ -346,7 +347,7 @@ static void push_give_up(struct ls_engine *e, uint64_t id)
     e->submit.cancelled[e->submit.cancelled_count++] = id;
 }
 
-/* Under mutex, nobody reads the pieces: the slot goes on without the submission. */
+/* Under mutex, while no thread reads the pieces: the slot continues without the submission. */
 static void detach(struct ls_engine *e, struct ls_submission *s)
 {
     struct slot *slot = engine_submit_find_slot(e, s->id);
@@ -357,7 +358,7 @@ static void detach(struct ls_engine *e, struct ls_submission *s)
             slot->blob = engine_blob_create(s->pieces, s->piece_count, s->size);
             LS_ASSERT(slot->blob != NULL); /* the core may ask for the bytes again */
         }
-        push_give_up(e, s->id);
+        push_cancelled(e, s->id);
     }
     slot->sub = NULL;
     s->state = SUB_SETTLED;
@@ -433,8 +434,8 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
 
 /* ---- loop thread ---- */
 
-/* Next of the queue, now BUSY, with its id; NULL when there is none whose window has room: those
- * behind a big one that has to wait go ahead of it. */
+/* Takes the next submission from the queue, makes it BUSY and returns its id. NULL if no window has
+ * capacity for any. Submissions behind a big one that must wait overtake it. */
 static struct ls_submission *take_one(struct ls_engine *e, uint64_t *id)
 {
     struct ls_submission *s;
@@ -603,8 +604,8 @@ struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *
     }
     ls_mutex_unlock(&e->mutex);
     if (copy) {
-        made = engine_blob_create(pieces, count,
-                                  (size_t)slot->size); /* only we remove slots under way */
+        /* The slot stays valid: only this thread removes slots in flight. */
+        made = engine_blob_create(pieces, count, (size_t)slot->size);
         engine_submit_release_pieces(e, id);
     }
     ls_mutex_lock(&e->mutex);
@@ -646,7 +647,7 @@ void engine_submit_committed(struct ls_engine *e, uint64_t id)
     engine_blob_unref(e, b);
 }
 
-/* Ends a slot: the waiter, if any, is told. */
+/* Removes a slot and notifies its waiter, if any. */
 static void settle(struct ls_engine *e, uint64_t id, enum ls_rc rc)
 {
     struct ls_submission *s = NULL;
@@ -677,7 +678,7 @@ void engine_submit_rejected(struct ls_engine *e, uint64_t id)
     settle(e, id, LS_E_NOT_PRIMARY);
 }
 
-/* An id of the bucket that is to end; 0: none. */
+/* An id of the bucket that is to be settled; 0: none. */
 static uint64_t pick_lost(struct ls_engine *e, size_t bucket, bool committed_too)
 {
     uint64_t id = 0;

@@ -15,12 +15,14 @@ void engine_submit_release_pieces(struct ls_engine *e, uint64_t id);
 bool engine_submit_has_payload(struct ls_engine *e, const struct ls_entry *entry);
 /* A reference to the payload as one buffer of ours; NULL when the submission is settled. */
 struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *hash);
-/* Under mutex: there may be room for submitters that wait; or each of them has to look why not. */
+/* Under mutex. The first wakes waiters if there is capacity; the second wakes all, to check their
+ * state. */
 void engine_submit_capacity_changed(struct ls_engine *e);
 void engine_submit_wake_all(struct ls_engine *e);
 void engine_submit_committed(struct ls_engine *e, uint64_t id);
 void engine_submit_rejected(struct ls_engine *e, uint64_t id);
-/* Everything that is not committed (or really everything) ends: unknown when the core had it. */
+/* Rejects all uncommitted submissions, or all. The outcome is unknown for those that the core
+ * had. */
 void engine_submit_fail_all(struct ls_engine *e, bool committed_too);
 void engine_submit_destroy(struct ls_engine *e);
 struct ls_submission *engine_submit_take_own(struct ls_engine *e, uint64_t id);

@@ -9,7 +9,7 @@
 #define MEAN_SYNCS 16
 
 /* The durable mark in the identity file follows within a second, off the loop's thread. What was
- * acknowledged with log.sync=none may not be durable: a sync that was under way when the option
+ * acknowledged with log.sync=none may not be durable: a sync that was running when the option
  * changed says nothing of it. */
 static void write_mark(struct ls_engine *e)
 {
@@ -60,8 +60,8 @@ static void run_sync(struct ls_engine *e)
     }
 }
 
-/* Where there is none yet, as after a snapshot, at once: a machine that is restarted then would
- * give up its log and its vote for nothing. */
+/* The first mark, as after a snapshot, is due at once. Without one, a reboot would needlessly
+ * discard the log and the vote. */
 static bool mark_is_due(struct ls_engine *e, int64_t mark_us)
 {
     bool none;

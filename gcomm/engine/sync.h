@@ -9,6 +9,6 @@ void engine_sync_stop(struct ls_engine *e);
 void engine_sync_request(struct ls_engine *e);
 void engine_sync_dropped(struct ls_engine *e, uint64_t index);
 void engine_sync_collect(struct ls_engine *e);
-int64_t engine_sync_since(struct ls_engine *e); /* of the sync under way; 0: none */
+int64_t engine_sync_since(struct ls_engine *e); /* start of the running sync; 0: none */
 
 #endif

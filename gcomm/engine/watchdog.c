@@ -9,8 +9,8 @@
 
 #include <stdio.h>
 
-#define LOOK_US 200000
-#define STILL_US 1000000 /* worth telling, and no majority is heard any more */
+#define CHECK_US 200000
+#define STALL_US 1000000 /* a stall is logged, and the majority counts as unheard */
 #define REPEAT_US 10000000
 
 void engine_watchdog_turn(struct ls_engine *e)
@@ -28,12 +28,12 @@ void engine_watchdog_disk_end(struct ls_engine *e)
     atomic_fetch_sub_explicit(&e->watchdog.at_disk, 1, memory_order_relaxed);
 }
 
-static bool stands_in_disk(const struct ls_engine *e)
+static bool waits_for_disk(const struct ls_engine *e)
 {
     return atomic_load_explicit(&e->watchdog.at_disk, memory_order_relaxed) > 0;
 }
 
-/* Since when the loop has not come round; 0: there is none. */
+/* Time of the loop's last turn; 0: it does not run. */
 static int64_t last_turn_us(const struct ls_engine *e)
 {
     return atomic_load_explicit(&e->watchdog.turn_us, memory_order_relaxed);
@@ -43,50 +43,50 @@ static int64_t last_turn_us(const struct ls_engine *e)
 void engine_watchdog_check(struct ls_engine *e, struct ls_engine_stats *out)
 {
     int64_t turn_us = last_turn_us(e);
-    int64_t still_us = turn_us != 0 ? ls_clock_us() - turn_us : 0;
+    int64_t stalled_us = turn_us != 0 ? ls_clock_us() - turn_us : 0;
 
-    if (still_us < STILL_US) {
+    if (stalled_us < STALL_US) {
         return;
     }
     out->majority = false;
-    if (still_us >= e->params.suspect_us) {
+    if (stalled_us >= e->params.suspect_us) {
         out->primary = false;
-        out->stands_still = true;
+        out->stalled = true;
     }
     snprintf(out->stuck, sizeof(out->stuck), "%s for %.1f s, so this node does not replicate",
-             stands_in_disk(e) ? "the disk of the write-set log has not completed a write"
+             waits_for_disk(e) ? "the disk of the write-set log has not completed a write"
                                : "the replication thread has been stalled",
-             (double)still_us / 1e6);
+             (double)stalled_us / 1e6);
 }
 
-/* ---- telling ---- */
+/* ---- logging ---- */
 
-static bool is_due(int64_t *told_us, int64_t now_us)
+static bool is_due(int64_t *logged_us, int64_t now_us)
 {
-    if (*told_us != 0 && now_us - *told_us < REPEAT_US) {
+    if (*logged_us != 0 && now_us - *logged_us < REPEAT_US) {
         return false;
     }
-    *told_us = now_us;
+    *logged_us = now_us;
     return true;
 }
 
-static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
+static void check_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
 {
     struct watchdog *w = &e->watchdog;
 
-    if (since_us == 0 || now_us - since_us < STILL_US) {
-        if (w->loop_told_us != 0) {
-            w->loop_told_us = 0;
-            ls_info("%s", w->disk_told ? "The disk of the write-set log completes writes again"
-                                       : "The replication thread runs again");
+    if (since_us == 0 || now_us - since_us < STALL_US) {
+        if (w->loop_logged_us != 0) {
+            w->loop_logged_us = 0;
+            ls_info("%s", w->disk_logged ? "The disk of the write-set log completes writes again"
+                                         : "The replication thread runs again");
         }
         return;
     }
-    if (!is_due(&w->loop_told_us, now_us)) {
+    if (!is_due(&w->loop_logged_us, now_us)) {
         return;
     }
-    w->disk_told = stands_in_disk(e);
-    if (w->disk_told) {
+    w->disk_logged = waits_for_disk(e);
+    if (w->disk_logged) {
         ls_warn("The disk of the write-set log has not completed a write for %.1f s. This node is "
                 "stalled; the cluster continues if the other nodes have quorum. The node rejoins "
                 "automatically when the disk responds. Check the disk",
@@ -99,20 +99,20 @@ static void look_at_loop(struct ls_engine *e, int64_t since_us, int64_t now_us)
     }
 }
 
-/* The others go on without our acknowledgements; people have to know why they could not without
- * those of one more. */
-static void look_at_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
+/* The cluster continues without this node's acknowledgements. The warning explains why commits stop
+ * if one more node fails. */
+static void check_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
 {
     struct watchdog *w = &e->watchdog;
 
-    if (since_us == 0 || now_us - since_us < STILL_US) {
-        if (w->sync_told_us != 0) {
-            w->sync_told_us = 0;
+    if (since_us == 0 || now_us - since_us < STALL_US) {
+        if (w->sync_logged_us != 0) {
+            w->sync_logged_us = 0;
             ls_info("The disk of the write-set log completes syncs again");
         }
         return;
     }
-    if (is_due(&w->sync_told_us, now_us)) {
+    if (is_due(&w->sync_logged_us, now_us)) {
         ls_warn("The disk of the write-set log has not completed a sync for %.1f s. This node "
                 "acknowledges nothing meanwhile, so commits need a quorum of the other nodes. "
                 "Check the disk",
@@ -120,7 +120,7 @@ static void look_at_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
     }
 }
 
-/* What began before this thread itself stood still (SIGSTOP, no CPU) says nothing of the disk. */
+/* What began before this thread itself was stalled (SIGSTOP, no CPU) says nothing of the disk. */
 static int64_t no_earlier(int64_t since_us, int64_t than_us)
 {
     return since_us != 0 && since_us < than_us ? than_us : since_us;
@@ -131,25 +131,25 @@ static void *watchdog_thread(void *arg)
     struct ls_engine *e = arg;
     struct watchdog *w = &e->watchdog;
     int64_t awake_us = ls_clock_us();
-    int64_t looked_us = awake_us;
+    int64_t checked_us = awake_us;
 
     ls_mutex_lock(&w->mutex);
     while (!w->stop) {
         int64_t now_us = ls_clock_us();
-        if (now_us < looked_us + LOOK_US) {
-            ls_cond_wait_until(&w->cond, &w->mutex, looked_us + LOOK_US);
+        if (now_us < checked_us + CHECK_US) {
+            ls_cond_wait_until(&w->cond, &w->mutex, checked_us + CHECK_US);
             continue;
         }
         ls_mutex_unlock(&w->mutex);
-        if (now_us - looked_us >= STILL_US) {
+        if (now_us - checked_us >= STALL_US) {
             awake_us = now_us;
             ls_info("This whole process was stalled for %.1f s: the machine was paused (snapshot, "
                     "migration) or is short of CPU time or memory",
-                    (double)(now_us - looked_us) / 1e6);
+                    (double)(now_us - checked_us) / 1e6);
         }
-        looked_us = now_us;
-        look_at_loop(e, no_earlier(last_turn_us(e), awake_us), now_us);
-        look_at_sync(e, no_earlier(engine_sync_since(e), awake_us), now_us);
+        checked_us = now_us;
+        check_loop(e, no_earlier(last_turn_us(e), awake_us), now_us);
+        check_sync(e, no_earlier(engine_sync_since(e), awake_us), now_us);
         ls_mutex_lock(&w->mutex);
     }
     ls_mutex_unlock(&w->mutex);

@@ -6,7 +6,7 @@
 
 bool engine_watchdog_start(struct ls_engine *e);
 void engine_watchdog_stop(struct ls_engine *e);
-void engine_watchdog_turn(struct ls_engine *e); /* the loop has come round */
+void engine_watchdog_turn(struct ls_engine *e); /* in each turn of the loop */
 /* Around what may wait for the disk on the loop's thread; may be nested. */
 void engine_watchdog_disk_begin(struct ls_engine *e);
 void engine_watchdog_disk_end(struct ls_engine *e);

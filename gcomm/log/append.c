@@ -1,5 +1,5 @@
 /* Appends entries to the active segment, through the writer's buffer or, if they are large, past
- * it. The layout stands at the top of log.c and seal.c. */
+ * it. The layout is at the top of log.c and seal.c. */
 #include "gcomm/log/log_internal.h"
 
 #include "gcomm/log/seal.h"
@@ -27,7 +27,7 @@ enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *
     }
     rc = ls_file_allocate(s->fd, s->allocated, to, s->path, err);
     if (rc == LS_E_NOSPC && log->have_spare) {
-        ls_log_spare_drop(log); /* a next segment is of no use when this one cannot be ended */
+        ls_log_spare_drop(log); /* a next segment is useless if this one cannot be completed */
         rc = ls_file_allocate(s->fd, s->allocated, to, s->path, err);
     }
     if (rc == LS_OK) {
@@ -41,16 +41,16 @@ enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *
     return rc;
 }
 
-/* From the end of a write to the end of its unit, if it is the first one in there. */
+/* Bytes from the end of a write to the end of its unit, if it is the first write in that unit. */
 static uint64_t rest_of(uint64_t unit, uint64_t begin, uint64_t end)
 {
     return end / unit != (begin - 1) / unit ? (unit - end % unit) % unit : 0;
 }
 
-/* Zeros behind a write. Up to the end of its page: a used file is written anew, and the kernel
- * reads a page that is written in part from the disk first, when it has it in memory no more.
- * Further behind a small one: the first sync of a block that was only reserved has the file system
- * write its own records as well, which it then does once for many syncs. */
+/* Zeros to append to a write. They always reach the end of the page: in a recycled file, the kernel
+ * would otherwise read a partly written page from the disk first, unless it is cached. After a
+ * small write they reach further: the first sync of a block that was only reserved also writes file
+ * system metadata, and this pays that cost once for many syncs. */
 struct ls_piece ls_log_zeros_behind(const struct ls_segment *s, uint64_t bytes)
 {
     static const uint8_t zeros[AHEAD_BYTES];
@@ -181,7 +181,7 @@ enum ls_rc ls_log_reserve_offset(struct ls_log *log, struct ls_error *err)
 {
     struct ls_segment *s = ls_log_active(log);
 
-    if (s->count + log->pending == s->offsets_room) {
+    if (s->count + log->pending == s->offsets_capacity) {
         ls_mutex_lock(&log->lock);
         bool ok = ls_segment_reserve_offsets(s, s->count + log->pending + 1);
         ls_mutex_unlock(&log->lock);
@@ -269,7 +269,7 @@ static enum ls_rc append_in_order(struct ls_log *log, const struct ls_entry *e,
                                   const struct ls_piece *pieces, size_t count, struct ls_error *err)
 {
     if (log->backlog.count > 0) {
-        if (ls_backlog_has_room(log, e->size)) {
+        if (ls_backlog_has_capacity(log, e->size)) {
             return ls_backlog_add_copy(log, e, pieces, count, err);
         }
         enum ls_rc rc = ls_log_drain(log, err);
@@ -301,7 +301,7 @@ enum ls_rc ls_log_append_lent(struct ls_log *log, const struct ls_entry *entry,
     bool large = entry->size > LS_LOG_LARGE_BYTES;
     enum ls_rc rc = check_entry(log, entry, &piece, 1, err);
 
-    if (rc == LS_OK && large && !ls_backlog_has_room(log, LS_LOG_LARGE_BYTES)) {
+    if (rc == LS_OK && large && !ls_backlog_has_capacity(log, LS_LOG_LARGE_BYTES)) {
         rc = ls_log_drain(log, err);
     }
     if (rc == LS_OK && large) {

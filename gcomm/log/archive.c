@@ -10,15 +10,15 @@
 
 bool ls_archive_push(struct ls_archive *a, const struct ls_archived *segment)
 {
-    if (a->count == a->room) {
-        size_t room = a->room == 0 ? 16 : 2 * a->room;
-        struct ls_archived *bigger = realloc(a->segments, room * sizeof(*bigger));
+    if (a->count == a->capacity) {
+        size_t capacity = a->capacity == 0 ? 16 : 2 * a->capacity;
+        struct ls_archived *bigger = realloc(a->segments, capacity * sizeof(*bigger));
 
         if (bigger == NULL) {
             return false;
         }
         a->segments = bigger;
-        a->room = room;
+        a->capacity = capacity;
     }
     a->segments[a->count++] = *segment;
     a->bytes += segment->bytes;

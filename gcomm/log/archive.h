@@ -20,8 +20,8 @@ struct ls_archived {
 struct ls_archive {
     struct ls_archived *segments; /* oldest first; the log's first open segment follows the last */
     size_t count;
-    size_t room;
-    size_t lost; /* the first so many end at a corrupt one, and only wait for their removal */
+    size_t capacity;
+    size_t lost; /* the first `lost` end at a corrupt one, and await removal */
     uint64_t bytes;
 };
 

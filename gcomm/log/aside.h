@@ -2,7 +2,7 @@
  * join as a new member and delete the old log only once the cluster is known to have its commits.
  *
  * The caller holds the lock of the identity file and has closed the log. A crash at any point
- * leaves files that ls_aside_restore() puts right. */
+ * leaves files that ls_aside_restore() repairs. */
 #ifndef LS_LOG_ASIDE_H
 #define LS_LOG_ASIDE_H
 

@@ -24,7 +24,7 @@ struct ls_log_pos ls_backlog_tail(const struct ls_log *log)
     return b->count > 0 ? ls_entry_pos(&b->items[b->count - 1].entry) : log->tail;
 }
 
-bool ls_backlog_has_room(const struct ls_log *log, uint64_t bytes)
+bool ls_backlog_has_capacity(const struct ls_log *log, uint64_t bytes)
 {
     return bytes <= LS_LOG_LARGE_BYTES && log->backlog.bytes + bytes <= LS_BACKLOG_MAX_BYTES;
 }

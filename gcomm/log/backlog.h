@@ -32,7 +32,7 @@ struct ls_backlog {
 
 /* The position of the newest entry, in the backlog or before it. */
 struct ls_log_pos ls_backlog_tail(const struct ls_log *log);
-bool ls_backlog_has_room(const struct ls_log *log, uint64_t bytes);
+bool ls_backlog_has_capacity(const struct ls_log *log, uint64_t bytes);
 /* Both take an entry that was checked. The first needs a backlog that is not empty. */
 enum ls_rc ls_backlog_add_copy(struct ls_log *log, const struct ls_entry *e,
                                const struct ls_piece *pieces, size_t count, struct ls_error *err);
@@ -41,7 +41,7 @@ enum ls_rc ls_backlog_add_lent(struct ls_log *log, const struct ls_entry *e,
 /* The flush of a log with a backlog: publishes what is written, and starts the next large write. */
 enum ls_rc ls_backlog_flush(struct ls_log *log, struct ls_error *err);
 bool ls_backlog_get(const struct ls_log *log, uint64_t index, struct ls_entry *out);
-/* Ends the thread, and drops what a failure has left. */
+/* Stops the thread, and drops what a failure has left. */
 void ls_backlog_free(struct ls_log *log);
 
 #endif

@@ -76,8 +76,8 @@ static void scan_log(struct scan *s, struct ls_config *last)
         view != NULL && view->count > 0 && view->view_seqno > f->base_seqno && !s->view_fits;
 }
 
-void ls_evidence_gather(const struct ls_evidence_source *from, struct ls_start_files *out,
-                        struct ls_config *config)
+void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_files *out,
+                         struct ls_config *config)
 {
     const struct ls_identity *id = from->identity;
     struct scan s = {.from = from, .out = out};

@@ -18,8 +18,8 @@ struct ls_evidence_source {
 };
 
 /* config, which may be NULL, receives the log's last configuration. */
-void ls_evidence_gather(const struct ls_evidence_source *from, struct ls_start_files *out,
-                        struct ls_config *config);
+void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_files *out,
+                         struct ls_config *config);
 
 /* The seqno of the newest write-set that is known to be committed: it has passed certification
  * here, or the database is at or past it. Undefined: the recent segments have none. */

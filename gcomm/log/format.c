@@ -1,3 +1,4 @@
+/* Encodes, decodes and scans segment files; see format.h. */
 #include "gcomm/log/format.h"
 
 #include "gcomm/log/seal.h"
@@ -11,7 +12,7 @@
 #define CHECKED_AT 24
 #define WRAPPED_BYTES (uint32_t)(sizeof(uint32_t) + sizeof(struct ls_wrapped_key))
 
-/* Far apart from each other and from zero, so that no flipped bit makes one of another. */
+/* Far apart from each other and from zero, so that no flipped bit turns one into another. */
 #define VERDICT_PASS_CODE 0x5a
 #define VERDICT_FAIL_CODE 0xa5
 
@@ -32,7 +33,7 @@ uint64_t ls_log_segment_key(uint64_t log_key, uint64_t number)
     return log_key == 0 ? 0 : ls_hash64_seeded(&number, sizeof(number), log_key);
 }
 
-/* The checksum leaves out only itself. `behind`: bytes that count behind the fixed part. */
+/* The checksum covers all but itself. `behind`: how many bytes after the fixed part it covers. */
 static uint64_t header_checksum(const uint8_t *buf, uint32_t behind)
 {
     struct ls_piece pieces[2] = {
@@ -80,8 +81,8 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
     ls_put_u64(&w, header_checksum(buf, key_bytes + h->context_size));
 }
 
-/* The key stands in front of the context and counts as part of it in the header's size and
- * checksum: so a version that knows no key finds the header whole and refuses it for its format. */
+/* The key precedes the context, and counts as part of it in the header's size and checksum. A
+ * release that knows no key therefore finds the header intact, and refuses it for its format. */
 static bool decode_key(struct ls_reader *r, struct ls_segment_header *out)
 {
     if (out->format >= LS_LOG_FORMAT_KEYED) {
@@ -141,7 +142,7 @@ enum ls_rc ls_segment_header_decode(const uint8_t *data, size_t size, struct ls_
             "Start the version of Lockstep that wrote it, or remove grastate.dat to receive an SST",
             out->format, out->needs, LS_LOG_FORMAT_LOWEST, LS_LOG_FORMAT_NEWEST);
     }
-    /* Numbers near the end of their range are none that a cluster could have reached. */
+    /* No cluster can have reached numbers near the end of their range. */
     if (!decode_key(&r, out) ||
         out->data_start != ls_log_data_start(out->format, out->context_size) ||
         out->data_start > size || out->base.index > (uint64_t)LS_COUNT_MAX ||
@@ -152,8 +153,8 @@ enum ls_rc ls_segment_header_decode(const uint8_t *data, size_t size, struct ls_
     return LS_OK;
 }
 
-/* What stands behind the end of a segment is what its file held before, or a torn batch: bytes of
- * clients' choice. Without a key one who knows this format could have any of them count. */
+/* The bytes after the end of a segment are the file's earlier content or a torn batch, and clients
+ * chose them. Without a key, a client that knows this format could forge an entry there. */
 static uint64_t entry_checksum(const struct ls_entry_header *h, uint64_t key)
 {
     return ls_hash64_seeded(&h->magic, LS_ENTRY_VERDICT_OFFSET - sizeof(h->checksum), key);
@@ -320,7 +321,8 @@ static bool scan_accept(struct ls_scan *s, const struct ls_entry_header *h, stru
         s->marked = true;
         return scan_stop(s, LS_SCAN_CLEAN, NULL);
     }
-    /* Older than a cut, or of the segment's earlier life: whole, but not of this log any more. */
+    /* From before a truncation, or from the file's earlier use: intact, but not part of this
+     * log. */
     if (!mine || h->index <= s->pos.index) {
         return scan_stop(s, LS_SCAN_CLEAN, NULL);
     }
@@ -331,7 +333,7 @@ static bool scan_accept(struct ls_scan *s, const struct ls_entry_header *h, stru
     return true;
 }
 
-/* Leaves the clear header and payload where the entry stands. */
+/* Leaves the clear header and payload in the entry's place. */
 static bool decrypt_in_place(struct ls_scan *s, struct ls_entry_head *stored)
 {
     uint8_t *payload = s->plain + s->offset + sizeof(*stored);
@@ -415,7 +417,7 @@ size_t ls_scan_behind(struct ls_scan *s, const uint8_t *data, size_t size, size_
         }
         if (!here || !continues(s, &h)) {
             found++;
-        } else { /* the torn one that the scan stopped at: what is older was cut off before it */
+        } else { /* the torn entry at which the scan stopped: older ones were truncated */
             floor = h.generation;
         }
         if (h.durable > s->durable) {

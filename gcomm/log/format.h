@@ -1,4 +1,4 @@
-/* Layout of segment files and the scanner over one of them. The specification stands at the top of
+/* Layout of segment files and the scanner over one of them. The specification is at the top of
  * log.c. Pure functions over memory: what comes from the disk is never trusted. */
 #ifndef LS_LOG_FORMAT_H
 #define LS_LOG_FORMAT_H
@@ -21,7 +21,7 @@
 #define LS_LOG_ENTRY_MAGIC 0x3145534cu    /* "LSE1" */
 #define LS_LOG_SEALED_MAGIC 0x3245534cu   /* "LSE2" */
 #define LS_LOG_PAYLOAD_CAP 0x7fffffffu    /* the server's largest write-set */
-#define LS_LOG_GENERATION_CAP 0x7fffffffu /* no log is cut so often */
+#define LS_LOG_GENERATION_CAP 0x7fffffffu /* no log is truncated so often */
 #define LS_LOG_ALIGN 8u
 
 enum ls_segment_flag {
@@ -31,7 +31,7 @@ enum ls_segment_flag {
 #define LS_SEGMENT_HEADER_BYTES 96 /* without the key */
 #define LS_SEGMENT_KEY_BYTES 8
 #define LS_LOG_CONTEXT_CAP (1024u * 1024u - LS_SEGMENT_KEY_BYTES)
-#define LS_SEGMENT_START_MAX (LS_LOG_CONTEXT_CAP + 256u) /* no first entry stands further on */
+#define LS_SEGMENT_START_MAX (LS_LOG_CONTEXT_CAP + 256u) /* highest offset of a first entry */
 
 struct ls_wrapped_key {
     uint8_t nonce[LS_CIPHER_NONCE_BYTES];
@@ -57,7 +57,7 @@ struct ls_segment_header {
     uint8_t data_key[LS_CIPHER_KEY_BYTES]; /* this and base.chain: after ls_seal_unwrap() */
 };
 
-/* As it stands on disk: naturally aligned, no padding, little endian (cursor.h refuses others). */
+/* As stored on disk: naturally aligned, no padding, little endian (cursor.h refuses others). */
 struct ls_entry_header {
     uint64_t checksum; /* XXH3-64 of the bytes from magic up to, not including, verdict; its seed is
                           the segment's key */
@@ -82,7 +82,7 @@ _Static_assert(sizeof(struct ls_entry_header) == 112, "entry header layout");
 #define LS_ENTRY_HEADER_BYTES sizeof(struct ls_entry_header)
 #define LS_ENTRY_VERDICT_OFFSET 111
 
-/* What stands before a payload. An entry in clear has only the header. */
+/* What precedes a payload. An entry in clear has only the header. */
 struct ls_entry_head {
     struct ls_entry_header h;
     uint8_t nonce[LS_CIPHER_NONCE_BYTES];
@@ -111,8 +111,8 @@ static inline uint64_t ls_log_stride(bool encrypted, uint32_t size)
 /* Offsets of the context and of the first entry. */
 uint32_t ls_log_context_start(uint16_t format);
 uint32_t ls_log_data_start(uint16_t format, uint32_t context_size);
-/* What the checksums of a segment's entries start from; 0 (none) for a log key of 0. Another one
- * for each number, so that what a file held in an earlier life never counts in a later one. */
+/* The seed of a segment's entry checksums; 0 (none) for a log key of 0. It differs for each segment
+ * number, so that the old content of a recycled file is never valid. */
 uint64_t ls_log_segment_key(uint64_t log_key, uint64_t number);
 
 /* buf has data_start bytes; the context is put in as well. */
@@ -121,10 +121,10 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
 enum ls_rc ls_segment_header_decode(const uint8_t *data, size_t size, struct ls_segment_header *out,
                                     struct ls_error *err);
 
-/* key: of the segment it stands in, here and below. */
+/* key: of the entry's segment, here and below. */
 void ls_entry_header_encode(const struct ls_entry *e, uint32_t generation, uint64_t durable,
                             uint64_t key, struct ls_entry_header *out);
-/* The mark behind the last entry, after a cut. */
+/* The mark behind the last entry, after a truncation. */
 void ls_end_mark_encode(const struct ls_log_pos *last, uint32_t generation, uint64_t durable,
                         uint64_t key, struct ls_entry_header *out);
 uint64_t ls_entry_head_checksum(const struct ls_entry_head *head, uint64_t key);
@@ -169,9 +169,9 @@ void ls_scan_decrypt(struct ls_scan *s, struct ls_cipher *cipher, uint8_t *data)
 /* The next entry, *at is its offset; its payload points into data. False at the end. */
 bool ls_scan_next(struct ls_scan *s, struct ls_entry *out, size_t *at);
 
-/* Looks from `from` on for entries of this log that are newer than s->pos: a sign that something
- * before them is lost. Raises s->durable and s->generation by what it finds. Returns their number.
- */
+/* Searches from `from` on for entries of this log that are newer than s->pos, which show that
+ * something before them is lost. Raises s->durable and s->generation by what it finds, and returns
+ * their number. */
 size_t ls_scan_behind(struct ls_scan *s, const uint8_t *data, size_t size, size_t from);
 
 #endif

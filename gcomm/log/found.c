@@ -203,7 +203,7 @@ static size_t last_before(const struct ls_found *found, size_t from, int64_t seq
 }
 
 /* True also if the file cannot be read: the start finds that itself, and reports it. */
-static bool has_all_verdicts(const struct ls_found_file *f)
+static bool has_all_results(const struct ls_found_file *f)
 {
     struct ls_cipher *cipher = NULL;
     struct ls_scan scan;
@@ -238,7 +238,7 @@ static size_t reach_back(const struct ls_found *found, size_t from)
         size_t lower = last_before(found, from, found->files[from].cut);
         size_t lacking = lower;
 
-        while (lower > found->first && lacking < from && has_all_verdicts(&found->files[lacking])) {
+        while (lower > found->first && lacking < from && has_all_results(&found->files[lacking])) {
             lacking++;
         }
         if (lower == found->first || lacking == from) {

@@ -27,7 +27,7 @@
  * Formats 1 to 3 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
  *
- * A slot lies in one sector of common disks, and in one page: a killed process never leaves half of
+ * A slot lies in one sector of common disks, and in one page: a killed process never leaves part of
  * one. The file is reserved as a whole at its creation, so a full disk cannot forbid a vote.
  */
 #include "gcomm/log/identity.h"
@@ -150,9 +150,9 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     }
 }
 
-/* A half-written slot comes from a power failure, never from a killed process. So when the machine
- * was not started anew since the good slot was written, the damaged one may have held a newer vote
- * and the good one must not be trusted. */
+/* A torn slot comes from a power failure, never from a killed process. So if the machine has not
+ * rebooted since the good slot was written, the corrupt one may have held a newer vote, and the
+ * good one must not be trusted. */
 static bool damage_is_torn_write(const struct slot *good)
 {
     char boot_id[LS_BOOT_ID_SIZE];
@@ -222,7 +222,7 @@ static enum ls_rc load(struct ls_identity_file *f, bool reserve, struct ls_ident
     return rc;
 }
 
-/* Opens and locks; starts again when the file was removed by somebody between the two. */
+/* Opens and locks the file. Retries if another process removed it between the two. */
 static enum ls_rc open_locked(const char *path, unsigned flags, int *fd, struct ls_error *err)
 {
     for (int i = 0; i < OPEN_TRIES; i++) {
@@ -337,7 +337,7 @@ enum ls_rc ls_identity_write(struct ls_identity_file *file, const struct ls_iden
     enum ls_rc rc;
 
     if (file->failure.code != LS_OK) {
-        /* After a failed sync nobody knows what is on the disk (rule 19). */
+        /* After a failed sync the content on disk is unknown (rule 19). */
         return ls_error_set(err, file->failure.code, "%s", file->failure.text);
     }
     slot_encode(id, sequence, buf);

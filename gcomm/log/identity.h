@@ -17,16 +17,17 @@ struct ls_identity {
     uint64_t incarnation; /* rises with each start of the process */
     uint64_t term;
     struct ls_uuid vote;  /* in this term; zero: none */
-    struct ls_uuid group; /* uuid of the history; zero: none yet */
+    struct ls_uuid group; /* cluster state UUID; zero: none yet */
     uint64_t epoch;       /* highest seen */
     struct ls_uuid epoch_id;
-    char boot_id[40];          /* of the machine, at the last start */
-    uint64_t durable_index;    /* log.sync=majority: durable up to here */
-    int64_t ahead_seqno;       /* the same: a power cut left the database here, ahead of the log */
-    uint16_t raised_to;        /* the cluster format if that is 3 or more; else 0 */
-    struct ls_start_home home; /* where it was last admitted: tells a copy from the original */
-    int64_t paused_seqno;      /* the provider is paused there, as for a snapshot; else 0 */
-    int64_t refused_seqno;     /* a cluster was not joined because it lacks this commit; else 0 */
+    char boot_id[40];       /* of the machine, at the last start */
+    uint64_t durable_index; /* log.sync=majority: durable up to here */
+    int64_t ahead_seqno;    /* the same: a power cut left the database here, ahead of the log */
+    uint16_t raised_to;     /* the cluster format if that is 3 or more; else 0 */
+    /* where it was last admitted: distinguishes a copy from the original */
+    struct ls_start_home home;
+    int64_t paused_seqno;  /* the provider is paused there, as for a snapshot; else 0 */
+    int64_t refused_seqno; /* a cluster was not joined because it lacks this commit; else 0 */
 };
 
 struct ls_identity_file;
@@ -37,7 +38,7 @@ struct ls_identity_file;
 enum ls_rc ls_identity_open(const char *dir, struct ls_identity_file **file,
                             struct ls_identity *out, enum ls_rc *state, struct ls_error *err);
 /* Reads the same without creating or changing the file. *in_use: a process has it open. Fails if
- * the file system cannot tell that. */
+ * the file system cannot report that. */
 enum ls_rc ls_identity_peek(const char *dir, struct ls_identity *out, enum ls_rc *state,
                             bool *in_use, struct ls_error *err);
 /* Writes the other slot and syncs it. */

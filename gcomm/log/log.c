@@ -1,4 +1,4 @@
-/* The write-set log on disk: its format, and its life from open to close.
+/* The write-set log on disk: its format; open, flush, sync, truncate and close.
  *
  * FORMAT 2. All integers little endian. A log is a row of segment files with consecutive numbers,
  *
@@ -40,7 +40,7 @@
  *    108      1   type; 0 is the end mark: no payload, and the chain of the entry before it
  *    109      1   flags
  *    110      1   zero
- *    111      1   verdict: 0x5a pass, 0xa5 fail, anything else unknown. Written in place after
+ *    111      1   result: 0x5a pass, 0xa5 fail, anything else unknown. Written in place after
  *                 certification, hence outside of the checksum and coded against flipped bits
  *    112      -   payload
  *
@@ -51,7 +51,7 @@
  *
  * The log key is random, made when a log is begun, and the same in all its segments; a segment's
  * key is the XXH3-64 of its number (8 bytes) seeded with it. What lies behind the last entry is
- * whatever the file held in an earlier life, or the rest of a torn batch: to a large part bytes
+ * whatever the file held before it was recycled, or the rest of a torn batch: to a large part bytes
  * that clients chose. No client knows the key, so none can make bytes that pass for an entry, and
  * since files that are used again get another number, their old entries do not pass either. Each
  * segment's key can be had from any other's header: one that has lost its own is still searched for
@@ -59,7 +59,7 @@
  *
  * FORMAT 1 has no log key (the context starts at 96) and no seed. Its segments are read; none is
  * begun any more, and one that is found active ends with the first flush. A version that knows
- * format 1 only refuses a log with segments of format 2, and its words say so: header and checksum
+ * format 1 only refuses a log with segments of format 2, with a clear error: header and checksum
  * are where it looks for them.
  *
  * FORMAT 3 is written in place of format 2 while the log is encrypted; see seal.c.
@@ -67,8 +67,8 @@
  * The durable mark is the highest index known to be synced when the bytes were written. If entries
  * are missing at or below the highest mark found, what was acknowledged is lost; above it, a power
  * failure explains a gap. When damage was found, the end mark that is put before it (or the header
- * of the log begun anew) carries a mark above the last entry, so that the next start finds the
- * damage as well if the process dies before it could draw its conclusions.
+ * of the log begun again) carries a mark above the last entry, so that the next start finds the
+ * damage as well if the process crashes before it could draw its conclusions.
  *
  * A segment ends at the end of a flush, never in the middle of a batch: only then does the context
  * that the core gives belong to the position. A batch that does not fit makes its segment longer.
@@ -166,7 +166,7 @@ enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, str
     enum ls_rc rc = ls_log_segment_create(log, &h, context, &s, &why);
 
     if (rc == LS_E_NOSPC || rc == LS_E_NOFILES || rc == LS_E_NOMEM) {
-        return LS_OK; /* nothing is lost: the present segment goes on as long as it can grow */
+        return LS_OK; /* nothing is lost: the active segment continues while it can grow */
     }
     if (rc == LS_OK) {
         rc = ls_log_table_push(log, s, &why);
@@ -213,7 +213,7 @@ enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err)
         rc = log->backlog.count > 0 ? ls_backlog_flush(log, err) : ls_log_write_out(log, err);
     }
     ls_log_forget_plain(log);
-    /* What an older version began is ended at once: its checksums have no key. */
+    /* A segment begun by an older release is ended at once: its checksums have no key. */
     const struct ls_segment *s = ls_log_active(log);
     if (rc == LS_OK && s->count > 0 && log->backlog.count == 0 &&
         (ls_log_is_segment_due(log, s->used) || s->format < LS_LOG_FORMAT_CURRENT ||
@@ -311,7 +311,7 @@ enum ls_rc ls_log_sync(struct ls_log *log, struct ls_error *err)
     if (log->dir_synced < dir_writes) {
         log->dir_synced = dir_writes;
     }
-    /* After a cut in between, nobody can say which entries of these numbers were synced. */
+    /* After a truncation in between, it is unknown which entries with these indexes were synced. */
     if (generation == log->generation && log->durable < target) {
         atomic_store(&log->durable, target);
     }
@@ -319,14 +319,14 @@ enum ls_rc ls_log_sync(struct ls_log *log, struct ls_error *err)
     return LS_OK;
 }
 
-/* ---- cut ---- */
+/* ---- truncation and reset ---- */
 
 /* Removes segments that start at or behind the position, the first one excepted. */
 static enum ls_rc drop_later_segments(struct ls_log *log, uint64_t last_kept, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
-    /* From the end: what a process killed in between leaves is still one log. */
+    /* Newest first, so that a crash in between still leaves a contiguous log. */
     while (rc == LS_OK && log->segment_count > 1 && ls_log_active(log)->base.index > last_kept) {
         struct ls_segment *s = ls_log_active(log);
         const struct ls_segment *before = log->segments[log->segment_count - 2];
@@ -343,8 +343,8 @@ static enum ls_rc drop_later_segments(struct ls_log *log, uint64_t last_kept, st
     return rc;
 }
 
-/* Makes the active segment end before entry i of it. If somebody has it pinned, its bytes must
- * stay: then a copy takes its place. */
+/* Makes the active segment end before entry i of it. If it is pinned its bytes must stay, so a copy
+ * takes its place. */
 static enum ls_rc cut_segment(struct ls_log *log, size_t i, const struct ls_log_pos *last,
                               struct ls_error *err)
 {
@@ -377,9 +377,6 @@ static enum ls_rc cut_segment(struct ls_log *log, size_t i, const struct ls_log_
     return LS_OK;
 }
 
-/* Everything from index on goes; the log holds more than that. The end mark is synced at once: what
- * is written over the cut entries next may reach the disk in part only, and the rest of them, which
- * were durable, would be taken for entries that the log has lost. */
 /* A truncation has made an old segment the active one, which needs every offset. */
 static enum ls_rc restore_offsets(struct ls_log *log, struct ls_error *err)
 {
@@ -393,12 +390,15 @@ static enum ls_rc restore_offsets(struct ls_log *log, struct ls_error *err)
     ls_mutex_lock(&log->lock);
     free(s->offsets);
     s->offsets = all;
-    s->offsets_room = s->count;
+    s->offsets_capacity = s->count;
     s->spacing = 1;
     ls_mutex_unlock(&log->lock);
     return LS_OK;
 }
 
+/* Drops everything after `last`, which is before the log's end. The end mark is synced at once:
+ * the next write over the dropped entries may reach the disk only in part, and the rest of them,
+ * which were durable, would be taken for entries that the log has lost. */
 static enum ls_rc truncate_to(struct ls_log *log, const struct ls_log_pos *last,
                               struct ls_error *err)
 {
@@ -466,7 +466,7 @@ static void replace_table(struct ls_log *log, struct ls_segment *s, struct ls_se
     fresh[0] = s;
     log->segments = fresh;
     log->segment_count = 1;
-    log->segment_room = 1;
+    log->segment_capacity = 1;
     log->archive.lost = log->archive.count;
     log->last = s->base;
     log->dir_writes++;
@@ -623,8 +623,8 @@ void ls_log_close(struct ls_log *log)
     if (log == NULL) {
         return;
     }
-    /* The mark spares the next start a search for what may stand behind. Failures have been logged,
-     * or do no harm. A mark of damage stays unless something was written over it. */
+    /* The end mark saves the next start a search for later entries. Failures here have been logged,
+     * or do no harm. A mark that records corruption stays unless something was written over it. */
     if (ls_log_drain(log, NULL) == LS_OK && ls_log_write_out(log, NULL) == LS_OK &&
         !log->end_marked) {
         (void)ls_log_mark_end(log, log->durable, NULL);

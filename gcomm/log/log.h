@@ -46,9 +46,10 @@ struct ls_log_options {
      * Called with context_ctx on a thread of the log; it must not block or call the log. May be
      * NULL. */
     void (*written)(void *ctx);
-    bool rebooted; /* the machine was started anew since the log was last open: bytes that were not
-                      synced may be missing in the middle, which is then no damage */
-    bool reread;   /* a sync may have failed: what stands above `durable` is read from the disk */
+    /* The machine has rebooted since the log was last open. Unsynced bytes may then be missing in
+     * the middle, which is not corruption. */
+    bool rebooted;
+    bool reread; /* a sync may have failed: what is above `durable` is read from the disk */
     uint64_t durable;
     void (*reading)(void *ctx); /* at the start, for each segment: it may take minutes; or NULL */
     void *reading_ctx;
@@ -76,8 +77,8 @@ enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bo
                        struct ls_error *err);
 void ls_log_close(struct ls_log *log);
 
-/* Moves log and identity from one directory to another of the same file system that has none; as
- * far as that goes, and nothing is lost. */
+/* Moves the log and the identity file to another directory of the same file system, if that has no
+ * identity file. Best effort: a file that cannot be moved stays where it is. */
 void ls_log_move_all(const char *from, const char *to);
 /* Removes all segment files of a directory (not the identity file). */
 enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err);
@@ -94,9 +95,9 @@ const void *ls_log_context(struct ls_log *log, size_t *size);
 const void *ls_log_newest_context(struct ls_log *log, uint64_t *base, size_t *size);
 
 /* [W] Buffers one entry; index must follow the last. The payload (in pieces, together entry->size
- * bytes, at most 16) is copied; entry->payload is not looked at. entry->verdict is kept. Refuses,
- * without other consequence, entries whose index, seqno, chain or payload hash do not fit. Readable
- * by [R] calls after ls_log_flush() at the latest; by ls_log_get() without pin at once. */
+ * bytes, at most 16) is copied; entry->payload is ignored. entry->verdict is kept. Refuses, without
+ * other consequence, entries whose index, seqno, chain or payload hash do not fit. Readable by [R]
+ * calls after ls_log_flush() at the latest; by ls_log_get() without pin at once. */
 enum ls_rc ls_log_append(struct ls_log *log, const struct ls_entry *entry,
                          const struct ls_piece *pieces, size_t count, struct ls_error *err);
 /* A payload that stays in place until release() is called on the writer's thread. */
@@ -115,16 +116,16 @@ uint64_t ls_log_unallocated_bytes(struct ls_log *log);
 /* [W] Waits until those entries are published. It may be called between the appends of a step. */
 enum ls_rc ls_log_drain(struct ls_log *log, struct ls_error *err);
 /* [W] Writes what is buffered, one system call where possible. Here, and only here, a new segment
- * is begun and `context` asked: call it when the core stands exactly behind the last append, that
- * is after all appends of a step were performed.
+ * is begun and `context` asked: call it when the core's state is exactly that of the last append,
+ * that is after all appends of a step were performed.
  *
  * After a failed write or sync (LS_E_IO, LS_E_NOSPC) every further append, flush, sync, truncate
  * and reset fails with the same error (rule 19); reading goes on. */
 enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err);
 /* fdatasync of everything flushed before the call; any thread. */
 enum ls_rc ls_log_sync(struct ls_log *log, struct ls_error *err);
-/* [R] the highest index known to be synced, by this process or as the log itself tells. Falls with
- * a truncation. What LS_EV_LOG_HELD says after a sync. */
+/* [R] the highest index known to be synced, by this process or according to the log's own marks.
+ * Falls with a truncation. What LS_EV_LOG_HELD says after a sync. */
 uint64_t ls_log_durable(struct ls_log *log);
 /* [W] Drops entries from index on (buffered ones, too). Pinned ones stay readable. */
 enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *err);
@@ -162,8 +163,8 @@ enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decryp
 void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
 
 /* [W] Reserves the file of the next segment, unless there is one, once the present segment is a
- * quarter full, or `now`: the rest is for what comes until somebody has acted on it. LS_E_NOSPC:
- * the log cannot go on behind the present segment; nothing has failed yet. */
+ * quarter full, or `now`: the rest takes what arrives until the caller has reacted. LS_E_NOSPC: the
+ * log cannot go on behind the present segment; nothing has failed yet. */
 enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *err);
 /* [W] Whether the segments also have the names by which an older release finds them (names.h). */
 enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err);
@@ -190,9 +191,9 @@ void ls_log_shed(struct ls_log_pin *pin);
 const void *ls_log_regain(struct ls_log_pin *pin, const void *payload);
 /* The payload that regain() gave is still what was written. */
 bool ls_log_is_intact(const struct ls_log_pin *pin);
-/* [R] ls_log_get() in two steps, for who holds a lock that nobody may have while he waits for the
- * disk: hold() finds the entry and reads nothing of it, load() reads. After a load() that failed
- * there is no pin to give back. */
+/* [R] ls_log_get() in two steps, for a caller with a lock that must not be held during disk I/O.
+ * hold() finds the entry without reading it, and load() reads it. After a load() that failed there
+ * is no pin to give back. */
 struct ls_log_held {
     struct ls_log_pin *pin;
     const uint8_t *bytes; /* the entry's own once load() has succeeded; before, */
@@ -205,9 +206,9 @@ bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *
 /* One more reference to a pin from ls_log_hold(). It covers every entry for which hold() gives the
  * same pin, and load() reads them under it even after a reset. */
 struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin);
-/* [R] the payload is what was written: for who applies or sends it, since a page may have been read
- * from the disk anew (what was written a moment ago need not be looked at before it is sent: the
- * receiver does). Logs the reason when it is not. Takes as long as its bytes do: not under a
+/* [R] Checks the payload against its hash before it is applied or sent, since the page may have
+ * been read from the disk again. (A payload that was just written needs no check before it is sent:
+ * the receiver checks it.) Logs a mismatch. The time grows with the size, so do not call it under a
  * lock that the writer waits for. */
 bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e);
 
@@ -242,8 +243,8 @@ bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *
 /* [R] lowest seqno held (LS_SEQNO_UNDEFINED when none). */
 int64_t ls_log_first_seqno(struct ls_log *log);
 
-/* [R] the annotation of an entry: verdict known after certification. Survives a process crash. For
- * flushed entries; one that is not held is ignored. */
+/* [R] Stores the certification result of a flushed entry, in place. It survives a process crash. An
+ * index that the log does not hold is ignored. */
 void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verdict);
 
 struct ls_log_stats {

@@ -1,9 +1,9 @@
-/* The log's state, shared by the files of this folder. Not for others.
+/* The log's state. Private to this folder.
  *
- * One lock guards the table of segments, what each says is published (count, offsets, used, maps),
+ * One lock guards the table of segments, what each has published (count, offsets, used, maps),
  * `last` and the failure. Only the writer changes the table and what is published, so it reads them
- * without the lock and takes it for every change. There is no I/O under the lock: who reads the
- * bytes of an entry holds a reference to its segment and has let the lock go. */
+ * without the lock and takes it for every change. There is no I/O under the lock: a reader takes a
+ * reference to the segment, releases the lock, and then reads the entry. */
 #ifndef LS_LOG_INTERNAL_H
 #define LS_LOG_INTERNAL_H
 
@@ -19,8 +19,8 @@
 
 #include <stdatomic.h>
 
-#define LS_LOG_PAGE 4096u /* what the kernel reads from the disk to have a part of it changed */
-#define LS_LOG_BUFFER_BYTES ((size_t)1 << 20) /* written out when this much has gathered */
+#define LS_LOG_PAGE 4096u /* a partial write makes the kernel read this much first */
+#define LS_LOG_BUFFER_BYTES ((size_t)1 << 20) /* written out when this much is buffered */
 
 struct ls_log_plain;
 
@@ -38,20 +38,23 @@ struct ls_log {
     ls_mutex lock;
     struct ls_segment **segments; /* oldest first, the last one is written to; never empty */
     size_t segment_count;
-    size_t segment_room;
+    size_t segment_capacity;
     struct ls_archive archive; /* the closed segments before those */
     struct ls_log_keys keys;
     _Atomic uint32_t write_key; /* ID of the key for new segments; 0: they are in clear */
     atomic_bool rotating;       /* some segment may have another key than the newest */
     uint64_t key;               /* the log key, see log.c */
     struct ls_log_pos last;     /* newest published */
-    uint32_t generation;        /* rises with each cut and each start */
+    /* Rises with each truncation, reset and start. Every entry stores it, and one with a lower
+     * generation than its predecessor is invalid, so truncated bytes never become entries again. A
+     * sync that overlaps a change of it does not raise `durable`. */
+    uint32_t generation;
     _Atomic uint64_t durable;
     uint64_t dir_writes; /* names changed, see segment.writes */
     uint64_t dir_synced;
     atomic_bool failed; /* set once, with failure, under the lock */
     struct ls_error failure;
-    _Atomic int64_t bad_told_us; /* that an entry has gone bad; 0: not yet */
+    _Atomic int64_t corrupt_logged_us; /* last report of a corrupt entry; 0: none */
 
     /* the writer's own */
     struct ls_log_pos tail; /* newest appended, without the backlog */
@@ -109,7 +112,7 @@ enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error
 /* read.c: frees log->plain. */
 void ls_log_forget_plain(struct ls_log *log);
 /* Limits the messages about a corrupt entry, which is asked for again and again. */
-bool ls_log_may_tell_bad(struct ls_log *log);
+bool ls_log_may_report_corrupt(struct ls_log *log);
 
 /* append.c: writes what is buffered, and publishes it. */
 enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err);

@@ -41,7 +41,7 @@ void ls_offsets_thin(struct ls_segment *s)
     }
     free(s->offsets);
     s->offsets = kept;
-    s->offsets_room = LS_OFFSETS_KEPT;
+    s->offsets_capacity = LS_OFFSETS_KEPT;
     s->spacing = (uint32_t)spacing;
 }
 

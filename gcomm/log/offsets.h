@@ -1,4 +1,4 @@
-/* Where the entries of a segment stand (rule 44).
+/* The offsets of a segment's entries (rule 44).
  *
  * The newest segments have the offset of every entry in memory. A node keeps any number of older
  * ones open for a backlog, so those keep at most LS_OFFSETS_KEPT, evenly spaced. An entry between
@@ -20,7 +20,7 @@ struct ls_offsets_way {
 
 /* Reads nothing of the segment. Under the log's lock, or on the writer's thread. */
 struct ls_offsets_way ls_offsets_find(const struct ls_segment *s, size_t i);
-/* May wait for the disk. Behind a corrupt header it gives another entry's bytes or none's, which
+/* May wait for the disk. Behind a corrupt header it gives another entry's bytes or garbage, which
  * the check of the header's index and checksum refuses. */
 const uint8_t *ls_offsets_follow(const struct ls_segment *s, struct ls_offsets_way way);
 

@@ -332,7 +332,7 @@ static bool finish(struct ls_log *log, struct ls_batch_read *r, uint64_t deliver
         .want = r->want, .corrupt = corrupt, .retry_us = ls_clock_us() + RETRY_US};
     if (!recent) {
         archived_failed(log, r);
-    } else if (ls_log_may_tell_bad(log)) {
+    } else if (ls_log_may_report_corrupt(log)) {
         if (corrupt) {
             ls_error_log("write-set log: entry %" PRIu64 " is corrupt. Check the disk: %s. After a "
                          "restart this node receives what it lacks by IST or SST",

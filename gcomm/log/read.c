@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define COPIED_MOST ((uint64_t)16 << 20) /* beyond this, copies are shed */
-#define TELL_US 5000000
+#define REPORT_AGAIN_US 5000000
 
 /* The pin of an encrypted or a secured entry. It holds one reference to the segment. */
 struct entry_pin {
@@ -38,7 +38,7 @@ static struct ls_segment *find_segment(const struct ls_log *log, uint64_t index)
     size_t hi = log->segment_count;
 
     if (log->segments[hi - 1]->base.index < index) {
-        return log->segments[hi - 1]; /* mostly it is a new entry that is asked for */
+        return log->segments[hi - 1]; /* most reads are of new entries */
     }
     while (hi - lo > 1) {
         size_t mid = lo + (hi - lo) / 2;
@@ -69,13 +69,13 @@ static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, struct 
     return s;
 }
 
-bool ls_log_may_tell_bad(struct ls_log *log)
+bool ls_log_may_report_corrupt(struct ls_log *log)
 {
-    int64_t told_us = atomic_load(&log->bad_told_us);
+    int64_t logged_us = atomic_load(&log->corrupt_logged_us);
     int64_t now_us = ls_clock_us();
 
-    return (told_us == 0 || now_us - told_us >= TELL_US) &&
-           atomic_compare_exchange_strong(&log->bad_told_us, &told_us, now_us);
+    return (logged_us == 0 || now_us - logged_us >= REPORT_AGAIN_US) &&
+           atomic_compare_exchange_strong(&log->corrupt_logged_us, &logged_us, now_us);
 }
 
 /* Parses what was checked when it was read or written; checked again since the page may have been
@@ -87,7 +87,7 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
 
     if (!ls_entry_head_read(bytes, s->cipher != NULL, s->key, &head) || head.h.index != index ||
         (s->cipher != NULL && !ls_seal_open_header(s->cipher, &head))) {
-        if (ls_log_may_tell_bad(log)) {
+        if (ls_log_may_report_corrupt(log)) {
             ls_error_log("write-set log: the header of entry %" PRIu64
                          " in %s is corrupt. Check the disk; after a restart this node receives "
                          "what it lacks by IST or SST",
@@ -100,9 +100,9 @@ static bool load_entry(struct ls_log *log, const struct ls_segment *s, const uin
     return true;
 }
 
-static bool tell_corrupt(struct ls_log *log, uint64_t index, const char *or_else)
+static bool report_corrupt(struct ls_log *log, uint64_t index, const char *or_else)
 {
-    if (ls_log_may_tell_bad(log)) {
+    if (ls_log_may_report_corrupt(log)) {
         ls_error_log("write-set log: entry %" PRIu64
                      " is corrupt%s. Check the disk; after a restart this node receives what it "
                      "lacks by IST or SST",
@@ -113,7 +113,7 @@ static bool tell_corrupt(struct ls_log *log, uint64_t index, const char *or_else
 
 bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e)
 {
-    return ls_hash64(e->payload, e->size) == e->payload_hash || tell_corrupt(log, e->index, "");
+    return ls_hash64(e->payload, e->size) == e->payload_hash || report_corrupt(log, e->index, "");
 }
 
 /* The payload of an encrypted entry, for free(); NULL if it is corrupt or there is no memory. */
@@ -130,9 +130,9 @@ static uint8_t *decrypt(const struct ls_segment *s, const uint8_t *bytes)
     return payload;
 }
 
-static bool tell_undecrypted(struct ls_log *log, uint64_t index)
+static bool report_undecrypted(struct ls_log *log, uint64_t index)
 {
-    return tell_corrupt(log, index, ", or there is no memory to decrypt it");
+    return report_corrupt(log, index, ", or there is no memory to decrypt it");
 }
 
 static bool decrypt_unpinned(struct ls_log *log, const struct ls_segment *s, const uint8_t *bytes,
@@ -142,7 +142,7 @@ static bool decrypt_unpinned(struct ls_log *log, const struct ls_segment *s, con
 
     if (plain == NULL || (plain->payload = decrypt(s, bytes)) == NULL) {
         free(plain);
-        return tell_undecrypted(log, out->index);
+        return report_undecrypted(log, out->index);
     }
     plain->next = log->plain;
     log->plain = plain;
@@ -210,7 +210,7 @@ static bool decrypt_pinned(struct ls_log *log, struct ls_log_held *held, struct 
 
     if (p == NULL || (p->payload = decrypt(s, held->bytes)) == NULL) {
         free(p);
-        return tell_undecrypted(log, out->index);
+        return report_undecrypted(log, out->index);
     }
     p->pin.of_entry = true;
     p->segment = s;
@@ -290,7 +290,7 @@ bool ls_log_secure(struct ls_log *log, struct ls_log_pin **pin, struct ls_entry 
     p->hash = e->payload_hash;
     *pin = &p->pin;
     e->payload = check_clear(p);
-    return e->payload != NULL || tell_corrupt(log, e->index, "");
+    return e->payload != NULL || report_corrupt(log, e->index, "");
 }
 
 void ls_log_unpin(struct ls_log_pin *pin)
@@ -461,8 +461,8 @@ bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *
     return seqno < log->segments[0]->base.seqno && ls_archive_find_seqno(log, seqno, out);
 }
 
-/* Numbers have no gaps. Nothing of the entries is read: the oldest ones are those that the disk
- * would be asked for, and the status has to answer when it does not. */
+/* Seqnos have no gaps, so no entry is read. The oldest ones would come from the disk, and the
+ * status must answer even if the disk does not. */
 int64_t ls_log_first_seqno(struct ls_log *log)
 {
     int64_t base;
@@ -489,8 +489,8 @@ void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verd
     }
     const uint8_t *bytes = ls_offsets_follow(s, way);
     uint64_t offset = (uint64_t)(bytes - map);
-    /* A verdict that is lost is found again by certifying again, so a failed write only loses time.
-     * The reference keeps the writer from using these bytes for another entry meanwhile. */
+    /* A lost certification result is computed again, so a failed write only costs time. The
+     * reference keeps the writer from reusing these bytes for another entry meanwhile. */
     if (bytes[LS_ENTRY_VERDICT_OFFSET] != code &&
         (way.skip == 0 || load_entry(log, s, bytes, index, &found)) &&
         ls_file_write_at(s->fd, &code, 1, offset + LS_ENTRY_VERDICT_OFFSET, s->path, &err) !=

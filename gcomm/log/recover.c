@@ -1,11 +1,11 @@
-/* From the files of a directory to a log that goes on. Every entry is checked, except in the
- * segments that go to the archive; what cannot be used is named and removed. Only when that is done
- * is the first new byte written.
+/* Recovers the log from the files of a directory. Every entry is checked, except in the segments
+ * that go to the archive; what cannot be used is logged and removed. No new entry is written before
+ * that is done.
  *
- * The walk stops at the first place that is not valid. Whether that is the end of the log, a torn
- * tail, or damage is told by what stands behind: entries of this log that are newer than the last
- * one reached mean that something before them is gone. That they are of this log, and not bytes
- * that a client wrote, is known by the key of their checksums. */
+ * The scan stops at the first invalid place. What follows it decides whether that is the end of the
+ * log, a torn tail or corruption: entries of this log that are newer than the last valid one mean
+ * that something before them is lost. The key of their checksums proves that they belong to this
+ * log, and are not bytes that a client wrote. */
 #include "gcomm/log/log_internal.h"
 
 #include "gcomm/log/found.h"
@@ -32,12 +32,12 @@ struct recovery {
     uint64_t durable;
     size_t behind;   /* entries and segments found behind the end */
     bool torn;       /* something is there that is not an entry */
-    char where[512]; /* the place, for people */
+    char where[512]; /* the place, for the error log */
 };
 
-/* The oldest files may have no header of their own: after a power failure the name of a purged
- * segment may be back while its blocks hold what its second life wrote. Older history is no loss,
- * so the log starts with the first segment that is whole, if there is any. */
+/* Skips the oldest files if their headers are invalid. After a power failure a purged segment's
+ * name may be back, while its blocks hold what was written after it was recycled. Only older
+ * history is lost by that, so the log starts with the first intact segment, if any. */
 static void skip_headless(struct recovery *r)
 {
     size_t i = r->first;
@@ -87,9 +87,9 @@ static bool file_continues(const struct recovery *r, size_t i)
             f->header.generation >= r->generation);
 }
 
-/* Keeps what the scan of file i learned; looks behind the end unless it is marked. Without a key
- * anybody could have written what stands there: then the segment that goes on from here counts
- * more. */
+/* Records the result of scanning file i, and searches past its end unless that has an end mark.
+ * Without a key a client could have forged the bytes there, so a next segment that continues the
+ * log takes precedence. */
 static void note_scan(struct recovery *r, size_t i, struct ls_scan *scan)
 {
     const struct ls_found_file *f = &r->files[i];
@@ -162,8 +162,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
 }
 
 /* Signs of lost entries in a file that is not part of the log. */
-static enum ls_rc look_into_rest(struct recovery *r, const struct ls_found_file *f,
-                                 struct ls_error *err)
+static enum ls_rc scan_rest(struct recovery *r, const struct ls_found_file *f, struct ls_error *err)
 {
     /* The key of a segment follows from its name when its own header is gone. */
     struct ls_scan scan = {
@@ -251,7 +250,7 @@ static enum ls_rc load_segments(struct recovery *r, struct ls_error *err)
     enum ls_rc rc = fill_archive(r, err);
     i = r->loaded;
     while (i < r->count && rc == LS_OK && file_continues(r, i)) {
-        r->behind = 0; /* the segment that follows stands behind as it should */
+        r->behind = 0; /* what was found past the end is this segment */
         if (r->opt->reading != NULL) {
             r->opt->reading(r->opt->reading_ctx);
         }
@@ -266,12 +265,12 @@ static enum ls_rc load_segments(struct recovery *r, struct ls_error *err)
         r->torn = true;
     }
     for (; i < r->count && rc == LS_OK; i++) {
-        rc = look_into_rest(r, &r->files[i], err);
+        rc = scan_rest(r, &r->files[i], err);
     }
     return rc;
 }
 
-/* Tells people what was found, and the caller whether something is lost that must not be. */
+/* Logs what was found. True: the log is corrupt, and entries are lost that should be there. */
 static bool report(const struct recovery *r)
 {
     bool lost = r->durable > r->pos.index;
@@ -308,7 +307,7 @@ static enum ls_rc remove_rest(struct recovery *r, struct ls_error *err)
     return rc;
 }
 
-/* What an earlier process left half made, and its spare. */
+/* What an earlier process left unfinished, and its spare. */
 static void settle_spare(struct ls_log *log)
 {
     char *temp = ls_log_path(log, LS_LOG_TEMP);
@@ -350,8 +349,8 @@ static enum ls_rc start_new(struct ls_log *log, uint64_t number, struct ls_error
     return rc;
 }
 
-/* Makes the end of the log what was found, durably so when there was damage: only then may the
- * signs of it be removed. */
+/* Marks the end of the log at the last valid entry. After corruption the mark is synced, because
+ * only then may the evidence be removed. */
 static enum ls_rc settle_end(struct recovery *r, bool damaged, struct ls_error *err)
 {
     struct ls_log *log = r->log;
@@ -388,7 +387,7 @@ static enum ls_rc settle(struct recovery *r, bool *damaged, struct ls_error *err
 
     if (r->generation >= LS_LOG_GENERATION_CAP / 2) {
         return ls_error_set(err, LS_E_CORRUPT, "its segments claim to have been truncated %u times",
-                            r->generation); /* and there must be room for more */
+                            r->generation); /* the generation must be able to rise further */
     }
     *damaged = report(r);
     settle_spare(r->log);

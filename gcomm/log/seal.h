@@ -1,5 +1,5 @@
-/* Encrypts and decrypts segment headers and entries (format 3), in memory. The layout stands at the
- * top of seal.c. */
+/* Encrypts and decrypts segment headers and entries (format 3), in memory. The layout is at the top
+ * of seal.c. */
 #ifndef LS_LOG_SEAL_H
 #define LS_LOG_SEAL_H
 

@@ -1,3 +1,4 @@
+/* Opens, maps and releases segments; see segment.h. */
 #include "gcomm/log/segment.h"
 
 #include "gcomm/log/log.h"
@@ -7,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Address space is cheap and a further mapping is not: leave room for segments that grow. */
+/* Address space is cheap and a further mapping is not: leave slack for segments that grow. */
 #define MAP_SLACK_BYTES (32u * 1024 * 1024)
 
 enum ls_rc ls_segment_map(struct ls_segment *s, uint64_t allocated, struct ls_error *err)
@@ -79,21 +80,21 @@ enum ls_rc ls_segment_open(int fd, const char *path, const struct ls_segment_hea
 
 bool ls_segment_reserve_offsets(struct ls_segment *s, size_t count)
 {
-    size_t room = s->offsets_room == 0 ? 1024 : s->offsets_room;
+    size_t capacity = s->offsets_capacity == 0 ? 1024 : s->offsets_capacity;
     uint32_t *bigger;
 
-    while (room < count) {
-        room *= 2;
+    while (capacity < count) {
+        capacity *= 2;
     }
-    if (room == s->offsets_room) {
+    if (capacity == s->offsets_capacity) {
         return true;
     }
-    bigger = realloc(s->offsets, room * sizeof(*bigger));
+    bigger = realloc(s->offsets, capacity * sizeof(*bigger));
     if (bigger == NULL) {
         return false;
     }
     s->offsets = bigger;
-    s->offsets_room = room;
+    s->offsets_capacity = capacity;
     return true;
 }
 

@@ -1,7 +1,8 @@
-/* One segment file: its descriptor, mappings, and where its entries stand. Internal to the log.
+/* One segment file: its descriptor, its mappings and the offsets of its entries. Internal to the
+ * log.
  *
- * A segment is counted: the log's table holds one reference, every pin one more. Whoever drops the
- * last one unmaps and closes; whether the file still has a name is the log's business. */
+ * A segment is reference-counted: the log's table holds one reference, and every pin one more. The
+ * last release unmaps and closes it. Removing the file is up to the log. */
 #ifndef LS_LOG_SEGMENT_H
 #define LS_LOG_SEGMENT_H
 
@@ -40,15 +41,17 @@ struct ls_segment {
     uint8_t data_key[LS_CIPHER_KEY_BYTES];
     enum ls_segment_cache cache; /* the writer's own */
 
-    /* Changed by the writer under the log's lock, read under it by others. */
+    /* Changed by the writer under the log's lock, read under it by other threads. */
     uint32_t key_id;
     uint64_t allocated;
     uint64_t used; /* where the next entry belongs */
     size_t count;
     uint32_t *offsets; /* in units of LS_LOG_ALIGN; those at and above count are the writer's */
-    size_t offsets_room;
-    uint32_t spacing;   /* there is an offset for one entry in so many (offsets.h) */
-    const uint8_t *map; /* the widest one; the narrower ones stay for those who hold pointers */
+    size_t offsets_capacity;
+    uint32_t spacing; /* there is an offset for one entry in so many (offsets.h) */
+    /* The widest mapping. When the file outgrows it, a larger one is added. The earlier ones stay
+     * until the segment is released, because readers hold pointers into them. */
+    const uint8_t *map;
     struct {
         const uint8_t *at;
         size_t size;
@@ -63,7 +66,7 @@ struct ls_segment {
 enum ls_rc ls_segment_open(int fd, const char *path, const struct ls_segment_header *h,
                            uint64_t allocated, struct ls_segment **out, struct ls_error *err);
 
-/* Room for `count` offsets in all; the caller holds the log's lock. */
+/* Reserves `count` offsets in all; the caller holds the log's lock. */
 bool ls_segment_reserve_offsets(struct ls_segment *s, size_t count);
 /* Widens the mapping to what is allocated; the caller holds the log's lock. */
 enum ls_rc ls_segment_map(struct ls_segment *s, uint64_t allocated, struct ls_error *err);
@@ -79,8 +82,8 @@ static inline unsigned ls_segment_pins(struct ls_segment *s)
     return atomic_load_explicit(&s->pin.refs, memory_order_acquire) - 1;
 }
 
-/* Bytes of entry i, which stand below `used`; in a thinned segment, of the last entry up to i that
- * has an offset. */
+/* The file offset of entry i, which is below `used`; in a thinned segment, of the last entry up to
+ * i that has an offset. */
 static inline uint64_t ls_segment_offset(const struct ls_segment *s, size_t i)
 {
     return (uint64_t)s->offsets[i / s->spacing] * LS_LOG_ALIGN;

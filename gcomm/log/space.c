@@ -1,7 +1,7 @@
-/* Files come and go here: new segments, the spare one, private copies.
+/* Creates and removes the log's files: new segments, the spare one, private copies.
  *
  * A segment gets its final name only when its header is written, so that a process killed in
- * between leaves no half-made segment. The spare is a purged segment kept for the next one: its
+ * between leaves no incomplete segment. The spare is a purged segment kept for the next one: its
  * blocks are there (no full disk) and have been written before (an fdatasync need not journal their
  * first use). What it still holds has the key of an earlier number and is never taken for new. */
 #include "gcomm/log/identity.h"
@@ -65,14 +65,14 @@ enum ls_rc ls_log_table_push(struct ls_log *log, struct ls_segment *s, struct ls
     enum ls_rc rc = LS_OK;
 
     ls_mutex_lock(&log->lock);
-    if (log->segment_count == log->segment_room) {
-        size_t room = log->segment_room == 0 ? 16 : log->segment_room * 2;
-        struct ls_segment **bigger = realloc(log->segments, room * sizeof(*bigger));
+    if (log->segment_count == log->segment_capacity) {
+        size_t capacity = log->segment_capacity == 0 ? 16 : log->segment_capacity * 2;
+        struct ls_segment **bigger = realloc(log->segments, capacity * sizeof(*bigger));
         if (bigger == NULL) {
             rc = ls_error_set(err, LS_E_NOMEM, "no memory for the table of log segments");
         } else {
             log->segments = bigger;
-            log->segment_room = room;
+            log->segment_capacity = capacity;
         }
     }
     if (rc == LS_OK) {
@@ -155,7 +155,7 @@ enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *er
     return ls_log_spare_prepare(log, err);
 }
 
-/* Makes a file under the temporary name, where the disk has no room in place of the spare. */
+/* Creates a file under the temporary name. If the disk is full, the spare is removed for it. */
 static enum ls_rc make_temp(struct ls_log *log, const char *path, uint64_t bytes, int *fd,
                             struct ls_error *err)
 {
@@ -213,7 +213,7 @@ static enum ls_rc obtain_file(struct ls_log *log, uint64_t bytes, char **from, i
         free(*from);
         *from = NULL;
     }
-    /* Nobody misses its content: somebody who wanted room may have removed it. */
+    /* An operator may have removed the spare to free space, which is harmless. */
     return spare && rc == LS_E_NOTFOUND ? obtain_file(log, bytes, from, fd, err) : rc;
 }
 
@@ -297,7 +297,7 @@ enum ls_rc ls_log_segment_create(struct ls_log *log, struct ls_segment_header *h
     h->data_start = ls_log_data_start(h->format, h->context_size);
     h->durable = atomic_load(&log->durable);
     if (log->segment_count > 0 && h->durable > h->base.index) {
-        h->durable = h->base.index; /* a log that begins anew: the old mark is of other entries */
+        h->durable = h->base.index; /* after a reset, the old mark refers to other entries */
     }
     if (bytes < 2 * (uint64_t)h->data_start) {
         bytes = 2 * (uint64_t)h->data_start;

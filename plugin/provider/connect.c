@@ -47,7 +47,7 @@ static bool receives_sst(const struct ls_provider *p)
     return atomic_load(&p->state.phase) == LS_PHASE_JOINER;
 }
 
-/* The server cannot read its table before its engines are up, nor while an SST by mysqldump
+/* The server cannot read its table before its storage engines are up, nor while an SST by mysqldump
  * replaces it. Connections are checked once it can. */
 static bool allow_counts(void *ctx)
 {
@@ -62,16 +62,16 @@ static bool allows(void *ctx, const char *address)
 }
 
 /* The core has logged why. */
-static void give_up_unproven(void *ctx)
+static void discard_unproven(void *ctx)
 {
-    (void)ls_joiner_give_up_data(ctx);
+    (void)ls_joiner_discard_data(ctx);
 }
 
 static void fill_engine_options(struct ls_provider *p, const struct ls_provider_settings *s,
                                 const char *cluster_name, struct ls_engine_options *o)
 {
     ls_settings_fill_engine(s, o);
-    /* Scripts of a state transfer replace directories there, and leave files of the log's names. */
+    /* The SST scripts replace directories there, but spare files with the log's names. */
     if (ls_file_is_below(o->data_dir, p->server.data_dir)) {
         ls_log_move_all(o->data_dir, p->server.data_dir); /* of an older version */
         if (!ls_identity_is_in(o->data_dir)) {
@@ -97,9 +97,9 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->tick = ls_timers_tick;
     o->report = ls_timers_report;
     o->chore_ctx = p;
-    o->parted = ls_joiner_distrust;
-    o->unproven = give_up_unproven;
-    o->parted_ctx = p;
+    o->diverged = ls_joiner_distrust;
+    o->unproven = discard_unproven;
+    o->diverged_ctx = p;
     o->sst = ls_transport_configure(p, s);
 }
 
@@ -145,7 +145,7 @@ static void follow_plan(struct ls_provider *p, struct ls_engine *e)
     if (plan->position.seqno >= 0 && plan->position.seqno != position) {
         resume_at(p, &plan->position);
     } else if (plan->position.seqno < 0 && position >= 0) {
-        (void)ls_joiner_give_up_data(p);
+        (void)ls_joiner_discard_data(p);
     }
     p->data.unapplied = (struct ls_gtid){
         ev->files.group, ls_start_has_unapplied(ev) ? ev->files.last_commit : LS_SEQNO_UNDEFINED};
@@ -206,7 +206,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     return ls_saved_state_mark_never(p->data.saved, err);
 }
 
-/* What nobody took any more goes back to the log. */
+/* Releases the items that no applier took. */
 static void discard_queue(struct ls_provider *p)
 {
     struct ls_item item;
@@ -217,7 +217,7 @@ static void discard_queue(struct ls_provider *p)
     }
 }
 
-/* Takes the connection of before down: its stream has ended, or is made to. */
+/* Takes the previous connection down, and ends its stream if that still runs. */
 void ls_connect_drop(struct ls_provider *p)
 {
     struct ls_engine *e = atomic_load(&p->link.engine);
@@ -249,9 +249,10 @@ void ls_connect_drop(struct ls_provider *p)
     p->delivery->cert = NULL;
 }
 
-/* The data here differ from the group's: as for who starts so, they have no position. The server
- * can take a copy while it runs with wsrep_sst_method=mysqldump, and is ended with the others. */
-static void give_up_data(struct ls_provider *p)
+/* This node is inconsistent, so its data lose their position, as at a start in that state. With
+ * wsrep_sst_method=mysqldump the running server can receive an SST; with other methods it
+ * aborts. */
+static void discard_data(struct ls_provider *p)
 {
     ls_monitor_reset(&p->commit_order, LS_SEQNO_UNDEFINED);
     ls_monitor_reset(&p->apply_order, LS_SEQNO_UNDEFINED);
@@ -267,11 +268,11 @@ static bool prepare_connect(struct ls_provider *p, const char *state_donor)
     bool busy = p->link.connected || p->recv->receivers > 0;
     ls_mutex_unlock(&p->lock);
     if (busy || (differs && ls_trx_count(&p->client->trxs) + ls_trx_count(&p->client->tois) > 0)) {
-        return false; /* clients that end later would pass their numbers in the new order */
+        return false; /* open transactions would later pass old seqnos in the new order */
     }
     ls_connect_drop(p);
     if (differs) {
-        give_up_data(p);
+        discard_data(p);
     }
     int64_t position = ls_monitor_position(&p->apply_order);
     ls_mutex_lock(&p->lock);
@@ -312,9 +313,9 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
                               "cannot start a thread: check the limits on memory and processes");
 }
 
-static bool told_to_end(void *ctx)
+static bool is_shutting_down(void *ctx)
 {
-    return ls_server_told_to_end();
+    return ls_server_is_shutting_down();
 }
 
 /* A log that was set aside is settled before the server can start an SST. */
@@ -325,7 +326,7 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
     bool aside = ls_engine_has_aside(e);
 
     s->wait_prim = s->wait_prim || aside;
-    enum ls_rc rc = ls_settings_wait_primary(s, e, told_to_end, p, err);
+    enum ls_rc rc = ls_settings_wait_primary(s, e, is_shutting_down, p, err);
     if (rc != LS_OK || !aside) {
         return rc;
     }
@@ -390,11 +391,11 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
     ls_mutex_lock(&p->lock);
     p->link.connected = true;
     ls_mutex_unlock(&p->lock);
-    p->data.saved_kind = LS_SAVED_OURS; /* from here on there is a history to keep */
+    p->data.saved_kind = LS_SAVED_OURS; /* from here on there is a position to keep */
     return WSREP_OK;
 }
 
-/* A server that gives up its start kills the appliers as soon as disconnect returns, and then
+/* A server that abandons its start kills the appliers as soon as disconnect returns, and then
  * records each interrupted write-set as done. They must have finished by then. */
 static void wait_for_appliers(struct ls_provider *p)
 {

@@ -1,4 +1,4 @@
-/* Gathers the data directory's evidence for rule 41; see expect.h. */
+/* Collects the data directory's evidence for rule 41; see expect.h. */
 #include "plugin/provider/expect.h"
 
 #include "plugin/provider/mariadb/recover.h"

@@ -1,4 +1,5 @@
-/* cluster.bootstrap_expect: tells the replication engine whether this node is empty (rule 41). */
+/* cluster.bootstrap_expect: reports to the replication engine whether this node is empty (rule
+ * 41). */
 #ifndef LS_PROVIDER_EXPECT_H
 #define LS_PROVIDER_EXPECT_H
 

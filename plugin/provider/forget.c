@@ -11,11 +11,11 @@
 #define PATIENCE_US 5000000
 #define REPEAT_US 500000
 
-enum standing { UNKNOWN, MISSING, MEMBER };
+enum membership { UNKNOWN, MISSING, MEMBER };
 
 /* Waits until the deadline while the node is missing. */
-static enum standing await_change(struct ls_provider *p, const struct ls_uuid *id,
-                                  int64_t deadline_us)
+static enum membership await_change(struct ls_provider *p, const struct ls_uuid *id,
+                                    int64_t deadline_us)
 {
     const struct ls_config *c = &p->cluster.config;
 
@@ -23,11 +23,11 @@ static enum standing await_change(struct ls_provider *p, const struct ls_uuid *i
     while (ls_expected_find(c, id) != NULL &&
            ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
-    enum standing standing = ls_config_find(c, id) != NULL     ? MEMBER
-                             : ls_expected_find(c, id) != NULL ? MISSING
-                                                               : UNKNOWN;
+    enum membership membership = ls_config_find(c, id) != NULL     ? MEMBER
+                                 : ls_expected_find(c, id) != NULL ? MISSING
+                                                                   : UNKNOWN;
     ls_mutex_unlock(&p->lock);
-    return standing;
+    return membership;
 }
 
 /* A request is lost with its leader, so it is repeated. */
@@ -43,19 +43,19 @@ enum ls_rc ls_forget_node(struct ls_provider *p, struct ls_engine *e, const char
                             "'lockstepctl status --json'",
                             value);
     }
-    enum standing standing = MISSING;
-    while (standing == MISSING && ls_clock_us() < deadline_us) {
+    enum membership membership = MISSING;
+    while (membership == MISSING && ls_clock_us() < deadline_us) {
         enum ls_rc rc = ls_engine_forget(e, &id, err);
 
         if (rc != LS_OK) {
             return rc;
         }
-        standing = await_change(p, &id, ls_clock_us() + REPEAT_US);
+        membership = await_change(p, &id, ls_clock_us() + REPEAT_US);
     }
-    if (standing == MEMBER) {
+    if (membership == MEMBER) {
         return ls_error_set(err, LS_E_INVAL, "cluster.forget: node %s has returned", value);
     }
-    return standing == UNKNOWN
+    return membership == UNKNOWN
                ? LS_OK
                : ls_error_set(err, LS_E_TIMEOUT,
                               "cluster.forget: the cluster has not confirmed it in time. Check "

@@ -31,8 +31,8 @@ static bool has_weight(struct ls_provider *p, uint8_t weight)
     return m == NULL || m->weight == weight || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
 }
 
-/* The status is to show the weight when the statement has returned. Where the group cannot take it
- * in time, it does so later. */
+/* Waits, so that the status shows the weight when the statement returns. If the cluster cannot
+ * order the change in time, it takes effect later. */
 static enum ls_rc change_weight(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
 {
     int64_t deadline_us = ls_clock_us() + WEIGHT_WAIT_US;
@@ -69,7 +69,7 @@ static enum ls_rc bootstrap(struct ls_engine *e, const char *value, struct ls_er
 {
     bool on = false;
 
-    return ls_option_parse_bool(value, &on) && on ? ls_engine_reform(e, err) : LS_OK;
+    return ls_option_parse_bool(value, &on) && on ? ls_engine_force_primary(e, err) : LS_OK;
 }
 
 /* FLUSH SSL sends it, too, to every node that shows the option. */
@@ -102,8 +102,8 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
     params->unwilling = p->root->unwilling;
 }
 
-static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
-                              const char *value, struct ls_error *err)
+static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
+                                 const char *value, struct ls_error *err)
 {
     struct ls_core_params params;
 
@@ -143,9 +143,8 @@ static enum ls_rc tell_engine(struct ls_provider *p, struct ls_engine *e, const 
     }
     struct ls_retention retention = ls_settings_retention(&p->settings);
     ls_engine_set_retention(e, &retention);
-    /* under the lock, or what ls_set_option_watch_willing() tells at this moment could come out
-     * first
-     */
+    /* Under the lock, or these parameters could overwrite newer ones from
+     * ls_set_option_watch_willing(). */
     ls_mutex_lock(&p->lock);
     ls_set_option_fill_params(p, &params);
     ls_engine_set_params(e, &params);
@@ -208,13 +207,13 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
     ls_state_update_flow(p);
     e = ls_node_use_engine(p);
     if (e != NULL) {
-        rc = tell_engine(p, e, name, value, err);
+        rc = pass_to_engine(p, e, name, value, err);
         ls_node_drop_engine(p);
     }
     return rc;
 }
 
-/* Values that hot paths read without the lock, and those that the engine must hear of. */
+/* Refreshes the settings, and the copies that hot paths read without the lock. */
 void ls_set_option_take_settings(struct ls_provider *p)
 {
     struct ls_provider_settings s;

@@ -10,8 +10,8 @@
 
 /* Logs the start position and, where the files disagree, why and what follows. A start without
  * --wsrep_start_position gets no warning: the server's suites do that, and count warnings. */
-static void tell_position(const struct ls_saved_state_found *found, const struct ls_gtid *given,
-                          const struct ls_gtid *position, bool half)
+static void log_position(const struct ls_saved_state_found *found, const struct ls_gtid *given,
+                         const struct ls_gtid *position, bool sst_interrupted)
 {
     const struct ls_gtid *file = &found->state.position;
     bool asked = given->seqno >= 0 && !ls_uuid_is_zero(&given->uuid);
@@ -28,7 +28,7 @@ static void tell_position(const struct ls_saved_state_found *found, const struct
     } else if (asked && file->seqno >= 0 && given->seqno != file->seqno) {
         ls_info("grastate.dat has seqno %lld, the database is at %lld: using the database's",
                 (long long)file->seqno, (long long)given->seqno);
-    } else if (!asked && file->seqno < 0 && half) {
+    } else if (!asked && file->seqno < 0 && sst_interrupted) {
         ls_info("An SST into the data directory was interrupted: this node will request another");
     } else if (!asked && file->seqno < 0) {
         ls_info("This node was not shut down cleanly, and the server was started without "
@@ -37,8 +37,8 @@ static void tell_position(const struct ls_saved_state_found *found, const struct
     }
 }
 
-static void begin_half(struct ls_provider *p, const struct ls_grastate *found,
-                       const struct ls_gtid *at)
+static void note_interrupted_ddl(struct ls_provider *p, const struct ls_grastate *found,
+                                 const struct ls_gtid *at)
 {
     struct ls_grastate s = {.position = {at->uuid, LS_SEQNO_UNDEFINED},
                             .safe_to_bootstrap = found->safe_to_bootstrap};
@@ -175,20 +175,20 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
 {
     struct ls_saved_state_found found;
     enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
-    bool half;
+    bool sst_interrupted;
 
     if (rc != LS_OK) {
         return rc;
     }
     ignore_reported(p, s->base_dir);
-    half = ls_grastate_sst_interrupted(p->server.data_dir);
-    if (half) {
-        found.state.unnamed = false; /* the storage engine's word is for half of the data then */
+    sst_interrupted = ls_grastate_sst_interrupted(p->server.data_dir);
+    if (sst_interrupted) {
+        found.state.unnamed = false; /* the storage engine's position proves nothing then */
     }
     p->data.saved_kind = ls_grastate_evidence(&found).saved;
     p->data.provisioned = found.missing;
     p->data.ended_clean = found.state.position.seqno >= 0;
-    if (found.state.position.seqno < 0 && !half &&
+    if (found.state.position.seqno < 0 && !sst_interrupted &&
         (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||
          !ls_uuid_is_zero(&found.state.ddl.uuid))) {
         p->data.recovery_rc = ask_storage(p, &p->data.recovery_error);
@@ -197,13 +197,13 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     p->data.history = ls_grastate_history(&found.state, &p->server.start_position);
     if (ls_grastate_is_half(&found.state, &p->server.start_position)) {
         *position = p->server.start_position;
-        begin_half(p, &found.state, position);
+        note_interrupted_ddl(p, &found.state, position);
     } else if (position->seqno >= 0 && ls_uuid_is_zero(&found.state.position.uuid)) {
         /* The DDL had finished before the crash, or the file names no UUID. */
         ls_saved_state_assume(p->data.saved, &position->uuid);
     }
     if (p->data.recovery_rc == LS_OK) {
-        tell_position(&found, &p->server.start_position, position, half);
+        log_position(&found, &p->server.start_position, position, sst_interrupted);
     }
     return LS_OK;
 }

@@ -27,12 +27,12 @@
 
 #define INDEX_KEYS_MANY 8000000 /* some 300 MiB */
 #define CUT_PATIENCE_US 60000000
-#define INDEX_TELL_US 600000000
+#define INDEX_WARN_US 600000000
 #define READS_SAMPLE_US 10000000
 #define READS_MANY 100 /* a second */
 
 /* A server that starts takes no connections: `systemctl status` is where its status can be read. */
-static void tell_wait(struct ls_provider *p)
+static void report_wait(struct ls_provider *p)
 {
     struct ls_engine *e = p->root->was_primary ? NULL : ls_node_use_engine(p);
     struct ls_engine_stats stats;
@@ -44,13 +44,14 @@ static void tell_wait(struct ls_provider *p)
     ls_node_drop_engine(p);
     p->root->was_primary = stats.primary;
     if (stats.primary) {
-        ls_server_tell_manager("a member of the primary component");
+        ls_server_notify_manager("a member of the primary component");
     } else if (stats.waiting_for[0] != '\0') {
-        ls_server_tell_manager(stats.waiting_for);
+        ls_server_notify_manager(stats.waiting_for);
     }
 }
 
-/* The server says so itself only from the moment on in which its script runs. */
+/* Extends the service manager's start timeout. The server does that itself only once its SST script
+ * runs. */
 static void extend_start(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
@@ -61,8 +62,9 @@ static void extend_start(struct ls_provider *p)
     }
 }
 
-/* A member whose link is slower than the others write lacks part of the log itself, and they keep
- * all keys above that. Memory is as short as a disk then: who is far behind is not waited for. */
+/* Watches the size of the certification index. A member whose link is slower than the write load
+ * lacks part of the log, and the other nodes keep all keys above that point. Memory then runs low
+ * as a disk would, and the commit cut stops waiting for members that are far behind. */
 static void watch_index(struct ls_provider *p)
 {
     uint64_t keys = atomic_load(&p->counters.cert_index_size);
@@ -70,7 +72,7 @@ static void watch_index(struct ls_provider *p)
     int64_t now_us = ls_clock_us();
     struct ls_engine *e = ls_node_use_engine(p);
 
-    /* One huge transaction takes all others some time, too. */
+    /* One huge transaction also holds the cut back for a while, which does not count. */
     bool held_up = keys > INDEX_KEYS_MANY && cut < p->root->delivered_then;
     if (now_us - p->root->delivered_then_us >= CUT_PATIENCE_US) {
         p->root->delivered_then_us = now_us;
@@ -78,10 +80,10 @@ static void watch_index(struct ls_provider *p)
         p->root->delivered_now = atomic_load(&p->delivered_seqno);
     }
     if (e != NULL) {
-        ls_engine_set_short(e, held_up);
+        ls_engine_set_low_on_memory(e, held_up);
         ls_node_drop_engine(p);
     }
-    if (held_up && now_us >= p->root->index_log_us + INDEX_TELL_US) {
+    if (held_up && now_us >= p->root->index_log_us + INDEX_WARN_US) {
         p->root->index_log_us = now_us;
         ls_warn("The certification index has grown to %llu million keys, because a node is far "
                 "behind. The index is now purged without waiting for that node, whose writes get "
@@ -117,7 +119,7 @@ static void recommend_lease(struct ls_provider *p)
 
 void ls_timers_once_a_second(void *ctx)
 {
-    tell_wait(ctx);
+    report_wait(ctx);
     extend_start(ctx);
     ls_lag_check(ctx);
     ls_ist_log_progress(ctx);

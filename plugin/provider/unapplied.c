@@ -1,4 +1,4 @@
-/* Gathers the cluster's answer for ls_start_admitted(); see unapplied.h. */
+/* Collects the cluster's answer for ls_start_admitted(); see unapplied.h. */
 #include "plugin/provider/unapplied.h"
 
 #include "plugin/provider/node/node.h"

@@ -193,9 +193,9 @@ static bool await_nodes(struct ls_alter_local *l)
 {
     EACH_WORKER(l, w)
     {
-        for (int64_t tell_us = ls_clock_us() + 3 * REPEAT_US; awaits_begin(l, w);) {
-            if (ls_clock_us() > tell_us) {
-                tell_us = INT64_MAX;
+        for (int64_t report_us = ls_clock_us() + 3 * REPEAT_US; awaits_begin(l, w);) {
+            if (ls_clock_us() > report_us) {
+                report_us = INT64_MAX;
                 ls_ctl_warn("waiting for %s, which lags behind", w->node->name);
             }
             if (!ls_alter_sleep(l->run, POLL_US)) {

@@ -42,7 +42,7 @@ static json_t *table_entry(json_t *tables, const struct ls_table_map *map)
     return entry;
 }
 
-/* values: room for two images, or NULL. */
+/* values: space for two images, or NULL. */
 static bool next_row(struct ls_rows *rows, const struct ls_table_map *map, struct ls_value *values)
 {
     return ls_rows_next_image(rows, map, 0, values) &&

@@ -168,7 +168,7 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
         return rc;
     }
     source.log = rc == LS_OK ? log : NULL;
-    ls_evidence_gather(&source, &f->ev.files, &f->config);
+    ls_evidence_collect(&source, &f->ev.files, &f->config);
     if (rc == LS_OK) {
         find_name(f, log);
         ls_log_close(log);

@@ -1,5 +1,5 @@
-/* lockstepctl recover: gathers the survivors, shows what continuing from one of them loses, and
- * after confirmation makes it a primary component. */
+/* lockstepctl recover: finds the survivors, shows what continuing from one of them loses, and after
+ * confirmation makes it a primary component. */
 #include "plugin/ctl/recover/recover.h"
 
 #include "plugin/ctl/frame/cluster.h"

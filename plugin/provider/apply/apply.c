@@ -20,7 +20,7 @@
 
 #include <stdlib.h>
 
-#define TELL_US 10000000
+#define LOG_WAIT_US 10000000
 
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item)
 {
@@ -144,7 +144,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
-    ls_innodb_look_again(&p->innodb);
+    ls_innodb_recheck(&p->innodb);
     bool adopted = adopt_strict_mode(p, flags);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
@@ -293,9 +293,9 @@ void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_
     enum ls_rc rc = LS_E_TIMEOUT;
 
     while (rc == LS_E_TIMEOUT) {
-        int64_t tell_us = ls_clock_us() + TELL_US;
-        bool last = deadline_us >= 0 && deadline_us <= tell_us;
-        int64_t until_us = last ? deadline_us : tell_us;
+        int64_t log_us = ls_clock_us() + LOG_WAIT_US;
+        bool last = deadline_us >= 0 && deadline_us <= log_us;
+        int64_t until_us = last ? deadline_us : log_us;
         rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
                               : ls_monitor_wait(&p->apply_order, seqno, until_us, ends, p);
         if (last) {

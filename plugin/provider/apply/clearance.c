@@ -215,7 +215,8 @@ enum ls_clearance_state ls_clearance_report(struct ls_provider *p, int64_t seqno
 static bool is_ending(struct ls_provider *p, int64_t seqno)
 {
     return atomic_load(&p->state.phase) == LS_PHASE_CLOSED ||
-           (!is_primary(p) && atomic_load(&p->delivered_own) > seqno && ls_server_told_to_end());
+           (!is_primary(p) && atomic_load(&p->delivered_own) > seqno &&
+            ls_server_is_shutting_down());
 }
 
 enum ls_clearance_state ls_clearance_await_final(struct ls_provider *p, void *recv_ctx,

@@ -533,7 +533,7 @@ static bool is_out_of_space(const struct ls_provider *p, const wsrep_buf_t *erro
             return true;
         }
     }
-    return ls_engine_disk_is_short(p->server.data_dir);
+    return ls_engine_disk_is_low(p->server.data_dir);
 }
 
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
@@ -561,10 +561,10 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
         ls_ddl_mark_hold(p, f->seqno);
     }
     atomic_fetch_add(&p->gate.votes_awaited, 1);
-    ls_gate_go_on(p);
+    ls_gate_resume(p);
     bool accepted = vote_on(p, f, &decided);
     atomic_fetch_sub(&p->gate.votes_awaited, 1);
-    ls_gate_look_again(p);
+    ls_gate_recheck(p);
     if (accepted) {
         ls_info("%s: %s", gtid,
                 decided ? "a majority has the same error, so no node applies it"

@@ -63,7 +63,7 @@ wsrep_status_t ls_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno, wsr
     } else if (call.action == LS_ABORT_KICK_COMMIT) {
         ls_monitor_kick(&p->commit_order, call.victim_seqno - 1);
     } else if (call.sent) {
-        ls_gate_go_on(p);
+        ls_gate_resume(p);
     }
     return call.action == LS_ABORT_REFUSED ? WSREP_NOT_ALLOWED : WSREP_OK;
 }

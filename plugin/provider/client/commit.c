@@ -567,7 +567,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
-            ls_innodb_look_again(&p->innodb);
+            ls_innodb_recheck(&p->innodb);
             if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
                 ls_guard_enter(p->change.guard);
             }

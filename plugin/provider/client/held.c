@@ -1,4 +1,4 @@
-/* Gathers the evidence for order/ddl_rules.h, and tells the log what follows from it. */
+/* Collects the evidence for order/ddl_rules.h, and submits what follows from it. */
 #include "plugin/provider/client/held.h"
 
 #include "plugin/provider/apply/clearance.h"

@@ -1,4 +1,4 @@
-/* Gathers the evidence on a replacement, and acts on ls_ddl_after_replace(). */
+/* Collects the evidence on a replacement, and acts on ls_ddl_after_replace(). */
 #include "plugin/provider/client/replace.h"
 
 #include "plugin/provider/client/toi.h"

@@ -73,7 +73,7 @@ static void before_send(struct ls_submission *s)
     }
     ls_mutex_unlock(&trx->lock);
     if (victim) {
-        ls_gate_go_on(p);
+        ls_gate_resume(p);
     }
 }
 
@@ -201,7 +201,7 @@ static bool is_behind_window(struct ls_provider *p)
 static bool await_window(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
 {
     while (is_behind_window(p) && ls_state_accepts_writes(p)) {
-        if (!cancellable && ls_server_told_to_end()) { /* an applier may need its locks */
+        if (!cancellable && ls_server_is_shutting_down()) { /* an applier may need its locks */
             break;
         }
         if (cancellable ? cancelled(&trx->sub) : yields_its_locks(&trx->sub)) {

@@ -20,10 +20,11 @@
 #include "wsrep/os/clock.h"
 
 #define RETRY_US 10000
-#define OVERTAKEN_TELL_US 10000000
+#define OVERTAKEN_WARN_US 10000000
 
-/* Bytes that no builder writes fail on every node alike; their keys cannot be entered. */
-static bool look_at(const struct ls_entry *e, struct ls_ws_view *view)
+/* Parses a write-set. A malformed one fails on every node alike, and its keys cannot enter the
+ * index. */
+static bool parse_writeset(const struct ls_entry *e, struct ls_ws_view *view)
 {
     struct ls_error err = {0};
 
@@ -70,8 +71,8 @@ static void count_certified(struct ls_provider *p, const struct ls_entry *e,
 }
 
 /* cert.log_conflicts, on every node. Only the loser's node knows the key (client/loser.c). */
-static void tell_conflict(struct ls_provider *p, const struct ls_entry *e,
-                          const struct ls_ws_view *view, const struct ls_cert_result *res)
+static void log_conflict(struct ls_provider *p, const struct ls_entry *e,
+                         const struct ls_ws_view *view, const struct ls_cert_result *res)
 {
     ls_mutex_lock(&p->lock);
     bool wanted = p->settings.cert_log_conflicts;
@@ -95,9 +96,9 @@ static void tell_conflict(struct ls_provider *p, const struct ls_entry *e,
     }
 }
 
-/* A client that repeats what met a deadlock would do so for as long as the others write that much.
- */
-static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
+/* Explains a deadlock error without a conflict. A client that retries would fail again for as long
+ * as the write load lasts. */
+static void warn_overtaken(struct ls_provider *p, const struct ls_entry *e,
                            const struct ls_ws_view *view)
 {
     int64_t now_us = ls_clock_us();
@@ -105,7 +106,7 @@ static void tell_overtaken(struct ls_provider *p, const struct ls_entry *e,
     if (now_us < p->delivery->overtaken_log_us) {
         return;
     }
-    p->delivery->overtaken_log_us = now_us + OVERTAKEN_TELL_US;
+    p->delivery->overtaken_log_us = now_us + OVERTAKEN_WARN_US;
     int64_t unapplied = e->seqno - 1 - ls_monitor_position(&p->apply_order);
     if (unapplied > (e->seqno - view->header.last_seen) / 2) {
         ls_warn("Transaction rolled back with a deadlock error, without a row conflict: this node "
@@ -164,8 +165,9 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
                           const struct ls_cert_result *res)
 {
     const struct ls_entry *e = &ev->entry;
-    /* One that failed is a mark in the commit order, and would only wait for its place inside of
-     * the server, where its applier can do nothing else. */
+    /* A write-set that failed certification only takes its turn in the commit order. It depends on
+     * its predecessor, or its applier would wait for that turn inside the server and do nothing
+     * else. */
     int64_t depends_on = res->pass ? res->depends_on : e->seqno - 1;
     struct ls_item item = ls_item_of_entry(e, ev->pin, res->pass, depends_on);
 
@@ -191,15 +193,15 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     struct ls_cert_result res = {.pass = false, .depends_on = LS_SEQNO_UNDEFINED};
     struct ls_ws_view view;
 
-    if (!look_at(e, &view)) {
+    if (!parse_writeset(e, &view)) {
         view.header.flags = LS_WS_TRX_START | LS_WS_TRX_END;
     } else {
         certify(p, e, &view, &res);
         count_certified(p, e, &view, &res);
         if (!res.pass) {
-            tell_conflict(p, e, &view, &res);
+            log_conflict(p, e, &view, &res);
             if (!res.conflict && !res.ended && ev->own != NULL) {
-                tell_overtaken(p, e, &view);
+                warn_overtaken(p, e, &view);
             }
         }
     }
@@ -222,7 +224,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     if (res.pass && (view.header.flags & LS_WS_CHANGE) != 0) {
         ls_deferred_follow(p, e->seqno, &view);
     }
-    /* Behind the word to who waits: a verdict that a crash takes is found again. */
+    /* Stored after the waiter is woken: a result that a crash loses is computed again. */
     ls_log_set_verdict(ls_engine_log(eng), e->index, res.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
 }
 
@@ -274,7 +276,7 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         break;
     }
     if (e->type != LS_ENTRY_WRITESET) {
-        /* Says that it is committed, also to a next start after a crash. */
+        /* Records that the entry is committed, for a start after a crash. */
         ls_log_set_verdict(ls_engine_log(eng), e->index, LS_VERDICT_PASS);
     }
     ls_engine_delivered(eng, e->index);
@@ -304,7 +306,7 @@ static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stre
     return more;
 }
 
-/* Instead of deliver(): this node comes to it when it is back. */
+/* Skips an event instead of delivering it. This node gets the entry again when it rejoins. */
 static bool pass_over(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
 {
     if (ev->type == LS_STREAM_LEFT) {
@@ -332,7 +334,7 @@ void *ls_delivery_main(void *arg)
         } else if (rc == LS_E_CLOSED) {
             more = false;
         } else if (rc != LS_E_INTERRUPTED) {
-            ls_mutex_lock(&p->lock); /* the engine has said why; LEFT follows */
+            ls_mutex_lock(&p->lock); /* the replication engine has logged why; LEFT follows */
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + RETRY_US);
             ls_mutex_unlock(&p->lock);
         }

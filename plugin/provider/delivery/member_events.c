@@ -1,4 +1,4 @@
-/* Words the changes of the membership for people. The error log has them in Galera's words. */
+/* Describes membership changes for the timeline. The error log has them in Galera's words. */
 #include "plugin/provider/delivery/member_events.h"
 
 #include "plugin/provider/node/node.h"

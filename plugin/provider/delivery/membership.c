@@ -104,8 +104,8 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     ls_queue_put(&p->queue, &item);
 }
 
-/* The phase follows our own entries: what the others have seen counts. `lock` is held. Returns
- * whether the server has to be told that we are synced. */
+/* The phase follows this node's own STATE entries, because what the other nodes have seen counts.
+ * `lock` is held. Returns whether the server must be notified that the node is Synced. */
 static bool follow_own_state(struct ls_provider *p, const struct ls_member_state *s)
 {
     switch (s->state) {
@@ -114,7 +114,7 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
         return false;
     case LS_NODE_JOINED:
         if (p->recv->losses_met != p->delivery->losses) {
-            return false; /* a word of a resync; what came while we were out is not applied yet */
+            return false; /* from a resync; what was ordered while non-primary is not applied yet */
         }
         if (atomic_load(&p->apply->tables_upto) == INT64_MAX) {
             atomic_store(&p->apply->tables_upto, atomic_load(&p->delivered_seqno));
@@ -194,8 +194,8 @@ void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
     ls_state_check_sync(p);
 }
 
-/* Where the index starts anew: behind `base`, with the cut in force there. The stream brings what
- * is needed since. */
+/* Unless the stream continues, creates a new certification index after `base`, with the cut in
+ * force there. The stream brings the entries that fill it. */
 static void start_index(struct ls_provider *p, const struct ls_stream_event *ev, bool continues)
 {
     if (!continues) {
@@ -204,7 +204,7 @@ static void start_index(struct ls_provider *p, const struct ls_stream_event *ev,
         LS_ASSERT(p->delivery->cert != NULL);
     }
     p->cluster.known_upto = ev->joined.index;
-    /* Right after a start nothing is under way: the database position is the apply order's. */
+    /* Right after a start nothing is in flight: the database position is the apply order's. */
     p->delivery->unneeded_upto =
         !continues && ev->from_log ? ls_monitor_position(&p->apply_order) : -1;
 }
@@ -219,7 +219,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->from_log = ev->from_log;
     join->proven = ev->proven;
     join->continues = p->delivery->cert != NULL && ev->from_log;
-    /* What was ordered behind the last that we have and up to the base is not in the stream. */
+    /* Entries between the last delivered one and the base are not in the stream. */
     bool missed = !join->continues && ev->base.seqno > atomic_load(&p->delivered_seqno);
     if (!join->continues) {
         ls_clearance_gap(p);

@@ -200,7 +200,7 @@ void ls_innodb_sync(const struct ls_innodb *innodb)
     }
 }
 
-void ls_innodb_look_again(const struct ls_innodb *innodb)
+void ls_innodb_recheck(const struct ls_innodb *innodb)
 {
     const struct ls_server_setting *timeout = innodb->lock_wait_timeout;
     void *connection = ls_server_connection();

@@ -24,7 +24,7 @@ void ls_innodb_find(struct ls_innodb *innodb);
  * When an ordered write-set has to wait for a lock, InnoDB aborts the transactions that are in its
  * way, but not those that get there during the wait. It checks again when the wait times out, which
  * is no error for such a connection. By default that takes innodb_lock_wait_timeout, 50 s. */
-void ls_innodb_look_again(const struct ls_innodb *innodb);
+void ls_innodb_recheck(const struct ls_innodb *innodb);
 
 /* innodb_strict_mode of this thread's connection. False: it cannot be read from this server. */
 bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on);

@@ -112,7 +112,7 @@ unsigned ls_server_port(void)
     return ls_symbols.port != NULL ? *ls_symbols.port : 0;
 }
 
-void ls_server_tell_manager(const char *status)
+void ls_server_notify_manager(const char *status)
 {
     char text[LS_WAITING_TEXT_SIZE + 16];
 
@@ -165,7 +165,7 @@ static bool is_ending(void)
            (ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0);
 }
 
-bool ls_server_told_to_end(void)
+bool ls_server_is_shutting_down(void)
 {
     return is_ending() || killed_connection() != NULL;
 }

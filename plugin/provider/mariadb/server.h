@@ -35,12 +35,12 @@ unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */
 /* Sets the text of `systemctl status`. Does nothing without systemd. */
-void ls_server_tell_manager(const char *status);
+void ls_server_notify_manager(const char *status);
 /* Extends systemd's start timeout by a minute. */
 void ls_server_extend_start(void);
 /* Whether a wait on a server's thread should end: a signal is pending that the server does not
  * handle yet, the server is shutting down, or this connection was killed. */
-bool ls_server_told_to_end(void);
+bool ls_server_is_shutting_down(void);
 bool ls_server_is_killed(void); /* this thread's connection */
 /* Session state of this thread's connection. */
 bool ls_server_holds_table_locks(void);

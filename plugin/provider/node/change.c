@@ -17,7 +17,7 @@
 #include <string.h>
 
 #define REPEAT_US 200000 /* between two records of the timer */
-#define UNCHECKED_TELL_US 10000000
+#define UNCHECKED_LOG_US 10000000
 #define START "start,"
 #define RENEW "renew,"
 
@@ -159,7 +159,7 @@ static bool check_database(struct ls_provider *p, int64_t position, int64_t appl
         set_checked(p);
         return true;
     }
-    if (c->checked_at == INT64_MAX && ls_clock_us() > c->unchecked_us + UNCHECKED_TELL_US) {
+    if (c->checked_at == INT64_MAX && ls_clock_us() > c->unchecked_us + UNCHECKED_LOG_US) {
         c->unchecked_us = ls_clock_us();
         ls_info("Not Synced yet: no other node can confirm that the database at seqno %lld is not "
                 "from the middle of a schema change. Start a node that was Synced in this cluster",

@@ -41,7 +41,7 @@ static void leave_different(struct ls_provider *p, const char *text)
     ls_timeline_add(
         &p->timeline, "vote", LS_TIMELINE_WARNING,
         "This node is inconsistent, and leaves the cluster. Restart it: it will receive an SST");
-    bool full = ls_engine_disk_is_short(p->server.data_dir);
+    bool full = ls_engine_disk_is_low(p->server.data_dir);
     ls_error_log("%s. %s", text,
                  full ? "The server aborts, because its disk is full. Free disk space: after a "
                         "restart this node waits for that, and then receives an SST."

@@ -55,7 +55,7 @@ void ls_gate_for_dump(struct ls_provider *p, bool on)
     ls_mutex_unlock(&p->lock);
 }
 
-void ls_gate_go_on(struct ls_provider *p)
+void ls_gate_resume(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     if (is_closed(p)) {
@@ -65,7 +65,7 @@ void ls_gate_go_on(struct ls_provider *p)
 }
 
 /* Wakes the delivery thread, which would otherwise return to the gate only with the next entry. */
-void ls_gate_look_again(struct ls_provider *p)
+void ls_gate_recheck(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
 

@@ -13,8 +13,8 @@ bool ls_gate_pass(struct ls_provider *p);
 /* Closes the gate during a mysqldump SST, which reads the tables one after the other. */
 void ls_gate_for_dump(struct ls_provider *p, bool on);
 /* A BF-aborted transaction or a vote now needs delivery to continue. */
-void ls_gate_go_on(struct ls_provider *p);
+void ls_gate_resume(struct ls_provider *p);
 /* That need has ended. */
-void ls_gate_look_again(struct ls_provider *p);
+void ls_gate_recheck(struct ls_provider *p);
 
 #endif

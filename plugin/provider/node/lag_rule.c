@@ -16,9 +16,9 @@ void ls_lag_forget(struct ls_lag *l)
 bool ls_lag_is_stuck(struct ls_lag *l, bool asks, int64_t applied,
                      const struct ls_lag_others *others)
 {
-    bool stands = asks && applied == l->stands_at && 2 * others->beyond > others->synced;
+    bool stands = asks && applied == l->last_applied && 2 * others->beyond > others->synced;
 
-    l->stands_at = applied;
+    l->last_applied = applied;
     l->stuck = stands ? l->stuck + 1 : 0;
     return l->stuck >= LS_LAG_STUCK_SAMPLES;
 }

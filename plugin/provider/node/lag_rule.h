@@ -25,7 +25,7 @@
 struct ls_lag {
     uint64_t asked_ns[LS_LAG_SAMPLES]; /* total time of flow control, sampled each second */
     uint64_t count;                    /* samples so far */
-    int64_t stands_at;                 /* the applied seqno at the last sample */
+    int64_t last_applied;              /* the applied seqno at the last sample */
     uint32_t stuck;                    /* consecutive samples that found it stuck there */
     bool out;                          /* it has left flow control by these rules */
 };

@@ -19,7 +19,7 @@ void ls_outcome_unordered(struct ls_provider *p, struct ls_trx *trx, enum ls_trx
     ls_cond_signal(&trx->cond);
     ls_mutex_unlock(&trx->lock);
     if (victim) {
-        ls_gate_look_again(p);
+        ls_gate_recheck(p);
     }
 }
 

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#define FIRST_ROOM 8
+#define FIRST_CAPACITY 8
 
 void ls_clearance_encode(const struct ls_clearance *c, uint8_t out[LS_CLEARANCE_SIZE])
 {
@@ -61,9 +61,9 @@ void ls_clearances_open(struct ls_clearances *all, const struct ls_entry *e, boo
     if (same != NULL) {
         forget(all, same);
     }
-    if (all->count == all->room) {
-        all->room = all->room == 0 ? FIRST_ROOM : 2 * all->room;
-        all->held = realloc(all->held, all->room * sizeof(*all->held));
+    if (all->count == all->capacity) {
+        all->capacity = all->capacity == 0 ? FIRST_CAPACITY : 2 * all->capacity;
+        all->held = realloc(all->held, all->capacity * sizeof(*all->held));
         LS_ASSERT(all->held != NULL);
     }
     all->held[all->count++] = (struct ls_held){.seqno = e->seqno,

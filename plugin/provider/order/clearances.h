@@ -84,7 +84,7 @@ struct ls_held {
 /* All zero: empty. */
 struct ls_clearances {
     struct ls_held *held; /* in no order */
-    size_t count, room;
+    size_t count, capacity;
 };
 
 void ls_clearances_clear(struct ls_clearances *all);

@@ -9,11 +9,11 @@
 #include <stdint.h>
 
 enum ls_item_type {
-    LS_ITEM_APPLY = 1, /* a write-set of another node, or own one nobody waits for */
-    LS_ITEM_CONNECTED, /* we are members; the state may have to be fetched */
+    LS_ITEM_APPLY = 1, /* a remote write-set, or a local one that no client waits for */
+    LS_ITEM_CONNECTED, /* admitted; a state transfer may be needed */
     LS_ITEM_VIEW,      /* primary view */
     LS_ITEM_NONPRIMARY,
-    LS_ITEM_DONATE, /* we were chosen as donor */
+    LS_ITEM_DONATE, /* this node was chosen as donor */
     LS_ITEM_SYNCED,
     LS_ITEM_RECOVERED, /* `origin` was the recovery source after interrupted DDL */
     LS_ITEM_LOST,      /* the overflow cannot be read; no later item is handed out */
@@ -23,7 +23,7 @@ enum ls_item_type {
 /* What a CONNECTED item carries. */
 struct ls_join {
     bool bootstrap;
-    bool from_log;  /* its own log is good: what it lacks is not taken from another one's data */
+    bool from_log;  /* the local log continues; else it starts at the leader's snapshot */
     bool proven;    /* the database lacks no write-set up to base, whatever its seqno (rule 31) */
     bool continues; /* the stream goes on behind what was delivered before */
     struct ls_log_pos base;
@@ -47,8 +47,8 @@ struct ls_item {
     bool stream;   /* APPLY: a fragment of a streaming transaction */
     bool unwanted; /* APPLY: this process's own fragment, whose transaction it has rolled back */
     bool change;   /* APPLY: a record of a schema change */
-    bool mine;     /* VIEW: our membership is in force */
-    bool parting;  /* VIEW: the one that we left with */
+    bool mine;     /* VIEW: this node is a member */
+    bool parting;  /* VIEW: the one that removed this node */
     bool marked;   /* RECOVERED: grastate.dat is, until this item is done */
     uint32_t size;
     int64_t seqno;      /* in force after it; its own for APPLY and VIEW */

@@ -134,8 +134,8 @@ bool ls_monitor_pass(struct ls_monitor *o, int64_t number)
     }
     bool awaited = now > before && slot_of(o, now)->waiters > 0;
     ls_mutex_unlock(&o->lock);
-    /* Who wakes needs the lock at once: it is free now. Where nobody waits this is a look at a
-     * word. */
+    /* Broadcast after the unlock, because a woken thread needs the lock at once. Without waiters a
+     * broadcast only reads one word. */
     for (int64_t n = now; n > before && n > now - LS_MONITOR_SLOTS; n--) {
         ls_cond_broadcast(&slot_of(o, n)->cond);
     }

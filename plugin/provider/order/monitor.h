@@ -46,13 +46,13 @@ typedef bool (*ls_monitor_cancel)(void *arg);
 void ls_monitor_init(struct ls_monitor *o, int64_t position);
 void ls_monitor_destroy(struct ls_monitor *o);
 
-/* A new start: everything at or below position counts as passed. Nobody may be on the way. */
+/* A new start: everything at or below position counts as passed. No seqno may be in flight. */
 void ls_monitor_reset(struct ls_monitor *o, int64_t position);
 
 /* The highest number up to which all have passed. */
 int64_t ls_monitor_position(const struct ls_monitor *o);
 
-/* True when it is now somebody's turn who has slept until then. */
+/* True if a thread was waiting for the new position. */
 bool ls_monitor_pass(struct ls_monitor *o, int64_t number);
 
 /* Until position >= number. deadline_us < 0: for ever. cancel may be NULL; it is asked at the start
@@ -61,7 +61,7 @@ bool ls_monitor_pass(struct ls_monitor *o, int64_t number);
 enum ls_rc ls_monitor_wait(struct ls_monitor *o, int64_t number, int64_t deadline_us,
                            ls_monitor_cancel cancel, void *arg);
 
-/* Makes those who wait for this number ask their cancel function. */
+/* Makes the threads that wait for this number call their cancel function. */
 void ls_monitor_kick(struct ls_monitor *o, int64_t number);
 void ls_monitor_kick_all(struct ls_monitor *o);
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_ROOM 8
+#define FIRST_CAPACITY 8
 
 size_t ls_outcome_encode(const struct ls_outcome *o, uint8_t out[LS_OUTCOME_SIZE_MAX])
 {
@@ -59,9 +59,9 @@ static size_t find(const struct ls_outcome *at, size_t count, const struct ls_ou
 
 static void append(struct ls_outcome_list *l, const struct ls_outcome *o)
 {
-    if (l->count == l->room) {
-        l->room = l->room == 0 ? FIRST_ROOM : 2 * l->room;
-        l->at = realloc(l->at, l->room * sizeof(*l->at));
+    if (l->count == l->capacity) {
+        l->capacity = l->capacity == 0 ? FIRST_CAPACITY : 2 * l->capacity;
+        l->at = realloc(l->at, l->capacity * sizeof(*l->at));
         LS_ASSERT(l->at != NULL);
     }
     l->at[l->count++] = *o;

@@ -18,7 +18,7 @@
 #define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 #define LS_OUTCOME_REPEAT_US 1000000 /* an entry can be lost with its leader */
 #define LS_OUTCOMES_KEPT 1024        /* this node's own errors */
-#define LS_MISMATCHES_SHOWN 8        /* the first ones; a status variable has room for no more */
+#define LS_MISMATCHES_SHOWN 8        /* the first ones; a status variable holds no more */
 
 enum ls_outcome_kind {
     LS_OUTCOME_FAILED,    /* seqno failed on `node` with `error` */
@@ -43,7 +43,7 @@ bool ls_outcome_decode(const void *data, size_t size, struct ls_outcome *out);
 
 struct ls_outcome_list {
     struct ls_outcome *at;
-    size_t count, room;
+    size_t count, capacity;
 };
 
 /* All zero: empty. */
@@ -85,7 +85,7 @@ bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_
  * unless the second was admitted after it. */
 bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at);
 
-/* Where a database stands when a RECOVERED entry that counts has its turn. */
+/* The state of a database when a RECOVERED entry that counts has its turn. */
 struct ls_recovery_witness {
     bool is_source;      /* or its SST came from the source */
     bool ahead;          /* it has a seqno from behind the entry, so it was checked before */

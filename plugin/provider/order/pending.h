@@ -24,8 +24,8 @@ int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls
 void ls_pending_remove(struct ls_pending *p, struct ls_trx *trx);
 
 /* What this node may report: the position of the apply order, or an older last_seen in the list.
- * Not one of a write-set that fails anyway: a large one that nobody has room for would hold up the
- * commit cut, and with it all logs, for as long as it waits. */
+ * Not one of a write-set that fails anyway: a large one that no peer has space for would hold up
+ * the commit cut, and with it all logs, for as long as it waits. */
 int64_t ls_pending_limit(struct ls_pending *p, const struct ls_monitor *applied);
 
 #endif

@@ -11,9 +11,9 @@
 
 #define BLOCK_ITEMS 512u
 #define REFILL_ITEMS 64u
-/* Small write-sets take less time than waking another thread for them, which would then wait for
- * its place in the commit order: whoever is at work takes them as well, unless it is too much for
- * one. */
+/* Applying a small write-set takes less time than waking another thread, which would then wait for
+ * its turn in the commit order. So a busy applier takes the next ones too, unless they exceed these
+ * limits. */
 #define ALONE_ITEMS 12u /* a good deal less than gcs.fc_limit */
 #define ALONE_US 500
 
@@ -193,7 +193,7 @@ bool ls_queue_take_handed(struct ls_queue *q, int64_t upto, struct ls_item *item
     return got;
 }
 
-/* What the one at the head comes before: that has its turn, since one may wait for the other. */
+/* The seqno of the head item. A handed item up to it goes first, since the head may wait for it. */
 static int64_t before_head(const struct ls_queue *q)
 {
     return q->head != q->tail ? q->first->items[q->head % BLOCK_ITEMS].seqno : INT64_MAX;

@@ -1,4 +1,4 @@
-/* The apply queue: what the delivery thread decided, for the recv threads to do.
+/* The apply queue: what the delivery thread has decided, for the appliers to do.
  *
  * Items are small, and payloads stay in the log, pinned. The first LS_QUEUE_NEAR_ITEMS are in
  * memory, and the rest in the overflow (overflow.h), so the delivery thread never waits for an
@@ -6,9 +6,9 @@
  * control event) is handed out alone: later items stay in the queue until it is done, and its taker
  * drains the apply order itself.
  *
- * Besides, a statement of this node that its connection has given up after it was ordered: it is
- * handed to the appliers. All of them may be waiting for it already, or for what it stands in the
- * way of: so who waits in the order looks for such ones, too. */
+ * A local statement that its connection has abandoned after it was ordered is *handed* to the
+ * appliers outside this order. All of them may already be waiting for it, or for a seqno that it
+ * blocks. So an applier that waits in the order also checks for handed items. */
 #ifndef LS_PROVIDER_ORDER_QUEUE_H
 #define LS_PROVIDER_ORDER_QUEUE_H
 
@@ -39,7 +39,7 @@ struct ls_queue {
     uint32_t handed_count;
     _Atomic int64_t first_handed; /* INT64_MAX: none */
     uint32_t sleepers;
-    _Atomic uint32_t busy; /* takers who have an item, and come back */
+    _Atomic uint32_t busy; /* appliers that hold an item, and will return for the next */
     bool waking;           /* a sleeper was signalled and does not run yet */
     bool blocked;          /* a barrier item is being done */
     bool closed;
@@ -54,23 +54,23 @@ void ls_queue_destroy(struct ls_queue *q);
 void ls_queue_reopen(struct ls_queue *q, const char *dir);
 
 void ls_queue_put(struct ls_queue *q, const struct ls_item *item);
-/* Blocks until there is something that those at work would not get to soon. False when the queue
- * was closed. Each item that one got ends with ls_queue_done(). */
+/* Blocks until there is something that the busy appliers would not get to soon. False when the
+ * queue was closed. Each item that one got ends with ls_queue_done(). */
 bool ls_queue_take(struct ls_queue *q, struct ls_item *item);
 void ls_queue_done(struct ls_queue *q);
-/* Now and then, every few ms, by one thread: what waits behind a taker who does not come back goes
- * to another. */
+/* Called every few ms by one thread: wakes another applier for items that wait behind a slow
+ * one. */
 void ls_queue_look_again(struct ls_queue *q);
-/* False when the queue is closed: nobody would do it. */
+/* False when the queue is closed: no applier would take it. */
 bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item);
 /* One that was handed over, not above upto. All that the queue had below that must have been taken.
  */
 bool ls_queue_take_handed(struct ls_queue *q, int64_t upto, struct ls_item *item);
 /* After a barrier item was done. */
 void ls_queue_unblock(struct ls_queue *q);
-/* Nobody waits any more, what is left is not handed out. */
+/* Wakes all takers. The remaining items are not handed out. */
 void ls_queue_close(struct ls_queue *q);
-/* What is left when nobody takes any more, one by one, but for the APPLY items in the overflow,
+/* What is left when no applier takes any more, one by one, but for the APPLY items in the overflow,
  * which are dropped. False: nothing. */
 bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item);
 

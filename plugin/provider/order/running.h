@@ -1,4 +1,5 @@
-/* Which of the server's connections executes which seqno, so that others can see what it waits for.
+/* Which of the server's connections executes which seqno, so that other threads can see what it
+ * waits for.
  *
  * An applier registers once, and then pays one store for each write-set. */
 #ifndef LS_PROVIDER_ORDER_RUNNING_H

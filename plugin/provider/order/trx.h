@@ -10,7 +10,7 @@
  *     SENT ----------------------------+
  *       |  component lost: outcome unknown
  *       +-----------------> LOST
- *       | ordered, verdict
+ *       | ordered, certified or not
  *       +-- fail ---------> FAILED --enter--> LEAVING --leave--> ROLLED_BACK
  *       +-- pass, flagged -----------+
  *       v                            v
@@ -19,7 +19,7 @@
  *       |              +---------------------------------------+-+  |
  *       v                                                           v
  *   COMMITTING <----------------------------------------------------+
- *       | leave      \ leave with an error that the others have, too
+ *       | leave      \ leave with an error that the other nodes have, too
  *       v             +---> FAILED
  *   COMMITTED
  *
@@ -29,7 +29,7 @@
  * to DROPPED, and the transaction is rolled back. The last fragment stays SENT when the primary
  * component is lost (streams.h).
  *
- * SUBMITTING to SENT happens on the engine's thread, SENT to the verdict or LOST on the delivery
+ * SUBMITTING to SENT happens on the engine's thread, SENT to its result or LOST on the delivery
  * thread, aborts on whatever thread needs the locks, all else on the client's thread: each move
  * under the transaction's own lock. */
 #ifndef LS_PROVIDER_ORDER_TRX_H
@@ -53,7 +53,7 @@ enum ls_trx_state {
     LS_TRX_SENT,
     LS_TRX_LOST, /* whether it is ordered one day is not known */
     LS_TRX_CERTIFIED,
-    LS_TRX_FAILED, /* ordered, lost a conflict */
+    LS_TRX_FAILED, /* ordered, failed certification */
     LS_TRX_LEAVING,
     LS_TRX_ROLLED_BACK,
     LS_TRX_MUST_REPLAY,
@@ -116,12 +116,12 @@ void ls_trx_move(struct ls_trx *trx, enum ls_trx_state to);
 enum ls_abort_action {
     LS_ABORT_REFUSED,     /* the aborter must wait */
     LS_ABORT_DONE,        /* granted */
-    LS_ABORT_KICK_SUBMIT, /* granted; wake it from waiting for room */
+    LS_ABORT_KICK_SUBMIT, /* granted; wake it from waiting for queue capacity */
     LS_ABORT_KICK_COMMIT, /* granted; wake it from commit_order_enter */
 };
 enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno);
 
-/* The verdict, with the lock held. Wakes the client. */
+/* Sets the certification result, with the lock held. Wakes the client. */
 void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends_on,
                    uint64_t index);
 

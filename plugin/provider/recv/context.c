@@ -24,7 +24,7 @@ void ls_recv_context_reset(struct ls_recv_context *c, int64_t position)
     c->losses_shown = c->losses_met = 0;
     c->announced = false;
     c->no_state = false;
-    c->parted_at = 0;
+    c->left_at = 0;
     c->rejoin = false;
     c->return_skipped = false;
     c->origins = (struct ls_origins){.above = position};

@@ -32,8 +32,8 @@ struct ls_recv_context {
     /* Guarded by `lock`. */
     uint32_t receivers; /* threads inside recv */
     bool waking;        /* one is inside the view callback that starts the storage engines */
-    /* Losses of the primary component that the server was shown, and those of them after which the
-     * cluster was told again that this node's state is complete. */
+    /* Losses of the primary component that the server was shown, and those of them after which this
+     * node has announced again that its state is complete. */
     uint64_t losses_shown, losses_met;
 
     /* Written by the applier that holds the barrier item. */
@@ -41,9 +41,9 @@ struct ls_recv_context {
     struct ls_uuid announced_group;
     bool bootstraps;             /* the next view is the first since the server has bootstrapped */
     int64_t skip_upto;           /* the database has everything up to it */
-    bool rejoin;                 /* the cluster must be told again that this node has its state */
+    bool rejoin;                 /* this node must announce again that it has its state */
     atomic_bool no_state;        /* the SST or the start was cancelled: nothing more is applied */
-    int64_t parted_at;           /* seqno of the view that this node left with; 0: none */
+    int64_t left_at;             /* seqno of the view that this node left with; 0: none */
     struct ls_config *last_view; /* the one in force at the position; NULL: not known */
     bool return_skipped;         /* the view that readmitted this node came with an SST */
     bool shown_out; /* the server has seen a non-primary view, and since then only old ones */

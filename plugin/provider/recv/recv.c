@@ -49,8 +49,9 @@ static bool needs_view(const struct ls_provider *p)
     return !atomic_load(&p->state.storage_up) || atomic_load(&p->recv->view_owed);
 }
 
-/* The first view starts the server's engines, and with them the other appliers, while the callback
- * still runs: they must find neither the server asleep nor wake it a second time. */
+/* The first view starts the storage engines, and with them the other appliers, while the callback
+ * still runs. Those appliers must wait for it to return, and must not show that view a second
+ * time. */
 static void wake_server_once(struct ls_provider *p, void *recv_ctx)
 {
     ls_mutex_lock(&p->lock);
@@ -73,7 +74,7 @@ static void wake_server_once(struct ls_provider *p, void *recv_ctx)
 static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                     wsrep_bool_t *exit_loop)
 {
-    bool over = p->recv->no_state || p->recv->parted_at > 0;
+    bool over = p->recv->no_state || p->recv->left_at > 0;
 
     if (item->type == LS_ITEM_LOST) {
         ls_fatal_unreadable(p, ls_monitor_position(&p->apply_order) + 1);
@@ -128,7 +129,8 @@ static bool may_exit(struct ls_provider *p)
     return ok;
 }
 
-/* The server counts whom it has told to end: one of them has to, no matter which. */
+/* The server only counts the appliers that it has asked to exit, so any one may exit in their
+ * place. */
 static bool is_exit_owed(struct ls_provider *p)
 {
     int owed = atomic_load(&p->apply->exits_owed);

@@ -1,5 +1,5 @@
-/* The applier that holds a barrier item runs alone: it drains the apply order, and then nothing
- * runs but what it calls (trap 18). */
+/* Shows views to the server. The applier that holds a barrier item runs alone: it drains the apply
+ * order, and then nothing runs but what it calls (trap 18). */
 #include "plugin/provider/recv/views.h"
 
 #include "plugin/provider/apply/apply.h"
@@ -32,7 +32,7 @@
 
 #define FINAL_DRAIN_US 10000000
 #define STRANDED_US 10000000
-#define TELL_RETRY_US 5000
+#define ANNOUNCE_RETRY_US 5000
 
 static int lowest_protocol(const struct ls_config *c, int own)
 {
@@ -45,8 +45,9 @@ static int lowest_protocol(const struct ls_config *c, int own)
     return lowest;
 }
 
-/* The server writes them into the line for the shell that is wsrep_notify_cmd. Since 10.11.19 it
- * looks at them first, and tells nobody of a view in which some member has other characters. */
+/* Replaces unsafe characters. The server puts these texts on the shell command line of
+ * wsrep_notify_cmd. Since 10.11.19 it checks them first, and skips the notification for a view in
+ * which any member has other characters. */
 static void copy_for_shell(char *out, size_t size, const char *text, const char *others)
 {
     ls_text_copy(out, size, text);
@@ -91,7 +92,7 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
 }
 
 /* The server has not taken up this connection, so nothing of it is applied. */
-static void give_up_start(struct ls_provider *p, const char *what)
+static void cancel_start(struct ls_provider *p, const char *what)
 {
     p->recv->no_state = true;
     if (p->recv->bootstraps && !atomic_load(&p->state.storage_up)) {
@@ -118,7 +119,7 @@ static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
     bool taken = p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) == WSREP_CB_SUCCESS;
     free(v);
     if (!taken && starting) {
-        give_up_start(p, "a view of the cluster");
+        cancel_start(p, "a view of the cluster");
         return;
     }
     if (!taken) {
@@ -167,7 +168,8 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
     }
 }
 
-/* connected_cb: the first time after connect, and when the history is another one (trap 35). */
+/* connected_cb: the first time after connect, and when the cluster state UUID has changed (trap
+ * 35). */
 static void announce(struct ls_provider *p, const struct ls_join *join)
 {
     const struct ls_config *c = &join->config;
@@ -177,14 +179,14 @@ static void announce(struct ls_provider *p, const struct ls_join *join)
     }
     wsrep_view_info_t *v = make_view(p, c, WSREP_VIEW_PRIMARY, join->joined.seqno, true);
     if (p->server.connected(p->server.app_ctx, v) != WSREP_CB_SUCCESS) {
-        give_up_start(p, "the connection to the cluster");
+        cancel_start(p, "the connection to the cluster");
     }
     free(v);
     p->recv->announced = true;
     p->recv->announced_group = c->group;
 }
 
-/* Where both orders go on. */
+/* Sets the position of the commit order and the apply order. */
 static void set_position(struct ls_provider *p, int64_t seqno)
 {
     ls_monitor_reset(&p->commit_order, seqno);
@@ -192,8 +194,8 @@ static void set_position(struct ls_provider *p, int64_t seqno)
     p->recv->skip_upto = seqno;
 }
 
-/* They stand there already, and are left alone: an own statement that failed certification may have
- * passed its number ahead of the others. */
+/* Leaves the orders alone if they are there already: a local statement that failed certification
+ * may have passed its seqno early. */
 static void keep_position(struct ls_provider *p, int64_t seqno)
 {
     if (ls_monitor_position(&p->commit_order) < seqno ||
@@ -203,10 +205,10 @@ static void keep_position(struct ls_provider *p, int64_t seqno)
     p->recv->skip_upto = seqno;
 }
 
-/* Without a log nothing tells that the group has what is here, but that both are of one epoch: a
- * person who had the cluster go on from a server that was behind has given up what others had. Kept
- * in the file until there is a copy: by the next start the node has a log again, of the group. */
-static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
+/* Without a log, only a common epoch shows that the cluster has this node's commits: an operator
+ * who bootstrapped from a node that was behind has discarded newer ones. The result stays in
+ * grastate.dat until an SST, because at the next start the node has a log again, the cluster's. */
+static void check_epoch(struct ls_provider *p, const struct ls_join *join)
 {
     if (join->from_log || join->bootstrap || join->proven || ls_uuid_is_zero(&p->data.lost_epoch) ||
         ls_uuid_equal(&p->data.lost_epoch, &join->config.epoch_id)) {
@@ -216,7 +218,7 @@ static void judge_epoch(struct ls_provider *p, const struct ls_join *join)
             "this node cannot tell whether it has diverged: it will receive an SST. Its commits "
             "up to seqno %lld that the bootstrap node did not have are lost",
             (long long)ls_monitor_position(&p->apply_order));
-    ls_joiner_give_up_data(p);
+    ls_joiner_discard_data(p);
 }
 
 /* The stream brings everything that our database lacks: no donor is needed. */
@@ -233,7 +235,7 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
     if (atomic_load(&p->data.ddl_interrupted) && !join->from_log) {
         return false; /* another node has completed the statement, or is the recovery source */
     }
-    /* A copy that was asked for after this return to the group may stand behind it. */
+    /* An SST that was requested after this admission may be ahead of it. */
     return join->continues || join->proven ||
            (have >= join->base.seqno &&
             (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
@@ -246,14 +248,15 @@ static void keep_view(struct ls_provider *p, struct ls_config *c)
     p->recv->last_view = c;
 }
 
-/* The engine takes entries a moment after it has put CONNECTED or the view into the stream; when
- * the component is lost instead, the next one starts this again. */
-static void tell_state(struct ls_provider *p, enum ls_node_state state, bool desynced)
+/* Announces this node's state. The replication engine accepts entries only a moment after it has
+ * put CONNECTED or the view in the stream, so this retries. If the primary component is lost
+ * instead, the next one announces again. */
+static void announce_state(struct ls_provider *p, enum ls_node_state state, bool desynced)
 {
     enum ls_rc rc = ls_state_announce(p, state, desynced, ls_monitor_position(&p->apply_order));
 
     while (rc == LS_E_NOT_PRIMARY) {
-        int64_t deadline_us = ls_clock_us() + TELL_RETRY_US;
+        int64_t deadline_us = ls_clock_us() + ANNOUNCE_RETRY_US;
         ls_mutex_lock(&p->lock);
         bool over =
             ls_link_is_closing(p->link.state) || atomic_load(&p->state.phase) <= LS_PHASE_OPEN;
@@ -268,8 +271,8 @@ static void tell_state(struct ls_provider *p, enum ls_node_state state, bool des
     }
 }
 
-/* Our state is complete, or was all the time. */
-static void tell_group(struct ls_provider *p)
+/* Announces that this node's state is complete. */
+static void announce_joined(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     p->recv->losses_met = p->recv->losses_shown;
@@ -277,9 +280,9 @@ static void tell_group(struct ls_provider *p)
     bool donating = p->state.donations > 0;
     ls_mutex_unlock(&p->lock);
     p->recv->rejoin = false;
-    tell_state(p, LS_NODE_JOINED, donating); /* which is not the end of the donation */
+    announce_state(p, LS_NODE_JOINED, donating); /* which is not the end of the donation */
     if (held) {
-        tell_state(p, LS_NODE_DONOR, !donating);
+        announce_state(p, LS_NODE_DONOR, !donating);
     }
 }
 
@@ -299,7 +302,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     if (p->recv->no_state) {
         return;
     }
-    judge_epoch(p, join);
+    check_epoch(p, join);
     bool known = stream_suffices(p, join) && !ls_rejoin_prefers_sst(p, join);
     /* A server that bootstraps erases its storage engine's position for a moment: until that is
      * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
@@ -356,7 +359,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     }
     p->data.provisioned = false;
     p->data.lost_epoch = ls_uuid_zero;
-    tell_group(p);
+    announce_joined(p);
 }
 
 /* The database has this view already. A node that was removed and readmitted while it waited for
@@ -422,9 +425,9 @@ static bool leaving(struct ls_provider *p)
     return yes;
 }
 
-/* The group has forgotten that our state is complete: nobody had met us after an outage, or the
- * view for our return came behind our word of it. Until it is told again it does not take us for
- * synced. */
+/* Whether the cluster has forgotten that this node's state is complete: no node had met it after an
+ * outage, or the view that readmitted it was ordered after its announcement. Until it announces
+ * again, it does not become Synced. */
 static bool is_doubted(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
@@ -439,7 +442,8 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 {
     ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
     if (item->parting && leaving(p)) {
-        p->recv->parted_at = item->seqno; /* the final view follows here, this one is the others' */
+        /* this view is for the other nodes; here the final view follows */
+        p->recv->left_at = item->seqno;
         return;
     }
     if (!atomic_load(&p->state.inconsistent)) {
@@ -476,10 +480,10 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
     if (item->mine && !p->recv->no_state) {
         ls_outcome_admitted(p, item->seqno);
     }
-    /* Also when the state that came has the view of our return: what the group was told with it did
-     * not count then, see losses_met. */
+    /* Also if the SST already contained the view that readmitted this node: the announcement made
+     * after the SST did not count, see losses_met. */
     if (item->mine && !p->recv->no_state && (p->recv->rejoin || is_doubted(p))) {
-        tell_group(p);
+        announce_joined(p);
     }
 }
 
@@ -487,8 +491,8 @@ void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *
 {
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
     p->recv->rejoin = true;
-    /* Out of the component nobody is desynced: it comes back as Synced, or the server would wait
-     * for synced_cb until somebody resyncs it. A donation goes on and ends by itself. */
+    /* A non-primary node ceases to be desynced and returns as Synced. Otherwise the server would
+     * wait for synced_cb until a client resyncs it. A donation continues, and ends by itself. */
     ls_mutex_lock(&p->lock);
     p->state.desyncs = 0;
     p->recv->losses_shown++;
@@ -561,7 +565,7 @@ static bool ends_by_failure(struct ls_provider *p)
     return failed;
 }
 
-/* Where data differ an applier may be stuck for good: then the wait has an end (trap 39). */
+/* On an inconsistent node an applier may be stuck for good, so the wait is limited (trap 39). */
 static void drain_for_final(struct ls_provider *p, void *recv_ctx, int64_t seqno)
 {
     int64_t deadline_us = atomic_load(&p->state.inconsistent) ? ls_clock_us() + FINAL_DRAIN_US : -1;
@@ -576,20 +580,19 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     int64_t position = LS_SEQNO_UNDEFINED;
 
     if (!p->recv->no_state) {
-        drain_for_final(p, recv_ctx, p->recv->parted_at > 0 ? p->recv->parted_at - 1 : item->seqno);
+        drain_for_final(p, recv_ctx, p->recv->left_at > 0 ? p->recv->left_at - 1 : item->seqno);
     }
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
-        /* Else it ends as by a crash: the database knows where it stands. Or the file has no
-         * position on purpose, and is to keep none. */
+        /* Without save_final() the next start is as after a crash, and takes the position from the
+         * storage engine. Or the file has no position on purpose, and must keep none. */
         bool keeps = atomic_load(&p->data.diverged) || atomic_load(&p->data.ddl_interrupted);
         keeps = keeps || atomic_load(&p->change.open);
         keeps = keeps || !atomic_load(&p->state.storage_up); /* it is as the start found it */
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             save_final(p);
         }
-        position =
-            ls_monitor_position(&p->apply_order); /* the server goes on showing where it stands */
+        position = ls_monitor_position(&p->apply_order); /* the server keeps showing its position */
         ls_mutex_lock(&p->lock);
         none.group = p->cluster.group;
         ls_mutex_unlock(&p->lock);

@@ -120,7 +120,7 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
     s->lags = p->state.lag.out && p->state.desyncs == 0 && p->state.donations == 0;
     s->segment = p->settings.segment;
     ls_mutex_unlock(&p->lock);
-    if (s->engine.stands_still && s->phase > LS_PHASE_OPEN) {
+    if (s->engine.stalled && s->phase > LS_PHASE_OPEN) {
         s->phase = LS_PHASE_OPEN; /* as when non-primary: that view cannot be delivered */
     }
     take_orders(p, s);

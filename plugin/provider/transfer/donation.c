@@ -16,9 +16,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
-/* What is told while there is no majority is lost. That it went well follows from what the group is
- * told later; that it failed has to be kept until then, or the joiner would wait for ever. False:
- * there is no donation, which is for the server to know. */
+/* Ends a donation and announces its result. An announcement without quorum is lost. Success can be
+ * inferred from this node's later states, but a failure must be kept and repeated, or the joiner
+ * would wait forever. False: there is no donation, which the caller reports to the server. */
 static bool end_donation(struct ls_provider *p, int64_t seqno)
 {
     ls_watch_end(p, seqno >= 0);
@@ -42,16 +42,16 @@ static bool end_donation(struct ls_provider *p, int64_t seqno)
     return true;
 }
 
-/* A server that sends by itself (mysqldump), or whose script does not start, may tell a failure
+/* A server that sends by itself (mysqldump), or whose script does not start, may report a failure
  * twice: by sst_sent, and by what its callback returns. */
 static void end_failed_donation(struct ls_provider *p)
 {
     ls_error_log("SST failed: the server could not start the donor script, see above. The joiner "
                  "aborts; fix the cause here and restart the joiner");
     ls_mutex_lock(&p->lock);
-    bool told = p->transfer->donation_ended;
+    bool reported = p->transfer->donation_ended;
     ls_mutex_unlock(&p->lock);
-    if (!told) {
+    if (!reported) {
         ls_transport_end_donor(p, false);
         end_donation(p, -ECANCELED);
     }
@@ -105,7 +105,7 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         return;
     }
     wsrep_buf_t req = {.ptr = request, .len = size};
-    item->donation->dumps = false; /* from here on end_donation() has the delivery thread go on */
+    item->donation->dumps = false; /* from here on end_donation() resumes the delivery thread */
     if (p->server.sst_donate(p->server.app_ctx, recv_ctx, &req, &at, &state, bypass) !=
         WSREP_CB_SUCCESS) {
         end_failed_donation(p);

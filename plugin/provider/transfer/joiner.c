@@ -124,28 +124,28 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
     }
 }
 
-/* What has to be waited for before there is anything to copy may take hours. The server hears no
- * signal until it has asked for its copy. */
+/* Pauses between two checks before an SST. Such a wait may take hours, and the server handles no
+ * signal until it has requested the SST, so a shutdown is checked here. False: stop waiting. */
 static bool wait_to_begin(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     pause_before_retry(p);
     bool stop = over(p);
     ls_mutex_unlock(&p->lock);
-    if (!stop && !atomic_load(&p->state.storage_up) && ls_server_told_to_end()) {
+    if (!stop && !atomic_load(&p->state.storage_up) && ls_server_is_shutting_down()) {
         p->data.intact = true;
         ls_fatal_abort(p, "The server was shut down before its SST began");
     }
     return !stop;
 }
 
-/* A copy into a full disk ends this server, and costs a donor its time, again and again. */
-static void wait_for_room(struct ls_provider *p)
+/* An SST onto a full disk would abort this server and occupy a donor, at every restart. */
+static void wait_for_space(struct ls_provider *p)
 {
     const char *dir = p->server.data_dir;
     bool go_on = true;
 
-    for (unsigned n = 0; go_on && ls_engine_disk_is_short(dir); n++) {
+    for (unsigned n = 0; go_on && ls_engine_disk_is_low(dir); n++) {
         if (n % PROGRESS_EVERY == 0) {
             ls_warn("The disk of %s is full: this node waits for disk space before it requests an "
                     "SST. Free some, or stop the server",
@@ -170,7 +170,7 @@ static void *ask_server(struct ls_provider *p, size_t *len)
 /* A full disk is the likely cause, whichever side has noticed the failure. */
 static _Noreturn void abort_sst(struct ls_provider *p, const char *why)
 {
-    if (ls_engine_disk_is_short(p->server.data_dir)) {
+    if (ls_engine_disk_is_low(p->server.data_dir)) {
         ls_error_log("SST failed: the disk of %s is full. It needs space for all of the donor's "
                      "data. mariabackup's incomplete copy is in .sst there, and can be deleted",
                      p->server.data_dir);
@@ -199,9 +199,9 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
     abort_sst(p, why);
 }
 
-/* Scripts copy files and do not wait for the disk; the file that says that the data are whole does.
- */
-static void sync_copy(const struct ls_provider *p)
+/* The SST scripts do not sync what they copy. It must be on disk before grastate.dat calls it
+ * complete. */
+static void sync_sst(const struct ls_provider *p)
 {
     struct ls_error err = {0};
 
@@ -212,7 +212,7 @@ static void sync_copy(const struct ls_provider *p)
     }
 }
 
-/* What is in the database now is of the group. */
+/* Records that the database now holds the cluster's data. */
 static void take_over(struct ls_provider *p, const struct ls_join *join)
 {
     struct ls_grastate s = {.position = {.uuid = join->config.group, .seqno = LS_SEQNO_UNDEFINED}};
@@ -224,11 +224,11 @@ static void take_over(struct ls_provider *p, const struct ls_join *join)
     }
 }
 
-static void save_copy(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
+static void save_sst(struct ls_provider *p, const struct ls_join *join, struct ask *ask)
 {
     if (!ask->saved) {
         ask->saved = true;
-        sync_copy(p);
+        sync_sst(p);
         take_over(p, join);
         ls_saved_state_mark_safe(p->data.saved, NULL);
         ls_node_settle_ddl(p);
@@ -255,7 +255,7 @@ static void wait_received(struct ls_provider *p, const struct ls_join *join, str
         if (p->transfer->sst.delivered && !ask->saved && ask->have.seqno < 0 && !p->data.kept &&
             has_script_succeeded(ask)) {
             ls_mutex_unlock(&p->lock);
-            save_copy(p, join, ask);
+            save_sst(p, join, ask);
             ls_mutex_lock(&p->lock);
         } else if (!last) {
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + SCRIPT_POLL_US);
@@ -289,7 +289,7 @@ static bool replace_donor(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     bool failed = was.state == LS_SST_RECEIVED ? was.rcode < 0 : was.failure[0] != '\0';
     if (!failed || ls_uuid_is_zero(&was.donor) || !ls_failed_donors_add(p, &was.donor) ||
-        !was.donor_failed || ls_engine_disk_is_short(p->server.data_dir) ||
+        !was.donor_failed || ls_engine_disk_is_low(p->server.data_dir) ||
         !ls_transport_abandon_donor(p)) {
         return false;
     }
@@ -332,7 +332,7 @@ static void begin_wait(struct ls_provider *p)
 /* Joining another cluster replaces the local data, as with Galera. That is the purpose of a restore
  * or a new bootstrap, and the server's suites do it, so only commits that no backup of the
  * database can have are worth a warning. */
-static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
+static void log_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
 {
     const struct ls_gtid *tail = &p->data.unapplied;
     int64_t have = ls_monitor_position(&p->apply_order);
@@ -361,7 +361,7 @@ static void tell_if_foreign(struct ls_provider *p, const struct ls_uuid *group)
     }
 }
 
-bool ls_joiner_give_up_data(struct ls_provider *p)
+bool ls_joiner_discard_data(struct ls_provider *p)
 {
     if (atomic_exchange(&p->data.diverged, true)) {
         return false;
@@ -375,13 +375,13 @@ void ls_joiner_distrust(void *ctx)
     struct ls_provider *p = ctx;
     bool asked_for;
 
-    if (!ls_joiner_give_up_data(p)) {
+    if (!ls_joiner_discard_data(p)) {
         return;
     }
     ls_mutex_lock(&p->lock);
     asked_for = p->settings.ignore_quorum || p->settings.ignore_sb;
     ls_mutex_unlock(&p->lock);
-    if (asked_for) { /* no fault then */
+    if (asked_for) { /* then the operator has asked for it */
         ls_info(
             "This node continued without quorum (pc.ignore_quorum, pc.ignore_sb). What it "
             "committed since, up to seqno %lld, will be lost: an SST will replace the local data",
@@ -393,9 +393,9 @@ void ls_joiner_distrust(void *ctx)
     }
 }
 
-/* The group goes on without us (an eviction, a damaged log), which the server, that waits for its
- * state, does not see. */
-static bool thrown_out(struct ls_provider *p)
+/* Whether the cluster continues without this node (an eviction, a corrupt log). A server that waits
+ * for its SST does not notice that. */
+static bool was_removed(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
     bool yes = ls_link_was_lost(p->link.state);
@@ -403,7 +403,7 @@ static bool thrown_out(struct ls_provider *p)
     return yes;
 }
 
-/* A server that gives up its start calls sst_received with an error, and then disconnects. */
+/* A server that abandons its start calls sst_received with an error, and then disconnects. */
 static bool has_start_failed(struct ls_provider *p, const struct ask *ask,
                              const struct ls_sst_wait *got)
 {
@@ -439,7 +439,7 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
     if (!received && got->failure[0] != '\0') {
         abort_sst(p, got->failure);
     }
-    if (!received && thrown_out(p)) {
+    if (!received && was_removed(p)) {
         abort_sst(p, "This node left the cluster before its SST was complete");
     }
     ls_transport_end_joiner(p);
@@ -461,8 +461,8 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
     return received;
 }
 
-/* The database of this running server does not lead to the group's, and why. */
-static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_join *join)
+/* Aborts a running server that needs an SST, and logs why IST is impossible. */
+static _Noreturn void abort_running(struct ls_provider *p, const struct ls_join *join)
 {
     int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate own;
@@ -486,8 +486,8 @@ static _Noreturn void give_up_running(struct ls_provider *p, const struct ls_joi
     ls_fatal_abort(p, why);
 }
 
-/* Who would be the donor now, and why nobody. */
-static enum ls_rc look_for_donor(struct ls_provider *p, struct ls_donor_choice *choice)
+/* Computes which member would be the donor now, or why none would. */
+static enum ls_rc predict_donor(struct ls_provider *p, struct ls_donor_choice *choice)
 {
     struct ls_sst_request r = {.joiner = p->cluster.self, .ist_wanted = true};
 
@@ -498,8 +498,8 @@ static enum ls_rc look_for_donor(struct ls_provider *p, struct ls_donor_choice *
     return rc;
 }
 
-/* With wsrep_sst_method=skip. Nobody knows whether what was ordered since were write-sets. */
-static void tell_if_behind(const struct ls_provider *p, const struct ls_join *join)
+/* With wsrep_sst_method=skip: warns of a gap. Whether its seqnos were write-sets is unknown. */
+static void warn_if_behind(const struct ls_provider *p, const struct ls_join *join)
 {
     const struct ls_gtid *at = &p->server.start_position;
     int64_t newest = join->joined.seqno - 1;
@@ -513,29 +513,29 @@ static void tell_if_behind(const struct ls_provider *p, const struct ls_join *jo
     }
 }
 
-static bool somebody_gives(struct ls_provider *p)
+static bool has_active_donor(struct ls_provider *p)
 {
-    bool gives = false;
+    bool found = false;
 
     ls_mutex_lock(&p->lock);
     for (uint32_t i = 0; i < p->cluster.config.count; i++) {
         const struct ls_member *m = &p->cluster.config.members[i];
-        gives |= m->state == LS_NODE_DONOR && !ls_uuid_equal(&m->id, &p->cluster.self);
+        found |= m->state == LS_NODE_DONOR && !ls_uuid_equal(&m->id, &p->cluster.self);
     }
     ls_mutex_unlock(&p->lock);
-    return gives;
+    return found;
 }
 
-/* This machine was started anew in the middle of a copy, and its donor may not know it yet: what it
- * sends next would go to the port of the copy that is asked for now, and into the same files. TCP
- * tries again after two minutes at most, and hears then that nobody waits for it. */
+/* This machine rebooted during an SST, and the donor may not know yet. What it sends next would
+ * reach the port of the new SST, and go into the same files. TCP retransmits within two minutes,
+ * and the donor then learns that the connection is gone. */
 static void wait_for_former_donor(struct ls_provider *p)
 {
     int64_t due_us = ls_clock_us() + FORMER_DONOR_US;
     bool go_on = p->data.sst_interrupted;
 
     p->data.sst_interrupted = false;
-    for (unsigned n = 0; go_on && somebody_gives(p) && ls_clock_us() < due_us; n++) {
+    for (unsigned n = 0; go_on && has_active_donor(p) && ls_clock_us() < due_us; n++) {
         if (n % PROGRESS_EVERY == 0) {
             ls_info("The last SST was interrupted, and its donor may still be sending: waiting for "
                     "it to stop, for two minutes at most");
@@ -544,14 +544,14 @@ static void wait_for_former_donor(struct ls_provider *p)
     }
 }
 
-/* The script of a server that has asked waits for a donor for minutes only, so it begins when there
- * can be one. */
+/* The joiner's script waits only minutes for a donor, so it is started once a donor is
+ * available. */
 static void wait_for_donor(struct ls_provider *p)
 {
     struct ls_donor_choice choice;
     bool go_on = true;
 
-    for (unsigned n = 0; go_on && look_for_donor(p, &choice) != LS_OK; n++) {
+    for (unsigned n = 0; go_on && predict_donor(p, &choice) != LS_OK; n++) {
         if (n % PROGRESS_EVERY == 1) {
             ls_info("Waiting for a donor: %s. Trying again every second.", choice.line);
         }
@@ -594,11 +594,11 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
             LS_UUID_STR(&join->config.group), (long long)join->joined.seqno,
             (long long)ls_monitor_position(&p->apply_order), (long long)join->base.seqno + 1);
     refuse_old_cluster(p, &join->config.group);
-    tell_if_foreign(p, &join->config.group);
+    log_if_foreign(p, &join->config.group);
     begin_wait(p);
     ls_watch_begin_joiner(p);
-    wait_for_room(p);
-    if (!atomic_load(&p->state.storage_up)) { /* else it cannot take one */
+    wait_for_space(p);
+    if (!atomic_load(&p->state.storage_up)) { /* a running server does not wait for a donor here */
         wait_for_former_donor(p);
         wait_for_donor(p);
     }
@@ -606,7 +606,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     void *req = ask_server(p, &len);
     if (len == 0) {
         free(req);
-        give_up_running(p, join);
+        abort_running(p, join);
     }
     if (ls_sst_request_is_trivial(req, len)) {
         if (!p->data.provisioned) {
@@ -620,7 +620,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         free(req);
         end_wait(p);
         take_over(p, join);
-        tell_if_behind(p, join);
+        warn_if_behind(p, join);
         *seqno = join->joined.seqno - 1;
         ls_votes_copied(p, *seqno, &ls_uuid_zero, join->joined.index);
         return true;
@@ -632,7 +632,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     if (!received) {
         return false; /* leaving: unless the SST was saved, the file shows no position */
     }
-    save_copy(p, join, &ask);
+    save_sst(p, join, &ask);
     ls_rejoin_end(p);
     p->transfer->copied_at = got.granted_at;
     ls_votes_copied(p, got.position.seqno, &got.donor, got.granted_at);
@@ -642,9 +642,8 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     return true;
 }
 
-/* With wsrep_gtid_mode a server that starts learns the domain of the group's GTIDs from the script
- * of a donor, if there is one. As with Galera's IST the scripts shake hands and send no data.
- */
+/* With wsrep_gtid_mode a starting server learns the cluster's GTID domain from a donor's script, if
+ * there is a donor. As with Galera's IST, the scripts shake hands and send no data. */
 bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t *seqno)
 {
     struct ls_donor_choice choice;
@@ -654,8 +653,9 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
     if (atomic_load(&p->state.storage_up) || !ls_server_gtid_mode()) {
         return true;
     }
-    /* Once asked, the server does not start without an answer: only where somebody can give it. */
-    if (look_for_donor(p, &choice) != LS_OK) {
+    /* Once it has made a request, the server does not start without an answer. So ask only if a
+     * donor is available. */
+    if (predict_donor(p, &choice) != LS_OK) {
         ls_gtid_domain_restore(p, &join->config.group);
         return true;
     }

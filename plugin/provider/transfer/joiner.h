@@ -12,8 +12,9 @@ struct ls_provider;
 
 /* Marks the local data as diverged until an SST replaces it, also over a restart. False: it was
  * already marked. */
-bool ls_joiner_give_up_data(struct ls_provider *p);
-/* The replication engine's `parted` callback: the database has commits that the cluster has not. */
+bool ls_joiner_discard_data(struct ls_provider *p);
+/* The replication engine's `diverged` callback: the database has commits that the cluster has not.
+ */
 void ls_joiner_distrust(void *ctx);
 /* Receives an SST and stores its position in *seqno; aborts the process if that fails. False:
  * the node is leaving. */

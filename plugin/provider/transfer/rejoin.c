@@ -1,5 +1,5 @@
-/* Gathers the facts for sst/donor/rejoin.h, and keeps the database's files with sst/state/kept.h.
- */
+/* Collects the facts for sst/donor/rejoin.h, and keeps the database's files with
+ * sst/state/kept.h. */
 #include "plugin/provider/transfer/rejoin.h"
 
 #include "plugin/provider/mariadb/recover.h"
@@ -74,7 +74,7 @@ static bool is_replica(const char *data_dir)
     return is;
 }
 
-static struct ls_rejoin_facts gather_own(struct ls_provider *p, const struct ls_join *join)
+static struct ls_rejoin_facts collect_own(struct ls_provider *p, const struct ls_join *join)
 {
     ls_mutex_lock(&p->lock);
     struct ls_rejoin_facts f = {
@@ -104,7 +104,7 @@ static bool is_subdirectory(const char *dir, const char *of)
 }
 
 /* The facts that take time to find. */
-static void gather_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
+static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
 {
     static const char *const outer_dirs[] = {"innodb-data-home-dir", "innodb-log-group-home-dir",
                                              "innodb-undo-directory", "aria-log-dir-path", NULL};
@@ -150,14 +150,14 @@ static struct ls_rejoin_choice choose_now(struct ls_provider *p, struct ls_rejoi
 static struct ls_rejoin_choice choose(struct ls_provider *p, struct ls_rejoin_facts *f)
 {
     int64_t begin_us = ls_clock_us(), extend_us = 0;
-    bool gathered = false;
+    bool collected = false;
 
     for (;;) {
         ls_mutex_lock(&p->lock);
         struct ls_rejoin_choice c = choose_now(p, f, begin_us);
         bool whole = f->gap.received >= f->gap.seqnos;
         bool sampled = whole || (f->gap.received > 0 && ls_clock_us() - begin_us >= SAMPLE_US);
-        bool final = c.sst ? whole && gathered : sampled || !c.compared;
+        bool final = c.sst ? whole && collected : sampled || !c.compared;
         if (!final && !whole) {
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + POLL_US);
         }
@@ -165,12 +165,12 @@ static struct ls_rejoin_choice choose(struct ls_provider *p, struct ls_rejoin_fa
         if (final) {
             return c;
         }
-        if (ls_server_told_to_end()) {
+        if (ls_server_is_shutting_down()) {
             return (struct ls_rejoin_choice){.line = "Rejoining by IST: the server shuts down"};
         }
-        if (c.sst && !gathered) {
-            gathered = true;
-            gather_costly(p, f);
+        if (c.sst && !collected) {
+            collected = true;
+            collect_costly(p, f);
         }
         if (ls_clock_us() >= extend_us) {
             extend_us = ls_clock_us() + SAMPLE_US;
@@ -195,7 +195,7 @@ bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
     if (atomic_load(&p->state.storage_up) || join->bootstrap) {
         return false;
     }
-    struct ls_rejoin_facts f = gather_own(p, join);
+    struct ls_rejoin_facts f = collect_own(p, join);
     struct ls_rejoin_choice c = choose(p, &f);
     if (c.sst && f.not_kept == NULL) {
         f.not_kept = c.fits ? keep_files(p, &err) : "the disk has no space for both";

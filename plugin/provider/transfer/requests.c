@@ -25,9 +25,9 @@ static bool is_still_in(const struct ls_config *c, const struct ls_uuid *donor,
     return m != NULL && m->incarnation == incarnation;
 }
 
-/* A joiner whose donor is gone cannot complete. missed: nor can one wait for a donor's word that
- * may have been ordered while it was away, and is not in the stream; its state does not tell, since
- * a donor may as well be desynced. `lock` is held. */
+/* Fails the SST of a joiner whose donor is gone. missed: entries that were ordered while this node
+ * was away are not in the stream, and the donor's report may be among them. The SST then fails too,
+ * because the donor's state proves nothing: it may just be desynced. `lock` is held. */
 void ls_requests_check_donor(struct ls_provider *p, bool missed)
 {
     struct ls_sst_wait *s = &p->transfer->sst;
@@ -64,9 +64,9 @@ void ls_requests_forget(struct ls_provider *p, const struct ls_uuid *donor)
     p->cluster.transfer_count = kept;
 }
 
-/* What others have seen end while this node was away is known by the states that they gave it; a
- * donor that has only been chosen has given none yet. Who was out, too, has still to say how its
- * donation ended. `lock` is held. */
+/* Forgets the transfers that ended while this node was away, as their donors' states show. A donor
+ * that has only been chosen has not announced a state yet, and one that was non-primary too has yet
+ * to report its result. `lock` is held. */
 void ls_requests_forget_ended(struct ls_provider *p)
 {
     size_t kept = 0;
@@ -114,8 +114,9 @@ void ls_requests_end(struct ls_provider *p, const struct ls_member_state *s,
     ls_requests_forget(p, &s->id);
 }
 
-/* A donation has failed: our own, and the others know it now; or that of the donor we wait for,
- * which counts from our request on, also when it was ordered while we were away. `lock` is held. */
+/* Handles an ordered failure of a donation. If it is this node's own, the other nodes now know. If
+ * it is that of this node's donor, it counts from the request on, even if it was ordered while this
+ * node was away. `lock` is held. */
 void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
                               const struct ls_member_state *s)
 {
@@ -155,7 +156,7 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
                .type = LS_ITEM_DONATE, .seqno = e->seqno, .index = e->index, .donation = d});
 }
 
-/* `lock` is held. What the choice means for us as the joiner. */
+/* `lock` is held. What the choice means for this node as the joiner. */
 static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
                         const struct ls_donor_choice *choice)
 {
@@ -175,8 +176,8 @@ static void note_answer(struct ls_provider *p, uint64_t index, enum ls_rc rc,
     ls_cond_broadcast(&p->changed);
 }
 
-/* A joiner that could not tell whether its request was ordered has asked again: the donor that it
- * has is the answer, another one would write into the same files. `lock` is held. */
+/* A joiner that did not learn whether its request was ordered asks again. The answer is the donor
+ * that it already has: a second one would write into the same files. `lock` is held. */
 static bool is_served(struct ls_provider *p, const struct ls_sst_request *r,
                       struct ls_donor_choice *out)
 {
@@ -206,7 +207,7 @@ static bool begin_transfer(struct ls_provider *p, const struct ls_sst_request *r
     struct ls_member *donor = &p->cluster.config.members[index];
     const struct ls_member *joiner = ls_config_find(&p->cluster.config, &r->joiner);
 
-    LS_ASSERT(joiner != NULL); /* else nobody would have been chosen */
+    LS_ASSERT(joiner != NULL); /* else no donor would have been chosen */
     donor->state = LS_NODE_DONOR;
     ls_requests_forget(p, &donor->id);
     LS_ASSERT(p->cluster.transfer_count < LS_MAX_MEMBERS); /* one per donor */
@@ -253,7 +254,8 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
     ls_mutex_lock(&p->lock);
     enum ls_rc rc = LS_OK;
     if (!is_served(p, &r, &choice)) {
-        /* Who leads is known to each node at its own time, so it must not decide here. */
+        /* Each node learns of a new leader at its own time, so the leader must not affect the
+         * choice. */
         rc = ls_donor_choose(&p->cluster.config, NULL, &ls_uuid_zero, &r, &choice);
         chosen = rc == LS_OK && begin_transfer(p, &r, choice.index);
     }
@@ -268,7 +270,8 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
     ls_mutex_unlock(&p->lock);
     if (chosen) {
         /* Before what is ordered so far is applied, which may take minutes: a view that comes
-         * meanwhile shows the state that the log has, and a second joiner must not choose us. */
+         * meanwhile shows the state that the log has, and a second joiner must not choose this
+         * node. */
         ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply_order));
         ls_state_update_flow(p);
         queue_donation(p, e, &r);

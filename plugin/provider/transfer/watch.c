@@ -175,7 +175,7 @@ void ls_watch_once_a_second(struct ls_provider *p)
         ls_info("%s", text);
     }
     if (!m.sends && !atomic_load(&p->state.storage_up) && m.phase == LS_METER_COPYING) {
-        ls_server_tell_manager(text);
+        ls_server_notify_manager(text);
     }
     struct ls_engine *e = ls_node_use_engine(p);
     if (e != NULL) {

@@ -22,7 +22,7 @@ static void check_thinned(const struct fixture *f)
 {
     for (size_t i = 0; i + LS_OFFSETS_WHOLE_SEGMENTS < f->log->segment_count; i++) {
         assert_true(f->log->segments[i]->count > (size_t)4 * LS_OFFSETS_KEPT);
-        assert_int_equal(f->log->segments[i]->offsets_room, LS_OFFSETS_KEPT);
+        assert_int_equal(f->log->segments[i]->offsets_capacity, LS_OFFSETS_KEPT);
     }
 }
 
