@@ -241,6 +241,16 @@ static enum ls_rc put_entry(struct ls_log_copy *c, struct ls_log_reader *from, s
     return rc != LS_OK ? rc : put_zeros(c, -(size_t)e.size % LS_LOG_ALIGN, err);
 }
 
+static enum ls_rc check_not_cut(const struct ls_log_copy *c, struct ls_error *err)
+{
+    uint64_t size = 0;
+    enum ls_rc rc = ls_file_size(c->fd, &size, c->path, err);
+
+    return rc == LS_OK && size < c->buffer_offset
+               ? ls_error_set(err, LS_E_IO, "%s was cut short", c->path)
+               : rc;
+}
+
 enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
                               const struct ls_entry *e, struct ls_error *err)
 {
@@ -251,11 +261,17 @@ enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
 
     if (c->fd < 0) {
         c->pos = source->base;
+    } else if (c->first_offset == 0 && (rc = check_not_cut(c, err)) != LS_OK) {
+        return rc;
     }
     if (e->index != c->pos.index + 1 ||
         !ls_hash128_equal(e->chain, ls_entry_chain(c->pos.chain, e))) {
         return ls_error_set(err, LS_E_INVAL, "seqno %" PRId64 " does not continue the log in %s",
                             e->seqno, c->files.dir);
+    }
+    if (source->key_id > c->files.keys.newest &&
+        (rc = ls_log_keys_read(c->files.key_file, &c->files.keys, err)) != LS_OK) {
+        return rc;
     }
     if (c->fd < 0 || c->header.key_id != c->files.keys.newest ||
         (source->base.index == c->pos.index && c->header.base.index != c->pos.index)) {

@@ -88,13 +88,27 @@ static enum ls_rc open_header(const struct ls_log_files *files, uint64_t number,
     return rc == LS_OK ? rc : ls_error_wrap(err, rc, "%s", s->path);
 }
 
+/* A key may have been added to the file since it was read. */
+static enum ls_rc unwrap(const struct ls_log_files *files, struct segment *s, struct ls_error *err)
+{
+    struct ls_log_keys keys;
+
+    if (s->header.key_id == 0 || ls_log_keys_find(&files->keys, s->header.key_id) != NULL) {
+        return ls_log_keys_unwrap(&files->keys, &s->header, s->path, err);
+    }
+    enum ls_rc rc = ls_log_keys_read(files->key_file, &keys, err);
+    rc = rc != LS_OK ? rc : ls_log_keys_unwrap(&keys, &s->header, s->path, err);
+    ls_cipher_wipe(&keys, sizeof(keys));
+    return rc;
+}
+
 static enum ls_rc open_segment(const struct ls_log_files *files, uint64_t number, struct segment *s,
                                struct ls_error *err)
 {
     enum ls_rc rc = open_header(files, number, s, err);
 
     if (rc == LS_OK) {
-        rc = ls_log_keys_unwrap(&files->keys, &s->header, s->path, err);
+        rc = unwrap(files, s, err);
     }
     if (rc == LS_OK && s->header.key_id != 0 &&
         (s->cipher = ls_cipher_create(s->header.data_key)) == NULL) {
@@ -164,8 +178,10 @@ enum ls_rc ls_log_files_list(const char *dir, const char *key_file, struct ls_lo
 {
     bool old = false;
 
-    *out = (struct ls_log_files){.dir = strdup(dir), .suffix = LS_LOG_COPY_SUFFIX};
-    if (out->dir == NULL) {
+    *out = (struct ls_log_files){.dir = strdup(dir),
+                                 .key_file = strdup(key_file != NULL ? key_file : ""),
+                                 .suffix = LS_LOG_COPY_SUFFIX};
+    if (out->dir == NULL || out->key_file == NULL) {
         return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
     }
     enum ls_rc rc = ls_log_keys_read(key_file, &out->keys, err);
@@ -184,6 +200,7 @@ void ls_log_files_free(struct ls_log_files *files)
 {
     ls_cipher_wipe(&files->keys, sizeof(files->keys));
     free(files->dir);
+    free(files->key_file);
     free(files->parts);
     *files = (struct ls_log_files){0};
 }
@@ -320,6 +337,20 @@ static void pass_entry(struct ls_log_reader *r)
                         ls_entry_pos(&r->entry), r->stored.h.generation};
 }
 
+/* A copy that was cut short ends before the entry that the cut has hit. */
+static enum ls_rc check_whole(const struct ls_log_reader *r, struct ls_error *err)
+{
+    uint64_t end = r->entry_offset + ls_log_stride(r->segment.cipher != NULL, r->entry.size);
+    uint64_t size = 0;
+
+    if (end <= r->buffer_offset + r->buffer_size ||
+        strcmp(r->files->suffix, LS_LOG_COPY_SUFFIX) != 0) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_file_size(r->segment.fd, &size, r->segment.path, err);
+    return rc == LS_OK && size < end ? LS_E_NOTFOUND : rc;
+}
+
 /* Loads the entry that continues the log in this segment, committed or not, and does not pass it.
  */
 static enum ls_rc load_next(struct ls_log_reader *r, struct ls_error *err)
@@ -333,7 +364,7 @@ static enum ls_rc load_next(struct ls_log_reader *r, struct ls_error *err)
                         !ls_hash128_equal(e->chain, ls_entry_chain(r->at.pos.chain, e)))) {
         rc = LS_E_NOTFOUND;
     }
-    return rc;
+    return rc == LS_OK ? check_whole(r, err) : rc;
 }
 
 static enum ls_rc reload_next(struct ls_log_reader *r, struct ls_error *err)
@@ -441,8 +472,11 @@ enum ls_rc ls_log_reader_next(struct ls_log_reader *r, struct ls_entry *out, str
     if (rc == LS_OK && r->entry.verdict == LS_VERDICT_UNKNOWN) {
         rc = r->entry.index <= r->committed ? LS_OK : confirm(r, err);
         r->buffer_size = 0; /* what it holds was read before it was known to be committed */
-        if (rc == LS_OK && !ls_file_is_at(r->segment.fd, r->segment.path)) {
-            rc = reopen(r, err);
+        if ((rc == LS_OK || rc == LS_E_NOTFOUND) &&
+            !ls_file_is_at(r->segment.fd, r->segment.path)) {
+            enum ls_rc reopened = reopen(r, err);
+
+            rc = reopened != LS_OK ? reopened : rc;
         }
         rc = rc == LS_OK ? load_next_anywhere(r, err) : rc;
     }

@@ -21,7 +21,7 @@ struct ls_log_part {
 
 /* The segments that a directory had when it was listed. Readers find later ones by themselves. */
 struct ls_log_files {
-    char *dir;
+    char *dir, *key_file;
     const char *suffix;
     struct ls_log_keys keys;
     struct ls_log_part *parts;

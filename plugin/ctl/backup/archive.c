@@ -31,6 +31,7 @@ static bool once;
 
 struct archiver {
     char *store, *logs, *host;
+    char *name; /* among the archivers */
     struct ls_source source;
     struct ls_error reported;
 
@@ -48,11 +49,16 @@ static void set_number(struct archiver *a, const char *name, int64_t value)
 }
 
 /* problem may be NULL. */
-static enum ls_rc write_state(struct archiver *a, const char *problem, struct ls_error *err)
+static void set_problem(struct archiver *a, const char *problem)
+{
+    json_object_set_new(a->state, "host", ls_ctl_json_text(a->host));
+    json_object_set_new(a->state, "archiver", ls_ctl_json_text(a->name));
+    json_object_set_new(a->state, "problem", ls_ctl_json_text(problem));
+}
+
+static enum ls_rc write_state(struct archiver *a, struct ls_error *err)
 {
     set_number(a, "updated", ls_moment_now());
-    json_object_set_new(a->state, "host", ls_ctl_json_text(a->host));
-    json_object_set_new(a->state, "problem", ls_ctl_json_text(problem));
     return ls_store_write_json(a->logs, "state.json", a->state, err);
 }
 
@@ -76,11 +82,10 @@ static enum ls_rc relate(struct archiver *a, const struct ls_log_files *timeline
                          struct ls_error *err)
 {
     enum ls_relation relation = LS_RELATION_CONTAINS, reverse = LS_RELATION_DIFFERS;
-    enum ls_rc rc = ls_timeline_end(timeline, &a->end, err);
+    enum ls_rc rc = ls_timeline_relate(&a->files, &a->end, &relation, err);
     struct ls_log_pos own;
     bool begins = false;
 
-    rc = rc != LS_OK ? rc : ls_timeline_relate(&a->files, &a->end, &relation, err);
     if (rc == LS_OK && relation == LS_RELATION_ENDS_BEFORE) {
         rc = ls_timeline_end(&a->files, &own, err);
         rc = rc != LS_OK ? rc : ls_timeline_relate(timeline, &own, &reverse, err);
@@ -101,6 +106,11 @@ static enum ls_rc relate(struct archiver *a, const struct ls_log_files *timeline
                             ". Run the archiver on a node with a longer log, or take a new backup",
                             a->end.seqno, a->files.parts[0].seqno);
     }
+    if (reverse == LS_RELATION_BEGINS_AFTER) {
+        return ls_error_set(err, LS_E_CLOSED,
+                            "this node's log ends before the archive's begins: the node is far "
+                            "behind, or there is a fork. If this node is right, take a new backup");
+    }
     if (reverse != LS_RELATION_CONTAINS) {
         return ls_error_set(err, LS_E_CLOSED,
                             "there is a fork: this node's log is not part of the archive's, which "
@@ -108,6 +118,42 @@ static enum ls_rc relate(struct archiver *a, const struct ls_log_files *timeline
                             a->end.seqno);
     }
     return ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive");
+}
+
+/* LS_E_CORRUPT: the timeline is of no use, since it has lost its beginning or its end. */
+static enum ls_rc check_timeline(struct archiver *a, const struct ls_log_files *timeline,
+                                 struct ls_error *err)
+{
+    for (size_t i = 0; i < a->backups.count; i++) {
+        if (a->backups.items[i].pos.index >= timeline->parts[0].index) {
+            return ls_timeline_end(timeline, &a->end, err);
+        }
+    }
+    return ls_error_set(err, LS_E_CORRUPT, "the log in %s begins after every backup",
+                        timeline->dir);
+}
+
+/* A timeline begins only with a log that has the newest backup's position. damage: why the last
+ * timeline cannot go on; NULL if it is empty. */
+static enum ls_rc begin_timeline(struct archiver *a, const char *damage, struct ls_error *err)
+{
+    const struct ls_backup *b = &a->backups.items[a->backups.count - 1];
+    enum ls_relation relation;
+    enum ls_rc rc = ls_timeline_relate(&a->files, &b->pos, &relation, err);
+
+    if (rc == LS_OK && relation != LS_RELATION_CONTAINS) {
+        return ls_error_set(err, LS_E_CLOSED,
+                            "there is a gap: %.250s%sthis node's log lacks seqno %" PRId64
+                            " of backup %s. Run the archiver on a node that has it, or take a new "
+                            "backup",
+                            damage != NULL ? damage : "", damage != NULL ? ", and " : "",
+                            b->pos.seqno, b->name);
+    }
+    if (rc == LS_OK && damage != NULL) {
+        ls_ctl_warn("Timeline %d begins, since %s", ++a->timeline, damage);
+    }
+    a->end = (struct ls_log_pos){0};
+    return rc;
 }
 
 /* Sets a->timeline and a->end. */
@@ -120,7 +166,14 @@ static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
     a->end = (struct ls_log_pos){0};
     char *dir = ls_timeline_dir(a->store, a->timeline);
     enum ls_rc rc = ls_log_files_list(dir, a->source.key_file, &timeline, err);
-    rc = rc == LS_OK ? relate(a, &timeline, err) : rc == LS_E_NOTFOUND ? LS_OK : rc;
+    rc = rc != LS_OK ? rc : check_timeline(a, &timeline, err);
+    if (rc == LS_OK) {
+        rc = relate(a, &timeline, err);
+    } else if (rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT) {
+        struct ls_error damage = *err;
+
+        rc = begin_timeline(a, rc == LS_E_CORRUPT ? damage.text : NULL, err);
+    }
     ls_log_files_free(&timeline);
     free(dir);
     return rc;
@@ -148,6 +201,10 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
     if (ls_log_reader_pos(r).index != a->end.index) {
         a->end = ls_log_reader_pos(r);
         set_number(a, "grew", began_s);
+        set_problem(a, NULL);
+    } else if (strcmp(ls_ctl_json_get(a->state, "archiver"), a->name) == 0) {
+        /* Not another's: a node that was left behind by a fork has nothing to copy either. */
+        set_problem(a, NULL);
     }
     set_number(a, "timeline", a->timeline);
     set_number(a, "seqno", a->end.seqno);
@@ -157,7 +214,7 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
     } else if (read != LS_OK) {
         return ls_error_set(err, read == LS_E_BUSY ? LS_E_CORRUPT : read, "%s", why.text);
     }
-    return write_state(a, NULL, err);
+    return write_state(a, err);
 }
 
 static void note_recovery(struct archiver *a)
@@ -219,7 +276,8 @@ static enum ls_rc archive_locked(struct archiver *a, struct ls_error *err)
     rc = rc != LS_OK ? rc : choose_timeline(a, err);
     rc = rc != LS_OK ? rc : continue_timeline(a, err);
     if (rc != LS_OK && rc != LS_E_BUSY) {
-        (void)write_state(a, err->text, NULL);
+        set_problem(a, err->text);
+        (void)write_state(a, NULL);
     }
     ls_log_files_free(&a->files);
     json_decref(a->state);
@@ -282,7 +340,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     a.host = host != NULL ? ls_text_trim(host) : NULL;
     a.logs = ls_ctl_format("%s/log", a.store);
     a.source = ls_source_find(NULL);
+    a.name = ls_ctl_format("%s:%s", a.host != NULL ? a.host : "", a.source.dir);
     enum ls_ctl_exit code = archive(&a);
+    free(a.name);
     ls_source_free(&a.source);
     free(a.logs);
     free(a.store);
@@ -309,7 +369,9 @@ const struct ls_ctl_command ls_ctl_archive_command = {
         "another continues at the same entry when that node's log stops growing.\n\n"
         "It waits, and reports why, while DIR has no backup or is missing, or while its disk has "
         "less than 1 GiB and less than a quarter free. After a gap or a fork it waits for a new "
-        "backup, and then begins a new timeline. With `--once` a gap or fork gives the exit code "
+        "backup, and then begins a new timeline. It does so at once if the archive's end is "
+        "damaged and the node's log has the newest backup's position. With `--once` a gap or fork "
+        "gives the exit code "
         "1, and the JSON has `seqno` and `timeline`.",
     .options = options,
     .run = run,

@@ -305,8 +305,16 @@ static enum ls_rc make_folder(const struct job *j, const char *name, struct ls_e
 
 static enum ls_rc lock_store(const struct job *j, int *lock, struct ls_error *err)
 {
+    char *backups = ls_ctl_format("%s/backups", j->store);
+    bool begins = !ls_file_exists(backups);
     enum ls_rc rc = make_folder(j, "", err);
 
+    free(backups);
+    if (rc == LS_OK && begins) {
+        ls_ctl_warn("This begins a new archive in %s. If there should be one, its disk is not "
+                    "mounted",
+                    j->store);
+    }
     rc = rc != LS_OK ? rc : make_folder(j, "/log", err);
     rc = rc != LS_OK ? rc : make_folder(j, "/backups", err);
     return rc != LS_OK ? rc : ls_store_lock(j->store, "backups", lock, err);

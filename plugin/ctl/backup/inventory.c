@@ -16,6 +16,7 @@ static int64_t keep = 2;
 
 struct timeline {
     int number;
+    int64_t reported;
     struct ls_history history;
     size_t first_needed; /* of its parts */
 };
@@ -26,6 +27,15 @@ struct inventory {
     struct timeline *timelines;
     size_t count;
 };
+
+/* A damaged place must not hide the rest of the archive, or keep it from being pruned. */
+static enum ls_rc pass_damage(const struct timeline *t, enum ls_rc rc, const struct ls_error *err)
+{
+    if (rc == LS_E_CORRUPT) {
+        ls_ctl_warn("Timeline %d is damaged: %s", t->number, err->text);
+    }
+    return rc == LS_E_CORRUPT ? LS_OK : rc;
+}
 
 static enum ls_rc open_inventory(struct inventory *v, bool unfinished_too, struct ls_error *err)
 {
@@ -39,12 +49,13 @@ static enum ls_rc open_inventory(struct inventory *v, bool unfinished_too, struc
         char *dir = ls_timeline_dir(v->store, number);
 
         t->number = number;
+        t->reported = ls_timeline_reported_end(v->store, number);
         rc = ls_history_open(&t->history, dir, source.key_file, err);
         if (rc == LS_OK) {
             v->count++;
         } else {
             ls_history_close(&t->history);
-            rc = err->code == LS_E_NOTFOUND ? LS_OK : rc;
+            rc = err->code == LS_E_NOTFOUND ? LS_OK : pass_damage(t, rc, err);
         }
         free(dir);
     }
@@ -94,12 +105,16 @@ static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct 
     } while (rc == LS_E_NOTFOUND && time_s == 0 && part-- > first);
     bool broken = h->files.count < count;
     h->files.count = count;
-    return rc != LS_E_NOTFOUND
+    if (rc == LS_E_NOTFOUND && !broken && ls_timeline_check_end(h, t->reported, err) != LS_OK) {
+        rc = err->code;
+    }
+    bool damaged = rc == LS_E_CORRUPT;
+    return rc != LS_E_NOTFOUND && pass_damage(t, rc, err) != LS_OK
                ? NULL
-               : json_pack("{s:i, s:I, s:s, s:b}", "timeline", t->number, "seqno",
+               : json_pack("{s:i, s:I, s:s, s:b, s:b}", "timeline", t->number, "seqno",
                            (json_int_t)h->seqno, "time",
                            ls_moment_text(time_s > b->finished_s ? time_s : b->finished_s).text,
-                           "segment_missing", broken);
+                           "segment_missing", broken, "damaged", damaged);
 }
 
 static json_t *describe(struct inventory *v, const struct ls_backup *b, struct ls_error *err)
@@ -109,9 +124,10 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
 
     for (size_t i = 0; i < v->count; i++) {
         struct timeline *t = &v->timelines[i];
+        enum ls_rc rc = ls_timeline_relate(&t->history.files, &b->pos, &relation, err);
 
-        if (ls_timeline_relate(&t->history.files, &b->pos, &relation, err) != LS_OK ||
-            (relation == LS_RELATION_CONTAINS &&
+        if (pass_damage(t, rc, err) != LS_OK ||
+            (rc == LS_OK && relation == LS_RELATION_CONTAINS &&
              json_array_append_new(reaches, find_reach(t, b, err)) != 0)) {
             json_decref(reaches);
             return NULL;
@@ -133,11 +149,15 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 
     json_array_foreach(reaches, i, reach)
     {
-        sound = !json_is_true(json_object_get(reach, "segment_missing"));
+        bool damaged = json_is_true(json_object_get(reach, "damaged"));
+
+        sound = !damaged && !json_is_true(json_object_get(reach, "segment_missing"));
         ls_ctl_buf_add(&to, "%s%s (seqno %" PRId64 ", timeline %" PRId64 ")%s", i > 0 ? "; " : "",
                        ls_ctl_json_get(reach, "time"), ls_ctl_json_number(reach, "seqno", 0),
                        ls_ctl_json_number(reach, "timeline", 0),
-                       sound ? "" : ", then a segment is missing");
+                       sound     ? ""
+                       : damaged ? ", then the log is damaged"
+                                 : ", then a segment is missing");
     }
     ls_ctl_cell(table, LS_CTL_PLAIN, "%s", ls_ctl_json_get(backup, "name"));
     ls_ctl_cell(table, LS_CTL_PLAIN, "%s",
@@ -187,6 +207,21 @@ static size_t first_kept(const struct ls_backups *backups)
     return first;
 }
 
+static bool is_continued_later(const struct inventory *v, const struct timeline *t,
+                               const struct ls_backup *b)
+{
+    enum ls_relation relation;
+    struct ls_error ignored;
+
+    while (++t < v->timelines + v->count) {
+        if (ls_timeline_relate(&t->history.files, &b->pos, &relation, &ignored) == LS_OK &&
+            relation == LS_RELATION_CONTAINS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The newest timeline keeps at least its last part, which the archiver continues. */
 static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, struct ls_error *err)
 {
@@ -201,6 +236,10 @@ static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, str
         rc = b->record != NULL ? ls_timeline_relate(files, &b->pos, &relation, err) : LS_OK;
         bool uses = relation == LS_RELATION_CONTAINS ||
                     (relation == LS_RELATION_ENDS_BEFORE && t == &v->timelines[v->count - 1]);
+        if (rc == LS_E_CORRUPT) { /* it may yet be repaired from a copy */
+            uses = !is_continued_later(v, t, b);
+            rc = pass_damage(t, rc, err);
+        }
         if (uses && first_part_for(files, b) < t->first_needed) {
             t->first_needed = first_part_for(files, b);
         }
@@ -329,7 +368,7 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
         "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
         "The exit code is 1 unless an unbroken log continues the newest backup. The JSON has "
         "`backups`, each with `name`, `node`, `bytes`, `seqno`, `time` and `reaches` (`timeline`, "
-        "`seqno`, `time`, `segment_missing`).",
+        "`seqno`, `time`, `segment_missing`, `damaged`).",
     .options = list_options,
     .run = run_list,
 };

@@ -82,7 +82,12 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
 
 static enum ls_rc refuse_content(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
 {
-    return ls_error_set(err, LS_E_EXISTS, "%s is not empty", (const char *)ctx);
+    char *mark = ls_ctl_format("%s/" UNFINISHED, (const char *)ctx);
+    bool unfinished = ls_file_exists(mark);
+
+    free(mark);
+    return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", (const char *)ctx,
+                        unfinished ? ": it has the files of an unfinished restore or SST" : "");
 }
 
 static enum ls_rc check_target(struct restore *r, struct ls_error *err)
@@ -112,6 +117,18 @@ static enum ls_rc check_backup(const struct restore *r, const char *to, struct l
                             b->name);
     }
     return rc;
+}
+
+/* The end of the archive is then not the end of the cluster's history. */
+static void warn_if_stopped(const char *store)
+{
+    json_t *state = ls_store_read_json(store, "log/state.json", NULL);
+
+    if (ls_ctl_json_get(state, "problem")[0] != '\0') {
+        ls_ctl_warn("The archiver on %s has stopped: %s", ls_ctl_json_get(state, "host"),
+                    ls_ctl_json_get(state, "problem"));
+    }
+    json_decref(state);
 }
 
 static void print_plan(const struct restore *r)
@@ -168,7 +185,7 @@ static enum ls_rc replay(const struct restore *r, struct ls_ctl_node *n, struct 
     return rc;
 }
 
-static enum ls_rc run_server(struct restore *r, const char *mark, struct ls_error *err)
+static enum ls_rc run_server(struct restore *r, struct ls_error *err)
 {
     struct ls_scratch server = {
         .datadir = r->datadir, .backup = r->route.backup, .options = &opt.server_options};
@@ -177,7 +194,6 @@ static enum ls_rc run_server(struct restore *r, const char *mark, struct ls_erro
     if (rc == LS_OK && r->route.count > 0) {
         rc = replay(r, server.node, err);
     }
-    rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
     rc = rc != LS_OK ? rc : ls_scratch_finish(&server, &r->uuid, err);
     ls_scratch_close(&server);
     return rc;
@@ -204,11 +220,13 @@ static enum ls_rc fill(struct restore *r, struct ls_error *err)
     rc = rc != LS_OK ? rc : check_backup(r, r->datadir, err);
     rc = rc != LS_OK ? rc : ls_folder_walk(r->datadir, remove_ties, NULL, err);
     rc = rc != LS_OK ? rc : ls_folder_give(r->datadir, r->data, err);
-    rc = rc != LS_OK ? rc : run_server(r, mark, err);
+    rc = rc != LS_OK ? rc : run_server(r, err);
     rc = rc != LS_OK ? rc : ls_folder_walk(r->datadir, remove_ties, NULL, err);
     rc = rc != LS_OK ? rc : mark_restored(r, err);
+    rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
     free(mark);
-    return rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
+    return rc != LS_OK ? rc : ls_file_sync_dir(r->datadir, err);
 }
 
 static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
@@ -251,6 +269,9 @@ static enum ls_ctl_exit restore(struct restore *r)
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
     }
     print_plan(r);
+    if (r->route.next == NULL) {
+        warn_if_stopped(r->goal.store);
+    }
     bool confirmed = ls_ctl_confirm(&code, "Restore?");
     if (confirmed && make_directory(r, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The restore has failed, and its files are removed: %s",

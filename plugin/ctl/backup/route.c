@@ -82,15 +82,11 @@ static json_t *describe_next(struct ls_history *h, int64_t after)
     return out;
 }
 
-/* The archiver's report shows an end of the log that corruption has caused. */
 static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_route *route,
                             const struct ls_history *h, int64_t reported, struct ls_error *err)
 {
-    if (h->open == 0 && h->seqno < reported) {
-        return ls_error_set(err, LS_E_CORRUPT,
-                            "the log in %s is corrupt: it ends at seqno %" PRId64
-                            ", but was archived up to %" PRId64,
-                            h->files.dir, h->seqno, reported);
+    if (ls_timeline_check_end(h, reported, err) != LS_OK) {
+        return err->code;
     }
     if (!is_latest(goal)) {
         return ls_error_set(err, LS_E_NOTFOUND,
@@ -104,17 +100,6 @@ static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_
                     h->open);
     }
     return LS_OK;
-}
-
-static int64_t reported_end(const char *store, int timeline)
-{
-    json_t *state = ls_store_read_json(store, "log/state.json", NULL);
-    int64_t seqno = ls_ctl_json_number(state, "timeline", 0) == timeline
-                        ? ls_ctl_json_number(state, "seqno", 0)
-                        : 0;
-
-    json_decref(state);
-    return seqno;
 }
 
 static enum ls_rc check_exact(const struct ls_route *route, struct ls_error *err)
@@ -138,7 +123,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
 {
     const struct ls_transaction *t = &h->transaction;
     int64_t start = route->backup->pos.seqno, last = 0;
-    int64_t reported = reported_end(goal->store, route->timeline);
+    int64_t reported = ls_timeline_reported_end(goal->store, route->timeline);
     struct ls_endings endings = {0};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
@@ -225,6 +210,12 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
         } else if (rc == LS_E_NOTFOUND) {
             ls_ctl_buf_add(&reasons, "%s%s", reasons.size > 0 ? "; " : "", err->text);
             rc = LS_OK;
+        } else if (rc != LS_OK && rc != LS_E_INTERRUPTED && out->backup != NULL) {
+            rc =
+                ls_error_wrap(err, rc,
+                              "add --timeline %d, which has that point. Whether timeline %d has it "
+                              "too is unknown",
+                              out->timeline, timeline);
         }
         ls_route_free(&route);
     }
@@ -249,12 +240,18 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
         return ls_error_set(err, LS_E_NOTFOUND, "there is no %sbackup from before that point",
                             goal->backup != NULL ? "such " : "");
     }
+    if (is_latest(goal) && goal->timeline == 0 &&
+        ls_timeline_check_newest(goal->store, err) != LS_OK) {
+        return ls_error_wrap(err, err->code, "only --before %" PRId64 " or earlier can be restored",
+                             newest->pos.seqno + 1);
+    }
     enum ls_rc rc = try_timelines(goal, backups, out, err);
     /* A backup can be ahead of the archived log. */
-    bool is_ahead = rc == LS_OK ? out->backup != newest
-                                : rc == LS_E_NOTFOUND &&
-                                      reported_end(goal->store, ls_timeline_newest(goal->store)) <=
-                                          newest->pos.seqno;
+    bool is_ahead =
+        rc == LS_OK ? out->backup != newest
+                    : rc == LS_E_NOTFOUND &&
+                          ls_timeline_reported_end(goal->store, ls_timeline_newest(goal->store)) <=
+                              newest->pos.seqno;
     if ((rc == LS_E_NOTFOUND && newest->pos.seqno == goal->seqno) ||
         (is_ahead && is_latest(goal) && goal->timeline == 0)) {
         ls_route_free(out);

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define POLL_US 50000
+#define GRASTATE_BYTES_MAX 4096
 #define ACCOUNT LS_SCRATCH_USER "@localhost"
 #define PACKAGED_PROVIDER "/usr/lib/lockstep/liblockstep.so"
 
@@ -176,7 +177,8 @@ static enum ls_rc await_exit(struct ls_scratch *s, struct ls_error *err)
 }
 
 /* InnoDB takes a position only from a provider. Without grastate.dat, a bootstrap draws a new
- * cluster state UUID. This cluster has a name of its own, and listens only on the loopback. */
+ * cluster state UUID. This cluster has a name of its own, and listens only on the loopback. The
+ * provider's files are elsewhere, so the data directory can stay marked as unfinished. */
 static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
 {
     static const char *const fixed[] = {"--wsrep-on=ON",
@@ -200,6 +202,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
     }
     add(&purpose, ls_ctl_format("--wsrep-provider=%s",
                                 ls_file_exists(provider) ? provider : PACKAGED_PROVIDER));
+    add(&purpose, ls_ctl_format("--wsrep-data-home-dir=%s", s->dir));
     add(&purpose, ls_ctl_format("--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random()));
     add(&purpose, ls_ctl_format("--wsrep-provider-options=base_port=%u;gcache.size=8M;"
                                 "gmcast.listen_addr=tcp://127.0.0.1:%u",
@@ -225,6 +228,20 @@ static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements
     return await_exit(s, err);
 }
 
+static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err)
+{
+    char *from = ls_ctl_format("%s/grastate.dat", s->dir), *text = NULL;
+    char *to = ls_ctl_format("%s/grastate.dat", s->datadir);
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err);
+
+    rc = rc != LS_OK ? rc : ls_file_replace(to, text, size, err);
+    free(from);
+    free(to);
+    free(text);
+    return rc;
+}
+
 /* On a new connection, since replayed statements have changed the session's settings. */
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
 {
@@ -244,7 +261,8 @@ enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct 
         !ls_uuid_parse(found, uuid)) {
         return ls_error_set(err, LS_E_IO, "the database has not taken a new cluster state UUID");
     }
-    return stop_after(s, leave, err);
+    rc = stop_after(s, leave, err);
+    return rc != LS_OK ? rc : keep_grastate(s, err);
 }
 
 void ls_scratch_close(struct ls_scratch *s)

@@ -1,9 +1,11 @@
 /* See timelines.h. */
 #include "plugin/ctl/backup/timelines.h"
 
+#include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/frame/text.h"
 #include "wsrep/os/file.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #define TIMELINES_MAX 100000
@@ -28,6 +30,40 @@ int ls_timeline_newest(const char *dir)
 char *ls_timeline_dir(const char *dir, int number)
 {
     return ls_ctl_format("%s/log/%d", dir, number);
+}
+
+int64_t ls_timeline_reported_end(const char *dir, int number)
+{
+    json_t *state = ls_store_read_json(dir, "log/state.json", NULL);
+    int64_t seqno = ls_ctl_json_number(state, "timeline", 0) == number
+                        ? ls_ctl_json_number(state, "seqno", 0)
+                        : 0;
+
+    json_decref(state);
+    return seqno;
+}
+
+enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err)
+{
+    json_t *state = ls_store_read_json(dir, "log/state.json", NULL);
+    int64_t number = ls_ctl_json_number(state, "timeline", 0);
+
+    json_decref(state);
+    return number <= ls_timeline_newest(dir)
+               ? LS_OK
+               : ls_error_set(err, LS_E_CORRUPT,
+                              "the archived log in %s/log/%" PRId64 " is missing", dir, number);
+}
+
+enum ls_rc ls_timeline_check_end(const struct ls_history *h, int64_t reported, struct ls_error *err)
+{
+    if (h->open == 0 && h->seqno < reported) {
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "the log in %s is corrupt: it ends at seqno %" PRId64
+                            ", but was archived up to %" PRId64,
+                            h->files.dir, h->seqno, reported);
+    }
+    return LS_OK;
 }
 
 /* The position of this index, or the nearest that the log has. */

@@ -4,11 +4,21 @@
 #define LS_CTL_BACKUP_TIMELINES_H
 
 #include "gcomm/log/reader.h"
+#include "plugin/ctl/history/history.h"
 
 /* The highest number; 0: dir has none, or is no archive. */
 int ls_timeline_newest(const char *dir);
 /* For free(). */
 char *ls_timeline_dir(const char *dir, int number);
+
+/* The seqno up to which the archiver has reported this timeline; 0 if its report is of another.
+ * Read it before the timeline, which then must not end earlier. */
+int64_t ls_timeline_reported_end(const char *dir, int number);
+/* LS_E_CORRUPT if the archiver has reported a timeline that is missing. */
+enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err);
+/* LS_E_CORRUPT if a reader that has come to the end is short of that report. */
+enum ls_rc ls_timeline_check_end(const struct ls_history *h, int64_t reported,
+                                 struct ls_error *err);
 
 /* Where the committed log ends. */
 enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *out,

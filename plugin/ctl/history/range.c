@@ -1,17 +1,32 @@
 /* See range.h. */
 #include "plugin/ctl/history/range.h"
 
+#include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
+#include "wsrep/os/file.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define POLL_US 100000
 #define POLLS_PER_CHECK 100
 
 struct ls_range_choice ls_range_choice;
+
+static enum ls_rc check_timelines(const struct ls_source *s, struct ls_error *err)
+{
+    char *earlier = ls_timeline_dir(ls_source_choice.from, s->timeline - 1);
+
+    if (ls_file_exists(earlier)) {
+        ls_ctl_warn("This is timeline %d. For the log before its gap or fork, use --from %s",
+                    s->timeline, earlier);
+    }
+    free(earlier);
+    return ls_timeline_check_newest(ls_source_choice.from, err);
+}
 
 enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, bool follow)
 {
@@ -33,7 +48,8 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
                            c->seqnos);
     }
     r->source = ls_source_find(n);
-    enum ls_rc rc = ls_history_open(h, r->source.dir, r->source.key_file, &err);
+    enum ls_rc rc = r->source.timeline > 0 ? check_timelines(&r->source, &err) : LS_OK;
+    rc = rc != LS_OK ? rc : ls_history_open(h, r->source.dir, r->source.key_file, &err);
     if (rc == LS_OK && first > 0) {
         rc = ls_history_seek(h, first - 1, &err);
     } else if (rc == LS_OK && c->since != NULL) {
@@ -106,6 +122,10 @@ bool ls_range_next(struct ls_range *r, enum ls_ctl_exit *code)
         } else if ((r->begun |= t->time_s >= r->since_s)) {
             return true;
         }
+    }
+    if (rc == LS_E_NOTFOUND && h->seqno < h->upto &&
+        ls_timeline_check_end(h, r->source.reported, &err) != LS_OK) {
+        rc = err.code;
     }
     if (rc != LS_OK && !ls_ctl_output_failed()) {
         *code = rc == LS_E_NOTFOUND ? report_end(h) : ls_source_fail(&err);

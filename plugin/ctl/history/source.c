@@ -25,7 +25,8 @@ static char *server_path(const struct ls_ctl_node *n, const char *option)
 
 static struct ls_source of_server(const struct ls_ctl_node *n)
 {
-    struct ls_source s = {server_path(n, "gcache.dir"), server_path(n, "log.key_file")};
+    struct ls_source s = {.dir = server_path(n, "gcache.dir"),
+                          .key_file = server_path(n, "log.key_file")};
 
     if (s.dir[0] == '\0' || !ls_identity_is_in(s.dir)) {
         free(s.dir);
@@ -37,7 +38,7 @@ static struct ls_source of_server(const struct ls_ctl_node *n)
 static struct ls_source of_option_files(void)
 {
     char *datadir = ls_ctl_default_datadir();
-    struct ls_source s = {ls_ctl_log_dir(datadir), ls_ctl_log_key_file(datadir)};
+    struct ls_source s = {.dir = ls_ctl_log_dir(datadir), .key_file = ls_ctl_log_key_file(datadir)};
 
     free(datadir);
     return s;
@@ -50,10 +51,10 @@ struct ls_source ls_source_find(const struct ls_ctl_node *n)
         n != NULL && n->mysql != NULL && ls_ctl_is_local(n) ? of_server(n) : of_option_files();
 
     if (from != NULL) {
-        int timeline = ls_timeline_newest(from);
-
         free(s.dir);
-        s.dir = timeline > 0 ? ls_timeline_dir(from, timeline) : ls_ctl_log_dir(from);
+        s.timeline = ls_timeline_newest(from);
+        s.reported = ls_timeline_reported_end(from, s.timeline);
+        s.dir = s.timeline > 0 ? ls_timeline_dir(from, s.timeline) : ls_ctl_log_dir(from);
     }
     if (ls_source_choice.key_file != NULL) {
         free(s.key_file);

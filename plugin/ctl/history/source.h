@@ -24,6 +24,8 @@ extern struct ls_source_choice ls_source_choice;
 
 struct ls_source {
     char *dir, *key_file;
+    int timeline;     /* these two: 0 unless it is an archive */
+    int64_t reported; /* see ls_timeline_reported_end() */
 };
 
 /* By the options, else by a local server (n may be NULL or not connected), else by the server's

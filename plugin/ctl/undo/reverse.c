@@ -115,8 +115,9 @@ static void refuse_for_error(struct reversal *r)
     ls_undo_refuse(r->plan, "The rows of %s.%s cannot be taken back: %s%s", r->table->db,
                    r->table->name, r->node->error,
                    number == ER_LOCK_DEADLOCK ? ". Another transaction has just changed them"
-                   : number == ER_NET_PACKET_TOO_LARGE || r->node->mysql == NULL
-                       ? ". If they are large, raise max_allowed_packet"
+                   : number == ER_NET_PACKET_TOO_LARGE ? ". Raise max_allowed_packet"
+                   : r->node->mysql == NULL
+                       ? ". The node has gone, or they are larger than max_allowed_packet"
                        : "");
     r->stopped = true;
 }
@@ -279,14 +280,13 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct
 
         total += p->tables[i]->taken ? rows[0] + rows[1] + rows[2] : 0;
     }
-    while (rc == LS_OK && !r->stopped && p->spool.size > 0) {
-        rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                  : ls_spool_pop(&p->spool, &record, err);
+    while (rc == LS_OK && !r->stopped && !ls_ctl_interrupted() && p->spool.size > 0) {
+        rc = ls_spool_pop(&p->spool, &record, err);
         done += rc == LS_OK ? (int64_t)reverse_record(r, &record) : 0;
         ls_ctl_progress(done, total, "rows", "Taking back");
     }
     ls_ctl_progress_end();
     ls_ctl_buf_free(&record);
     free(r);
-    return rc;
+    return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
 }

@@ -3,6 +3,7 @@
 
 #include "gcomm/log/copy.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,6 +73,26 @@ static void a_truncated_tail_is_never_read(void **state)
     append(f, 40, 3, true);
     read_until(r, LS_E_NOTFOUND, 60, 3);
     close_view(&v);
+}
+
+/* As an SST does, after a crash. */
+static void a_log_that_is_removed_is_not_waited_for(void **state)
+{
+    struct fixture *f = *state;
+    struct view v;
+
+    f->segment_bytes = 1 << 20;
+    fixture_open(f);
+    append(f, 2, 1, true);
+    append(f, 2, 1, false);
+    struct ls_log_reader *r = open_view(&v, f->dir, NULL);
+    read_until(r, LS_E_NOTFOUND, 2, 1);
+    fixture_close(f);
+    char *path = ls_log_files_path(&v.files, v.files.parts[0].number);
+    assert_int_equal(remove(path), 0);
+    read_until(r, LS_E_CLOSED, 2, 1);
+    close_view(&v);
+    free(path);
 }
 
 static void a_missing_result_is_not_guessed(void **state)
@@ -166,14 +187,36 @@ static void a_copy_resumes_and_can_become_encrypted(void **state)
     fixture_teardown((void **)&to);
 }
 
+static void a_copy_that_is_cut_in_a_payload_resumes_before_it(void **state)
+{
+    struct fixture *f = *state, *to;
+    struct view v;
+    size_t size;
+
+    assert_int_equal(fixture_setup((void **)&to), 0);
+    f->segment_bytes = 1 << 20;
+    fixture_open(f);
+    append(f, 5, 1, true);
+    copy_range(f, to->dir, NULL, 0, 4, true);
+    uint8_t *bytes = fixture_read_file(to, "lockstep-00000001.seg", &size);
+    fixture_write_file(to, "lockstep-00000001.seg", bytes, size - 8);
+    copy_range(f, to->dir, NULL, 3, 5, true);
+    read_until(open_view(&v, to->dir, NULL), LS_E_NOTFOUND, 5, 1);
+    close_view(&v);
+    free(bytes);
+    fixture_teardown((void **)&to);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_truncated_tail_is_never_read),
+        TEST(a_log_that_is_removed_is_not_waited_for),
         TEST(a_missing_result_is_not_guessed),
         TEST(a_corrupt_head_is_not_the_end),
+        TEST(a_copy_that_is_cut_in_a_payload_resumes_before_it),
         TEST(a_copy_resumes_and_can_become_encrypted),
     };
 
