@@ -209,8 +209,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* a waiting client does not hold up other connections */                                      \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_begin, "thd_wait_begin", void, void *thd, int what)     \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
-    FN(LS_FOR_WAITS | LS_FOR_REPLACE, transaction_state, "wsrep_thd_transaction_state_str",        \
-       const char *, const void *thd)                                                              \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE | LS_FOR_ALTER, transaction_state,                            \
+       "wsrep_thd_transaction_state_str", const char *, const void *thd)                           \
     FN(LS_FOR_WAITS | LS_FOR_ALTER, lock, "wsrep_thd_LOCK", void, const void *thd)                 \
     FN(LS_FOR_WAITS | LS_FOR_ALTER, unlock, "wsrep_thd_UNLOCK", void, const void *thd)             \
     /* shown to the other members */                                                               \

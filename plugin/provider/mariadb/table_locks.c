@@ -201,3 +201,10 @@ bool ls_table_locks_abort(const struct ls_table_lock *lock)
     s->unlock_kill(victim);
     return can;
 }
+
+/* The states are must_abort, aborting and aborted. LOCK TABLES keeps its locks beyond them. */
+bool ls_table_locks_is_aborted(const struct ls_table_lock *lock)
+{
+    return lock->connection_id != 0 && !ls_server_has_locked_tables(lock->connection) &&
+           strstr(ls_symbols.transaction_state(lock->connection), "abort") != NULL;
+}

@@ -45,5 +45,7 @@ void ls_table_locks_each(void (*fn)(void *ctx, const struct ls_table_lock *lock)
 /* Only from that fn. The holder's client gets error 1213, or its transaction is replayed. False: it
  * is an applier, DDL, streaming, unreplicated or under LOCK TABLES, and is left alone. */
 bool ls_table_locks_abort(const struct ls_table_lock *lock);
+/* Only from that fn. Whether its transaction is aborted, and has not ended yet. */
+bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
 
 #endif

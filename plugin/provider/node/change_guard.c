@@ -19,6 +19,7 @@
 #define WRITER_GRACE_US 3000 /* a writer may well wait for an applier that is held back */
 #define READER_GRACE_US 50000
 #define GATE_US 500000 /* the longest time for closing the gate, and for keeping it closed */
+#define VICTIMS_US 2000000
 #define WAITERS_MOST 256
 #define NAME_SIZE 256
 
@@ -87,6 +88,7 @@ struct sight {
     bool wants_alone;                     /* that is the exclusive one on its own table */
     bool locks_children;                  /* inside InnoDB */
     bool shared;                          /* a connection besides the gate holds the table */
+    bool aborting;                        /* a holder is aborted, and may have tables open */
     size_t waiter_count;
     const void *waiters[WAITERS_MOST]; /* connections that wait to write to the table */
 };
@@ -110,6 +112,7 @@ static void look(void *ctx, const struct ls_table_lock *l)
     if (l->db == NULL || l->connection == atomic_load(&g->gate_connection)) {
         return;
     }
+    v->aborting = v->aborting || (s->suspended && ls_table_locks_is_aborted(l));
     bool changed = strcmp(l->table, table_of(g)) == 0 && strcmp(l->db, g->near.names) == 0;
     if (own && !l->granted) {
         snprintf(v->db, sizeof(v->db), "%s", l->db);
@@ -192,11 +195,23 @@ static bool sweep_once(struct sweep *s, int64_t passed_us)
     if (alert || v->waiter_count > 0) {
         ls_table_locks_each(abort_holder, s);
     }
-    if (s->suspended && !s->aborted) {
+    if (s->suspended && !s->aborted && !v->aborting) {
         ls_table_cache_resume();
         s->suspended = false;
     }
     return alert;
+}
+
+/* A victim that waited for the table gets it when the statement ends, and only then opens it. */
+static void await_victims(struct sweep *s)
+{
+    int64_t deadline_us = ls_clock_us() + VICTIMS_US;
+
+    do {
+        ls_thread_sleep(POLL_US);
+        s->sight = (struct sight){0};
+        ls_table_locks_each(look, s);
+    } while (s->sight.aborting && ls_clock_us() < deadline_us);
 }
 
 static void sweep(struct ls_guard *g)
@@ -210,6 +225,7 @@ static void sweep(struct ls_guard *g)
         then_us = now_us;
     }
     if (s.suspended) {
+        await_victims(&s);
         ls_table_cache_resume();
     }
 }
