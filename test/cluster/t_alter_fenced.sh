@@ -11,12 +11,14 @@ must sql 1 "USE t; CREATE TABLE top (id INT PRIMARY KEY); CREATE TABLE log (id I
     CREATE TABLE mid (id INT PRIMARY KEY, top INT, FOREIGN KEY (top) REFERENCES top (id) ON DELETE CASCADE);
     CREATE TABLE a (id INT PRIMARY KEY, mid INT, f FLOAT, v VARCHAR(9), CONSTRAINT up FOREIGN KEY (mid) REFERENCES mid (id) ON DELETE CASCADE);
     CREATE TABLE kid (id INT PRIMARY KEY, a INT, FOREIGN KEY (a) REFERENCES a (id));
+    CREATE TABLE sibling (id INT PRIMARY KEY, mid INT, FOREIGN KEY (mid) REFERENCES mid (id));
     CREATE TRIGGER logged AFTER UPDATE ON a FOR EACH ROW INSERT INTO log VALUES (NULL);
     CREATE TABLE other (id INT PRIMARY KEY); CREATE TRIGGER idle AFTER INSERT ON other FOR EACH ROW DELETE FROM a WHERE id = -1;
     INSERT INTO top VALUES (1), (2); INSERT INTO mid VALUES (1, 1), (2, 2); INSERT INTO a VALUES (1, 1, 1.1, '19.99'), (2, 2, 2, '2')"
 
 expect "a dry run" ctl_exits 0 1 alter t.a "MODIFY f VARCHAR(30)" --dry-run
 expect "names the method and the tables" ctl_said "Method: fenced.* writes to t.a, t.mid, t.top, t.kid wait or get a deadlock"
+expect "also those that only refer to them" ctl_said "So do writes to t.sibling that reach them through a foreign key"
 expect "an index on a table with foreign keys and a trigger" ctl_exits 0 1 alter t.a "ADD INDEX (v)" --json
 expect "is built online" ctl_json 'j["method"] == "online" and j["changed"] and not j["unfinished"]'
 expect "a unique one" ctl_exits 0 2 alter t.a "ADD UNIQUE (f)" --json
@@ -56,7 +58,12 @@ expect "and DDL" sql 2 "CREATE TABLE t.new (id INT PRIMARY KEY)"
 expect "the table is refused" refused 1213 2 "UPDATE t.a SET v = '3'"
 expect "also where it is only locked" refused 1213 2 "INSERT INTO t.other VALUES (1)"
 expect "and in a cascade" refused 1213 1 "DELETE FROM t.top WHERE id = 2"
-expect "so is DDL on it" refused 1180 2 "TRUNCATE t.kid"
+expect "and in the check of a foreign key" refused 1213 1 "INSERT INTO t.sibling VALUES (1, 1)"
+expect "which a row without a parent does not need" sql 1 "INSERT INTO t.sibling VALUES (1, NULL)"
+expect "a new child is refused also with a SELECT" refused 1213 2 \
+    "CREATE TABLE t.child (id INT PRIMARY KEY, a INT, FOREIGN KEY (a) REFERENCES t.a (id)) SELECT 1 AS id"
+expect "other such tables are not" sql 2 "CREATE TABLE t.child (id INT PRIMARY KEY) SELECT 1 AS id"
+expect "DDL on the table is refused" refused 1180 2 "TRUNCATE t.kid"
 expect "and on its database" refused 1180 2 "DROP DATABASE t"
 expect "a view, which each node would make from its own definition" refused 1180 2 "CREATE VIEW t.v AS SELECT * FROM t.a"
 expect "and a grant on columns" refused 1180 2 "GRANT SELECT (f) ON t.a TO app@'%'"

@@ -238,17 +238,39 @@ static bool run_copy(struct alter *a)
     return ok && ls_alter_shadow_remove(&a->job, true);
 }
 
-static void print_local_plan(const struct alter *a)
+static void add_names(struct ls_ctl_buf *out, const json_t *tables, size_t from, size_t to)
 {
-    const struct ls_alter_plan *p = &a->plan;
-    struct ls_ctl_buf names = {0};
-
-    for (size_t i = 0; i < a->local.related.fenced; i++) {
-        const json_t *pair = json_array_get(a->local.related.tables, i);
-        ls_ctl_buf_add(&names, "%s%s.%s", i > 0 ? ", " : "",
+    for (size_t i = from; i < to; i++) {
+        const json_t *pair = json_array_get(tables, i);
+        ls_ctl_buf_add(out, "%s%s.%s", i > from ? ", " : "",
                        json_string_value(json_array_get(pair, 0)),
                        json_string_value(json_array_get(pair, 1)));
     }
+}
+
+static void print_fence(const struct ls_alter_related *related)
+{
+    size_t count = json_array_size(related->affected);
+    struct ls_ctl_buf text = {0};
+
+    add_names(&text, related->affected, 0, related->fenced);
+    ls_ctl_buf_add(&text, " wait or get a deadlock error (1213). So do writes ");
+    if (count > related->fenced) {
+        ls_ctl_buf_add(&text, "to ");
+        add_names(&text, related->affected, related->fenced, count);
+        ls_ctl_buf_add(&text, " that reach them through a foreign key, and those ");
+    }
+    ls_ctl_say(LS_CTL_WARN,
+               "Method: fenced. Until it ends, writes to %swhose triggers write to them. Reads, "
+               "and all other writes, go on",
+               text.text);
+    ls_ctl_buf_free(&text);
+}
+
+static void print_local_plan(const struct alter *a)
+{
+    const struct ls_alter_plan *p = &a->plan;
+
     ls_ctl_say(LS_CTL_BOLD, "%s.%s is altered on every node at once: about %" PRId64 " rows, %s",
                a->run.db, a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
     print_columns(p);
@@ -256,14 +278,10 @@ static void print_local_plan(const struct alter *a)
         ls_ctl_say(LS_CTL_PLAIN, "Method: online. Applications go on writing, with a short wait at "
                                  "the start and at the end");
     } else {
-        ls_ctl_say(LS_CTL_WARN,
-                   "Method: fenced. Until it ends, writes to %s wait or get a deadlock error "
-                   "(1213). Reads, and writes to all other tables, go on",
-                   names.text);
+        print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
     ls_ctl_say(LS_CTL_PLAIN, "A node that is down or restarts meanwhile will need an SST");
-    ls_ctl_buf_free(&names);
 }
 
 static bool run_local(struct alter *a)

@@ -343,7 +343,7 @@ static bool conclude(struct ls_alter_local *l)
 {
     const struct ls_alter_worker *winner = find_winner(l);
     struct ls_ctl_buf request = {0};
-    bool made = is_done(l, winner), succeeded = true;
+    bool made = is_done(l, winner), succeeded = true, failed = true;
 
     ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
     EACH_WORKER(l, w)
@@ -351,6 +351,7 @@ static bool conclude(struct ls_alter_local *l)
         if (takes_part(l, w) && w->definition == winner->definition) {
             ls_ctl_buf_add(&request, ",%s", w->uuid);
             succeeded = succeeded && w->succeeded;
+            failed = failed && w->error != NULL;
         } else if (made || w->open.started || w->statement != NULL) {
             ls_ctl_warn("%s is not known to have the table that the other nodes have (%s). It "
                         "leaves the cluster: restart it, and it receives an SST",
@@ -361,7 +362,8 @@ static bool conclude(struct ls_alter_local *l)
         }
     }
     bool ok = close_change(l, winner->definition, request.text);
-    l->changed = ok && (made || succeeded); /* a rebuild leaves the definition as it is */
+    /* A rebuild leaves the definition as it is; a statement that has failed has not changed it. */
+    l->changed = ok && !failed && (made || succeeded);
     ls_ctl_buf_free(&request);
     return ok;
 }
@@ -522,4 +524,5 @@ void ls_alter_local_free(struct ls_alter_local *l)
     }
     free(l->workers);
     json_decref(l->related.tables);
+    json_decref(l->related.affected);
 }

@@ -79,6 +79,19 @@ static void add_neighbours_of_children(json_t *tables, const json_t *keys, size_
     }
 }
 
+/* The fence refuses every write-set with a key of its tables, also that of a foreign key check. */
+static json_t *find_affected(json_t *fenced, const json_t *keys)
+{
+    json_t *tables = json_copy(fenced);
+
+    for (size_t at = 0; at < json_array_size(fenced); at++) {
+        add_parents(tables, keys, at, false);
+        add_children(tables, keys, at);
+    }
+    add_cascades(tables, keys);
+    return tables;
+}
+
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
 {
     json_t *keys = ls_alter_rows(
@@ -104,6 +117,7 @@ bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
     add_cascades(tables, keys);
     add_children(tables, keys, 0);
     out->fenced = json_array_size(tables);
+    out->affected = find_affected(tables, keys);
     add_neighbours_of_children(tables, keys, out->fenced);
     add_cascades(tables, keys);
     json_decref(keys);

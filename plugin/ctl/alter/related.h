@@ -9,6 +9,8 @@
 struct ls_alter_related {
     json_t *tables; /* an array of [database, table], the altered table first */
     size_t fenced;  /* so many of them belong to the fence */
+    /* The fenced tables, then those whose writes can check or cascade into one of them. */
+    json_t *affected;
 };
 
 /* The rest are the tables whose writers lock rows of a child. Those take writes throughout, but the

@@ -199,7 +199,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (rc != WSREP_OK) {
         return rc;
     }
-    if (ls_table_fence_refuses_commit(p, trx)) {
+    if (ls_table_fence_refuses_commit(p, trx, ls_client_replace_table())) {
         return WSREP_TRX_FAIL;
     }
     trx->conn = conn;

@@ -165,6 +165,11 @@ static void fails_early(void *ctx)
     }
 }
 
+const struct ls_table_name *ls_client_replace_table(void)
+{
+    return local.open != NULL ? &local.open->name : NULL;
+}
+
 void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed)
 {
     struct ls_replacement *r = take_local();

@@ -6,10 +6,14 @@
 #include <stdbool.h>
 
 struct ls_provider;
+struct ls_table_name;
 
 /* release: for a transaction that the server has ended without a word to the provider. */
 void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
 void ls_client_replace_destroy(struct ls_provider *p);
+
+/* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
+const struct ls_table_name *ls_client_replace_table(void);
 
 /* At the release of each local transaction, on its thread. If the transaction was such a statement,
  * this returns only when the drop is ordered, or this node cannot order it. So the drop takes

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
@@ -32,9 +33,24 @@ static bool has_fenced_key(struct ls_change *c, const struct ls_ws_builder *b)
     return found;
 }
 
+/* CREATE TABLE ... SELECT is DDL in a write-set, whose keys do not name the new table's parents. */
+static bool defines_table(struct ls_change *c, const struct ls_table_name *replaced)
+{
+    const char *db, *table;
+    size_t first = 0;
+
+    ls_mutex_lock(&c->lock);
+    bool replaces = replaced != NULL && ls_change_next_table(&c->begin, &first, &db, &table) &&
+                    (replaced->table[0] == '\0' ||
+                     (strcmp(replaced->db, db) == 0 && strcmp(replaced->table, table) == 0));
+    ls_mutex_unlock(&c->lock);
+    return replaces || ls_refuse_creates_child();
+}
+
 /* The events name more tables than the keys: appliers open every table that the statement had
  * locked, also one in which it changed no row. */
-bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
+bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx,
+                                   const struct ls_table_name *replaced)
 {
     struct ls_change *c = &p->change;
 
@@ -43,8 +59,8 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
         return false;
     }
     struct ls_piece data = ls_ws_ordered_data(trx->builder);
-    trx->fenced =
-        has_fenced_key(c, trx->builder) || ls_change_fences_events(p, data.data, data.len);
+    trx->fenced = defines_table(c, replaced) || has_fenced_key(c, trx->builder) ||
+                  ls_change_fences_events(p, data.data, data.len);
     return trx->fenced;
 }
 

@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/refuse.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
 
@@ -212,6 +213,13 @@ bool ls_refuse_reads_definitions(void)
     const struct ls_server_text *text = statement();
 
     return text == NULL || ls_statement_reads_definitions(text->str, text->length);
+}
+
+bool ls_refuse_creates_child(void)
+{
+    const struct ls_server_text *text = ls_session_creates_table() ? statement() : NULL;
+
+    return text != NULL && ls_statement_names_parent(text->str, text->length);
 }
 
 bool ls_refuse_drops_tables(void)

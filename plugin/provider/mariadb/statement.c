@@ -211,6 +211,13 @@ bool ls_statement_names_sequence(const char *text, size_t len)
     return mentions(text, len, calls) || (mentions(text, len, steps) && mentions(text, len, value));
 }
 
+bool ls_statement_names_parent(const char *text, size_t len)
+{
+    static const char *const references[] = {"REFERENCES", NULL};
+
+    return mentions(text, len, references);
+}
+
 bool ls_statement_opens_others(const char *text, size_t len)
 {
     static const char *const always[] = {"UNION", "EXCHANGE", NULL};

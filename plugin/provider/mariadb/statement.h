@@ -31,6 +31,9 @@ bool ls_statement_drops_tables(const char *text, size_t len);
 /* Whether it may use a sequence. It errs on the side of yes. */
 bool ls_statement_names_sequence(const char *text, size_t len);
 
+/* Whether it may define a foreign key. It errs on the side of yes. */
+bool ls_statement_names_parent(const char *text, size_t len);
+
 /* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
 bool ls_statement_replaces_table(const char *text, size_t len);
 
