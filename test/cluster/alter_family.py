@@ -5,7 +5,8 @@
 
 Transactions take the tables in every order. The only error that they may get is 1213, and the writers of t.other may
 get none. At the end every node must have exactly the acknowledged rows. Prints the longest waits and what is wrong, and
-exits with 1 then. The file PROGRESS has the lowest number of commits of a writer.
+exits with 1 then. The file PROGRESS has the lowest number of commits of a writer. With FAMILY_STREAMS set, every third
+transaction on the related tables is streamed.
 """
 import collections
 import itertools
@@ -77,6 +78,9 @@ class Writer(threading.Thread):
         family = [*COUNTERS, "rental", "payment", "receipt"]
         while not self.ended.wait(0.01):
             try:
+                if self.related and "FAMILY_STREAMS" in os.environ:
+                    size = draw.choice((0, 0, 1))
+                    cursor.execute(f"SET wsrep_trx_fragment_unit='rows', wsrep_trx_fragment_size={size}")
                 self.transaction(cursor, draw.sample(family, draw.randint(1, 4)) if self.related else ["other"])
             except pymysql.MySQLError as error:
                 if error.args[0] != DEADLOCK or not self.related:

@@ -220,8 +220,7 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
 
 /* A record of a schema change is the provider's; the server only notes its seqno. A write-set near
  * the changed table waits for all earlier ones. If it held the table while it waited for the commit
- * order, the change's ALTER TABLE would wait for it, and the earlier one for that. A fragment
- * passes the guard, because its transaction may hold the table already. */
+ * order, the change's ALTER TABLE would wait for it, and the earlier one for that. */
 static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     struct ls_ws_view view;
@@ -236,9 +235,7 @@ static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item 
         item->pass = false;
     } else if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
         ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
-        if (!item->stream) {
-            ls_guard_enter(p->change.guard);
-        }
+        ls_guard_enter(p->change.guard, item->stream);
     }
 }
 

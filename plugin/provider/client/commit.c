@@ -199,7 +199,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (rc != WSREP_OK) {
         return rc;
     }
-    if (ls_table_fence_refuses_commit(p, trx, ls_client_replace_table())) {
+    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
+    if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table())) {
         return WSREP_TRX_FAIL;
     }
     trx->conn = conn;
@@ -569,7 +570,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_submit_fill_meta(p, trx, trx->id, &meta);
             ls_innodb_recheck(&p->innodb);
             if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
-                ls_guard_enter(p->change.guard);
+                ls_guard_enter(p->change.guard, false);
             }
             ls_running_local_begin(&p->running, trx->seqno);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==

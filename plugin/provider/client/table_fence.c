@@ -16,15 +16,14 @@
 #define RETRY_PAUSE_US 100000
 
 /* The last fragment of a streaming transaction may have only keys. */
-static bool has_fenced_key(struct ls_change *c, const struct ls_ws_builder *b)
+static bool has_named_key(struct ls_change *c, const struct ls_ws_builder *b)
 {
     const char *db, *table;
     struct ls_ws_key key;
     bool found = false;
 
     ls_mutex_lock(&c->lock);
-    for (size_t at = 0;
-         !found && c->begin.fenced && ls_change_next_table(&c->begin, &at, &db, &table);) {
+    for (size_t at = 0; !found && ls_change_next_table(&c->begin, &at, &db, &table);) {
         struct ls_hash128 hash = ls_key_hash_next(ls_key_hash_root(), db, strlen(db));
         hash = ls_key_hash_next(hash, table, strlen(table));
         found = ls_ws_find_key(b, &hash, &key) >= 0;
@@ -48,8 +47,11 @@ static bool defines_table(struct ls_change *c, const struct ls_table_name *repla
 }
 
 /* The events name more tables than the keys: appliers open every table that the statement had
- * locked, also one in which it changed no row. */
-bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx,
+ * locked, also one in which it changed no row.
+ *
+ * Fragments are refused in an online change too. A stream keeps its locks on every node and asks
+ * for more, and the server ends its deadlock with the change's statement by failing the applier. */
+bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bool fragment,
                                    const struct ls_table_name *replaced)
 {
     struct ls_change *c = &p->change;
@@ -59,8 +61,12 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx,
         return false;
     }
     struct ls_piece data = ls_ws_ordered_data(trx->builder);
-    trx->fenced = defines_table(c, replaced) || has_fenced_key(c, trx->builder) ||
-                  ls_change_fences_events(p, data.data, data.len);
+    ls_mutex_lock(&c->lock);
+    bool applies = c->begin.fenced || fragment;
+    ls_mutex_unlock(&c->lock);
+    trx->fenced =
+        defines_table(c, replaced) || (applies && (has_named_key(c, trx->builder) ||
+                                                   ls_change_names_events(p, data.data, data.len)));
     return trx->fenced;
 }
 

@@ -16,7 +16,7 @@ struct ls_trx;
 
 /* Before a transaction's write-set is sent. True: it must fail with a deadlock error.
  * replaced: as ls_client_replace_table() gives it. */
-bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx,
+bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bool fragment,
                                    const struct ls_table_name *replaced);
 /* The same for a TOI statement, whose error this sets. */
 bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,

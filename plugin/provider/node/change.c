@@ -471,7 +471,7 @@ void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_vi
     free(r);
 }
 
-bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t size)
+bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size)
 {
     struct ls_change *c = &p->change;
     struct ls_reader events = ls_reader_init(data, size);
@@ -480,7 +480,7 @@ bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t siz
 
     while (!found && ls_table_maps_next(&events, mapped)) {
         ls_mutex_lock(&c->lock);
-        found = c->begin.fenced && ls_change_names_table(&c->begin, mapped[0], mapped[1]);
+        found = ls_change_names_table(&c->begin, mapped[0], mapped[1]);
         ls_mutex_unlock(&c->lock);
     }
     return found;

@@ -34,8 +34,8 @@ enum ls_rc ls_change_request(struct ls_provider *p, const char *text, struct ls_
 void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view,
                      bool again);
 
-/* Whether these row events open a table that takes no writes. */
-bool ls_change_fences_events(struct ls_provider *p, const void *data, size_t size);
+/* Whether these row events open a table that the open change names. */
+bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size);
 
 /* A timer: ends an orphaned change, and repeats an open one for a node that has joined. True: this
  * node has just learned that its database is not from the middle of one. */

@@ -242,8 +242,8 @@ static void unlatch(struct ls_guard *g)
     ls_table_locks_release(g->near.names, table_of(g), LS_TABLE_LOCK_DEFINITION);
 }
 
-/* Waits until it is due, and no applier is inside. False: the guard ends. */
-static bool close_gate(struct ls_guard *g)
+/* Waits until it is due, and a while for the appliers inside. False: the guard ends. */
+static bool close_gate(struct ls_guard *g, bool *empty)
 {
     ls_mutex_lock(&g->lock);
     g->due = false; /* it may be from before the last opening */
@@ -254,15 +254,18 @@ static bool close_gate(struct ls_guard *g)
     for (int64_t deadline_us = ls_clock_us() + GATE_US;
          closed && g->inside > 0 && ls_cond_wait_until(&g->changed, &g->lock, deadline_us);) {
     }
+    *empty = g->inside == 0;
     ls_mutex_unlock(&g->lock);
     return closed;
 }
 
 /* Returns whether it has the latch again, as it does once the statement's exclusive lock is gone. A
- * table that cannot be locked in time is left to the statement. */
-static bool let_pass(struct ls_guard *g)
+ * table that cannot be locked in time is left to the statement. While an applier is inside, the
+ * gate waits for no table: that could close a cycle, which the server would end by failing the
+ * applier. */
+static bool let_pass(struct ls_guard *g, bool empty)
 {
-    int64_t deadline_us = ls_clock_us() + GATE_US;
+    int64_t deadline_us = ls_clock_us() + (empty ? GATE_US : 0);
     const char *db, *table;
     size_t first = 0;
 
@@ -284,7 +287,7 @@ static void *run_gate(void *arg)
 {
     struct ls_guard *g = arg;
     struct ls_own_connection c;
-    bool known = ls_table_locks_attach(&c), latched = false;
+    bool known = ls_table_locks_attach(&c), latched = false, empty = false;
 
     atomic_store(&g->gate_connection, c.connection);
     while (known && atomic_load(&g->running)) {
@@ -292,8 +295,8 @@ static void *run_gate(void *arg)
         set(g, &g->starting, false);
         if (!latched) {
             ls_thread_sleep(POLL_US);
-        } else if (close_gate(g)) {
-            latched = let_pass(g);
+        } else if (close_gate(g, &empty)) {
+            latched = let_pass(g, empty);
         }
     }
     unlatch(g);
@@ -416,7 +419,7 @@ bool ls_guard_is_near(struct ls_guard *g, const void *events, size_t size)
 }
 
 /* No write-set opens a fenced table, whose statement keeps writers out for its whole time. */
-void ls_guard_enter(struct ls_guard *g)
+void ls_guard_enter(struct ls_guard *g, bool fragment)
 {
     for (;;) {
         ls_mutex_lock(&g->lock);
@@ -425,7 +428,7 @@ void ls_guard_enter(struct ls_guard *g)
         }
         g->inside++;
         entry.inside = true;
-        entry.locked = !g->near.fenced && atomic_load(&g->running);
+        entry.locked = !fragment && !g->near.fenced && atomic_load(&g->running);
         snprintf(entry.db, sizeof(entry.db), "%.255s", g->near.names);
         snprintf(entry.table, sizeof(entry.table), "%.255s", table_of(g));
         ls_mutex_unlock(&g->lock);

@@ -34,8 +34,9 @@ bool ls_guard_is_starting(struct ls_guard *g);
 /* Whether a guard runs, and these row events open a near table. */
 bool ls_guard_is_near(struct ls_guard *g, const void *events, size_t size);
 /* Around applying or replaying such events, once all earlier seqnos are applied. Leaving does
- * nothing on a thread that has not entered. */
-void ls_guard_enter(struct ls_guard *g);
+ * nothing on a thread that has not entered. A fragment waits only for the gate, and not for the
+ * table, which its transaction may hold already. */
+void ls_guard_enter(struct ls_guard *g, bool fragment);
 void ls_guard_leave(struct ls_guard *g);
 
 #endif
