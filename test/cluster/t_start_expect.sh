@@ -38,7 +38,7 @@ server_owns "$(data_of 1)"
 launch 1 3
 expect "it exits" ends_within 90 1
 expect "and asks for them" log_adds 1 "has no system tables. Create them with mariadb-install-db"
-must cp -an "$LS_WORK/installed/mysql" "$LS_WORK/installed"/{ib*,aria*} "$(data_of 1)"
+must cp -a "$LS_WORK/installed/mysql" "$LS_WORK/installed"/{ib*,aria*} "$(data_of 1)"
 find "$LS_WORK/installed" -maxdepth 1 -name 'undo*' -exec cp -a {} "$(data_of 1)" \;
 must mkdir "$(data_of 1)/seed"
 server_owns "$(data_of 1)"
