@@ -1,3 +1,5 @@
+/* Encodes and decodes the core's messages. Every body begins with u8 flags and u64 term; the fields
+ * of each type follow in the order of its put_ function. */
 #include "gcomm/wire/message.h"
 
 #include "wsrep/base/assert.h"
@@ -6,9 +8,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-/* Encodes and decodes the core's messages. Every body begins with u8 flags and u64 term; the fields
- * of each type follow in the order of its put_ function. */
 
 #define APPEND_FIXED_SIZE (1 + 8 + 40 + 8 + 8 + 4) /* the body before the first entry */
 
