@@ -39,6 +39,7 @@ ls_test(test_log_threads SOURCES log/test_log_threads.c log/fixture.c LINK ls_lo
 ls_test(test_log_full SOURCES log/test_log_full.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_archive SOURCES log/test_log_archive.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_encrypted SOURCES log/test_log_encrypted.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
+ls_test(test_log_exchange SOURCES log/test_log_exchange.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA)
 ls_test(test_log_large SOURCES log/test_log_large.c log/held_write.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_file_write_pieces_at)
 ls_test(test_log_cache SOURCES log/test_log_cache.c log/long_fixture.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_clock_wall_ms)
 ls_test(test_log_names SOURCES log/test_log_names.c log/fixture.c LINK ls_log PkgConfig::CMOCKA -Wl,--wrap=ls_file_unlink -Wl,--wrap=ls_file_rename -Wl,--wrap=ls_link_set -Wl,--wrap=ls_link_hard)

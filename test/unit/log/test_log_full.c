@@ -7,6 +7,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
@@ -293,7 +294,7 @@ static void test_no_memory(void **state)
 {
     struct fixture *f = *state;
 
-    if (NEEDS_MEMORY) {
+    if (NEEDS_MEMORY || getenv("LS_TEST_EMULATED") != NULL) { /* qemu-user ignores RLIMIT_AS */
         skip();
     }
     open_small(f);

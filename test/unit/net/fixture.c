@@ -18,7 +18,7 @@
 #ifdef __SANITIZE_THREAD__
 #define WAIT_US 60000000 /* 135 MiB through TLS, each access looked at */
 #else
-#define WAIT_US 10000000
+#define WAIT_US (getenv("LS_TEST_EMULATED") != NULL ? 180000000 : 10000000)
 #endif
 
 /* ---- log lines ---- */

@@ -78,6 +78,10 @@ static void test_run_self(void **state)
     (void)state;
     assert_true(fd >= 0);
     close(fd);
+    if (getenv("LS_TEST_EMULATED") != NULL) { /* the kernel cannot execute this program itself */
+        unlink(output);
+        skip();
+    }
     assert_int_equal(ls_process_run_self(stays, output, has_word, 50), LS_PROCESS_KILLED);
     assert_true(has_word(output));
     assert_int_equal(ls_process_run_self(ends, output, has_word, 600000), ENDS_WITH);
