@@ -62,6 +62,34 @@ static bool is_data_at(const char *dir, const char *name)
     return is_data(name, ls_tree_kind(PATH(dir, name)) == LS_TREE_DIR);
 }
 
+/* Of "=ibdata1:12M;ibdata2:12M:autoextend", up to the end of the line. */
+static bool names_only_ibdata(const char *value)
+{
+    bool only = *value == '=';
+
+    while (only && (*value == '=' || *value == ';')) {
+        only = begins(value + 1, "ibdata");
+        value += 1 + strcspn(value + 1, ";/\n");
+    }
+    return only && *value != '/';
+}
+
+/* The server accepts any beginning of an option's name that is unique. */
+bool ls_kept_fits_options(const char *options)
+{
+    static const char *const dirs[] = {"innodb-data-h", "innodb-log-g",  "innodb-undo-d",
+                                       "aria-log-d",    "rocksdb-datad", "rocksdb-wal-d"};
+    bool fits = true;
+
+    for (size_t i = 0; i < sizeof(dirs) / sizeof(dirs[0]); i++) {
+        fits = fits && strstr(options, dirs[i]) == NULL;
+    }
+    for (const char *at = options; fits && (at = strstr(at, "innodb-data-file-p")) != NULL; at++) {
+        fits = names_only_ibdata(at + strcspn(at, "=\n"));
+    }
+    return fits;
+}
+
 static bool add_to_hash(void *ctx, const struct ls_tree_entry *e)
 {
     bool counts = e->depth > 0 || is_data(e->name, e->is_dir);
@@ -195,20 +223,53 @@ enum ls_rc ls_kept_make(const struct ls_kept_dirs *dirs, int *lock_fd, struct ls
     return rc;
 }
 
-/* Anything else in grastate.dat, or its absence, is the SST's end or an operator's work. */
-static enum ls_rc is_in_sst(const char *state_dir, bool *out, struct ls_error *err)
+/* Anything else in grastate.dat, or its absence, is the SST's end or an operator's work. Setting
+ * safe_to_bootstrap alone does not make a database of what the script has left. */
+static enum ls_rc is_in_sst(const struct ls_kept_dirs *dirs, bool *out, struct ls_error *err)
 {
     struct ls_grastate s;
     char *text = NULL;
     size_t size;
     enum ls_rc rc =
-        ls_file_read_small(PATH(state_dir, "grastate.dat"), STAMP_BYTES_MAX, &text, &size, err);
+        ls_file_read_small(PATH(dirs->state, "grastate.dat"), STAMP_BYTES_MAX, &text, &size, err);
 
     *out = rc == LS_OK && ls_grastate_parse(text, size, &s, NULL) == LS_OK &&
            ls_uuid_is_zero(&s.position.uuid) && ls_uuid_is_zero(&s.ddl.uuid) &&
-           !s.safe_to_bootstrap;
+           (!s.safe_to_bootstrap || ls_file_exists(PATH(dirs->data, STAGING_DIR)) ||
+            ls_grastate_sst_interrupted(dirs->data));
     free(text);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+bool ls_kept_is_pending(const struct ls_kept_dirs *dirs)
+{
+    bool in_sst = false;
+
+    return ls_file_exists(PATH(dirs->data, STAMP)) && is_in_sst(dirs, &in_sst, NULL) == LS_OK &&
+           in_sst;
+}
+
+enum ls_rc ls_kept_set_aside(const char *data_dir, struct ls_error *err)
+{
+    char name[NAME_MAX];
+    unsigned number = 0;
+
+    if (!ls_file_exists(PATH(data_dir, STAMP)) || is_linked(PATH(data_dir, FILES), data_dir, 0)) {
+        ls_kept_drop(data_dir, -1);
+        return LS_OK;
+    }
+    do {
+        snprintf(name, sizeof(name), LS_KEPT_ASIDE_DIR, ++number);
+    } while (ls_file_exists(PATH(data_dir, name)));
+    enum ls_rc rc = ls_file_rename(PATH(data_dir, LS_KEPT_DIR), PATH(data_dir, name), err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    ls_warn("The database from before the last SST is not put back, because grastate.dat or the "
+            "SST method has changed since. It is in %s/files. Delete that directory once this "
+            "node has the right data",
+            PATH(data_dir, name));
+    return ls_file_sync_dir(data_dir, err);
 }
 
 /* A script that outlives its server goes no further unless it has begun to replace the files. */
@@ -305,12 +366,14 @@ enum ls_rc ls_kept_settle(const struct ls_kept_dirs *dirs, enum ls_kept_outcome 
     enum ls_rc rc =
         ls_file_read_small(PATH(dirs->data, STAMP), STAMP_BYTES_MAX, &stamp, &size, err);
     if (rc == LS_OK) {
-        rc = is_in_sst(dirs->state, &in_sst, err);
+        rc = is_in_sst(dirs, &in_sst, err);
     } else if (rc == LS_E_NOTFOUND) {
         rc = LS_OK;
     }
     if (rc == LS_OK && in_sst) {
         rc = put_back(dirs, stamp, size, out, err);
+    } else if (rc == LS_OK) {
+        rc = ls_kept_set_aside(dirs->data, err);
     }
     if (rc == LS_OK) {
         ls_kept_drop(dirs->data, -1);

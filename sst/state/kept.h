@@ -9,12 +9,19 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
+
 #define LS_KEPT_DIR ".lockstep-kept.sst"
+#define LS_KEPT_ASIDE_DIR ".lockstep-former-%u.sst" /* from 1 on; only an operator deletes it */
 
 struct ls_kept_dirs {
     const char *data;
     const char *state; /* of grastate.dat */
 };
+
+/* The storage engines' files are in the data directory, under the names that are known here. The
+ * server's options come one a line, their names in lower case and with "-" for "_". */
+bool ls_kept_fits_options(const char *options);
 
 /* While the storage engines are closed. *lock_fd is for ls_kept_drop(); the SST script inherits it.
  * On failure nothing is kept. */
@@ -22,9 +29,15 @@ enum ls_rc ls_kept_make(const struct ls_kept_dirs *dirs, int *lock_fd, struct ls
 /* After grastate.dat has recorded the SST. lock_fd may be -1. */
 void ls_kept_drop(const char *data_dir, int lock_fd);
 
+/* The next start would put files back. */
+bool ls_kept_is_pending(const struct ls_kept_dirs *dirs);
+/* Gives the files up for whatever the data directory holds. Unless they are that database, they may
+ * be the only copy of the data, and move to LS_KEPT_ASIDE_DIR with a warning. */
+enum ls_rc ls_kept_set_aside(const char *data_dir, struct ls_error *err);
+
 enum ls_kept_outcome {
     LS_KEPT_NONE,
-    LS_KEPT_UNNEEDED, /* grastate.dat shows no interrupted SST */
+    LS_KEPT_UNNEEDED, /* grastate.dat shows no interrupted SST: ls_kept_set_aside() */
     LS_KEPT_CHANGED,  /* the kept files are not what they were */
     LS_KEPT_PUT_BACK,
 };

@@ -12,6 +12,7 @@
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/text.h"
 #include "sst/state/grastate.h"
+#include "sst/state/kept.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -25,7 +26,7 @@ struct files {
     struct ls_saved_state_found saved;
     struct ls_identity identity;
     struct ls_start_evidence ev;
-    bool has_log, set_aside, running;
+    bool has_log, set_aside, running, kept;
     struct ls_config config; /* the last in the log */
     char name[LS_NAME_SIZE]; /* of this node, in the last configuration that has it */
     json_t *problems, *notes;
@@ -193,6 +194,7 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
         f->ev.data = ls_grastate_evidence(&f->saved);
         f->ev.data.interrupted_sst = ls_grastate_sst_interrupted(datadir);
         f->ev.data.stored_asked = f->ev.data.view_asked = true; /* and not answered */
+        f->kept = ls_kept_is_pending(&(struct ls_kept_dirs){datadir, state});
         f->set_aside = ls_aside_exists(dir);
         rc = read_log(f, dir, datadir, identity, err);
     }
@@ -245,7 +247,10 @@ static void judge(struct files *f)
 {
     struct ls_uuid cluster = saved_cluster(f);
 
-    if (plan_of(f, true).reason == LS_WHY_INTERRUPTED_SST) {
+    if (f->kept) {
+        add_line(f->problems, "an SST that it chose has not finished. A normal start of the server "
+                              "puts its former data back");
+    } else if (plan_of(f, true).reason == LS_WHY_INTERRUPTED_SST) {
         add_line(f->problems, "an SST into it has not finished, so its data is incomplete");
     } else if (f->saved.missing || f->saved.damaged) {
         add_line(f->problems,
@@ -338,13 +343,14 @@ static json_t *position_json(const struct files *f, const char *datadir)
     char *configured = is_configured(datadir) ? ls_ctl_server_setting("wsrep-node-name") : NULL;
     const char *name = f->name[0] != '\0' ? f->name : configured != NULL ? configured : datadir;
     json_t *o = json_pack(
-        "{s:o, s:o, s:o, s:b, s:o, s:I, s:b, s:b, s:b, s:O, s:O, s:b, s:o, s:o, s:o}", "node",
+        "{s:o, s:o, s:o, s:b, s:o, s:I, s:b, s:b, s:b, s:O, s:O, s:b, s:b, s:o, s:o, s:o}", "node",
         ls_ctl_json_text(name), "member", uuid_json(&f->identity.id), "datadir",
         ls_ctl_json_text(datadir), "running", f->running, "cluster_uuid", uuid_json(&cluster),
         "seqno", (json_int_t)(by_log ? f->ev.files.last.seqno : seqno), "by_log", by_log, "usable",
         usable, "can_vote", by_log && plan_of(f, false).action != LS_START_NEW_LOG, "problems",
-        f->problems, "notes", f->notes, "sst_in_progress", f->ev.data.interrupted_sst, "grastate",
-        grastate_json(&f->saved), "log", log_json(f), "members", members_json(&f->config));
+        f->problems, "notes", f->notes, "sst_in_progress", f->ev.data.interrupted_sst,
+        "former_data_kept", f->kept, "grastate", grastate_json(&f->saved), "log", log_json(f),
+        "members", members_json(&f->config));
 
     free(configured);
     return o;

@@ -290,6 +290,13 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
                *better = ls_ctl_json_get(r->plan, "better");
     bool usable = ls_ctl_member_is(r->source, "usable");
 
+    if (ls_ctl_member_is(r->source, "former_data_kept")) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "An SST into %s has not finished, but its former data are kept. Start "
+                           "the server normally, which puts them back. If it then waits for a "
+                           "primary component, stop it and repeat this command",
+                           name);
+    }
     if (ls_ctl_member_is(r->source, "sst_in_progress") &&
         first_line(r->source, "problems") != NULL) {
         return ls_ctl_fail(LS_CTL_REFUSED,

@@ -8,10 +8,10 @@
 #include "wsrep/os/capture.h"
 #include "wsrep/os/process.h"
 
+#include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum { FILE_OPTIONS = 3 };
 
@@ -64,33 +64,36 @@ enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err)
     return rc;
 }
 
-/* Changes the text. */
-static bool names_any(char *text, const char *const *names)
+static void normalize_names(char *text)
 {
-    bool found = false;
+    bool in_name = true;
 
-    for (char *c = text; (c = strchr(c, '_')) != NULL; c++) {
-        *c = '-';
+    for (char *c = text; *c != '\0'; c++) {
+        in_name = *c == '\n' || (in_name && *c != '=');
+        if (in_name) {
+            *c = (char)(*c == '_' ? '-' : tolower((unsigned char)*c));
+        }
     }
-    for (; *names != NULL; names++) {
-        found = found || strcasestr(text, *names) != NULL;
-    }
-    return found;
 }
 
-bool ls_script_options_may_set(const char *const *names)
+char *ls_script_options_of_server(void)
 {
-    char *server = NULL, **args = NULL;
+    char *text = NULL, **args = NULL;
     size_t count = 0;
-    bool found = print_group("--mysqld", &server, NULL) != LS_OK || names_any(server, names) ||
-                 !ls_process_arguments(&args, &count);
 
-    for (size_t i = 0; !found && i < count; i++) {
-        found = names_any(args[i], names);
+    if (print_group("--mysqld", &text, NULL) != LS_OK || !ls_process_arguments(&args, &count)) {
+        free(text);
+        return NULL;
     }
-    if (args != NULL) {
-        ls_process_arguments_free(args);
+    for (size_t i = 0; text != NULL && i < count; i++) {
+        char *longer;
+        bool ok = asprintf(&longer, "%s\n%s", text, args[i]) >= 0;
+        free(text);
+        text = ok ? longer : NULL;
     }
-    free(server);
-    return found;
+    ls_process_arguments_free(args);
+    if (text != NULL) {
+        normalize_names(text);
+    }
+    return text;
 }

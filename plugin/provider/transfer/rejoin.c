@@ -19,6 +19,8 @@
 #include "wsrep/os/file.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define SAMPLE_US 1000000 /* of the gap's arrival, before the rest is estimated from it */
 #define POLL_US 10000
@@ -34,8 +36,7 @@ enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct
     enum ls_rc rc;
 
     if (ls_recover_storage_is_open()) {
-        ls_kept_drop(dirs.data, -1);
-        return LS_OK;
+        return ls_kept_set_aside(dirs.data, err);
     }
     while ((rc = ls_kept_settle(&dirs, &outcome, &why)) == LS_E_BUSY &&
            ls_clock_us() < deadline_us) { /* each try waits for a second */
@@ -106,9 +107,6 @@ static bool is_subdirectory(const char *dir, const char *of)
 /* The facts that take time to find. */
 static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
 {
-    static const char *const outer_dirs[] = {"innodb-data-home-dir", "innodb-log-group-home-dir",
-                                             "innodb-undo-directory", "aria-log-dir-path", NULL};
-    static const char *const rejects[] = {"wsrep-sst-donor-rejects-queries", NULL};
     const char *dir = p->server.data_dir;
 
     ls_mutex_lock(&p->lock);
@@ -119,12 +117,14 @@ static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
         f->not_kept = "only mariabackup leaves a way back to the present data";
         return;
     }
-    f->blocks_donor = ls_script_options_may_set(rejects);
-    if (ls_script_options_may_set(outer_dirs) || is_subdirectory(s.gcache_dir, dir) ||
+    char *options = ls_script_options_of_server();
+    f->blocks_donor = options == NULL || strstr(options, "wsrep-sst-donor-r") != NULL;
+    if (options == NULL || !ls_kept_fits_options(options) || is_subdirectory(s.gcache_dir, dir) ||
         is_subdirectory(s.base_dir, dir)) {
         f->not_kept = "the present data cannot be kept during an SST, because the storage engines' "
-                      "files or the write-set log have a directory of their own";
+                      "files or the write-set log have a directory or names of their own";
     }
+    free(options);
 }
 
 /* `lock` is held. The counters began at 0: this is the process's first connection. */

@@ -140,8 +140,10 @@ static void test_sst_was_recorded(void **state)
     wipe();
     put("ibdata1", "new system");
     put("grastate.dat", "uuid: 6f1c1a52-0000-4000-8000-000000000001\nseqno: -1\n");
+    assert_false(ls_kept_is_pending(&dirs));
     settle(LS_KEPT_UNNEEDED);
     check_file("ibdata1", "new system");
+    check_file(".lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
 }
 
 static void test_operator_removed_grastate(void **state)
@@ -149,9 +151,41 @@ static void test_operator_removed_grastate(void **state)
     begin_sst();
     wipe();
     put("ibdata1", "from a backup");
-    assert_int_equal(unlink("grastate.dat"), 0);
+    assert_int_equal(unlink("grastate.dat") | mkdir(".lockstep-former-1.sst", 0700), 0);
     settle(LS_KEPT_UNNEEDED);
     check_file("ibdata1", "from a backup");
+    check_file(".lockstep-former-2.sst/files/shop/orders.ibd", "old orders");
+}
+
+static void test_operator_set_safe_to_bootstrap(void **state)
+{
+    begin_sst();
+    wipe();
+    assert_int_equal(unlink("sst_in_progress"), 0);
+    put("grastate.dat",
+        "uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\nsafe_to_bootstrap: 1\n");
+    assert_true(ls_kept_is_pending(&dirs));
+    settle(LS_KEPT_PUT_BACK);
+    check_file("shop/orders.ibd", "old orders");
+    check_file("grastate.dat", BEFORE);
+}
+
+static void test_sst_never_began(void **state)
+{
+    assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_OK);
+    settle(LS_KEPT_UNNEEDED);
+    assert_false(ls_file_exists(".lockstep-former-1.sst"));
+}
+
+static void test_options(void **state)
+{
+    assert_true(ls_kept_fits_options("--datadir=/db\n--innodb-log-file-size=1G"));
+    assert_true(ls_kept_fits_options("--innodb-data-file-path=ibdata1:1G;ibdata2:1G\n--tmpdir=/t"));
+    assert_false(ls_kept_fits_options("--innodb-data-file-path=system1:12M:autoextend"));
+    assert_false(ls_kept_fits_options("--innodb-data-file-path=ibdata1:1G;more:1G"));
+    assert_false(ls_kept_fits_options("--innodb-data-file-path=ibdata/../../x:1G"));
+    assert_false(ls_kept_fits_options("--innodb-data-file-path\nsystem1:12M"));
+    assert_false(ls_kept_fits_options("--loose-innodb-undo-dir=/undo"));
 }
 
 static void test_files_elsewhere_are_not_kept(void **state)
@@ -169,9 +203,15 @@ static void test_files_elsewhere_are_not_kept(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(test_put_back_over_the_donors_files), TEST(test_server_ran_on_the_whole_database),
-        TEST(test_server_ran_on_a_part_of_it),     TEST(test_sst_was_recorded),
-        TEST(test_operator_removed_grastate),      TEST(test_files_elsewhere_are_not_kept),
+        TEST(test_put_back_over_the_donors_files),
+        TEST(test_server_ran_on_the_whole_database),
+        TEST(test_server_ran_on_a_part_of_it),
+        TEST(test_sst_was_recorded),
+        TEST(test_operator_removed_grastate),
+        TEST(test_files_elsewhere_are_not_kept),
+        TEST(test_operator_set_safe_to_bootstrap),
+        TEST(test_sst_never_began),
+        TEST(test_options),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
