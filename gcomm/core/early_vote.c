@@ -8,6 +8,7 @@
 #include "gcomm/core/early_vote.h"
 
 #include "gcomm/core/internal.h"
+#include "gcomm/core/quorum.h"
 
 void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev)
 {
@@ -15,6 +16,9 @@ void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev)
 
     if (ev->u.submit.entry_type == LS_ENTRY_SST_REQUEST) {
         c->requested_sst = true;
+        /* Also a learner that continues its log, as one that has chosen the SST (rule 45). */
+        c->awaits_data |=
+            c->role == LS_ROLE_FOLLOWER && !core_quorum_is_voter(&c->latest, &c->me.id);
     } else if (ev->u.submit.entry_type == LS_ENTRY_STATE &&
                ls_member_state_decode(ev->u.submit.payload, ev->u.submit.size, &s, NULL) == LS_OK &&
                ls_node_is_full(s.state)) {

@@ -560,8 +560,8 @@ struct ls_core {
     int64_t quorum_seen_us;
     struct states states;
 
-    /* Admitted with a new log, and has not submitted a state with complete data yet. It may vote
-     * meanwhile (rule 36), but never campaigns. */
+    /* Admitted with a new log, or has requested an SST as a learner, and has not submitted a state
+     * with complete data yet. It may vote meanwhile (rule 36), but never campaigns. */
     bool awaits_data;
 
     bool requested_sst;           /* this process has submitted an SST request */

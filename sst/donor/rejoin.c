@@ -65,6 +65,9 @@ static const char *find_objection(const struct ls_rejoin_facts *f, const struct 
     if (others->synced < SYNCED_WANTED) {
         return "an SST would leave no other node Synced";
     }
+    if (f->config->format < LS_FORMAT_EARLY_VOTE) {
+        return "this cluster format gives a node no vote during an SST";
+    }
     if (f->without_log) {
         return "this database has come without a write-set log, as from a backup";
     }

@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # The files that a node keeps during an SST of its own choice are its whole database, or it takes the IST. They survive what
-# an operator tries when that node is the last one.
+# an operator tries when that node is the last one. The cluster survives the donor.
 SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
 test_begin
+must with_plugin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT); INSERT INTO t.n SELECT seq, 0 FROM t.seq_1_to_10"
 data=$(node_dir 3)/data
@@ -14,10 +15,27 @@ NODE_OPTIONS="rejoin.apply_rate=1;rejoin.copy_rate=100M" node_configure 3
 
 miss() {
     must node_stop 3
-    yes "UPDATE t.n SET n = n + 1;" | head -n 100 | client 1
+    yes "UPDATE t.n SET n = n + 1;" | head -n 1000 | client 1
     log_mark 3
 }
 recover() { ctl_exits "$1" 3 recover --yes --force --datadir="$data" --start-command=; }
+
+votes() { status 1 lockstep_members | grep -qE "node3: [A-Za-z]+, weight 1(\$|;)"; }
+
+say "the donor dies"
+miss
+node_launch 3 --wsrep-sst-donor=node2
+must wait_until 60 log_adds 3 "Selected .* as donor"
+mapfile -t script < <(pgrep -s "$(node_pid 3)" -f wsrep_sst_mariabackup)
+must kill -STOP "${script[@]}"
+expect "the joiner gets its vote" wait_until 30 votes
+node_kill 2
+expect "the cluster goes on" wait_until 30 sql 1 "UPDATE t.n SET n = 100"
+must node_start 2
+node_kill 3
+log_mark 3
+must node_start 3
+expect "the joiner returns by IST" came_back_by_ist 3
 
 say "a system tablespace with another name"
 miss
@@ -45,4 +63,4 @@ must wait_until 60 log_says 3 "waiting for a primary component"
 must node_stop 3
 expect "recover then marks the node" recover 0
 must node_start 3 --wsrep-new-cluster
-expect_same "it has every commit" 2000 "$(sql 3 "SELECT SUM(n) FROM t.n")"
+expect_same "it has every commit" 21000 "$(sql 3 "SELECT SUM(n) FROM t.n")"

@@ -15,7 +15,7 @@ static struct ls_config config;
 /* Member 0 returns to two Synced nodes. It lacks 1,000 s of work, and has 1 GiB of data. */
 static struct ls_rejoin_facts long_gap(void)
 {
-    config = (struct ls_config){.count = 3};
+    config = (struct ls_config){.count = 3, .format = LS_FORMAT_EARLY_VOTE};
     for (uint8_t i = 0; i < 3; i++) {
         config.members[i] = (struct ls_member){.id = {.b = {1, i}},
                                                .role = i == 0 ? LS_MEMBER_LEARNER : LS_MEMBER_VOTER,
@@ -120,6 +120,9 @@ static void test_obstacles(void **state)
         f.sst_forced = true;
         check(&f, !cases[i].veto, cases[i].veto ? cases[i].words : "rejoin.method is sst");
     }
+    f = long_gap();
+    config.format = LS_FORMAT_EARLY_VOTE - 1;
+    check(&f, false, "no vote during an SST");
     f = long_gap();
     f.not_kept = "the reason";
     check(&f, false, "the reason");
