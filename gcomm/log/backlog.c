@@ -59,6 +59,50 @@ uint64_t ls_log_unallocated_bytes(struct ls_log *log)
     return log->backlog.unallocated;
 }
 
+/* ---- sharing ---- */
+
+struct shared_loan {
+    struct ls_log_loan loan;
+    size_t refs;
+};
+
+static void release_shared(void *ctx, const void *payload)
+{
+    struct shared_loan *s = ctx;
+
+    if (--s->refs == 0) {
+        s->loan.release(s->loan.ctx, payload);
+        free(s);
+    }
+}
+
+struct ls_log_loan ls_backlog_share_again(const struct ls_log_loan *loan)
+{
+    ((struct shared_loan *)loan->ctx)->refs++;
+    return *loan;
+}
+
+bool ls_backlog_share(struct ls_log *log, uint64_t index, struct ls_log_loan *out)
+{
+    struct ls_backlog *b = &log->backlog;
+
+    if (b->count == 0 || index - b->items[0].entry.index >= b->count) {
+        return false;
+    }
+    struct ls_backlog_item *item = &b->items[index - b->items[0].entry.index];
+    if (item->loan.release != release_shared) {
+        struct shared_loan *s = is_lent(item) ? malloc(sizeof(*s)) : NULL;
+
+        if (s == NULL) {
+            return false;
+        }
+        *s = (struct shared_loan){item->loan, 1};
+        item->loan = (struct ls_log_loan){item->loan.payload, release_shared, s};
+    }
+    *out = ls_backlog_share_again(&item->loan);
+    return true;
+}
+
 /* ---- adding ---- */
 
 static enum ls_rc no_memory(struct ls_error *err)

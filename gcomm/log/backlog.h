@@ -41,6 +41,11 @@ enum ls_rc ls_backlog_add_lent(struct ls_log *log, const struct ls_entry *e,
 /* The flush of a log with a backlog: publishes what is written, and starts the next large write. */
 enum ls_rc ls_backlog_flush(struct ls_log *log, struct ls_error *err);
 bool ls_backlog_get(const struct ls_log *log, uint64_t index, struct ls_entry *out);
+/* Another loan of a lent payload, which may outlive its item. False: the backlog has no such entry,
+ * or there is no memory. */
+bool ls_backlog_share(struct ls_log *log, uint64_t index, struct ls_log_loan *out);
+/* One more loan of the payload that ls_backlog_share() has given. */
+struct ls_log_loan ls_backlog_share_again(const struct ls_log_loan *loan);
 /* Stops the thread, and drops what a failure has left. */
 void ls_backlog_free(struct ls_log *log);
 

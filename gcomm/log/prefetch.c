@@ -42,6 +42,43 @@ static const struct ls_log_pos *before_fresh(const struct ls_log *log, bool late
     return pos->index > log->segments[0]->base.index ? pos : &log->segments[0]->base;
 }
 
+/* ---- large entries that are still being written ---- */
+
+static const struct ls_log_loan *find_unwritten(const struct ls_prefetch *p, uint64_t index)
+{
+    for (size_t i = 0; i < p->unwritten_count; i++) {
+        if (p->unwritten[i].index == index) {
+            return &p->unwritten[i].loan;
+        }
+    }
+    return NULL;
+}
+
+/* Such an entry is sent from memory: a quorum must not wait for this node's disk (rule 19). */
+static bool hold_unwritten(struct ls_log *log, uint64_t index)
+{
+    struct ls_prefetch *p = &log->prefetch;
+
+    if (find_unwritten(p, index) != NULL) {
+        return true;
+    }
+    if (p->unwritten_count == LS_PREFETCH_UNWRITTEN ||
+        !ls_backlog_share(log, index, &p->unwritten[p->unwritten_count].loan)) {
+        return false;
+    }
+    p->unwritten[p->unwritten_count++].index = index;
+    return true;
+}
+
+static void release_unwritten(struct ls_prefetch *p)
+{
+    while (p->unwritten_count > 0) {
+        const struct ls_log_loan *loan = &p->unwritten[--p->unwritten_count].loan;
+
+        loan->release(loan->ctx, loan->payload);
+    }
+}
+
 /* ---- the batches ---- */
 
 static void unref(struct ls_batch *b)
@@ -159,7 +196,13 @@ static void give_back(void *ctx, const void *payload)
 
 bool ls_log_lend(struct ls_log *log, uint64_t index, struct ls_log_loan *out)
 {
+    const struct ls_log_loan *unwritten = find_unwritten(&log->prefetch, index);
     size_t i;
+
+    if (unwritten != NULL) {
+        *out = ls_backlog_share_again(unwritten);
+        return true;
+    }
     struct ls_batch *b =
         find(log, &(struct ls_batch_want){.kind = LS_BATCH_LARGE, .index = index}, &i);
 
@@ -359,7 +402,7 @@ bool ls_prefetch_read_now(struct ls_log *log, const struct ls_batch_want *want)
     return r.rc == LS_OK;
 }
 
-/* A large entry that is still being written stays in the queue. */
+/* A large entry that is still being written, and could not be held, stays in the queue. */
 static void start_reads(struct ls_log *log)
 {
     struct ls_prefetch *p = &log->prefetch;
@@ -434,7 +477,8 @@ bool ls_log_prepare(struct ls_log *log, const struct ls_need *need)
         return true;
     }
     want.kind = need->size > LS_LOG_LARGE_BYTES ? LS_BATCH_LARGE : LS_BATCH_PAYLOAD;
-    return (fresh && want.kind == LS_BATCH_PAYLOAD) || request(log, &want);
+    return (want.kind == LS_BATCH_LARGE ? hold_unwritten(log, need->index) : fresh) ||
+           request(log, &want);
 }
 
 bool ls_log_collect(struct ls_log *log, uint64_t delivered, bool *corrupt)
@@ -443,6 +487,7 @@ bool ls_log_collect(struct ls_log *log, uint64_t delivered, bool *corrupt)
     bool finished = false;
 
     p->delivered = delivered;
+    release_unwritten(p);
     for (size_t lane = 0; lane < 2; lane++) {
         struct ls_batch_read *r = ls_read_thread_take(&p->threads[lane], false);
 
@@ -461,6 +506,7 @@ void ls_log_cancel_reads(struct ls_log *log)
     struct ls_prefetch *p = &log->prefetch;
 
     p->want_count = 0;
+    release_unwritten(p);
     for (size_t lane = 0; lane < 2; lane++) {
         struct ls_batch_read *r = ls_read_thread_take(&p->threads[lane], true);
 

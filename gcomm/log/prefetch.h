@@ -12,7 +12,17 @@
 #define LS_PREFETCH_WANTS 64
 #define LS_PREFETCH_FAILURES 8
 
+#define LS_PREFETCH_UNWRITTEN 16
+
 struct ls_prefetch {
+    /* Prepared payloads of the backlog, until the next ls_log_collect(). Their write may end before
+     * they are lent. */
+    struct {
+        uint64_t index;
+        struct ls_log_loan loan;
+    } unwritten[LS_PREFETCH_UNWRITTEN];
+    size_t unwritten_count;
+
     struct ls_log_pos aged;  /* the fresh entries follow this position, */
     struct ls_log_pos aging; /* and this one after the next ls_log_age() */
     uint64_t delivered;
