@@ -101,6 +101,30 @@ static void test_the_writer_goes_on(void **state)
     fixture_check_reopened(f, 5, 0);
 }
 
+/* Also if the write ends between the preparation and the loan, and the log lets go of it. */
+static void test_an_unwritten_payload_can_be_sent(void **state)
+{
+    struct fixture *f = *state;
+    struct ls_need need = {.kind = LS_NEED_PAYLOAD, .index = 3, .size = LARGE};
+    struct ls_entry e;
+    struct ls_log_loan loan;
+    bool corrupt = false;
+
+    fixture_open(f);
+    hold_third(f, false);
+    assert_true(ls_log_prepare(f->log, &need));
+    held_write_release(false);
+    flush_until(f, 5);
+    assert_true(ls_log_lend(f->log, 3, &loan));
+    assert_false(ls_log_collect(f->log, 0, &corrupt));
+    assert_true(ls_log_peek(f->log, 3, &e));
+    e.payload = loan.payload;
+    fixture_check_entry(&e, 0);
+    assert_int_equal(loans, 1);
+    loan.release(loan.ctx, loan.payload);
+    assert_int_equal(loans, 0);
+}
+
 static void test_a_crash_meanwhile_is_no_corruption(void **state)
 {
     struct fixture *f = *state;
@@ -278,6 +302,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_the_writer_goes_on),
+        TEST(test_an_unwritten_payload_can_be_sent),
         TEST(test_a_crash_meanwhile_is_no_corruption),
         TEST(test_waiting_entries_are_checked),
         TEST(test_segments_end_while_the_backlog_never_does),
