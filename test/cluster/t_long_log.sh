@@ -63,6 +63,7 @@ must rm -r "$(node_dir 3)/data"
 must mv "$LS_WORK/data3" "$(node_dir 3)/data"
 must dd if=/dev/zero of="$oldest" bs=4096 seek=1 count=2000 conv=notrunc status=none
 must dd if=/dev/zero of="$oldest" bs=1 seek=1024 count=3072 conv=notrunc status=none
+sleep 7 # for 5 s, node1 keeps in memory what it has read for the last IST
 log_mark 1 2 3
 must node_start 3
 expect "the corruption is found and named" log_adds 1 "$(basename "$oldest") is corrupt at offset .*seqnos [0-9]+ to [0-9]+ are discarded"
