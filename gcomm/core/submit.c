@@ -263,7 +263,7 @@ static void order_own(struct ls_core *c, struct submission *s, const void *paylo
         return;
     }
     if (payload == NULL && s->state != NULL) {
-        /* The core decodes this entry itself. It takes a copy, since the action outlives the
+        /* The core decodes this entry itself. The payload is copied, since the action outlives the
          * submission. */
         void *copy = core_scratch(c, s->size);
         memcpy(copy, s->state, s->size);
