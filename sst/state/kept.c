@@ -241,12 +241,22 @@ static enum ls_rc is_in_sst(const struct ls_kept_dirs *dirs, bool *out, struct l
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
+/* One that cannot be read is not absent. */
+static bool lacks_stamp(const char *data_dir)
+{
+    char *stamp = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(PATH(data_dir, STAMP), STAMP_BYTES_MAX, &stamp, &size, NULL);
+
+    free(stamp);
+    return rc == LS_E_NOTFOUND;
+}
+
 bool ls_kept_is_pending(const struct ls_kept_dirs *dirs)
 {
     bool in_sst = false;
 
-    return ls_file_exists(PATH(dirs->data, STAMP)) && is_in_sst(dirs, &in_sst, NULL) == LS_OK &&
-           in_sst;
+    return !lacks_stamp(dirs->data) && is_in_sst(dirs, &in_sst, NULL) == LS_OK && in_sst;
 }
 
 enum ls_rc ls_kept_set_aside(const char *data_dir, struct ls_error *err)
@@ -254,7 +264,7 @@ enum ls_rc ls_kept_set_aside(const char *data_dir, struct ls_error *err)
     char name[NAME_MAX];
     unsigned number = 0;
 
-    if (!ls_file_exists(PATH(data_dir, STAMP)) || is_linked(PATH(data_dir, FILES), data_dir, 0)) {
+    if (lacks_stamp(data_dir) || is_linked(PATH(data_dir, FILES), data_dir, 0)) {
         ls_kept_drop(data_dir, -1);
         return LS_OK;
     }

@@ -198,20 +198,27 @@ static void test_files_elsewhere_are_not_kept(void **state)
     check_file("shop/orders.ibd", "old orders");
 }
 
+static void test_an_unreadable_stamp_is_not_absent(void **state)
+{
+    begin_sst();
+    wipe();
+    ls_file_close(lock_fd);
+    assert_int_equal(unlink(LS_KEPT_DIR "/stamp"), 0);
+    assert_int_equal(symlink("stamp", LS_KEPT_DIR "/stamp"), 0); /* fails for root too */
+    assert_int_equal(ls_kept_set_aside(".", NULL), LS_OK);
+    check_file(".lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(test_put_back_over_the_donors_files),
-        TEST(test_server_ran_on_the_whole_database),
-        TEST(test_server_ran_on_a_part_of_it),
-        TEST(test_sst_was_recorded),
-        TEST(test_operator_removed_grastate),
-        TEST(test_files_elsewhere_are_not_kept),
-        TEST(test_operator_set_safe_to_bootstrap),
-        TEST(test_sst_never_began),
-        TEST(test_options),
+        TEST(test_put_back_over_the_donors_files),    TEST(test_server_ran_on_the_whole_database),
+        TEST(test_server_ran_on_a_part_of_it),        TEST(test_sst_was_recorded),
+        TEST(test_operator_removed_grastate),         TEST(test_files_elsewhere_are_not_kept),
+        TEST(test_operator_set_safe_to_bootstrap),    TEST(test_sst_never_began),
+        TEST(test_an_unreadable_stamp_is_not_absent), TEST(test_options),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
