@@ -10,6 +10,9 @@
 #define SLICE_BYTES LS_LOG_BUFFER_BYTES
 /* From this size on the disk starts on each slice at once, so the sync has little left to do. */
 #define EARLY_WRITEBACK_BYTES (8 * SLICE_BYTES)
+/* The thread stays at most this far ahead of the disk. Every other sync on that disk, of the
+ * database or of another node, waits behind what is queued. */
+#define QUEUED_BYTES (8 * SLICE_BYTES)
 
 static uint64_t stride_of(const struct ls_large_write *w)
 {
@@ -75,20 +78,28 @@ static void write_entry(struct ls_large_write *w, const struct ls_piece *pieces,
     size_t head_bytes = ls_log_head_bytes(s->cipher != NULL);
     uint64_t at = s->used + head_bytes;
     struct ls_cipher_run run = {0};
+    int pace_fd = -1; /* without it, the write is not paced */
 
     if (s->cipher != NULL) {
         run = ls_seal_begin(s->cipher, &w->head);
+    }
+    if (t != NULL && w->entry.size > QUEUED_BYTES) {
+        (void)ls_file_open(s->path, LS_FILE_READ, &pace_fd, NULL);
     }
     for (size_t i = 0; i < count; i++) {
         for (size_t done = 0, n; done < pieces[i].len && w->rc == LS_OK; done += n, at += n) {
             n = pieces[i].len - done < SLICE_BYTES ? pieces[i].len - done : SLICE_BYTES;
             w->rc = write_slice(w, &run,
                                 (struct ls_piece){(const uint8_t *)pieces[i].data + done, n}, at);
+            if (pace_fd >= 0 && at >= s->used + QUEUED_BYTES) {
+                ls_file_await_writeback(pace_fd, at - QUEUED_BYTES, n);
+            }
             if (t != NULL) {
                 note_progress(t);
             }
         }
     }
+    ls_file_close(pace_fd);
     if (s->cipher != NULL && !ls_seal_end(&run, &w->head, s->key) && w->rc == LS_OK) {
         w->rc = ls_log_cannot_encrypt(&w->entry, &w->error);
     }

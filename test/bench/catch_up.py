@@ -95,6 +95,7 @@ def longest_gap_ms(servers: Servers, row: Row) -> float:
     connection.execute("COMMIT")
     connection.close()
     servers.wait_commits(servers.writers)
+    os.sync()  # or the gap is that of the other nodes, which still write the updates
     log = f"{work}/n{AWAY}/error.log"
     before = os.path.getsize(log)
     pids = [evict(socket) for socket in servers.sockets.values() if row.cold]

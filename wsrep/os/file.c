@@ -350,6 +350,11 @@ void ls_file_begin_writeback(int fd, uint64_t offset, uint64_t size)
     (void)sync_file_range(fd, (off_t)offset, (off_t)size, SYNC_FILE_RANGE_WRITE);
 }
 
+void ls_file_await_writeback(int own_fd, uint64_t offset, uint64_t size)
+{
+    (void)sync_file_range(own_fd, (off_t)offset, (off_t)size, SYNC_FILE_RANGE_WAIT_BEFORE);
+}
+
 void ls_file_drop_mapped(const uint8_t *map, size_t size)
 {
     (void)madvise((void *)map, size, MADV_DONTNEED);

@@ -76,6 +76,10 @@ void ls_file_unmap(const uint8_t *map, size_t size);
 void ls_file_expect_read(int fd, uint64_t offset, uint64_t size);
 /* Starts to write this part to the disk. The next sync reports an error. */
 void ls_file_begin_writeback(int fd, uint64_t offset, uint64_t size);
+/* Waits until the disk has taken what was started there; that makes nothing durable. The kernel
+ * reports a write error once for each open file and this call drops it, so `own_fd` must have been
+ * opened apart from the descriptor that is synced. */
+void ls_file_await_writeback(int own_fd, uint64_t offset, uint64_t size);
 /* Releases the pages of a whole mapping, which stays valid. */
 void ls_file_drop_mapped(const uint8_t *map, size_t size);
 /* Writes the file's changed pages and drops those that are not mapped from the page cache. After
