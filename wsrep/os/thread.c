@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
 
 #define LOST_SIGNAL_US 1000000
 
@@ -127,6 +128,11 @@ void ls_thread_detach(ls_thread t)
 {
     int rc = pthread_detach(t);
     LS_ASSERT(rc == 0);
+}
+
+int ls_thread_id(void)
+{
+    return gettid();
 }
 
 void ls_thread_sleep(int64_t us)

@@ -42,6 +42,8 @@ bool ls_thread_start(ls_thread *t, const char *name, void *(*fn)(void *), void *
 void ls_thread_join(ls_thread t);
 void ls_thread_detach(ls_thread t); /* instead of joining it */
 
+/* The kernel's id of this thread. */
+int ls_thread_id(void);
 void ls_thread_sleep(int64_t us);
 /* Lets other runnable threads run first. */
 void ls_thread_yield(void);

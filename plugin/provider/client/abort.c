@@ -4,6 +4,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/fragment.h"
+#include "plugin/provider/mariadb/victim.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 
@@ -16,14 +17,27 @@ struct abort_call {
     enum ls_abort_action action;
     bool sent;      /* it is in flight: its certification result lets it go */
     bool executing; /* it had no write-set in flight */
+    bool foreign;   /* the victim is no local transaction */
 };
+
+/* Or else a stream of another node has the same id (trap 41). The lock is held. */
+static bool is_victim(const struct ls_trx *trx)
+{
+    return trx->connection == NULL || (!trx->given_up && ls_victim_is(trx->connection));
+}
 
 static void abort_one(struct ls_trx *trx, void *arg)
 {
     struct abort_call *call = arg;
     ls_mutex_lock(&trx->lock);
+    call->foreign = !is_victim(trx);
+    if (call->foreign) {
+        ls_mutex_unlock(&trx->lock);
+        return;
+    }
     call->executing = trx->state == LS_TRX_EXECUTING;
     call->action = ls_trx_abort(trx, call->bf_seqno);
+    trx->given_up = call->action != LS_ABORT_REFUSED;
     call->victim_seqno = trx->seqno;
     call->sent = call->action == LS_ABORT_DONE && trx->state == LS_TRX_SENT;
     if (call->sent) {
@@ -46,11 +60,13 @@ wsrep_status_t ls_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno, wsr
                               .victim_seqno = WSREP_SEQNO_UNDEFINED,
                               .action = LS_ABORT_DONE};
 
-    ls_trx_with(&p->client->trxs, victim, abort_one, &call);
+    if (!ls_trx_with(&p->client->trxs, victim, abort_one, &call)) {
+        call.foreign = !ls_victim_may_be_local(victim);
+    }
     *victim_seqno = call.victim_seqno;
     /* The server passes no seqno for DDL, nor for KILL, which is no conflict. */
     int64_t winner = bf_seqno > 0 ? bf_seqno : ls_running_statement(&p->running);
-    if (call.action != LS_ABORT_REFUSED && winner > 0) {
+    if (call.action != LS_ABORT_REFUSED && !call.foreign && winner > 0) {
         ls_victims_add(&p->client->victims, victim, (struct ls_victim){winner, ls_clock_wall_ms()});
     }
     if (call.action == LS_ABORT_KICK_SUBMIT) {

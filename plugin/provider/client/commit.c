@@ -17,6 +17,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/victim.h"
 #include "plugin/provider/node/change_guard.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -58,6 +59,7 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
         trx = ls_trx_create(&p->client->trxs, handle->trx_id);
         if (trx != NULL) {
             ls_ws_set_max_size(trx->builder, atomic_load(&p->client->max_ws_size));
+            ls_trx_run_on(trx, ls_victim_connection(handle->trx_id));
         }
         if (ls_session_creates_table()) {
             creating.set = true;
@@ -216,6 +218,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
 static void retire(struct ls_provider *p, struct ls_trx *trx, wsrep_trx_meta_t *meta)
 {
     ls_submit_clear_meta(meta);
+    ls_trx_give_up(trx);
     ls_mutex_lock(&trx->lock);
     trx->retired = true;
     ls_mutex_unlock(&trx->lock);
@@ -604,7 +607,10 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
     ls_server_release_locks(trx->yielded);
     ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, NULL, NULL);
     ls_monitor_wait(&p->apply_order, trx->seqno - 1, -1, NULL, NULL);
+    /* The server replays on a connection of its own, which ends before the release. */
+    ls_trx_run_on(trx, ls_victim_connection(trx->id));
     wsrep_status_t rc = replay_entry(p, trx, trx_ctx);
+    ls_trx_give_up(trx);
     if (rc == WSREP_OK && trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
     }

@@ -27,11 +27,12 @@ enum ls_guarantee {
     LS_FOR_KEYS = 1 << 16,
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
+    LS_FOR_STREAMS = 1 << 22,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
-     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER)
+     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_STREAMS)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
 
 struct ls_server_text {
@@ -115,8 +116,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
     FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
     FN(LS_FOR_REPLACE, is_local, "wsrep_thd_is_local", bool, const void *thd)                      \
-    FN(LS_FOR_REPLACE, transaction_id, "wsrep_thd_transaction_id", unsigned long long,             \
-       const void *thd)                                                                            \
+    FN(LS_FOR_REPLACE | LS_FOR_STREAMS, transaction_id, "wsrep_thd_transaction_id",                \
+       unsigned long long, const void *thd)                                                        \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
@@ -211,8 +212,12 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE | LS_FOR_ALTER, transaction_state,                            \
        "wsrep_thd_transaction_state_str", const char *, const void *thd)                           \
-    FN(LS_FOR_WAITS | LS_FOR_ALTER, lock, "wsrep_thd_LOCK", void, const void *thd)                 \
-    FN(LS_FOR_WAITS | LS_FOR_ALTER, unlock, "wsrep_thd_UNLOCK", void, const void *thd)             \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, lock, "wsrep_thd_LOCK", void,                 \
+       const void *thd)                                                                            \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, unlock, "wsrep_thd_UNLOCK", void,             \
+       const void *thd)                                                                            \
+    /* a stream of another node is not taken for a local transaction */                            \
+    VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

@@ -221,6 +221,8 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
 {
     trx->id = id;
     trx->conn = UINT64_MAX;
+    trx->connection = NULL;
+    trx->given_up = false;
     trx->state = LS_TRX_EXECUTING;
     trx->aborted = false;
     trx->streaming = false;
@@ -228,6 +230,21 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->fenced = false;
     trx->append_rc = LS_OK;
     forget_writeset(trx);
+}
+
+void ls_trx_run_on(struct ls_trx *trx, void *connection)
+{
+    ls_mutex_lock(&trx->lock);
+    trx->connection = connection;
+    trx->given_up = false;
+    ls_mutex_unlock(&trx->lock);
+}
+
+void ls_trx_give_up(struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    trx->given_up = true;
+    ls_mutex_unlock(&trx->lock);
 }
 
 bool ls_trx_is_streaming(struct ls_trx *trx)

@@ -74,6 +74,8 @@ struct ls_trx {
     ls_cond cond; /* the state moved on from SUBMITTING or SENT */
     uint64_t id;  /* the server's, or the connection of a TOI */
     uint64_t conn;
+    void *connection; /* the server's, to tell whom a BF abort means; NULL: unknown */
+    bool given_up;    /* the server aborts it no more, and its connection may have ended */
     enum ls_trx_state state;
     bool aborted;   /* by an ordered write-set, see abort in the drawing */
     bool sent;      /* it has left the send queue */
@@ -124,6 +126,11 @@ enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno);
 /* Sets the certification result, with the lock held. Wakes the client. */
 void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends_on,
                    uint64_t index);
+
+/* From now on it runs on this connection; NULL: one that is unknown. Takes the lock. */
+void ls_trx_run_on(struct ls_trx *trx, void *connection);
+/* Takes the lock. */
+void ls_trx_give_up(struct ls_trx *trx);
 
 /* Takes the lock. */
 bool ls_trx_is_streaming(struct ls_trx *trx);
