@@ -1,13 +1,12 @@
 # The whole cluster goes back: to snapshots of all disks that were taken one after the other, then to a backup of one
 # server by mariabackup. Each time it is one cluster with the same rows, writes go on, and nothing written since is lost.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/start.sh"
 need mariabackup
 test_begin
 must cluster_start 3
 must keys_table 1 t.k
 row() { must sql "$1" "INSERT INTO t.k VALUES ('$2')"; }
 has() { [ "$(sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM t.k WHERE k = '$2'")" = "${3:-1}" ]; }
-data_of() { echo "$(node_dir "$1")/data"; }
 
 # A disk as it is at one moment, under a server that does not know of it: the process stands still meanwhile.
 snapshot() {
@@ -47,8 +46,14 @@ for i in 1 2; do node_launch $i; done
 for i in 1 2; do must node_wait $i 90; done
 row 1 "without the third"
 for i in 1 2; do node_kill $i; done
+log_mark 3
 for i in 3 2 1; do node_launch $i; done
-for i in 1 2 3; do must node_wait $i 90; done
+for i in 1 2; do must node_wait $i 90; done
+expect "older snapshots of a quorum have lost a commit" has 1 "before 3" 0
+expect "the node that has it does not join" ends_within 90 3
+expect "and names it" log_adds 3 "These commits would be lost.*log.discard="
+node_kill 3
+must node_start 3 "$(with_option 3 "$(named_discard 3)")"
 expect "one comes later: one cluster" cluster_wait_size 3 1 2 3
 expect "with what was written without it" has 3 "without the third"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
