@@ -10,6 +10,7 @@ must cluster_start 3
 must keys_table 1 t.k
 flushes() { sql 2 "SELECT @@innodb_flush_log_at_trx_commit"; }
 expect_same "the storage engine writes its log at commit" 1 "$(flushes)"
+expect "and the node says so" log_says 2 "innodb_flush_log_at_trx_commit was 0 and is 1 now, because log_bin is on"
 must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 expect "also when somebody sets that back" wait_until 10 eval '[ "$(flushes)" = 1 ]'
 for round in 1 2 3 4 5; do

@@ -338,6 +338,7 @@ void stage_start(struct stage *s, int i, bool fresh)
                                       .weight = 1,
                                       .state = LS_NODE_JOINER,
                                       .no_data = n->arbitrator,
+                                      .reader = n->reader,
                                       .proto_app = 4},
                                .position = -1,
                                .keep = n->keep,

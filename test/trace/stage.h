@@ -36,6 +36,7 @@ struct node {
     bool cut[NODES]; /* what it says to this one is lost, over a connection that stays */
     bool paused;     /* what comes in waits */
     bool arbitrator;
+    bool reader;                 /* read.mode=lease */
     bool old;                    /* tells its peers that it supports only the oldest format */
     bool slow[NODES];            /* big payloads to this one stay under way, */
     struct message *late[NODES]; /* the first of them */

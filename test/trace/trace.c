@@ -109,10 +109,11 @@ static void show(struct stage *s)
         }
         stage_say(s,
                   "n%d: %s, epoch %" PRIu64 " of %u, term %" PRIu64 ", leader %s, last %" PRIu64
-                  ", commit %" PRIu64 "%s, pending %u, staged %zu",
+                  ", commit %" PRIu64 "%s%s, pending %u, staged %zu",
                   i, st.primary ? "primary" : "not primary", st.config->epoch, st.config->count,
                   st.term, leader, st.last.index, st.commit,
-                  st.sure_until_us > s->now_us ? ", sure" : "", st.pending, st.buffered);
+                  st.sure_until_us > s->now_us ? ", sure" : "", st.read_lease ? ", lease" : "",
+                  st.pending, st.buffered);
     }
 }
 
@@ -218,6 +219,9 @@ static bool command(struct stage *s, const char *line)
         stage_start(s, a, true);
     } else if (sscanf(line, "arbitrator n%d", &a) == 1) {
         s->nodes[a].arbitrator = true;
+        stage_start(s, a, true);
+    } else if (sscanf(line, "reader n%d", &a) == 1) {
+        s->nodes[a].reader = true;
         stage_start(s, a, true);
     } else if (sscanf(line, "fetch n%d n%d", &a, &b) == 2) {
         struct ls_event ev = {.type = LS_EV_JOIN, .u.join.fetch_from = stage_id_of(b)};

@@ -211,6 +211,18 @@ static void test_limit(void **state)
     assert_string_equal(config.missing[LS_MAX_MEMBERS - 1].name, name);
 }
 
+/* The number is that of docs/guarantees.md. */
+static void test_member_limit(void **state)
+{
+    struct ls_member more = member("more", "y:1");
+
+    while (config.count < 32) {
+        join(member("node", "x:1"));
+    }
+    assert_false(ls_config_add(&config, &more));
+    assert_int_equal(config.count, 32);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -220,6 +232,7 @@ int main(void)
         cmocka_unit_test_setup(test_guest, begin),
         cmocka_unit_test_setup(test_other_cluster_and_older_format, begin),
         cmocka_unit_test_setup(test_limit, begin),
+        cmocka_unit_test_setup(test_member_limit, begin),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,81 @@
+# The cases of "Where nodes can diverge" in docs/guarantees.md end as it says: a vote discards the second transaction, or
+# lockstepctl verify finds the difference. The advice beside a case avoids it.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+THREADS=1 # so that one lock holds back all that a node applies
+test_begin
+must cluster_start 3
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL)"
+must session_open gate 2
+run() { client "$1" --default-character-set=utf8mb4 --force t <<<"$2;"; }
+differs() { ctl_exits 1 1 verify "t.$1" && ctl_said "table t.$1: "; }
+is_equal() { ctl_exits 0 1 verify "t.$1"; }
+
+must run 1 "CREATE TABLE local (id INT PRIMARY KEY); SET wsrep_on=OFF; INSERT INTO local VALUES (1)"
+expect "a write with wsrep_on=OFF stays on its node" differs local
+must run 1 "CREATE TABLE aria (id INT PRIMARY KEY) ENGINE=Aria; INSERT INTO aria VALUES (1)"
+expect "so does one to another storage engine" differs aria
+must run 1 "SET GLOBAL wsrep_mode=REPLICATE_ARIA; CREATE TABLE named LIKE aria; INSERT INTO named VALUES (1)"
+expect "unless wsrep_mode names it" is_equal named
+
+bulk="SET unique_checks=0, foreign_key_checks=0; BEGIN"
+must run 1 "CREATE TABLE committed LIKE local; CREATE TABLE rolled_back LIKE local"
+run 1 "$bulk; INSERT INTO committed VALUES (1); INSERT INTO committed VALUES (2), (2); COMMIT" 2>/dev/null
+expect "an error in a session without checks undoes earlier inserts on its node only" differs committed
+run 1 "$bulk; INSERT INTO rolled_back VALUES (1); INSERT INTO rolled_back VALUES (2), (2); ROLLBACK" 2>/dev/null
+expect "ROLLBACK avoids that" is_equal rolled_back
+
+# No machine has this session's time zone.
+for type in TIMESTAMP DATETIME; do
+    must run 1 "CREATE TABLE zone_$type (id INT PRIMARY KEY, ts $type, h INT AS (HOUR(ts) * 60 + MINUTE(ts)) STORED);
+        SET time_zone='+09:07'; INSERT INTO zone_$type (id, ts) VALUES (1, '2024-01-01 01:00')"
+done
+if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
+    expect "a stored column from a TIMESTAMP is equal on MariaDB 10.11" is_equal zone_TIMESTAMP
+else
+    expect "a stored column from a TIMESTAMP follows each node's time zone" differs zone_TIMESTAMP
+fi
+expect "one from a DATETIME is equal" is_equal zone_DATETIME
+
+has_sent_more() { [ "$(status 2 wsrep_replicated)" -gt "$1" ]; }
+# race FIRST SECOND TABLE...: node2 orders its statement before it has applied that of node1. It must not commit.
+race() {
+    local sent writer failures
+    must tables_equal "1 2 3" t.gate
+    sent=$(status 2 wsrep_replicated) failures=$(status 2 wsrep_local_cert_failures)
+    must is_silent session gate "LOCK TABLES t.gate READ"
+    must run 1 "INSERT INTO gate VALUES (); $1"
+    run 2 "SET wsrep_retry_autocommit=0; $2" 2>"$LS_WORK/answer" &
+    writer=$!
+    must wait_until 20 has_sent_more "$sent"
+    must session gate "UNLOCK TABLES"
+    wait "$writer"
+    expect "$2 does not commit" grep -qE '^ERROR (1213|1062|1452) ' "$LS_WORK/answer"
+    expect "  and the nodes are equal" tables_equal "1 2 3" "${@:3}"
+    cert_failures=$(($(status 2 wsrep_local_cert_failures) - failures))
+}
+is_voted_down() {
+    log_mark 1
+    race "$@"
+    expect_same "  certification has let it pass" 0 "$cert_failures"
+    expect "  and a vote has discarded it" wait_until 20 log_adds 1 "vote on"
+}
+conflicts() {
+    race "$@"
+    expect_same "  it has failed certification" 1 "$cert_failures"
+}
+
+must run 1 "CREATE TABLE hashed (id INT PRIMARY KEY, k TEXT UNIQUE); CREATE TABLE prefix (id INT PRIMARY KEY, k TEXT, UNIQUE (k(9)));
+    CREATE TABLE zero (id INT PRIMARY KEY, k FLOAT UNIQUE);
+    CREATE TABLE german (id INT PRIMARY KEY, k VARCHAR(9) COLLATE latin1_german2_ci UNIQUE);
+    CREATE TABLE parent (a INT PRIMARY KEY, b INT, UNIQUE (a, b)); INSERT INTO parent VALUES (1, 1), (2, 2);
+    CREATE TABLE by_index (id INT PRIMARY KEY, a INT, b INT, FOREIGN KEY (a, b) REFERENCES parent (a, b));
+    CREATE TABLE by_key (id INT PRIMARY KEY, a INT, FOREIGN KEY (a) REFERENCES parent (a))"
+is_voted_down "INSERT INTO hashed VALUES (1, 'a')" "INSERT INTO hashed VALUES (2, 'a')" t.hashed
+conflicts "INSERT INTO prefix VALUES (1, 'a')" "INSERT INTO prefix VALUES (2, 'a')" t.prefix
+is_voted_down "INSERT INTO zero VALUES (1, 0e0)" "INSERT INTO zero VALUES (2, -1e-60)" t.zero # rounds to -0
+is_voted_down "INSERT INTO german VALUES (1, 'ß')" "INSERT INTO german VALUES (2, 'ss')" t.german
+is_voted_down "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
+conflicts "DELETE FROM parent WHERE a = 2" "INSERT INTO by_key VALUES (1, 2)" t.parent t.by_key
