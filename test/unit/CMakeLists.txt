@@ -8,6 +8,7 @@ add_test(NAME hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-hardening ${no
          $<TARGET_FILE:lockstep-arbitrator>)
 add_test(NAME check_citations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_citations.py)
 add_test(NAME check_phrases COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_phrases.py)
+add_test(NAME check_promises COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_promises.py)
 add_test(NAME migrate_switch COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_migrate_switch.py $<TARGET_FILE:lockstepctl>)
 add_test(NAME expect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_expect.sh)
 ls_test(test_writeset SOURCES writeset/test_writeset.c LINK ls_writeset PkgConfig::CMOCKA)
