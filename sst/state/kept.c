@@ -1,4 +1,5 @@
-/* Links the database's files, checks that they are unchanged, and links them back. */
+/* Takes the database's files out of the data directory, and puts them back. Each step is durable
+ * before the next one begins. */
 #include "sst/state/kept.h"
 
 #include "sst/state/grastate.h"
@@ -16,9 +17,11 @@
 
 #define FILES LS_KEPT_DIR "/files"
 #define STAMP LS_KEPT_DIR "/stamp"
+#define SEALED LS_KEPT_DIR "/sealed"
 #define LOCK LS_KEPT_DIR "/lock"
-#define STAGING_DIR ".sst" /* the script creates it just before it deletes the database */
-#define HASH_CHARS 17      /* with the end of the line */
+#define STAGING_DIR ".sst" /* the script receives the copy there */
+#define PROGRESS_FILE "sst_in_progress"
+#define HASH_CHARS 17 /* with the end of the line */
 #define STAMP_BYTES_MAX 65536
 #define DEPTH_MAX 8
 
@@ -50,16 +53,38 @@ static bool is_left_alone(const char *name)
            (begins(name, "lockstep-") && !ends(name, ".dat"));
 }
 
-/* Schemas, and the storage engines' files at the top: what must all be of one moment. */
+/* Schemas, and the storage engines' files at the top: what must all be of one moment. The script
+ * deletes all of them. */
 static bool is_data(const char *name, bool is_dir)
 {
-    return !is_left_alone(name) && (is_dir || begins(name, "ibdata") || begins(name, "undo") ||
-                                    begins(name, "ib_logfile") || begins(name, "aria_log"));
+    if (is_left_alone(name) || ends(name, ".pem") || ends(name, ".err") || ends(name, ".log")) {
+        return false;
+    }
+    return is_dir || begins(name, "ibdata") || begins(name, "undo") || begins(name, "ib_logfile") ||
+           begins(name, "aria_log");
 }
 
-static bool is_data_at(const char *dir, const char *name)
+/* The database's entries at the top of dir: its schemas, or else its files. */
+static enum ls_rc list_data(const char *dir, bool schemas, struct ls_file_list *out,
+                            struct ls_error *err)
 {
-    return is_data(name, ls_tree_kind(PATH(dir, name)) == LS_TREE_DIR);
+    enum ls_rc rc = ls_file_list_dir(dir, "", "", out, err);
+    size_t count = 0;
+
+    for (size_t i = 0; i < out->count; i++) {
+        char *name = out->names[i];
+        enum ls_tree_kind kind = is_left_alone(name) ? LS_TREE_FILE : ls_tree_kind(PATH(dir, name));
+        if (kind == LS_TREE_UNKNOWN) {
+            rc = ls_error_set(err, LS_E_IO, "cannot read %s", PATH(dir, name));
+        }
+        if ((kind == LS_TREE_DIR) == schemas && is_data(name, schemas)) {
+            out->names[count++] = name;
+        } else {
+            free(name);
+        }
+    }
+    out->count = count;
+    return rc;
 }
 
 /* Of "=ibdata1:12M;ibdata2:12M:autoextend", up to the end of the line. */
@@ -79,7 +104,7 @@ bool ls_kept_fits_options(const char *options)
 {
     static const char *const dirs[] = {"innodb-data-h", "innodb-log-g",  "innodb-undo-d",
                                        "aria-log-d",    "rocksdb-datad", "rocksdb-wal-d"};
-    bool fits = true;
+    bool fits = strstr(options, "--cpat") == NULL;
 
     for (size_t i = 0; i < sizeof(dirs) / sizeof(dirs[0]); i++) {
         fits = fits && strstr(options, dirs[i]) == NULL;
@@ -141,23 +166,39 @@ static enum ls_rc link_tree(const char *from, const char *to, unsigned depth, st
     return rc;
 }
 
-/* Every part of the database in `a` is the same file in `b`. */
-/* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
-static bool is_linked(const char *a, const char *b, unsigned depth)
+/* Moves the database's entries to the directory `to`; NULL: deletes them. The schemas go last, so
+ * that what is left after a crash still counts as a database. */
+static enum ls_rc clear_data(const char *data_dir, const char *to, struct ls_error *err)
 {
-    struct ls_file_list list = {0};
+    enum ls_rc rc = LS_OK;
 
-    if (ls_tree_kind(a) != LS_TREE_DIR) {
-        return ls_file_is_same(a, b);
+    for (int schemas = 0; rc == LS_OK && schemas <= 1; schemas++) {
+        struct ls_file_list list = {0};
+        rc = list_data(data_dir, schemas, &list, err);
+        for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+            const char *from = PATH(data_dir, list.names[i]);
+            rc = to != NULL ? ls_file_rename(from, PATH(to, list.names[i]), err)
+                            : ls_tree_remove(from, err);
+        }
+        ls_file_list_free(&list);
+        rc = rc == LS_OK ? ls_file_sync_all(data_dir, err) : rc;
     }
-    bool linked = depth <= DEPTH_MAX && ls_file_list_dir(a, "", "", &list, NULL) == LS_OK;
-    for (size_t i = 0; linked && i < list.count; i++) {
-        const char *name = list.names[i];
-        linked = ls_tree_is_dots(name) || (depth == 0 && !is_data_at(a, name)) ||
-                 is_linked(PATH(a, name), PATH(b, name), depth + 1);
-    }
-    ls_file_list_free(&list);
-    return linked;
+    return rc;
+}
+
+static enum ls_rc change_stage(const char *data_dir, const char *from, const char *to,
+                               struct ls_error *err)
+{
+    enum ls_rc rc = ls_file_rename(PATH(data_dir, from), PATH(data_dir, to), err);
+
+    return rc == LS_OK ? ls_file_sync_dir(PATH(data_dir, LS_KEPT_DIR), err) : rc;
+}
+
+static enum ls_rc take_lock(const char *data_dir, int *fd, struct ls_error *err)
+{
+    enum ls_rc rc = ls_file_open(PATH(data_dir, LOCK), LS_FILE_WRITE | LS_FILE_CREATE, fd, err);
+
+    return rc == LS_OK ? ls_file_lock(*fd, LOCK, err) : rc;
 }
 
 void ls_kept_drop(const char *data_dir, int lock_fd)
@@ -165,16 +206,36 @@ void ls_kept_drop(const char *data_dir, int lock_fd)
     struct ls_error err = {0};
 
     ls_file_close(lock_fd);
-    if (ls_file_unlink(PATH(data_dir, STAMP), NULL) == LS_OK) {
-        (void)ls_file_sync_dir(PATH(data_dir, LS_KEPT_DIR), NULL);
-    }
-    if (ls_tree_remove(PATH(data_dir, LS_KEPT_DIR), &err) != LS_OK) {
+    if (ls_tree_remove(PATH(data_dir, SEALED), &err) != LS_OK ||
+        ls_tree_remove(PATH(data_dir, STAMP), &err) != LS_OK ||
+        ls_file_sync_dir(PATH(data_dir, LS_KEPT_DIR), &err) != LS_OK ||
+        ls_tree_remove(PATH(data_dir, LS_KEPT_DIR), &err) != LS_OK) {
         ls_warn("The files from before the SST still take disk space: %s. Delete %s/" LS_KEPT_DIR,
                 err.text, data_dir);
     }
 }
 
-static enum ls_rc write_stamp(const struct ls_kept_dirs *dirs, struct ls_error *err)
+enum ls_rc ls_kept_make(const struct ls_kept_dirs *dirs, int *lock_fd, struct ls_error *err)
+{
+    enum ls_rc rc = ls_tree_make_dir(PATH(dirs->data, LS_KEPT_DIR), dirs->data, err);
+
+    *lock_fd = -1;
+    if (rc != LS_OK) {
+        return rc;
+    }
+    rc = link_tree(dirs->data, PATH(dirs->data, FILES), 0, err);
+    rc = rc == LS_OK ? take_lock(dirs->data, lock_fd, err) : rc;
+    rc = rc == LS_OK ? ls_file_sync_all(dirs->data, err) : rc;
+    if (rc == LS_OK) {
+        ls_file_pass_on(*lock_fd);
+    } else {
+        ls_kept_drop(dirs->data, *lock_fd);
+        *lock_fd = -1;
+    }
+    return rc;
+}
+
+enum ls_rc ls_kept_stamp(const struct ls_kept_dirs *dirs, struct ls_error *err)
 {
     char *state = NULL;
     size_t size = 0;
@@ -194,125 +255,155 @@ static enum ls_rc write_stamp(const struct ls_kept_dirs *dirs, struct ls_error *
     return rc;
 }
 
-enum ls_rc ls_kept_make(const struct ls_kept_dirs *dirs, int *lock_fd, struct ls_error *err)
+enum ls_rc ls_kept_seal(const char *data_dir, struct ls_error *err)
 {
-    enum ls_rc rc = ls_tree_make_dir(PATH(dirs->data, LS_KEPT_DIR), dirs->data, err);
+    enum ls_rc rc = clear_data(data_dir, NULL, err);
 
-    *lock_fd = -1;
-    if (rc == LS_OK) {
-        rc = link_tree(dirs->data, PATH(dirs->data, FILES), 0, err);
-    }
-    if (rc == LS_OK) {
-        rc = ls_file_open(PATH(dirs->data, LOCK), LS_FILE_WRITE | LS_FILE_CREATE, lock_fd, err);
-    }
-    if (rc == LS_OK) {
-        rc = ls_file_lock(*lock_fd, LOCK, err);
-    }
-    if (rc == LS_OK) {
-        rc = ls_file_sync_all(dirs->data, err);
-    }
-    if (rc == LS_OK) {
-        rc = write_stamp(dirs, err);
-    }
-    if (rc == LS_OK) {
-        ls_file_pass_on(*lock_fd);
-    } else {
-        ls_kept_drop(dirs->data, *lock_fd);
-        *lock_fd = -1;
-    }
-    return rc;
+    return rc == LS_OK ? change_stage(data_dir, STAMP, SEALED, err) : rc;
 }
 
-/* Anything else in grastate.dat, or its absence, is the SST's end or an operator's work. Setting
- * safe_to_bootstrap alone does not make a database of what the script has left. */
-static enum ls_rc is_in_sst(const struct ls_kept_dirs *dirs, bool *out, struct ls_error *err)
+/* ---- the next start ---- */
+
+struct found {
+    struct ls_kept_evidence evidence;
+    char *stamp; /* for free() */
+    size_t stamp_size;
+};
+
+static bool has_name(const struct ls_file_list *list, const char *name)
+{
+    bool has = false;
+
+    for (size_t i = 0; i < list->count; i++) {
+        has = has || strcmp(list->names[i], name) == 0;
+    }
+    return has;
+}
+
+static enum ls_rc read_stage(const char *data_dir, enum ls_kept_stage *out, struct ls_error *err)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_file_list_dir(PATH(data_dir, LS_KEPT_DIR), "", "", &list, err);
+
+    *out = rc != LS_OK                 ? LS_KEPT_ABSENT
+           : has_name(&list, "stamp")  ? LS_KEPT_SHARED
+           : has_name(&list, "sealed") ? LS_KEPT_SEALED
+                                       : LS_KEPT_SPARE;
+    ls_file_list_free(&list);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+static enum ls_rc read_grastate(const char *dir, struct ls_kept_evidence *e, struct ls_error *err)
 {
     struct ls_grastate s;
+    struct ls_error why = {0};
     char *text = NULL;
     size_t size;
     enum ls_rc rc =
-        ls_file_read_small(PATH(dirs->state, "grastate.dat"), STAMP_BYTES_MAX, &text, &size, err);
+        ls_file_read_small(PATH(dir, "grastate.dat"), STAMP_BYTES_MAX, &text, &size, err);
 
-    *out = rc == LS_OK && ls_grastate_parse(text, size, &s, NULL) == LS_OK &&
-           ls_uuid_is_zero(&s.position.uuid) && ls_uuid_is_zero(&s.ddl.uuid) &&
-           (!s.safe_to_bootstrap || ls_file_exists(PATH(dirs->data, STAGING_DIR)) ||
-            ls_grastate_sst_interrupted(dirs->data));
+    if (rc == LS_OK && ls_grastate_parse(text, size, &s, &why) != LS_OK) {
+        rc = ls_error_set(err, LS_E_CORRUPT, "grastate.dat is invalid: %s", why.text);
+    } else if (rc == LS_OK) {
+        e->no_position = ls_uuid_is_zero(&s.position.uuid) && ls_uuid_is_zero(&s.ddl.uuid);
+        e->safe_to_bootstrap = s.safe_to_bootstrap;
+    }
     free(text);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
-/* One that cannot be read is not absent. */
-static bool lacks_stamp(const char *data_dir)
+static enum ls_rc read_sealed(const struct ls_kept_dirs *dirs, struct found *f,
+                              struct ls_error *err)
 {
-    char *stamp = NULL;
-    size_t size;
-    enum ls_rc rc = ls_file_read_small(PATH(data_dir, STAMP), STAMP_BYTES_MAX, &stamp, &size, NULL);
+    struct ls_kept_evidence *e = &f->evidence;
+    struct ls_file_list all = {0}, schemas = {0};
+    char hash[HASH_CHARS + 1];
+    enum ls_rc rc = ls_file_read_small(PATH(dirs->data, SEALED), STAMP_BYTES_MAX, &f->stamp,
+                                       &f->stamp_size, err);
 
-    free(stamp);
-    return rc == LS_E_NOTFOUND;
+    rc = rc == LS_OK ? read_grastate(dirs->state, e, err) : rc;
+    rc = rc == LS_OK ? ls_file_list_dir(dirs->data, "", "", &all, err) : rc;
+    rc = rc == LS_OK ? list_data(dirs->data, true, &schemas, err) : rc;
+    if (rc == LS_OK) {
+        hash_files(dirs->data, hash);
+        e->tampered = f->stamp_size <= HASH_CHARS || memcmp(hash, f->stamp, HASH_CHARS) != 0;
+        e->has_schemas = schemas.count > 0;
+        e->has_script_files = has_name(&all, STAGING_DIR) || has_name(&all, PROGRESS_FILE);
+    }
+    ls_file_list_free(&all);
+    ls_file_list_free(&schemas);
+    return rc;
+}
+
+/* With lock_fd it takes the lock first, so that the evidence stays true. */
+static enum ls_rc collect(const struct ls_kept_dirs *dirs, int *lock_fd, struct found *f,
+                          struct ls_error *err)
+{
+    enum ls_rc rc = read_stage(dirs->data, &f->evidence.stage, err);
+
+    if (f->evidence.stage == LS_KEPT_SEALED) {
+        rc = lock_fd != NULL ? take_lock(dirs->data, lock_fd, err) : LS_OK;
+        f->evidence.script_runs = rc == LS_E_BUSY;
+        rc = rc == LS_OK ? read_sealed(dirs, f, err) : rc;
+    }
+    f->evidence.unreadable = rc != LS_OK;
+    return rc;
 }
 
 bool ls_kept_is_pending(const struct ls_kept_dirs *dirs)
 {
-    bool in_sst = false;
+    struct found f = {0};
 
-    return !lacks_stamp(dirs->data) && is_in_sst(dirs, &in_sst, NULL) == LS_OK && in_sst;
+    (void)collect(dirs, NULL, &f, NULL);
+    free(f.stamp);
+    return ls_kept_decide(&f.evidence) == LS_KEPT_PUT_BACK;
 }
 
-enum ls_rc ls_kept_set_aside(const char *data_dir, struct ls_error *err)
+/* Creates the next free LS_KEPT_ASIDE_DIR. */
+static enum ls_rc make_aside_dir(const char *data_dir, char out[PATH_MAX], struct ls_error *err)
 {
     char name[NAME_MAX];
     unsigned number = 0;
 
-    if (lacks_stamp(data_dir) || is_linked(PATH(data_dir, FILES), data_dir, 0)) {
-        ls_kept_drop(data_dir, -1);
-        return LS_OK;
-    }
     do {
         snprintf(name, sizeof(name), LS_KEPT_ASIDE_DIR, ++number);
-    } while (ls_file_exists(PATH(data_dir, name)));
-    enum ls_rc rc = ls_file_rename(PATH(data_dir, LS_KEPT_DIR), PATH(data_dir, name), err);
+    } while (ls_file_exists(join(data_dir, name, out)));
+    return ls_tree_make_dir(out, data_dir, err);
+}
+
+static enum ls_rc set_aside(const char *data_dir, const struct ls_kept_evidence *e,
+                            struct ls_error *err)
+{
+    char aside[PATH_MAX];
+    enum ls_rc rc = make_aside_dir(data_dir, aside, err);
+
+    rc = rc == LS_OK ? ls_file_rename(PATH(data_dir, LS_KEPT_DIR), aside, err) : rc;
     if (rc != LS_OK) {
         return rc;
     }
-    ls_warn("The database from before the last SST is not put back, because grastate.dat or the "
-            "SST method has changed since. It is in %s/files. Delete that directory once this "
-            "node has the right data",
-            PATH(data_dir, name));
+    ls_warn("The database from before the last SST is not put back, because %s. It is in %s/files. "
+            "Delete that directory once this node has the right data",
+            e->stage == LS_KEPT_SHARED ? "the server was interrupted while it moved the files, and "
+                                         "another one may have written to a part of them"
+            : e->tampered              ? "its files have been changed since"
+                                       : "grastate.dat has changed since",
+            aside);
     return ls_file_sync_dir(data_dir, err);
 }
 
-/* A script that outlives its server goes no further unless it has begun to replace the files. */
-static enum ls_rc check_script_ended(const char *data_dir, struct ls_error *err)
+/* Schemas are the donor's copy, or a backup that an operator has put there: nothing tells which.
+ * Files without a schema are what a server has created in the empty directory. */
+static enum ls_rc make_way(const char *data_dir, bool has_schemas, struct ls_error *err)
 {
-    int fd;
+    char aside[PATH_MAX];
+    enum ls_rc rc = ls_tree_remove(PATH(data_dir, STAGING_DIR), err);
 
-    if (!ls_file_exists(PATH(data_dir, STAGING_DIR))) {
-        return LS_OK;
+    if (rc == LS_OK && has_schemas && (rc = make_aside_dir(data_dir, aside, err)) == LS_OK) {
+        ls_warn("The data directory has files of another database, probably the donor's. They move "
+                "to %s. Delete that directory unless you have put them there",
+                aside);
     }
-    enum ls_rc rc = ls_file_open(PATH(data_dir, LOCK), LS_FILE_WRITE | LS_FILE_CREATE, &fd, err);
-    if (rc == LS_OK) {
-        rc = ls_file_lock(fd, LOCK, err);
-    }
-    ls_file_close(fd);
-    return rc;
-}
-
-/* Removes what the SST has left, and what a server has created in the empty directory since. */
-static enum ls_rc remove_data(const char *data_dir, struct ls_error *err)
-{
-    struct ls_file_list list = {0};
-    enum ls_rc rc = ls_file_list_dir(data_dir, "", "", &list, err);
-
-    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
-        const char *name = list.names[i];
-        if (is_data_at(data_dir, name) || strcmp(name, STAGING_DIR) == 0 ||
-            strcmp(name, "sst_in_progress") == 0) {
-            rc = ls_tree_remove(PATH(data_dir, name), err);
-        }
-    }
-    ls_file_list_free(&list);
-    return rc;
+    return rc == LS_OK ? clear_data(data_dir, has_schemas ? aside : NULL, err) : rc;
 }
 
 static enum ls_rc link_back(const char *data_dir, struct ls_error *err)
@@ -322,72 +413,50 @@ static enum ls_rc link_back(const char *data_dir, struct ls_error *err)
     enum ls_rc rc = ls_file_list_dir(files, "", "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
-        const char *name = list.names[i];
-        if (!ls_file_exists(PATH(data_dir, name))) {
-            rc = link_tree(PATH(files, name), PATH(data_dir, name), 1, err);
+        const char *from = PATH(files, list.names[i]), *to = PATH(data_dir, list.names[i]);
+        if (is_data(list.names[i], ls_tree_kind(from) != LS_TREE_FILE) || !ls_file_exists(to)) {
+            rc = link_tree(from, to, 1, err);
         }
     }
     ls_file_list_free(&list);
-    return rc == LS_OK ? ls_file_sync_all(data_dir, err) : rc;
+    return rc;
 }
 
-/* A server may have opened the files since, as mariadbd --wsrep-recover does before each start.
- * That is harmless only if the script had deleted none of them. */
-static enum ls_rc put_back(const struct ls_kept_dirs *dirs, const char *stamp, size_t size,
-                           enum ls_kept_outcome *out, struct ls_error *err)
+static enum ls_rc put_back(const struct ls_kept_dirs *dirs, const struct found *f,
+                           struct ls_error *err)
 {
-    const char *files = PATH(dirs->data, FILES);
-    char hash[HASH_CHARS + 1];
-    enum ls_rc rc = check_script_ended(dirs->data, err);
+    enum ls_rc rc = make_way(dirs->data, f->evidence.has_schemas, err);
 
-    if (rc != LS_OK) {
-        return rc;
-    }
-    hash_files(dirs->data, hash);
-    bool unchanged = size > HASH_CHARS && memcmp(hash, stamp, HASH_CHARS) == 0;
-    if (!unchanged && (size <= HASH_CHARS || !is_linked(files, dirs->data, 0) ||
-                       !is_linked(dirs->data, files, 0))) {
-        *out = LS_KEPT_CHANGED;
-        return LS_OK;
-    }
-    *out = LS_KEPT_PUT_BACK;
-    rc = unchanged ? remove_data(dirs->data, err)
-                   : ls_tree_remove(PATH(dirs->data, "sst_in_progress"), err);
-    if (rc == LS_OK) {
-        rc = link_back(dirs->data, err);
-    }
+    rc = rc == LS_OK ? change_stage(dirs->data, SEALED, STAMP, err) : rc;
+    rc = rc == LS_OK ? link_back(dirs->data, err) : rc;
+    rc = rc == LS_OK ? ls_tree_remove(PATH(dirs->data, PROGRESS_FILE), err) : rc;
+    rc = rc == LS_OK ? ls_file_sync_all(dirs->data, err) : rc;
     return rc != LS_OK ? rc
-                       : ls_file_replace(PATH(dirs->state, "grastate.dat"), stamp + HASH_CHARS,
-                                         size - HASH_CHARS, err);
+                       : ls_file_replace(PATH(dirs->state, "grastate.dat"), f->stamp + HASH_CHARS,
+                                         f->stamp_size - HASH_CHARS, err);
 }
 
-enum ls_rc ls_kept_settle(const struct ls_kept_dirs *dirs, enum ls_kept_outcome *out,
-                          struct ls_error *err)
+enum ls_rc ls_kept_settle(const struct ls_kept_dirs *dirs, bool storage_open,
+                          enum ls_kept_action *out, struct ls_error *err)
 {
-    char *stamp = NULL;
-    size_t size = 0;
-    bool in_sst = false;
+    struct found f = {.evidence.storage_open = storage_open};
+    int lock_fd = -1;
+    enum ls_rc rc = collect(dirs, &lock_fd, &f, err);
 
-    *out = LS_KEPT_NONE;
-    if (!ls_file_exists(PATH(dirs->data, LS_KEPT_DIR))) {
-        return LS_OK;
+    *out = ls_kept_decide(&f.evidence);
+    if (*out == LS_KEPT_PUT_BACK) {
+        rc = put_back(dirs, &f, err);
+    } else if (*out == LS_KEPT_SET_ASIDE) {
+        rc = set_aside(dirs->data, &f.evidence, err);
+    } else if (*out == LS_KEPT_STOP && rc == LS_OK) {
+        rc = ls_error_set(err, LS_E_INVAL,
+                          "the storage engines are open already. Start once with "
+                          "wsrep_sst_method=mariabackup");
     }
-    *out = LS_KEPT_UNNEEDED;
-    enum ls_rc rc =
-        ls_file_read_small(PATH(dirs->data, STAMP), STAMP_BYTES_MAX, &stamp, &size, err);
-    if (rc == LS_OK) {
-        rc = is_in_sst(dirs, &in_sst, err);
-    } else if (rc == LS_E_NOTFOUND) {
-        rc = LS_OK;
-    }
-    if (rc == LS_OK && in_sst) {
-        rc = put_back(dirs, stamp, size, out, err);
-    } else if (rc == LS_OK) {
-        rc = ls_kept_set_aside(dirs->data, err);
-    }
-    if (rc == LS_OK) {
+    ls_file_close(lock_fd);
+    if (rc == LS_OK && (*out == LS_KEPT_PUT_BACK || *out == LS_KEPT_DROP)) {
         ls_kept_drop(dirs->data, -1);
     }
-    free(stamp);
+    free(f.stamp);
     return rc;
 }

@@ -73,3 +73,17 @@ expect_same "not with AppArmor off" no "$(unit_recovers N "$profile")"
 expect_same "not with an empty profile" no "$(unit_recovers Y "# /usr/sbin/mariadbd {")"
 expect_same "not in complain mode" no "$(unit_recovers Y "${profile/attach/complain,attach}")"
 expect_same "not if the exec is allowed" no "$(unit_recovers Y "$profile" "/usr/sbin/mariadbd ix,")"
+
+# starts_unrecovered GRASTATE: whether start-mariadb starts the server although galera_recovery fails.
+starts_unrecovered() {
+    printf '%b' "$1" >"$LS_WORK/grastate.dat"
+    # shellcheck disable=SC2016 # for the shell below
+    MYSQLD_OPTS="--version --wsrep-provider=/usr/lib/lockstep/liblockstep.so --datadir=$LS_WORK" unshare --mount sh -ec '
+        mount --bind /bin/false /usr/bin/galera_recovery
+        exec sh "$0" --unless-masked' "$LS_ROOT/scripts/service/start-mariadb" >/dev/null && echo yes || echo no
+}
+zero='uuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\n'
+expect_same "a failed recovery does not stop a node in an SST" yes "$(starts_unrecovered "${zero}safe_to_bootstrap: 0\n")"
+expect_same "it stops one with a position" no "$(starts_unrecovered "${zero/00000000/6f1c1a52}")"
+expect_same "one in DDL" no "$(starts_unrecovered "${zero}ddl: 6f1c1a52-0000-4000-8000-000000000001:7\n")"
+expect_same "and one that is to bootstrap" no "$(starts_unrecovered "${zero}safe_to_bootstrap: 1\n")"

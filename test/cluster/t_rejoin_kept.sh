@@ -32,10 +32,43 @@ expect "the joiner gets its vote" wait_until 30 votes
 node_kill 2
 expect "the cluster goes on" wait_until 30 sql 1 "UPDATE t.n SET n = 100"
 must node_start 2
+expect "no server can reach the kept files" test ! -e "$data/ibdata1" -a ! -e "$data/t"
 node_kill 3
 log_mark 3
 must node_start 3
 expect "the joiner returns by IST" came_back_by_ist 3
+
+say "the script outlives its server, in the middle of moving the copy into place"
+miss
+node_launch 3 --wsrep-sst-donor=node2
+must wait_until 60 log_adds 3 "Proceeding with SST"
+session=$(node_pid 3)
+must pkill -STOP -s "$session"
+must kill -KILL "$session"
+must ends_within 30 3
+must mkdir "$data/moved"
+must cp "$(node_dir 1)/data/ibdata1" "$data/"
+server_owns "$data"
+galera_recovery_fails() { ! (cd "$data" && as_server galera_recovery --defaults-file="$(node_dir 3)/my.cnf" &>/dev/null); }
+expect "galera_recovery cannot open such files" galera_recovery_fails
+log_forget 3
+log_mark 3
+node_launch 3
+expect "the next start waits" wait_until 60 log_adds 3 "The script of the last SST is still running"
+expect "and leaves the files alone" test -e "$data/moved" -a ! -e "$data/t"
+server_end_session "$session"
+expect "then it returns" wait_until 120 node_is_synced 3
+expect "by IST" came_back_by_ist 3
+expect "with the same rows" tables_equal "1 3" t.n
+expect "and has set the other files aside" test -e "$data/.lockstep-former-1.sst/moved" -a ! -e "$data/moved"
+must wait_until 120 node_is_synced 2
+
+say "a cpat of the operator's"
+miss
+printf '[sst]\ncpat=.*[.]pem$\n' >>"$(node_dir 3)/my.cnf"
+must node_start 3
+expect "it says why" log_adds 3 "Rejoining by IST: .*cpat is set"
+must sed -i '/^cpat=/d' "$(node_dir 3)/my.cnf"
 
 say "a system tablespace with another name"
 miss
@@ -63,4 +96,4 @@ must wait_until 60 log_says 3 "waiting for a primary component"
 must node_stop 3
 expect "recover then marks the node" recover 0
 must node_start 3 --wsrep-new-cluster
-expect_same "it has every commit" 21000 "$(sql 3 "SELECT SUM(n) FROM t.n")"
+expect_same "it has every commit" 41000 "$(sql 3 "SELECT SUM(n) FROM t.n")"

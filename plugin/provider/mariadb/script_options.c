@@ -78,20 +78,23 @@ static void normalize_names(char *text)
 
 char *ls_script_options_of_server(void)
 {
-    char *text = NULL, **args = NULL;
+    char *text = NULL, *sst = NULL, **args = NULL;
     size_t count = 0;
 
-    if (print_group("--mysqld", &text, NULL) != LS_OK || !ls_process_arguments(&args, &count)) {
+    if (print_group("--mysqld", &text, NULL) != LS_OK || print_group("sst", &sst, NULL) != LS_OK ||
+        !ls_process_arguments(&args, &count)) {
         free(text);
+        free(sst);
         return NULL;
     }
-    for (size_t i = 0; text != NULL && i < count; i++) {
+    for (size_t i = 0; text != NULL && i <= count; i++) {
         char *longer;
-        bool ok = asprintf(&longer, "%s\n%s", text, args[i]) >= 0;
+        bool ok = asprintf(&longer, "%s\n%s", text, i < count ? args[i] : sst) >= 0;
         free(text);
         text = ok ? longer : NULL;
     }
     ls_process_arguments_free(args);
+    free(sst);
     if (text != NULL) {
         normalize_names(text);
     }

@@ -75,7 +75,8 @@ struct ls_transfer_context {
     struct ls_ist_sent sent[LS_MAX_MEMBERS];
     char donor_list[512]; /* wsrep_sst_donor, as connect gave it */
     uint64_t copied_at;   /* index of the request for the last SST; 0: there was none */
-    int kept_lock_fd;     /* while data.kept is set: see sst/state/kept.h */
+    bool linked;          /* the database's files, by sst/state/kept.h */
+    int kept_lock_fd;     /* while they are */
     bool donation_ended;  /* the latest donation. Guarded by `lock`. */
 };
 

@@ -625,7 +625,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         ls_votes_copied(p, *seqno, &ls_uuid_zero, join->joined.index);
         return true;
     }
-    ls_saved_state_mark_unsafe(p->data.saved, NULL);
+    ls_rejoin_begin(p);
     struct ask ask = {{join->config.group, LS_SEQNO_UNDEFINED}, req, len, before_storage, false};
     bool received = receive(p, join, &ask, &got);
     free(req);

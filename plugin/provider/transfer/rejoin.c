@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/script_options.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 
@@ -24,39 +25,40 @@
 
 #define SAMPLE_US 1000000 /* of the gap's arrival, before the rest is estimated from it */
 #define POLL_US 10000
-#define SCRIPT_END_US 60000000
-#define LOGGED_SEQNOS 1000 /* a shorter gap is not worth a line */
+#define SCRIPT_END_US 330000000 /* a script waits five minutes for its donor */
+#define LOGGED_SEQNOS 1000      /* a shorter gap is not worth a line */
 
 enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct ls_error *err)
 {
     struct ls_kept_dirs dirs = {.data = p->server.data_dir, .state = state_dir};
     int64_t deadline_us = ls_clock_us() + SCRIPT_END_US;
-    enum ls_kept_outcome outcome;
+    bool storage_open = ls_recover_storage_is_open(), logged = false;
+    enum ls_kept_action action;
     struct ls_error why = {0};
     enum ls_rc rc;
 
-    if (ls_recover_storage_is_open()) {
-        return ls_kept_set_aside(dirs.data, err);
-    }
-    while ((rc = ls_kept_settle(&dirs, &outcome, &why)) == LS_E_BUSY &&
-           ls_clock_us() < deadline_us) { /* each try waits for a second */
+    while ((rc = ls_kept_settle(&dirs, storage_open, &action, &why)) == LS_E_BUSY &&
+           ls_clock_us() < deadline_us && !ls_server_is_shutting_down()) { /* a second each */
+        if (!logged) {
+            logged = true;
+            ls_info("The script of the last SST is still running, and could delete files. Waiting "
+                    "for wsrep_sst_mariabackup and its children to exit; they can be killed");
+        }
         ls_server_extend_start();
     }
     if (rc != LS_OK) {
         return ls_error_set(err, rc,
                             "the data from before the failed SST cannot be put back: %s. Fix that, "
-                            "or delete " LS_KEPT_DIR " in the data directory to get another SST",
+                            "or rename " LS_KEPT_DIR " in the data directory to old.sst to get "
+                            "another SST",
                             rc == LS_E_BUSY ? "its script is still running" : why.text);
     }
-    p->data.choice_failed = outcome != LS_KEPT_NONE;
-    if (outcome == LS_KEPT_PUT_BACK) {
+    p->data.choice_failed = action != LS_KEPT_NOTHING;
+    if (action == LS_KEPT_PUT_BACK) {
         ls_info("The SST that the last start chose was not completed. The data from before it are "
                 "back in place");
         /* It was recovered from the files that the SST had left. */
         p->server.start_position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
-    } else if (outcome == LS_KEPT_CHANGED) {
-        ls_warn("The SST that the last start chose was not completed, and the files from before it "
-                "have been changed since. They are discarded: this node needs an SST");
     }
     return LS_OK;
 }
@@ -122,7 +124,10 @@ static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
     if (options == NULL || !ls_kept_fits_options(options) || is_subdirectory(s.gcache_dir, dir) ||
         is_subdirectory(s.base_dir, dir)) {
         f->not_kept = "the present data cannot be kept during an SST, because the storage engines' "
-                      "files or the write-set log have a directory or names of their own";
+                      "files or the write-set log have a directory or names of their own, or cpat "
+                      "is set";
+    } else if (ls_server_has_binlog()) {
+        f->not_kept = "the script deletes the binary log";
     }
     free(options);
 }
@@ -184,8 +189,8 @@ static const char *keep_files(struct ls_provider *p, struct ls_error *err)
 {
     struct ls_kept_dirs dirs = {p->server.data_dir, ls_saved_state_dir(p->data.saved)};
 
-    p->data.kept = ls_kept_make(&dirs, &p->transfer->kept_lock_fd, err) == LS_OK;
-    return p->data.kept ? NULL : err->text;
+    p->transfer->linked = ls_kept_make(&dirs, &p->transfer->kept_lock_fd, err) == LS_OK;
+    return p->transfer->linked ? NULL : err->text;
 }
 
 bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
@@ -206,9 +211,9 @@ bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
     }
     if (c.sst) {
         ls_info("%s. %s%s", c.line,
-                p->data.kept ? "The present data are kept until it is complete"
-                             : "If it fails, this node needs another one: ",
-                p->data.kept ? "" : f.not_kept);
+                p->transfer->linked ? "The present data are kept until it is complete"
+                                    : "If it fails, this node needs another one: ",
+                p->transfer->linked ? "" : f.not_kept);
         ls_timeline_add(&p->timeline, "transfer", LS_TIMELINE_INFO, "%s", c.line);
     } else if (f.sst_forced || f.failed_before || f.gap.seqnos >= LOGGED_SEQNOS) {
         ls_info("%s", c.line);
@@ -216,10 +221,31 @@ bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
     return c.sst;
 }
 
+void ls_rejoin_begin(struct ls_provider *p)
+{
+    struct ls_kept_dirs dirs = {p->server.data_dir, ls_saved_state_dir(p->data.saved)};
+    struct ls_error err = {0};
+    char why[sizeof(err.text) + 64];
+
+    if (!p->transfer->linked) {
+        ls_saved_state_mark_unsafe(p->data.saved, NULL);
+        return;
+    }
+    if (ls_kept_stamp(&dirs, &err) != LS_OK ||
+        ls_saved_state_mark_unsafe(p->data.saved, &err) != LS_OK) {
+        p->data.intact = true;
+    } else if (ls_kept_seal(dirs.data, &err) == LS_OK) {
+        p->data.kept = true;
+        return;
+    }
+    snprintf(why, sizeof(why), "The present data cannot be kept during the SST: %s", err.text);
+    ls_fatal_abort(p, why);
+}
+
 void ls_rejoin_end(struct ls_provider *p)
 {
-    if (p->data.kept) {
-        p->data.kept = false;
+    if (p->transfer->linked) {
+        p->transfer->linked = p->data.kept = false;
         ls_kept_drop(p->server.data_dir, p->transfer->kept_lock_fd);
     }
 }

@@ -13,6 +13,9 @@ enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct
  * waits for the write-sets that the node lacks, because the answer to its request comes behind
  * them. */
 bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join);
+/* Before a donor is asked for any SST: grastate.dat loses its position, and files that are kept
+ * leave the data directory. Aborts if that fails. */
+void ls_rejoin_begin(struct ls_provider *p);
 /* An SST is complete and recorded. */
 void ls_rejoin_end(struct ls_provider *p);
 

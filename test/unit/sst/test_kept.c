@@ -66,32 +66,33 @@ static int teardown(void **state)
 static void begin_sst(void)
 {
     assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_OK);
-    put("grastate.dat", IN_SST);
     put("sst_in_progress", "");
+    assert_int_equal(ls_kept_stamp(&dirs, NULL), LS_OK);
+    put("grastate.dat", IN_SST);
+    assert_int_equal(ls_kept_seal(".", NULL), LS_OK);
     put("error.log", "started, and failed");
 }
 
 static void wipe(void)
 {
     assert_int_equal(mkdir(".sst", 0700), 0);
-    assert_int_equal(ls_tree_remove("shop", NULL), LS_OK);
-    assert_int_equal(unlink("ibdata1") | unlink("lockstep-unchecked.dat"), 0);
+    assert_int_equal(unlink("lockstep-unchecked.dat"), 0);
 }
 
-static void settle(enum ls_kept_outcome wanted)
+static void settle(enum ls_kept_action wanted)
 {
-    enum ls_kept_outcome found;
+    enum ls_kept_action found;
 
     ls_file_close(lock_fd);
     lock_fd = -1;
-    assert_int_equal(ls_kept_settle(&dirs, &found, NULL), LS_OK);
+    assert_int_equal(ls_kept_settle(&dirs, false, &found, NULL), LS_OK);
     assert_int_equal(found, wanted);
     assert_false(ls_file_exists(LS_KEPT_DIR));
 }
 
 static void test_put_back_over_the_donors_files(void **state)
 {
-    enum ls_kept_outcome found;
+    enum ls_kept_action found;
 
     begin_sst();
     wipe();
@@ -100,7 +101,7 @@ static void test_put_back_over_the_donors_files(void **state)
     put("ibdata1", "new system");
     put("undo001", "new");
     put("notes.txt", "the operator's");
-    assert_int_equal(ls_kept_settle(&dirs, &found, NULL), LS_E_BUSY);
+    assert_int_equal(ls_kept_settle(&dirs, false, &found, NULL), LS_E_BUSY);
     check_file("ibdata1", "new system");
     settle(LS_KEPT_PUT_BACK);
     check_file("shop/orders.ibd", "old orders");
@@ -112,26 +113,28 @@ static void test_put_back_over_the_donors_files(void **state)
     assert_false(ls_file_exists("shop/newer.ibd") || ls_file_exists("newer") ||
                  ls_file_exists("undo001") || ls_file_exists(".sst") ||
                  ls_file_exists("sst_in_progress"));
-    settle(LS_KEPT_NONE);
+    check_file(".lockstep-former-1.sst/shop/newer.ibd", "new");
+    check_file(".lockstep-former-1.sst/ibdata1", "new system");
+    settle(LS_KEPT_NOTHING);
 }
 
-static void test_server_ran_on_the_whole_database(void **state)
+static void test_a_server_cannot_reach_the_files(void **state)
 {
     begin_sst();
-    put("ibdata1", "old system, recovered");
+    put("ibdata1", "new system"); /* of the same size */
     settle(LS_KEPT_PUT_BACK);
-    check_file("ibdata1", "old system, recovered");
+    check_file("ibdata1", "old system");
     check_file("grastate.dat", BEFORE);
-    assert_false(ls_file_exists("sst_in_progress"));
+    assert_false(ls_file_exists("sst_in_progress") || ls_file_exists(".lockstep-former-1.sst"));
 }
 
-static void test_server_ran_on_a_part_of_it(void **state)
+static void test_operator_deleted_a_kept_file(void **state)
 {
     begin_sst();
-    assert_int_equal(unlink("shop/orders.ibd"), 0);
-    put("ibdata1", "old system, recovered");
-    settle(LS_KEPT_CHANGED);
+    assert_int_equal(unlink(LS_KEPT_DIR "/files/shop/orders.ibd"), 0);
+    settle(LS_KEPT_SET_ASIDE);
     check_file("grastate.dat", IN_SST);
+    check_file(".lockstep-former-1.sst/files/ibdata1", "old system");
 }
 
 static void test_sst_was_recorded(void **state)
@@ -141,7 +144,7 @@ static void test_sst_was_recorded(void **state)
     put("ibdata1", "new system");
     put("grastate.dat", "uuid: 6f1c1a52-0000-4000-8000-000000000001\nseqno: -1\n");
     assert_false(ls_kept_is_pending(&dirs));
-    settle(LS_KEPT_UNNEEDED);
+    settle(LS_KEPT_SET_ASIDE);
     check_file("ibdata1", "new system");
     check_file(".lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
 }
@@ -152,7 +155,7 @@ static void test_operator_removed_grastate(void **state)
     wipe();
     put("ibdata1", "from a backup");
     assert_int_equal(unlink("grastate.dat") | mkdir(".lockstep-former-1.sst", 0700), 0);
-    settle(LS_KEPT_UNNEEDED);
+    settle(LS_KEPT_SET_ASIDE);
     check_file("ibdata1", "from a backup");
     check_file(".lockstep-former-2.sst/files/shop/orders.ibd", "old orders");
 }
@@ -173,7 +176,7 @@ static void test_operator_set_safe_to_bootstrap(void **state)
 static void test_sst_never_began(void **state)
 {
     assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_OK);
-    settle(LS_KEPT_UNNEEDED);
+    settle(LS_KEPT_DROP);
     assert_false(ls_file_exists(".lockstep-former-1.sst"));
 }
 
@@ -186,6 +189,7 @@ static void test_options(void **state)
     assert_false(ls_kept_fits_options("--innodb-data-file-path=ibdata/../../x:1G"));
     assert_false(ls_kept_fits_options("--innodb-data-file-path\nsystem1:12M"));
     assert_false(ls_kept_fits_options("--loose-innodb-undo-dir=/undo"));
+    assert_false(ls_kept_fits_options("--datadir=/db\n--cpat=.*pem$"));
 }
 
 static void test_files_elsewhere_are_not_kept(void **state)
@@ -194,19 +198,49 @@ static void test_files_elsewhere_are_not_kept(void **state)
     assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_E_INVAL);
     assert_int_equal(unlink("shop/far.isl") | symlink("shop", "alias"), 0);
     assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_E_INVAL);
-    settle(LS_KEPT_NONE);
+    settle(LS_KEPT_NOTHING);
     check_file("shop/orders.ibd", "old orders");
 }
 
-static void test_an_unreadable_stamp_is_not_absent(void **state)
+static void test_what_stops_a_start(void **state)
 {
+    enum ls_kept_action found;
+
     begin_sst();
-    wipe();
     ls_file_close(lock_fd);
-    assert_int_equal(unlink(LS_KEPT_DIR "/stamp"), 0);
-    assert_int_equal(symlink("stamp", LS_KEPT_DIR "/stamp"), 0); /* fails for root too */
-    assert_int_equal(ls_kept_set_aside(".", NULL), LS_OK);
-    check_file(".lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
+    assert_int_equal(ls_kept_settle(&dirs, true, &found, NULL), LS_E_INVAL);
+    put("grastate.dat", "seqno: seven\n");
+    assert_int_equal(ls_kept_settle(&dirs, false, &found, NULL), LS_E_CORRUPT);
+    put("grastate.dat", IN_SST);
+    assert_int_equal(unlink(LS_KEPT_DIR "/sealed"), 0);
+    assert_int_equal(symlink("sealed", LS_KEPT_DIR "/sealed"), 0); /* fails for root too */
+    assert_int_not_equal(ls_kept_settle(&dirs, false, &found, NULL), LS_OK);
+    assert_int_equal(found, LS_KEPT_STOP);
+    check_file(LS_KEPT_DIR "/files/shop/orders.ibd", "old orders");
+}
+
+static void test_every_evidence(void **state)
+{
+    for (unsigned n = 0; n < 4u << 8; n++) {
+        const struct ls_kept_evidence e = {.stage = (enum ls_kept_stage)(n >> 8),
+                                           .unreadable = n & 1,
+                                           .script_runs = n & 2,
+                                           .tampered = n & 4,
+                                           .no_position = n & 8,
+                                           .safe_to_bootstrap = n & 16,
+                                           .has_schemas = n & 32,
+                                           .has_script_files = n & 64,
+                                           .storage_open = n & 128};
+        enum ls_kept_action action = ls_kept_decide(&e);
+        bool proven = e.stage == LS_KEPT_SEALED && !e.unreadable && !e.script_runs && !e.tampered &&
+                      e.no_position && !e.storage_open;
+        bool operators = e.safe_to_bootstrap && e.has_schemas && !e.has_script_files;
+
+        assert_int_equal(action == LS_KEPT_PUT_BACK, proven && !operators);
+        assert_int_equal(action == LS_KEPT_DROP, e.stage == LS_KEPT_SPARE && !e.unreadable);
+        assert_int_equal(action == LS_KEPT_NOTHING, e.stage == LS_KEPT_ABSENT && !e.unreadable);
+        assert_true(!e.unreadable || action == LS_KEPT_STOP || action == LS_KEPT_WAIT);
+    }
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -214,11 +248,17 @@ static void test_an_unreadable_stamp_is_not_absent(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(test_put_back_over_the_donors_files),    TEST(test_server_ran_on_the_whole_database),
-        TEST(test_server_ran_on_a_part_of_it),        TEST(test_sst_was_recorded),
-        TEST(test_operator_removed_grastate),         TEST(test_files_elsewhere_are_not_kept),
-        TEST(test_operator_set_safe_to_bootstrap),    TEST(test_sst_never_began),
-        TEST(test_an_unreadable_stamp_is_not_absent), TEST(test_options),
+        TEST(test_put_back_over_the_donors_files),
+        TEST(test_a_server_cannot_reach_the_files),
+        TEST(test_operator_deleted_a_kept_file),
+        TEST(test_sst_was_recorded),
+        TEST(test_operator_removed_grastate),
+        TEST(test_files_elsewhere_are_not_kept),
+        TEST(test_operator_set_safe_to_bootstrap),
+        TEST(test_sst_never_began),
+        TEST(test_what_stops_a_start),
+        TEST(test_every_evidence),
+        TEST(test_options),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
