@@ -68,14 +68,22 @@ static enum ls_rc read_start(int fd, const char *path, uint64_t size, uint8_t **
     return rc;
 }
 
-enum ls_rc ls_found_read_all(int fd, const char *path, uint8_t **out, size_t *size,
+enum ls_rc ls_found_read_all(int fd, const char *path, struct ls_pages *out, size_t *size,
                              struct ls_error *err)
 {
     uint64_t bytes = 0;
     enum ls_rc rc = ls_file_size(fd, &bytes, path, err);
 
-    *out = NULL;
-    return rc == LS_OK ? read_start(fd, path, bytes, out, size, err) : rc;
+    *out = rc == LS_OK ? ls_pages_alloc((size_t)bytes + 1) : (struct ls_pages){0};
+    if (rc == LS_OK && out->at == NULL) {
+        rc =
+            ls_error_set(err, LS_E_NOMEM, "no memory to read %" PRIu64 " bytes of %s", bytes, path);
+    }
+    rc = rc == LS_OK ? ls_file_read_at(fd, out->at, (size_t)bytes, 0, size, path, err) : rc;
+    if (rc != LS_OK) {
+        ls_pages_free(out);
+    }
+    return rc;
 }
 
 static enum ls_rc decode_start(int fd, const char *path, uint64_t size,
@@ -208,7 +216,7 @@ static bool has_all_results(const struct ls_found_file *f)
     struct ls_cipher *cipher = NULL;
     struct ls_scan scan;
     struct ls_entry e;
-    uint8_t *data = NULL;
+    struct ls_pages data = {0};
     size_t size = 0, at;
     bool all = true;
     int fd = -1;
@@ -217,15 +225,15 @@ static bool has_all_results(const struct ls_found_file *f)
         ls_found_read_all(fd, f->path, &data, &size, NULL) == LS_OK &&
         size >= f->header.data_start) {
         cipher = f->header.key_id != 0 ? ls_cipher_create(f->header.data_key) : NULL;
-        ls_scan_init(&scan, data, size, &f->header);
-        ls_scan_decrypt(&scan, cipher, data);
+        ls_scan_init(&scan, data.at, size, &f->header);
+        ls_scan_decrypt(&scan, cipher, data.at);
         while (all && ls_scan_next(&scan, &e, &at)) {
             all = e.type != LS_ENTRY_WRITESET || e.verdict != LS_VERDICT_UNKNOWN;
         }
     }
     ls_cipher_destroy(cipher);
     ls_file_close(fd);
-    free(data);
+    ls_pages_free(&data);
     return all;
 }
 

@@ -4,6 +4,7 @@
 #define LS_LOG_FOUND_H
 
 #include "gcomm/log/log_internal.h"
+#include "wsrep/os/pages.h"
 
 struct ls_found_file {
     uint64_t number;
@@ -30,8 +31,8 @@ void ls_found_free(struct ls_found *found);
 /* *bytes, for free(), has the header with its context; NULL on failure. LS_E_CORRUPT: invalid. */
 enum ls_rc ls_found_read_header(int fd, const char *path, struct ls_segment_header *out,
                                 uint8_t **bytes, struct ls_error *err);
-/* The whole file, for free(). */
-enum ls_rc ls_found_read_all(int fd, const char *path, uint8_t **out, size_t *size,
+/* The whole file, for ls_pages_free(). */
+enum ls_rc ls_found_read_all(int fd, const char *path, struct ls_pages *out, size_t *size,
                              struct ls_error *err);
 
 /* The first file that a restart needs, for a database at this seqno (negative: not known). */

@@ -120,7 +120,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
     const struct ls_found_file *f = &r->files[i];
     struct ls_segment *s = NULL;
     struct ls_scan scan;
-    uint8_t *data;
+    struct ls_pages data = {0};
     size_t got;
     int fd;
     enum ls_rc rc =
@@ -135,7 +135,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
     }
     if (rc == LS_OK && got < f->header.data_start) {
         rc = ls_error_set(err, LS_E_IO, "%s was truncated while it was read", f->path);
-        free(data);
+        ls_pages_free(&data);
     }
     if (rc != LS_OK) {
         ls_file_close(fd);
@@ -143,8 +143,8 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
     }
     rc = ls_segment_open(fd, f->path, &f->header, got, &s, err);
     if (rc == LS_OK) {
-        ls_scan_init(&scan, data, got, &f->header);
-        ls_scan_decrypt(&scan, s->cipher, data);
+        ls_scan_init(&scan, data.at, got, &f->header);
+        ls_scan_decrypt(&scan, s->cipher, data.at);
         if (scan.generation < r->generation) {
             scan.generation = r->generation;
         }
@@ -154,7 +154,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
         note_scan(r, i, &scan);
         rc = ls_log_table_push(r->log, s, err);
     }
-    free(data);
+    ls_pages_free(&data);
     if (rc != LS_OK && s != NULL) {
         ls_segment_unref(s);
     }
@@ -171,7 +171,7 @@ static enum ls_rc scan_rest(struct recovery *r, const struct ls_found_file *f, s
         .generation = r->generation,
         .durable = r->durable,
         .data = NULL};
-    uint8_t *data = NULL;
+    struct ls_pages data = {0};
     size_t got;
     int fd;
     enum ls_rc rc;
@@ -188,8 +188,8 @@ static enum ls_rc scan_rest(struct recovery *r, const struct ls_found_file *f, s
     if (rc != LS_OK) {
         return rc;
     }
-    r->behind += ls_scan_behind(&scan, data, got, 0);
-    free(data);
+    r->behind += ls_scan_behind(&scan, data.at, got, 0);
+    ls_pages_free(&data);
     if (f->valid && f->header.base.index > r->pos.index) {
         r->behind++;
         scan.durable = f->header.durable > scan.durable ? f->header.durable : scan.durable;

@@ -4,6 +4,7 @@
 #include "gcomm/log/log_internal.h"
 
 #include <fcntl.h>
+#include <malloc.h>
 #include <unistd.h>
 
 #define SEGMENTS 8
@@ -91,6 +92,26 @@ static void test_corrupt_size(void **state)
     }
 }
 
+/* A start reads each segment whole. The heap would keep that memory for good. */
+static void test_a_start_leaves_no_segment_in_the_heap(void **state)
+{
+    struct fixture *f = *state;
+
+    f->segment_bytes = 8 << 20;
+    f->max_bytes = 64 << 20;
+    fixture_open(f);
+    while (f->log->segment_count < 4) {
+        fixture_append(f, 10, 50000, 0);
+        fixture_flush(f);
+    }
+    fixture_close(f);
+    (void)malloc_trim(0);
+    size_t before = mallinfo2().arena;
+    fixture_open(f);
+    assert_int_equal(f->log->segment_count, 4);
+    assert_in_range(mallinfo2().arena, 0, before + f->segment_bytes / 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -98,6 +119,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_truncation_into_a_thinned_segment, fixture_setup,
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(test_corrupt_size, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(test_a_start_leaves_no_segment_in_the_heap, fixture_setup,
+                                        fixture_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

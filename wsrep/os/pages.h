@@ -1,0 +1,20 @@
+/* Zeroed memory straight from the kernel, which gets it back at once.
+ *
+ * For a large buffer that is needed briefly. Once free() has had a block of up to 32 MiB, glibc
+ * takes blocks of that size from its heap, and keeps their pages. */
+#ifndef LS_OS_PAGES_H
+#define LS_OS_PAGES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+struct ls_pages {
+    uint8_t *at; /* NULL: no memory */
+    size_t size;
+};
+
+struct ls_pages ls_pages_alloc(size_t size); /* above 0 */
+/* pages->at may be NULL, and is afterwards. */
+void ls_pages_free(struct ls_pages *pages);
+
+#endif
