@@ -6,6 +6,7 @@ target_link_libraries(bench_log PRIVATE ls_log)
 # What compares two providers is a set of scripts; its arithmetic has a test.
 add_test(NAME bench_report COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_report.py)
 add_test(NAME bench_openloop COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_openloop.py)
+add_test(NAME bench_figures COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_figures.py)
 # A switch between network namespaces, for `latency`.
 add_executable(ls-delay delay.c)
 # A provider that applies slowly, for `slow`.

@@ -6,6 +6,7 @@ import os
 import signal
 import statistics
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, Iterator, NamedTuple
 
 from child import Failure
@@ -13,6 +14,8 @@ from forms import Side
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
 FLUSH = "innodb-flush-log-at-trx-commit=1"
+# Longer than Lockstep takes to move its leader to the only writer.
+WARM_SECONDS = 7
 
 Result = dict[str, float]
 
@@ -62,16 +65,25 @@ def run(arguments: argparse.ArgumentParser, main: Callable[[argparse.Namespace],
 @contextlib.contextmanager
 def clusters(args: argparse.Namespace, setup: Setup) -> Iterator[list]:
     """A's and B's. In the end the nodes of each must hold the same data."""
+    def start(letter: str, path: str, options: str, cnf: tuple[str, ...]) -> object:
+        env = dict(setup.env, BENCH_CNF="\n".join(cnf + setup.cnf))
+        cluster = setup.form(Side(letter, os.path.abspath(path), options,
+                                  f"{ROOT}/build/test/node/driver/ls-driver", ["--rand-type=uniform"], env))
+        stack.callback(cluster.end)
+        return cluster
+
     with contextlib.ExitStack() as stack:
-        both = []
-        for letter, path, options, cnf in (("A", args.a, "", setup.galera_cnf), ("B", args.b, setup.options, ())):
-            env = dict(setup.env, BENCH_CNF="\n".join(cnf + setup.cnf))
-            both.append(setup.form(Side(letter, os.path.abspath(path), options,
-                                        f"{ROOT}/build/test/node/driver/ls-driver", ["--rand-type=uniform"], env)))
-            stack.callback(both[-1].end)
+        with ThreadPoolExecutor() as pool:  # a start mostly waits for the SST script
+            both = list(pool.map(start, "AB", (args.a, args.b), ("", setup.options), (setup.galera_cnf, ())))
         yield both
         for cluster in both:
             cluster.check()
+
+
+def warm(both: list, cell: tuple) -> None:
+    """Runs a cell on both clusters at once, unmeasured."""
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda cluster: cluster.measure(cell, WARM_SECONDS), both))
 
 
 def in_turn(both: list, pairs: int, measure: Callable[..., Result]) -> list[tuple[Result, Result]]:

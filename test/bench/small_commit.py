@@ -12,9 +12,6 @@ from forms import DriverForm, Side, SysbenchForm
 from pairs import Result, Setup
 from sqlclient import Connection
 
-# Longer than Lockstep takes to move its leader to the only writer.
-WARM_SECONDS = 7
-
 
 class InsertForm(SysbenchForm):
     """One client inserts one row at a time on node 1. With the cell ("read",) it then looks for the row on node 2."""
@@ -58,8 +55,9 @@ class Row(NamedTuple):
 ROWS = {
     "follower": Row("One client inserts single rows, both with flush=0", Setup(InsertForm, galera_cnf=()), ("write",),
                     {"commits/s": "commits a second", "follower µs": "CPU time of a follower for each, in µs"}),
-    "stale": Row("The same, 0.5 ms round trip", Setup(InsertForm, env={"BENCH_ONE_WAY_US": "250"}, galera_cnf=()),
-                 ("read",), {"commits/s": "commits a second", "missing %": "rows not yet on another node, in %"}),
+    "stale": Row("One client inserts a row, then reads it on another node; 0.5 ms round trip, both with flush=0",
+                 Setup(InsertForm, env={"BENCH_ONE_WAY_US": "250"}, galera_cnf=()), ("read",),
+                 {"commits/s": "commits a second", "missing %": "rows not yet there, in %"}),
     "tail": Row("Provider alone, `log.sync=none`, 16 clients on each node write 16 KiB",
                 Setup(DriverForm, options="log.sync=none"), ("16 KiB", 16, "all"),
                 {"write-sets/s": "write-sets a second", "certify p99.9, ms": "p99.9 of `certify`, in ms"}),
@@ -72,8 +70,7 @@ def report(args: argparse.Namespace) -> None:
         print("\n| Setting | Figure | galera-4 | Lockstep |\n|---|---|--:|--:|")
     for row in rows:
         with pairs.clusters(args, row.setup) as both:
-            for cluster in both:
-                cluster.measure(row.cell, WARM_SECONDS)
+            pairs.warm(both, row.cell)
             results = pairs.in_turn(both, args.pairs, lambda cluster: cluster.measure(row.cell, args.seconds))
         for place, (metric, words) in enumerate(row.figures.items()):
             values = (f"{value:,.{int(value < 100)}f}" for value in pairs.medians(results, metric))

@@ -1,0 +1,169 @@
+"""The parts of `figures`: the commands of each, and how their report becomes a table of docs/benchmarks.md."""
+
+import re
+from typing import Callable, NamedTuple
+
+from child import Failure
+
+BUSY = "**Measured on a busy machine.**"
+FAILURES = {"kill": "`kill -9` of a node", "stop": "A node hangs (`SIGSTOP`)", "cut": "A node's cable is pulled"}
+CHANGES = {"online": "`ADD INDEX`, online", "copy": "`INT` to `BIGINT` or back, by copy",
+           "fenced": "The same, fenced", "plain": "The same, as a plain `ALTER TABLE`"}
+
+
+def rows(report: str, first: str, count: int) -> list[list[str]]:
+    """The cells of the table rows whose first cell matches a pattern. There must be `count` of them."""
+    lines = ([cell.strip() for cell in line.split("|")[1:-1]] for line in report.splitlines() if line.startswith("| "))
+    found = [cells for cells in lines if re.fullmatch(first, cells[0])]
+    if len(found) != count:
+        raise Failure(f"the report has {len(found)} rows that begin with '{first}', not {count}")
+    return found
+
+
+def matches(report: str, pattern: str, count: int) -> list:
+    found = re.findall(pattern, report, re.M)
+    if len(found) != count:
+        raise Failure(f"the report has {len(found)} lines that match '{pattern}', not {count}")
+    return found
+
+
+def table(heads: list[str], body: list[list[str]]) -> str:
+    head, *lines = ("| " + " | ".join(cells) + " |" for cells in (heads, *body))
+    return "\n".join([head, "|---|" + "--:|" * (len(heads) - 1), *lines])
+
+
+def with_notes(text: str, report: str) -> str:
+    """Adds the commands, which state the number of trials, without the paths that only this run had."""
+    lines = re.findall(r"^    (test/.*)", report, re.M)
+    commands = [re.sub(r" --(a|picture) ('[^']*'|\S+)", "", line) for line in lines]
+    notes = [BUSY] * (BUSY in report) + ["; ".join(f"`{command}`" for command in commands if " " in command)]
+    return f"{text}\n\n{' '.join(notes)}".strip()
+
+
+def as_printed(report: str) -> str:
+    return "\n\n".join(text.strip() for text in report.split("\n\n") if text.strip() and "    test/" not in text
+                       and text != BUSY)
+
+
+def load(report: str) -> str:
+    return table(["Load", "Transactions/s", "Median in ms, galera-4", "Lockstep", "Ratio", "p99 in ms, galera-4",
+                  "Lockstep", "Ratio"], [cells[:8] for cells in rows(report.replace("–", " to "), "[159]0%", 3)])
+
+
+def failover(report: str) -> str:
+    body = [[title, *(f"{cells[2].removesuffix(' ms')} / {cells[3]}" for cells in rows(report, case, 2))]
+            for case, title in FAILURES.items()]
+    refusals = matches(report, r"\(1047\) after ([\d,]+) ms in the median, ([\d,]+) ms", 2)
+    body.append(["The same: until the isolated node rejects writes", *(f"{a} / {b} ms" for a, b in refusals)])
+    return table(["Median / worst", "galera-4", "Lockstep"], body)
+
+
+def outage(report: str) -> str:
+    power = rows(report, "power", 4)
+    if any(cells[7] == "never" for cells in power):
+        raise Failure("a cluster did not come back after a power cut, so its losses are unknown")
+    body = [[f"Acknowledged rows lost in power cuts of all nodes, flush={a[1]}", a[5], b[5]]
+            for a, b in (power[:2], power[2:])]
+    body.append(["From the last start to the first commit, flush=0, worst", power[0][7], power[1][7]])
+    body.append(["The same after `kill -9` of all nodes, with one disk lost",
+                 *(cells[7].replace("never", "needs an operator") for cells in rows(report, "disk", 2))])
+    return table(["", "galera-4", "Lockstep"], body)
+
+
+def latency(report: str) -> str:
+    sides = [rows(report, side, 3) for side in "AB"]
+    return table(["Commit latency in round trips, on each node", "galera-4", "Lockstep"],
+                 [[title, *(", ".join(cells[column] for cells in side) for side in sides)]
+                  for title, column in (("Median", 5), ("p99", 6))])
+
+
+def rejoin(report: str) -> str:
+    missed, = matches(report, r"^\S+ write-sets of \S+ bytes", 1)
+    gaps = [[f"Longest gap of writers while it catches up {what}", f"{a} ms", f"{b} ms"]
+            for what, a, b in rows(report, "(from|over) .*", 2)]
+    return table(["", "galera-4", "Lockstep"],
+                 [[f"From its start to Synced, with {missed}", *(cells[3] for cells in rows(report, "[AB]", 2))],
+                  *gaps])
+
+
+def alter(report: str) -> str:
+    body = [[title, *rows(report, f"{method}:.*", 1)[0][1:4]] for method, title in CHANGES.items()]
+    return table(["Change and method", "Time", "Longest gap of a writer to another table", "To this table"],
+                 [["None", "", *rows(report, "none", 1)[0][2:4]], *body])
+
+
+class Part(NamedTuple):
+    table: Callable[[str], str]
+    commands: list[str]
+
+
+SETTINGS = "settings --a {peer} --pairs 3 --seconds 2 --only "
+
+# In the order of importance. Together they must stay well below the time limit of `figures`.
+PARTS = {
+    "machine": Part(as_printed, ["machine --a {peer}"]),
+    "switched": Part(as_printed, [SETTINGS + "one-switched many-switched one-flush flush"]),
+    "failover": Part(failover, ["failover --provider {peer} --trials 3", "failover --trials 6 --hold 3"]),
+    "outage": Part(outage, ["outage --a {peer} --cases power --flush 0,1 --trials 2",
+                            "outage --a {peer} --cases disk --flush 0 --trials 1 --patience 30"]),
+    "latency": Part(latency, ["latency --a {peer} --one-way-ms 5 --commits 200 --pairs 1"]),
+    "slower": Part(as_printed, [SETTINGS + "quorum quorum-far lease-far stale tail"]),
+    "equal": Part(as_printed, [SETTINGS + "one many"]),
+    "load": Part(load, ["load --a {peer} --rounds 3 --seconds 4 --sysbench-options=--rand-type=uniform "
+                        "--picture {directory}/load.svg"]),
+    "rejoin": Part(rejoin, ["ist --a {peer} --writesets 60000 --size 1024 --pairs 1",
+                            "settings --a {peer} --pairs 1 --only catch-up"]),
+    "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
+}
+
+# These run only by name, and no page shows them.
+OTHERS = {
+    "failover-peer": "failover --provider {peer} --trials 3",
+    "links": "failover --cases oneway,flap --trials 3",
+    "links-peer": "failover --cases oneway,flap --trials 3 --provider {peer}",
+    "sick": "failover --cases freeze,full,fail,lose --trials 6",
+    "slow": "slow --a {peer} --pairs 1",
+    "heal": "heal --a {peer}",
+    "stream": "stream --a {peer}",
+    "sites": "latency --a {peer} --one-way-ms 5,40,20 --warm-seconds 20 --commits 60 --pairs 1",
+    "durable": "run --a {peer} --form sysbench --pairs 3 --seconds 3 --only 16 "
+               "--a-cnf innodb-flush-log-at-trx-commit=1",
+    "durable-2ms": "run --a {peer} --form sysbench --pairs 1 --seconds 3 --only 16 "
+                   "--a-cnf innodb-flush-log-at-trx-commit=1 --sync-delay-us 2000",
+    "settings": "settings --a {peer}",
+    "growth": "growth --a {peer}",
+    "load-all": "load --a {peer} --writers all",
+    "reads": "run --a {peer} --form reads --pairs 2",
+}
+
+HEADLINE_PARTS = ("switched", "failover", "outage", "latency", "slower")
+
+
+def headline(reports: dict[str, str]) -> str:
+    """README.md's table. It has only rows in which both providers have the same my.cnf and their default options."""
+    tables = {name: PARTS[name].table(report) for name, report in reports.items()}
+
+    def ratios(name: str, *titles: str) -> list[str]:
+        return ["1", "; ".join(rows(tables[name], title, 1)[0][3] for title in titles)]
+
+    def values(name: str, title: str) -> list[str]:
+        return rows(tables[name], title, 1)[0][1:]
+
+    def worst(*cases: str) -> list[str]:
+        sides = zip(*(values("failover", re.escape(FAILURES[case])) for case in cases))
+        return ["; ".join(cell.split(" / ")[1] for cell in side) for side in sides]
+
+    text = table(["", "galera-4", "Lockstep"], [
+        ["sysbench throughput with flush=0: one client; 16 clients",
+         *ratios("switched", "One .* flush=0", "16 .* flush=0")],
+        ["The same with flush=1", *ratios("switched", "One .* flush=1", "16 .* flush=1")],
+        ["Reads a second of one client with `wsrep_sync_wait=1`: on loopback; over a 2 ms round trip",
+         *ratios("slower", "One client reads .*", "The same, 2 ms round trip")],
+        ["Round trips for a commit between distant nodes",
+         *(max(cell.split(", "), key=float) for cell in values("latency", "Median"))],
+        ["Writes stop after `kill -9` of a node, at worst", *worst("kill")],
+        ["After a node hangs; loses its network", *worst("stop", "cut")],
+        ["Acknowledged rows lost in power cuts of all nodes, flush=0", *values("outage", "Acknowledged .* flush=0")],
+        ["First commit after a full outage with one disk lost", *values("outage", ".* one disk lost")],
+    ])
+    return f"{text}\n\n{BUSY if any(BUSY in report for report in reports.values()) else ''}"

@@ -1,0 +1,73 @@
+#!/usr/bin/python3
+"""What `figures` writes, and what it leaves alone. In its copy of the tree, `latency` only prints a report."""
+
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+PAGE = "before\n<!-- figures: latency -->\n{}<!-- end: latency -->\nafter\n"
+REPORT = """| | provider | options | node | round trip | median | p99 |
+|---|---|---|---|--:|--:|--:|
+| A | Galera | | node1 | 10.10 ms | 1.61 | 1.72 |
+| A | Galera | | node2 | 10.10 ms | 1.62 | 2.01 |
+| A | Galera | | node3 | 10.10 ms | 1.63 | 1.88 |
+| B | Lockstep | | node1 | 10.10 ms | 1.11 | 1.47 |
+| B | Lockstep | | node2 | 10.10 ms | 1.12 | 1.37 |
+| B | Lockstep | | node3 | 10.10 ms | 1.13 | 1.31 |"""
+TABLE = """| Commit latency in round trips, on each node | galera-4 | Lockstep |
+|---|--:|--:|
+| Median | 1.61, 1.62, 1.63 | 1.11, 1.12, 1.13 |
+| p99 | 1.72, 2.01, 1.88 | 1.47, 1.37, 1.31 |
+
+**Measured on a busy machine.** `test/bench/latency --one-way-ms 5 --commits 200 --pairs 1`"""
+
+
+class Figures(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.bench = self.root / "test/bench"
+        self.page = self.root / "docs/benchmarks.md"
+        self.bench.mkdir(parents=True)
+        self.page.parent.mkdir()
+        self.page.write_text(PAGE.format("old"))
+        for name in ("figures", "parts.py", "child.py"):
+            shutil.copy(HERE / name, self.bench)
+
+    def figures(self, report: str, status: int, *words: str) -> subprocess.CompletedProcess:
+        (self.bench / "latency").write_text(f"#!/bin/sh\necho '{report}'\nexit {status}\n")
+        (self.bench / "latency").chmod(0o755)
+        return subprocess.run([self.bench / "figures", self.root / "out", "--busy", *words], capture_output=True,
+                              text=True)
+
+    def test_a_table_replaces_its_block_and_can_be_written_again(self) -> None:
+        self.assertEqual(self.figures(REPORT, 0, "latency").returncode, 0)
+        self.assertEqual(self.page.read_text(), PAGE.format(TABLE))
+        self.page.write_text(PAGE.format("old"))
+        self.assertEqual(self.figures("", 1, "latency", "--kept").returncode, 0)
+        self.assertEqual(self.page.read_text(), PAGE.format(TABLE))
+
+    def test_a_failed_part_is_named_and_writes_nothing(self) -> None:
+        for report, status in (REPORT, 1), (REPORT.rpartition("\n")[0], 0):
+            done = self.figures(report, status, "latency")
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("FAILED: latency\n", done.stderr)
+            self.assertEqual(self.page.read_text(), PAGE.format("old"))
+            self.assertFalse((self.root / "out/latency.md").exists())
+
+    def test_the_parts_after_a_failed_one_run(self) -> None:
+        done = self.figures(REPORT, 0, "alter", "latency")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("FAILED: alter\n", done.stderr)
+        self.assertEqual(self.page.read_text(), PAGE.format(TABLE))
+
+    def test_a_page_without_markers_is_an_error(self) -> None:
+        self.page.write_text("prose\n")
+        self.assertEqual(self.figures(REPORT, 0, "latency").returncode, 1)
+        self.assertEqual(self.page.read_text(), "prose\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
