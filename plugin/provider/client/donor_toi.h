@@ -1,4 +1,5 @@
-/* The server's TOI calls: those of toi.h, inside the hold of node/backup_hold.h. */
+/* The server's TOI calls: those of toi.h, inside the holds of node/backup_hold.h and node/gate.h.
+ */
 #ifndef LS_PROVIDER_CLIENT_DONOR_TOI_H
 #define LS_PROVIDER_CLIENT_DONOR_TOI_H
 

@@ -65,6 +65,17 @@ static void *find(void *context)
     return duration == DURATION_EXPLICIT ? lock : NULL;
 }
 
+bool ls_backup_lock_is_held(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    struct request r;
+    int duration = 0;
+
+    return s->current != NULL && s->lock_context != NULL && s->init_request != NULL &&
+           s->find_lock != NULL && s->current() != NULL &&
+           s->find_lock(s->lock_context(s->current()), describe(&r), &duration) != NULL;
+}
+
 void *ls_backup_lock_try(void)
 {
     void *context = ls_symbols.lock_context(ls_symbols.current());

@@ -176,6 +176,7 @@ struct ls_gate {
     enum ls_pause_state pause; /* unless it is off, the delivery thread must stop */
     bool parked;               /* the delivery thread has stopped */
     bool dumping;              /* it must also stop during a mysqldump SST */
+    int statements;            /* local TOI statements that a pause must let finish */
     _Atomic bool went_on;      /* it continued while pause() was draining */
     _Atomic int victims;       /* transactions that were BF-aborted in state SENT */
     _Atomic int votes_awaited; /* threads that wait for the result of a vote */
