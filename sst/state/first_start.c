@@ -78,7 +78,7 @@ static enum ls_rc inspect_schema(const char *path, const char *schema, struct ls
     return LS_OK;
 }
 
-/* The server encodes '.' and '+' in the name of a database's directory. */
+/* The server encodes '.', '#' and '+' in the name of a database's directory. */
 static enum ls_rc inspect_entry(const char *data_dir, const char *name, struct ls_forming_disk *out,
                                 struct ls_error *err)
 {
@@ -86,8 +86,8 @@ static enum ls_rc inspect_entry(const char *data_dir, const char *name, struct l
     bool is_dir = false;
 
     out->used = out->used || strcmp(name, ".sst") == 0;
-    if (name[0] == '.' || strcmp(name, "lost+found") == 0 || strcmp(name, "sys") == 0 ||
-        strcmp(name, "performance_schema") == 0 || strcmp(name, "#binlog_cache_files") == 0) {
+    if (name[0] == '.' || name[0] == '#' || strcmp(name, "lost+found") == 0 ||
+        strcmp(name, "sys") == 0 || strcmp(name, "performance_schema") == 0) {
         return LS_OK;
     }
     enum ls_rc rc = join_path(path, data_dir, name, err);

@@ -21,7 +21,9 @@
 #include <stdbool.h>
 
 #define LS_KEPT_DIR ".lockstep-kept.sst"
-#define LS_KEPT_ASIDE_DIR ".lockstep-former-%u.sst" /* from 1 on; only an operator deletes it */
+/* From 1 on. The server lists a directory as a database unless its name begins with #sql, and
+ * mariadb-dump --all-databases fails on that. */
+#define LS_KEPT_ASIDE_DIR "#sql-lockstep-former-%u.sst"
 
 struct ls_kept_dirs {
     const char *data;

@@ -27,7 +27,8 @@ static bool visit(void *ctx, const struct ls_tree_entry *e)
     struct sum *s = ctx;
 
     if (e->is_dir) {
-        return e->name[0] != '.' || (s->joiner && strcmp(e->name, STAGING_DIR) == 0);
+        return (e->name[0] != '.' && e->name[0] != '#') ||
+               (s->joiner && strcmp(e->name, STAGING_DIR) == 0);
     }
     bool copied = e->depth > 0 || begins(e->name, "ibdata") || begins(e->name, "undo") ||
                   begins(e->name, "aria_log") || (s->redo_log && begins(e->name, "ib_logfile"));

@@ -60,7 +60,9 @@ server_end_session "$session"
 expect "then it returns" wait_until 120 node_is_synced 3
 expect "by IST" came_back_by_ist 3
 expect "with the same rows" tables_equal "1 3" t.n
-expect "and has set the other files aside" test -e "$data/.lockstep-former-1.sst/moved" -a ! -e "$data/moved"
+expect "and has set the other files aside" test -e "$data/#sql-lockstep-former-1.sst/moved" -a ! -e "$data/moved"
+expect "where they do not disturb a dump" mariadb-dump --no-defaults --user=root --socket="$(node_dir 3)/sock" --all-databases \
+    --result-file="$LS_WORK/dump.sql"
 must wait_until 120 node_is_synced 2
 
 say "a cpat of the operator's"

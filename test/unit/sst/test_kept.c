@@ -113,8 +113,8 @@ static void test_put_back_over_the_donors_files(void **state)
     assert_false(ls_file_exists("shop/newer.ibd") || ls_file_exists("newer") ||
                  ls_file_exists("undo001") || ls_file_exists(".sst") ||
                  ls_file_exists("sst_in_progress"));
-    check_file(".lockstep-former-1.sst/shop/newer.ibd", "new");
-    check_file(".lockstep-former-1.sst/ibdata1", "new system");
+    check_file("#sql-lockstep-former-1.sst/shop/newer.ibd", "new");
+    check_file("#sql-lockstep-former-1.sst/ibdata1", "new system");
     settle(LS_KEPT_NOTHING);
 }
 
@@ -125,7 +125,7 @@ static void test_a_server_cannot_reach_the_files(void **state)
     settle(LS_KEPT_PUT_BACK);
     check_file("ibdata1", "old system");
     check_file("grastate.dat", BEFORE);
-    assert_false(ls_file_exists("sst_in_progress") || ls_file_exists(".lockstep-former-1.sst"));
+    assert_false(ls_file_exists("sst_in_progress") || ls_file_exists("#sql-lockstep-former-1.sst"));
 }
 
 static void test_operator_deleted_a_kept_file(void **state)
@@ -134,7 +134,7 @@ static void test_operator_deleted_a_kept_file(void **state)
     assert_int_equal(unlink(LS_KEPT_DIR "/files/shop/orders.ibd"), 0);
     settle(LS_KEPT_SET_ASIDE);
     check_file("grastate.dat", IN_SST);
-    check_file(".lockstep-former-1.sst/files/ibdata1", "old system");
+    check_file("#sql-lockstep-former-1.sst/files/ibdata1", "old system");
 }
 
 static void test_sst_was_recorded(void **state)
@@ -146,7 +146,7 @@ static void test_sst_was_recorded(void **state)
     assert_false(ls_kept_is_pending(&dirs));
     settle(LS_KEPT_SET_ASIDE);
     check_file("ibdata1", "new system");
-    check_file(".lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
+    check_file("#sql-lockstep-former-1.sst/files/shop/orders.ibd", "old orders");
 }
 
 static void test_operator_removed_grastate(void **state)
@@ -154,10 +154,10 @@ static void test_operator_removed_grastate(void **state)
     begin_sst();
     wipe();
     put("ibdata1", "from a backup");
-    assert_int_equal(unlink("grastate.dat") | mkdir(".lockstep-former-1.sst", 0700), 0);
+    assert_int_equal(unlink("grastate.dat") | mkdir("#sql-lockstep-former-1.sst", 0700), 0);
     settle(LS_KEPT_SET_ASIDE);
     check_file("ibdata1", "from a backup");
-    check_file(".lockstep-former-2.sst/files/shop/orders.ibd", "old orders");
+    check_file("#sql-lockstep-former-2.sst/files/shop/orders.ibd", "old orders");
 }
 
 static void test_operator_set_safe_to_bootstrap(void **state)
@@ -177,7 +177,7 @@ static void test_sst_never_began(void **state)
 {
     assert_int_equal(ls_kept_make(&dirs, &lock_fd, NULL), LS_OK);
     settle(LS_KEPT_DROP);
-    assert_false(ls_file_exists(".lockstep-former-1.sst"));
+    assert_false(ls_file_exists("#sql-lockstep-former-1.sst"));
 }
 
 static void test_options(void **state)

@@ -182,8 +182,8 @@ static void run_sst(enum ending ending)
 static void check_safety(bool server_runs)
 {
     static const char *const places[] = {
-        ".", ".lockstep-kept.sst/files", ".lockstep-former-1.sst/files",
-        ".lockstep-former-2.sst/files", ".lockstep-former-3.sst/files"};
+        ".", ".lockstep-kept.sst/files", "#sql-lockstep-former-1.sst/files",
+        "#sql-lockstep-former-2.sst/files", "#sql-lockstep-former-3.sst/files"};
     bool replaced = has(".", "grastate.dat", AFTER), has_copy = false;
 
     assert_true(!has(".", "grastate.dat", BEFORE) || has_database(".", "old"));
