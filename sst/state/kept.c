@@ -422,18 +422,37 @@ static enum ls_rc link_back(const char *data_dir, struct ls_error *err)
     return rc;
 }
 
+/* After a failure, as on a full disk. No server has run since the seal was broken, so the next
+ * start may try again. Once grastate.dat has a position, the files must stay. */
+static void seal_again(const struct ls_kept_dirs *dirs)
+{
+    struct ls_kept_evidence e = {0};
+
+    if (read_grastate(dirs->state, &e, NULL) == LS_OK && e.no_position) {
+        (void)ls_kept_seal(dirs->data, NULL);
+    }
+}
+
 static enum ls_rc put_back(const struct ls_kept_dirs *dirs, const struct found *f,
                            struct ls_error *err)
 {
     enum ls_rc rc = make_way(dirs->data, f->evidence.has_schemas, err);
 
-    rc = rc == LS_OK ? change_stage(dirs->data, SEALED, STAMP, err) : rc;
+    if (rc != LS_OK) {
+        return rc;
+    }
+    rc = change_stage(dirs->data, SEALED, STAMP, err);
     rc = rc == LS_OK ? link_back(dirs->data, err) : rc;
     rc = rc == LS_OK ? ls_tree_remove(PATH(dirs->data, PROGRESS_FILE), err) : rc;
     rc = rc == LS_OK ? ls_file_sync_all(dirs->data, err) : rc;
-    return rc != LS_OK ? rc
-                       : ls_file_replace(PATH(dirs->state, "grastate.dat"), f->stamp + HASH_CHARS,
-                                         f->stamp_size - HASH_CHARS, err);
+    if (rc == LS_OK) {
+        rc = ls_file_replace(PATH(dirs->state, "grastate.dat"), f->stamp + HASH_CHARS,
+                             f->stamp_size - HASH_CHARS, err);
+    }
+    if (rc != LS_OK) {
+        seal_again(dirs);
+    }
+    return rc;
 }
 
 enum ls_rc ls_kept_settle(const struct ls_kept_dirs *dirs, bool storage_open,

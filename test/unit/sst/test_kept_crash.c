@@ -199,6 +199,7 @@ static void run_case(enum ending ending, bool crashes, bool server_runs, const i
                      bool happened[2])
 {
     enum ls_kept_action action;
+    bool was_sealed = false;
 
     assert_int_equal(mkdir("data", 0700) | chdir("data"), 0);
     put_database("old", FILE_COUNT);
@@ -208,6 +209,7 @@ static void run_case(enum ending ending, bool crashes, bool server_runs, const i
         if (i == 0) {
             run_sst(ending);
         } else {
+            was_sealed = has(LS_KEPT_DIR, "sealed", NULL);
             (void)ls_kept_settle(&dirs, false, &action, NULL);
         }
         happened[i] = fault.happened;
@@ -221,7 +223,7 @@ static void run_case(enum ending ending, bool crashes, bool server_runs, const i
     assert_int_equal(ls_kept_settle(&dirs, false, &action, NULL), LS_OK);
     check_safety(server_runs);
     assert_false(ls_file_exists(LS_KEPT_DIR));
-    if (sealed || (!happened[0] && !happened[1])) {
+    if (sealed || (was_sealed && !crashes) || (!happened[0] && !happened[1])) {
         assert_false(has(".", "grastate.dat", IN_SST));
     }
     begin_process(-1, false);
