@@ -14,7 +14,8 @@ from sqlclient import Connection
 
 
 class InsertForm(SysbenchForm):
-    """One client inserts one row at a time on node 1. With the cell ("read",) it then looks for the row on node 2."""
+    """One client inserts one row at a time on node 1. With the cell ("read",) it inserts on each node in turn, and then
+    looks for the row on each other node in turn: a single writer would become the leader, which commits last."""
 
     def __init__(self, side: Side) -> None:
         super().__init__(side)
@@ -23,22 +24,24 @@ class InsertForm(SysbenchForm):
         self.ids = itertools.count()
 
     def catch_up(self) -> None:
-        for follower in self.followers:
-            follower.execute("SET wsrep_sync_wait=1")
-            follower.execute("SELECT 1 FROM bench.small LIMIT 1")
-            follower.execute("SET wsrep_sync_wait=0")
+        for node in (self.writer, *self.followers):
+            node.execute("SET wsrep_sync_wait=1")
+            node.execute("SELECT 1 FROM bench.small LIMIT 1")
+            node.execute("SET wsrep_sync_wait=0")
 
     def measure(self, cell: tuple, seconds: int) -> Result:
         self.catch_up()
         commits = missing = 0
+        turns = itertools.cycle(itertools.permutations((self.writer, *self.followers), 2))
         cpu = -cpu_seconds(self.pids[1:])
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             row = next(self.ids)
-            self.writer.execute(f"INSERT INTO bench.small VALUES ({row})")
+            writer, reader = next(turns) if cell == ("read",) else (self.writer, None)
+            writer.execute(f"INSERT INTO bench.small VALUES ({row})")
             commits += 1
-            if cell == ("read",):
-                missing += not self.followers[0].execute(f"SELECT id FROM bench.small WHERE id = {row}")
+            if reader is not None:
+                missing += not reader.execute(f"SELECT id FROM bench.small WHERE id = {row}")
         self.catch_up()
         cpu += cpu_seconds(self.pids[1:])
         return {"commits/s": commits / seconds, "follower µs": cpu * 1e6 / commits / len(self.followers),
@@ -55,7 +58,7 @@ class Row(NamedTuple):
 ROWS = {
     "follower": Row("One client inserts single rows, both with flush=0", Setup(InsertForm, galera_cnf=()), ("write",),
                     {"commits/s": "commits a second", "follower µs": "CPU time of a follower for each, in µs"}),
-    "stale": Row("One client inserts a row, then reads it on another node; 0.5 ms round trip, both with flush=0",
+    "stale": Row("A row is inserted on each node in turn, then read on another; 0.5 ms round trip, both with flush=0",
                  Setup(InsertForm, env={"BENCH_ONE_WAY_US": "250"}, galera_cnf=()), ("read",),
                  {"commits/s": "commits a second", "missing %": "rows not yet there, in %"}),
     "tail": Row("Provider alone, `log.sync=none`, 16 clients on each node write 16 KiB",
