@@ -64,7 +64,9 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
         timeout_us = (int64_t)timeout_s * 1000000;
     }
     int64_t deadline_us = ls_clock_us() + timeout_us;
-    enum ls_rc rc = causal_point(p, deadline_us, &seqno);
+    enum ls_rc rc = ls_streams_await_rollbacks_until(&p->streams, deadline_us)
+                        ? causal_point(p, deadline_us, &seqno)
+                        : LS_E_TIMEOUT;
     if (rc == LS_OK) {
         rc = ls_monitor_wait(&p->apply_order, seqno, deadline_us, NULL, NULL);
     }

@@ -85,6 +85,19 @@ void ls_streams_kick(struct ls_streams *s)
     unlock_and_wake(s);
 }
 
+bool ls_streams_await_rollbacks_until(struct ls_streams *s, int64_t deadline_us)
+{
+    if (s->rollback_count == 0) {
+        return true;
+    }
+    ls_mutex_lock(&s->lock);
+    while (s->rollback_count > 0 && ls_cond_wait_until(&s->changed, &s->lock, deadline_us)) {
+    }
+    bool clear = s->rollback_count == 0;
+    ls_mutex_unlock(&s->lock);
+    return clear;
+}
+
 void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx)
 {
     ls_mutex_lock(&s->lock);

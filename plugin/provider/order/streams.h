@@ -3,6 +3,7 @@
  * Rollback fragments in flight. The local rollback frees the rows at once, the other nodes only
  * when they apply the fragment. A local write to those rows is exempt from the conflict, and if it
  * were ordered first it would block their appliers. So new write-sets wait for these fragments.
+ * Causal reads do too: until then, the stream's stored fragments outlive the client's ROLLBACK.
  *
  * Undecided commits. If the primary component is lost after a commit fragment was sent, the
  * transaction must keep its rows: were it rolled back and the fragment ordered all the same, this
@@ -55,6 +56,8 @@ void ls_streams_forget_rollbacks(struct ls_streams *s);
 bool ls_streams_await_rollbacks(struct ls_streams *s, struct ls_trx *trx);
 /* After a BF abort of a transaction that may be waiting there. */
 void ls_streams_kick(struct ls_streams *s);
+/* The same wait for a causal read. False: the deadline came first. */
+bool ls_streams_await_rollbacks_until(struct ls_streams *s, int64_t deadline_us);
 
 void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx);
 /* Removes and returns the one with this id, or any one; NULL: there is none. */

@@ -90,6 +90,15 @@ static void test_waits_for_every_rollback(void **state)
     assert_true(f.clear);
 }
 
+static void test_read_waits_until_its_deadline(void **state)
+{
+    assert_true(ls_streams_await_rollbacks_until(&f.streams, 0));
+    ls_streams_rollback_sent(&f.streams, 1);
+    assert_false(ls_streams_await_rollbacks_until(&f.streams, ls_clock_us() + 1000));
+    ls_streams_rollback_settled(&f.streams, 1);
+    assert_true(ls_streams_await_rollbacks_until(&f.streams, 0));
+}
+
 static void test_lost_component_ends_wait(void **state)
 {
     ls_streams_rollback_sent(&f.streams, 1);
@@ -157,6 +166,7 @@ int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
+        T(test_waits_for_every_rollback), T(test_read_waits_until_its_deadline),
         T(test_waits_for_every_rollback), T(test_lost_component_ends_wait),
         T(test_abort_ends_wait),          T(test_undecided_is_taken_once),
         T(test_view_waits_for_stranded),  T(test_deadline_ends_wait_for_stranded),
