@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-PAGE = "before\n<!-- figures: latency -->\n{}<!-- end: latency -->\nafter\n"
+PAGE = "before\n<!-- figures: latency -->\n{}\n<!-- end: latency -->\nafter\n"
 REPORT = """| | provider | options | node | round trip | median | p99 |
 |---|---|---|---|--:|--:|--:|
 | A | Galera | | node1 | 10.10 ms | 1.61 | 1.72 |
