@@ -166,10 +166,10 @@ int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
-        T(test_waits_for_every_rollback), T(test_read_waits_until_its_deadline),
-        T(test_waits_for_every_rollback), T(test_lost_component_ends_wait),
-        T(test_abort_ends_wait),          T(test_undecided_is_taken_once),
-        T(test_view_waits_for_stranded),  T(test_deadline_ends_wait_for_stranded),
+        T(test_waits_for_every_rollback),        T(test_read_waits_until_its_deadline),
+        T(test_lost_component_ends_wait),        T(test_abort_ends_wait),
+        T(test_undecided_is_taken_once),         T(test_view_waits_for_stranded),
+        T(test_deadline_ends_wait_for_stranded),
     };
     return cmocka_run_group_tests_name("streams", tests, NULL, NULL);
 }
