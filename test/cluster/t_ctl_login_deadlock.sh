@@ -7,10 +7,14 @@ must cluster_start 1
 
 # status_after COUNT: lockstepctl status, through a relay that fails so many statements.
 status_after() {
+    local relay rc
     python3 deadlock_relay.py "$LS_WORK/relay$1" "$(node_dir 1)/sock" "$1" &
-    LS_PID[relay$1]=$!
+    relay=$!
     wait_until 30 test -S "$LS_WORK/relay$1" &&
         "$(ctl_program)" --no-defaults --user=app --skip-ssl status --node "$LS_WORK/relay$1"
+    rc=$?
+    kill "$relay"
+    return "$rc"
 }
 expect "two deadlock errors go unnoticed" exits_with 0 status_after 2
 expect "and the node is shown" ctl_said Synced
