@@ -251,9 +251,9 @@ static void on_divergence(struct ls_core *c, const struct ls_uuid *from)
 
         (void)core_store_pos_at(c, c->commit, &committed);
         core_log(c, LS_LOGGER_ERROR,
-                 "This node has diverged from the primary component that node %s leads. The "
-                 "transactions that this node committed since the split, up to seqno %lld, will be "
-                 "lost: an SST will replace the local data",
+                 "This node has diverged from the primary component that node %s leads. It can "
+                 "rejoin only by SST. If it does, the transactions that it committed since the "
+                 "split, up to seqno %lld, will be lost",
                  LS_UUID_STR(from), (long long)committed.seqno);
     }
     if (core_is_primary(c)) {
