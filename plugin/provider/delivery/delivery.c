@@ -172,7 +172,8 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     struct ls_item item = ls_item_of_entry(e, ev->pin, res->pass, depends_on);
 
     ls_log_shed(ev->pin);
-    ev->pin = NULL; /* the item's now */
+    ev->pin = NULL; /* the item's now, and the payload with it */
+    ev->entry.payload = NULL;
     item.place = ev->place;
     item.change = (flags & LS_WS_CHANGE) != 0;
     if (ls_ws_is_fragment(flags)) {
@@ -186,46 +187,69 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     ls_queue_put(&p->queue, &item);
 }
 
+/* What delivery keeps of a write-set. Nothing here points into the payload, which may be freed as
+ * soon as the write-set is queued. */
+struct certified {
+    struct ls_cert_result result;
+    struct ls_ws_header header;
+    uint64_t passed_keys;
+};
+
+/* Certifies a write-set, and does all else that needs its payload. */
+static struct certified read_writeset(struct ls_provider *p, const struct ls_stream_event *ev)
+{
+    const struct ls_entry *e = &ev->entry;
+    struct certified ws = {.result = {.pass = false, .depends_on = LS_SEQNO_UNDEFINED},
+                           .header = {.flags = LS_WS_TRX_START | LS_WS_TRX_END}};
+    struct ls_ws_view view;
+
+    if (!parse_writeset(e, &view)) {
+        return ws;
+    }
+    ws.header = view.header;
+    certify(p, e, &view, &ws.result);
+    count_certified(p, e, &view, &ws.result);
+    if (!ws.result.pass) {
+        log_conflict(p, e, &view, &ws.result);
+        if (!ws.result.conflict && !ws.result.ended && ev->own != NULL) {
+            warn_overtaken(p, e, &view);
+        }
+        return ws;
+    }
+    ws.passed_keys = view.key_count;
+    if ((ws.header.flags & LS_WS_HELD) != 0) {
+        ls_clearance_open(p, e, ws.header.flags);
+    }
+    if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
+        ls_streams_statement(&p->streams, e->seqno, &view);
+    }
+    if ((ws.header.flags & LS_WS_CHANGE) != 0) {
+        ls_deferred_follow(p, &view);
+    }
+    return ws;
+}
+
 static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
                              struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
-    struct ls_cert_result res = {.pass = false, .depends_on = LS_SEQNO_UNDEFINED};
-    struct ls_ws_view view;
+    const struct certified ws = read_writeset(p, ev);
 
-    if (!parse_writeset(e, &view)) {
-        view.header.flags = LS_WS_TRX_START | LS_WS_TRX_END;
-    } else {
-        certify(p, e, &view, &res);
-        count_certified(p, e, &view, &res);
-        if (!res.pass) {
-            log_conflict(p, e, &view, &res);
-            if (!res.conflict && !res.ended && ev->own != NULL) {
-                warn_overtaken(p, e, &view);
-            }
-        }
-    }
-    if (res.pass && (view.header.flags & LS_WS_HELD) != 0) {
-        ls_clearance_open(p, e, view.header.flags);
-    }
-    if (res.pass && (view.header.flags & LS_WS_ISOLATION) != 0) {
-        ls_streams_statement(&p->streams, e->seqno, &view);
-    }
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
-    struct ls_trx *own = waiting_for(p, ev, &view.header);
+    struct ls_trx *own = waiting_for(p, ev, &ws.header);
     if (own != NULL) {
-        decide_own(p, own, e, &res);
+        decide_own(p, own, e, &ws.result);
     } else if (e->seqno > p->delivery->unneeded_upto) {
-        atomic_fetch_add_explicit(&p->counters.received_keys, res.pass ? view.key_count : 0,
-                                  memory_order_relaxed);
-        queue_foreign(p, ev, view.header.flags, &res);
+        atomic_fetch_add_explicit(&p->counters.received_keys, ws.passed_keys, memory_order_relaxed);
+        queue_foreign(p, ev, ws.header.flags, &ws.result);
     }
-    if (res.pass && (view.header.flags & LS_WS_CHANGE) != 0) {
-        ls_deferred_follow(p, e->seqno, &view);
+    if (ws.result.pass && (ws.header.flags & LS_WS_CHANGE) != 0) {
+        ls_deferred_release(p, e->seqno);
     }
     /* Stored after the waiter is woken: a result that a crash loses is computed again. */
-    ls_log_set_verdict(ls_engine_log(eng), e->index, res.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
+    ls_log_set_verdict(ls_engine_log(eng), e->index,
+                       ws.result.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
 }
 
 static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)

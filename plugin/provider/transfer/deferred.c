@@ -47,16 +47,21 @@ void ls_deferred_check_joiners(struct ls_provider *p)
     }
 }
 
-void ls_deferred_follow(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view)
+void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view)
 {
-    struct ls_change *c = &p->change;
     struct ls_change_record *r = malloc(sizeof(*r));
 
     LS_ASSERT(r != NULL);
     if (ls_change_decode(view->data, view->data_size, r)) {
-        atomic_store(&c->delivering, !ls_change_is_end(r->kind));
+        atomic_store(&p->change.delivering, !ls_change_is_end(r->kind));
     }
     free(r);
+}
+
+void ls_deferred_release(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_change *c = &p->change;
+
     while (!atomic_load(&c->delivering) && c->donation_count > 0) {
         struct ls_item *item = &c->donations[--c->donation_count];
         item->seqno = seqno;

@@ -13,7 +13,9 @@ void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item);
 /* A view is in force. A donation whose joiner has gone is cancelled, so that this node does not
  * stay a donor for as long as the change takes. */
 void ls_deferred_check_joiners(struct ls_provider *p);
-/* A record has passed certification, and is queued. */
-void ls_deferred_follow(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view);
+/* A record has passed certification, and is not queued yet. */
+void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view);
+/* That record is queued. If it ends the change, the donations follow it. */
+void ls_deferred_release(struct ls_provider *p, int64_t seqno);
 
 #endif
