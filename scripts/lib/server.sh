@@ -63,6 +63,7 @@ template_dir() {
     echo "/var/tmp/lockstep-template.$(id -u).$(mariadbd --version | sed -n 's/.*Ver \([0-9.]*\).*/\1/p')"
 }
 
+# A starting server deletes all temporary tables in its tmpdir, also those of a test beside this one.
 template_make() {
     local final dir
     final=$(template_dir)
@@ -71,10 +72,10 @@ template_make() {
     chmod 755 "$dir"
     mkdir "$dir/data"
     server_owns "$dir"
-    if ! (cd "$dir" && as_server mariadb-install-db --no-defaults --datadir="$dir/data" \
+    if ! (cd "$dir" && as_server mariadb-install-db --no-defaults --datadir="$dir/data" --tmpdir="$dir" \
         --auth-root-authentication-method=normal --skip-test-db \
         --innodb-log-file-size=16M) >"$dir/log" 2>&1 ||
-        ! (cd "$dir" && as_server mariadbd --no-defaults --datadir="$dir/data" --bootstrap \
+        ! (cd "$dir" && as_server mariadbd --no-defaults --datadir="$dir/data" --tmpdir="$dir" --bootstrap \
             --innodb-log-file-size=16M) >>"$dir/log" 2>&1 <<'SQL'; then
 FLUSH PRIVILEGES;
 CREATE USER haproxy_check@'%';
@@ -203,6 +204,9 @@ sanitizer_preload() {
     done
 }
 
+# tool_preload LIBRARY: the LD_PRELOAD that loads it into one of our programs, after a sanitizer's runtime.
+tool_preload() { { sanitizer_preload && echo "$1"; } | paste -sd :; }
+
 server_loader() { ldd "$(command -v mariadbd)" | grep -o '/[^ ]*/ld-linux[^ ]*'; }
 
 # Sets `program` to what runs a server with what it needs preloaded. By the loader and not by LD_PRELOAD, which
@@ -223,7 +227,7 @@ safe_program() {
     [ "${program[0]}" != mariadbd ] || { command -v mariadbd-safe && return; }
     mkdir -p "$dir"
     printf '#!/bin/sh\nexec %s "$@"\n' "${program[*]@Q}" >"$dir/mariadbd"
-    printf '#!/bin/sh\nexec mariadbd-safe "$@" --ledir=%s\n' "$dir" >"$dir/mariadbd-safe"
+    printf '#!/bin/sh\nexec %s "$@" --ledir=%s\n' "$(command -v mariadbd-safe)" "$dir" >"$dir/mariadbd-safe"
     chmod -R 755 "$dir"
     echo "$dir/mariadbd-safe"
 }

@@ -38,7 +38,7 @@ alter_launch() {
     shift
     : >"$LS_WORK/alter.out" # or a check could read the last run's
     : >"$LS_WORK/alter.err"
-    setsid env --default-signal=INT ${STOP_BEFORE:+LD_PRELOAD="$LS_WORK/stop_before.so"} "$(ctl_program)" \
+    setsid env --default-signal=INT ${STOP_BEFORE:+LD_PRELOAD="$(tool_preload "$LS_WORK/stop_before.so")"} "$(ctl_program)" \
         --no-defaults --user="${ALTER_USER:-app}" --socket="$(node_dir "$node")/sock" \
         alter "$@" </dev/null >"$LS_WORK/alter.out" 2>"$LS_WORK/alter.err" 9>&- &
     LS_PID[alter]=$!

@@ -3,6 +3,9 @@
 set -u
 . "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib/cluster.sh"
 
+# A sanitizer's own exit code is 1, which a test could take for a refusal.
+export ASAN_OPTIONS=abort_on_error=1 UBSAN_OPTIONS=abort_on_error=1
+
 LS_FAULTS=0
 LS_MET=0
 LS_NOW="the start"
@@ -126,6 +129,13 @@ test_begin() {
     must work_begin
     trap test_stopped TERM
     trap test_end EXIT
+}
+
+# test_skip REASON: ends a test that has begun, as neither passed nor failed.
+test_skip() {
+    say "  $1"
+    work_end
+    exit 77
 }
 
 # log_says NODE REGEX: the error log has it, in any case of letters.

@@ -7,6 +7,14 @@ wrapper_install() {
         chmod -R a+rX "$LS_WORK/bin"
 }
 
+# wrapper_program: prints its path, or under a sanitizer a script that has it find safe_program's stand-in.
+wrapper_program() {
+    local wrapper=$LS_WORK/bin/lockstep-mariadbd-safe script=$LS_WORK/bin/sanitized-safe
+    [ -n "$(sanitizer_preload)" ] || { echo "$wrapper" && return; }
+    printf '#!/bin/sh\nPATH=%q exec %q "$@"\n' "$(dirname "$(safe_program)"):$PATH" "$wrapper" >"$script" &&
+        chmod 755 "$script" && echo "$script"
+}
+
 # position_in FILE: the seqno of every line that a manager could take for the position.
 position_in() { sed -n 's/.*WSREP: Recovered position.*://p' "$1"; }
 

@@ -15,7 +15,7 @@ preload=${CLIENT_LIBRARY:-$LS_WORK/tls_by_default.so}
 answers() {
     local want=$1 code
     shift
-    (as_server env LD_PRELOAD="$preload" setsid "$LS_WORK/health" --port "$(node_health_port 1)" --agent-port 0 --listen 127.0.0.1 \
+    (as_server env LD_PRELOAD="$(tool_preload "$preload")" setsid "$LS_WORK/health" --port "$(node_health_port 1)" --agent-port 0 --listen 127.0.0.1 \
         --timeout 5 --disabled-file "$LS_WORK/disabled" "$@" 9>&- >"$LS_WORK/health.log" 2>&1) &
     LS_PID[health1]=$!
     disown $!

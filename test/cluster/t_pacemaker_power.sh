@@ -12,13 +12,14 @@ NODE_OPTIONS="evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S" # a view wou
 test_begin
 trap 'pacemaker_end; test_end' EXIT
 must wrapper_install
+binary=${AGENT_BINARY:-$(wrapper_program)}
 must spaces_make 3
 must cluster_prepare 3
 for i in 1 2 3; do must disk_make "$i" 700; done
 
 boot() {
     must pacemaker_start 3
-    must pacemaker_resource "$(galera_resource 3 10.0.0.1,10.0.0.2,10.0.0.3 "${AGENT_BINARY:-$LS_WORK/bin/lockstep-mariadbd-safe}")"
+    must pacemaker_resource "$(galera_resource 3 10.0.0.1,10.0.0.2,10.0.0.3 "$binary")"
     must pacemaker_gets 240 promoted db1 db2 db3
     must cluster_wait_size 3 1 2 3
 }

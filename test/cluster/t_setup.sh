@@ -6,10 +6,7 @@
 . "$(dirname "$0")/setup.sh"
 test_begin
 need unshare nsenter nft ss gcc curl
-if [ -n "$(sanitizer_preload)" ]; then # the commands start the server without what a sanitizer needs
-    expect "lockstepctl has the commands" exits_with 0 "$(dirname "$PROVIDER")/lockstepctl" join --help
-    exit
-fi
+[ -z "$(sanitizer_preload)" ] || test_skip "the commands start the server without a sanitizer's runtime"
 must spaces_make 4
 
 # What the package installs for these commands.
