@@ -120,6 +120,21 @@ static void cut_off(struct node *n, atomic_bool *stop)
     atomic_store(stop, true);
 }
 
+/* The node that was cut off may have been removed without knowing it yet, so its last view proves
+ * nothing. A commit proves that it is a member. */
+static void wait_for_commit(struct node *n)
+{
+    int64_t due = ls_clock_us() + 20000000;
+    uint64_t index;
+    enum ls_rc rc;
+
+    while ((rc = node_submit(n, 100, &index)) != LS_OK) {
+        assert_true(rc == LS_E_NOT_PRIMARY || rc == LS_E_UNKNOWN);
+        assert_true(ls_clock_us() < due);
+        usleep(1000);
+    }
+}
+
 /* Calm again: what the callers left behind must not be what holds it up. */
 static void settle(struct cluster *c)
 {
@@ -132,6 +147,7 @@ static void settle(struct cluster *c)
         ls_engine_set_params(c->nodes[i].engine, &params);
     }
     for (int i = 0; i < NODES; i++) {
+        wait_for_commit(&c->nodes[i]);
         assert_true(node_wait_members(&c->nodes[i], NODES, NODES, 20000000));
     }
 }
