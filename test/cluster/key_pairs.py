@@ -164,6 +164,8 @@ VALUES = {
     "e": choice_of("'x'", "'y'"),
     "d": choice_of("'2020-01-01 00:00:32'", "'2020-01-01 00:32:00'"),
     "u": choice_of("'20000000-0000-1000-8000-000000000020'", "'00200000-0000-1000-8000-000000000020'"),
+    "4": choice_of("'10.32.0.1'", "'10.0.32.1'", "'10.0.1.32'"),
+    "6": choice_of("'2020::20'", "'2020:0::0020'", "'20::2020'"),
 }
 
 
@@ -201,6 +203,9 @@ def shapes(cluster):
         ("a VARCHAR(8), n INT, PRIMARY KEY (a, n DESC)) PARTITION BY HASH (n) PARTITIONS 3", "tn", True),
         ("e ENUM('x', 'y'), a VARCHAR(8), d DATETIME(3), PRIMARY KEY (e, a, d))", "etd", True),
         ("u UUID, a VARCHAR(8), v UUID, PRIMARY KEY (u, a, v))", "utu", True),
+        ("a INET4 PRIMARY KEY)", "4", True),
+        ("a INET6 PRIMARY KEY)", "6", True),
+        ("a INET4, s VARCHAR(8), b INET6, PRIMARY KEY (a, s, b))", "4t6", True),
     ]
     for name in USUAL:
         text = f"VARCHAR(8) COLLATE {name}"
