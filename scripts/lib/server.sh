@@ -232,6 +232,12 @@ safe_program() {
     echo "$dir/mariadbd-safe"
 }
 
+# server_path: the PATH for a program that starts a server by name, so that it finds safe_program's stand-ins.
+server_path() {
+    [ -z "$(sanitizer_preload)" ] || printf '%s:' "$(dirname "$(safe_program)")"
+    echo "$PATH"
+}
+
 # As the unit file of the distribution does: ask the storage engine where it stands, and say so. That run may never end
 # (docs/operating/troubleshooting.md), which is after the position was told.
 node_recovered_position() {

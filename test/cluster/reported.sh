@@ -11,7 +11,7 @@ wrapper_install() {
 wrapper_program() {
     local wrapper=$LS_WORK/bin/lockstep-mariadbd-safe script=$LS_WORK/bin/sanitized-safe
     [ -n "$(sanitizer_preload)" ] || { echo "$wrapper" && return; }
-    printf '#!/bin/sh\nPATH=%q exec %q "$@"\n' "$(dirname "$(safe_program)"):$PATH" "$wrapper" >"$script" &&
+    printf '#!/bin/sh\nPATH=%q exec %q "$@"\n' "$(server_path)" "$wrapper" >"$script" &&
         chmod 755 "$script" && echo "$script"
 }
 

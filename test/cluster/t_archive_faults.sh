@@ -63,8 +63,8 @@ session_close holder
 must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
 for step in "query DELETE FROM mysql.wsrep_cluster" "query DROP USER" "rename .*lockstep-restored"; do
     rm -rf "$LS_WORK/killed"
-    must exits_with 137 env TMPDIR="$LS_WORK/tmp" KILL_AT="$step" LD_PRELOAD="$(tool_preload "$LS_WORK/kill_at.so")" "${program[@]}" \
-        restore --to latest --datadir "$LS_WORK/killed" --yes
+    must exits_with 137 env TMPDIR="$LS_WORK/tmp" PATH="$(server_path)" KILL_AT="$step" \
+        LD_PRELOAD="$(tool_preload "$LS_WORK/kill_at.so")" "${program[@]}" restore --to latest --datadir "$LS_WORK/killed" --yes
     expect "a restore that is killed at '$step' is marked as unfinished" test -e "$LS_WORK/killed/sst_in_progress"
 done
 expect "the next one says so" says 4 "unfinished restore" restore --to latest --datadir "$LS_WORK/killed" --yes

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/ctl.sh"
 test_begin
 must cluster_start 1
-on() { "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
+on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (i INT PRIMARY KEY); INSERT INTO t.a VALUES (1)"
 # A cluster that was bootstrapped from an empty node replaces no data anyway.
 must node_stop 1

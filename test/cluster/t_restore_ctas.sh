@@ -19,7 +19,7 @@ note() {
     seqno=$(status 1 wsrep_last_committed)
     mv "$LS_WORK/state" "$LS_WORK/state.$seqno"
 }
-on() { "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
+on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
 # back_up [FIRST [LAST]]: the statements run within the backup, before and after the copying.
 back_up() {
     PATH=$LS_WORK/bin:$PATH FIRST=${1:-DO 0} LAST=${2:-DO 0} must exits_with 0 on --user=app --socket="$(node_dir 1)/sock" backup "$store"

@@ -19,7 +19,7 @@ state() {
         ask "$1" "SET time_zone='+00:00'; SHOW CREATE TABLE t.$table; SELECT * FROM t.$table ORDER BY 1"
     done
 }
-on() { "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
+on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
 back_up() { exits_with "$1" on 1 --user=app --socket="$(node_dir 1)/sock" backup "$store"; }
 # After an SST, only the donor's log continues the archive.
 archived() {

@@ -13,7 +13,7 @@ NODE_OPTIONS="gcache.size=8M;log.key_file=$LS_WORK/keys"
 must cluster_start 3
 printf '[lockstepctl]\narchive-dir=%s\n' "$store" | tee -a "$LS_WORK"/n[123]/my.cnf >/dev/null
 # on NODE ARG...: lockstepctl with that node's option file.
-on() { "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
+on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
 connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
 
 # Everything that the load can change.
