@@ -40,7 +40,7 @@ must sql 1 "CREATE USER secure@'%' REQUIRE SSL"
 secure=(--node "127.0.0.1:$(node_port 1)" --user=secure)
 expect "TLS is used if the server offers it" ctl_exits 0 1 wait "${secure[@]}"
 expect "but not with --skip-ssl" ctl_exits 3 1 wait "${secure[@]}" --skip-ssl
-expect "an unknown CA fails verification" eventually times_out "SSL.*--ssl" "${secure[@]}" --ssl-verify-server-cert
+expect "an unknown CA fails verification" eventually times_out "SSL.*--ssl" "${secure[@]}" --ssl-verify-server-cert --timeout=5
 expect "a known one passes" ctl_exits 0 1 wait "${secure[@]}" --ssl-verify-server-cert --ssl-ca="$LS_WORK/cert.pem" --timeout=60
 
 must kill -STOP "$(node_pid 1)"
