@@ -27,9 +27,12 @@ sql 1 "$statements" &
 writer=$!
 expect "that the log keeps less is told" wait_until 100 any_log_says "write-set log has grown to .* It now keeps only the last 10 s"
 # Slow writers never wait: what is 10 s old goes. Something else takes their room.
-for n in 1 2 3; do must fallocate -l 70M "$(logs $n)/ballast"; done
-expect "that writes wait is told" wait_until 60 any_log_says "disk of the write-set log is nearly full"
-for n in 1 2 3; do must rm "$(logs $n)/ballast"; done
+waits_with_ballast() {
+    for n in 1 2 3; do disk_fill "$(logs $n)" 117000; done
+    any_log_says "disk of the write-set log is nearly full"
+}
+expect "that writes wait is told" wait_until 60 waits_with_ballast
+for n in 1 2 3; do must disk_clear "$(logs $n)"; done
 expect "all is written" wait "$writer"
 expect_same "on the other nodes, too" "130 4000130" \
     "$(sql 3 "SET SESSION wsrep_sync_wait=15; SELECT n, LENGTH(b) FROM t.b WHERE id = 1" | tr '\t' ' ')"
