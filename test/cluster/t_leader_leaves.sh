@@ -9,8 +9,7 @@ must sql 1 "CREATE TABLE t.c (id INT PRIMARY KEY AUTO_INCREMENT, n INT NOT NULL)
 touch "$LS_WORK/go"
 write() {
     while [ -e "$LS_WORK/go" ]; do
-        yes "INSERT INTO t.c (n) VALUES (1);" | head -n 300 | client "$1" --batch >/dev/null 2>&1
-        sleep 0.1
+        yes "INSERT INTO t.c (n) VALUES (1);" | head -n 300 | client "$1" --batch >/dev/null 2>&1 || sleep 0.1
     done
 }
 for n in 1 1 1 1 2 2 2 2 3 3 3 3; do write $n & done
