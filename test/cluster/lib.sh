@@ -305,7 +305,7 @@ order_kept() {
     shift
     [ $# -gt 0 ] || return 0
     for name in "$@"; do
-        sed '$d' "$LS_WORK/load.$name" | sed -n 's/^[0-9]*-[0-9]*-\([0-9]*\)$/\1/p'
+        sed '$d' "$LS_WORK/load.$name" | grep -x -A 1 "$name-[0-9]*" | sed -n 's/^[0-9]*-[0-9]*-\([0-9]*\)$/\1/p'
     done | sort >"$LS_WORK/places"
     [ -s "$LS_WORK/places" ] || { say "    no place was noted"; return 1; }
     ! uniq -d "$LS_WORK/places" | sed 's/$/ is the place of two write-sets/' | grep .

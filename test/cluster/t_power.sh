@@ -39,6 +39,7 @@ for i in 1 2 3; do must sql $i "SET GLOBAL wsrep_provider_options='log.sync=majo
 loads_grow b
 must order_note
 must power_cut 2 3
+must wait_until 60 grep -q '^ERROR 1047 ' "$LS_WORK/load.b1.errors"
 loads_stop b
 node_kill 1
 for i in 2 1 3; do node_launch $i; done
