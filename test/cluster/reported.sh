@@ -22,7 +22,7 @@ position_in() { sed -n 's/.*WSREP: Recovered position.*://p' "$1"; }
 reported() {
     local log=$LS_WORK/tmp/reported.$1.log
     rm -f "$log"
-    (cd / && as_server "${2:-$LS_WORK/bin/lockstep-mariadbd-safe}" --defaults-file="$(node_dir "$1")/my.cnf" \
+    (cd / && PATH=$(server_path) as_server "${2:-$LS_WORK/bin/lockstep-mariadbd-safe}" --defaults-file="$(node_dir "$1")/my.cnf" \
         --datadir="$(node_dir "$1")/data" --wsrep-recover --log-error="$log") >/dev/null 2>&1
     position_in "$log"
 }

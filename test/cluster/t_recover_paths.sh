@@ -43,7 +43,7 @@ recovers "a relative !include" "${program[@]}" --defaults-file=including.cnf
 # changed to its user.
 crash
 must install -m 744 "$(readlink -f "$(server_loader)")" "$LS_WORK/loader"
-launch_in_dir exec setsid env ASAN_OPTIONS=detect_leaks=0 "$LS_WORK/loader" --preload "$(sanitizer_preload)" \
+launch_in_dir exec setsid env ASAN_OPTIONS=detect_leaks=0 "$LS_WORK/loader" --preload "$(sanitizer_preload | paste -sd :)" \
     "$(command -v mariadbd)" --defaults-file=my.cnf --user=mysql
 expect "a refused exec: the bootstrap stops, because commits could be lost" ends_within 30 1
 expect "a refused exec: the log says what to do" log_says 1 "not permitted to execute its own program.*AppArmor"
