@@ -47,7 +47,8 @@ static bool needs_holding(const struct ls_provider *p, const struct ls_local_toi
     case LS_COMMAND_RENAME_TABLE:
         return locked;
     case LS_COMMAND_ALTER_TABLE:
-        return locked || ls_session_limits_alter() || may_use_sequences(p, t);
+        return locked || t->shared_text != NULL || ls_session_limits_alter() ||
+               may_use_sequences(p, t);
     case LS_COMMAND_CREATE_TABLE:
     case LS_COMMAND_MAINTAIN:
         return locked || may_use_sequences(p, t);
@@ -66,6 +67,9 @@ void ls_held_examine(struct ls_provider *p, const wsrep_key_t *keys, size_t coun
     t->repeat = repeat_of(t->command);
     if (t->command != LS_COMMAND_UNKNOWN) {
         t->note = ls_note_make(keys, count, (uint8_t)t->repeat, &t->note_size);
+    }
+    if (t->command == LS_COMMAND_ALTER_TABLE && format >= LS_FORMAT_OUTCOMES) {
+        t->shared_text = ls_session_shared_text();
     }
     if (format >= LS_FORMAT_CLEARANCES && needs_holding(p, t)) {
         t->flags = LS_WS_HELD | (format >= LS_FORMAT_OUTCOMES ? LS_WS_CLAIMS : 0);

@@ -17,6 +17,7 @@ struct ls_local_toi {
     uint32_t flags; /* LS_WS_HELD and LS_WS_CLAIMS */
     void *note;     /* for free(); NULL: the server does not tell its command */
     size_t note_size;
+    char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
     struct ls_definitions before; /* when its turn came */
 };
 

@@ -42,7 +42,8 @@ static _Thread_local struct ls_local_toi local;
 
 /* An applier keeps a statement's time zone until another one names its own. Older releases name
  * none, so while they may be members, a session's zone would leak into their statements. */
-static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const wsrep_buf_t *action)
+static enum ls_rc add_with_zone(struct ls_provider *p, struct ls_trx *toi,
+                                const wsrep_buf_t *action)
 {
     const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
     size_t size = 0;
@@ -52,6 +53,19 @@ static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const ws
     }
     void *events = ls_rewrite_time_zone(action->ptr, action->len, zone, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
+    free(events);
+    return rc;
+}
+
+static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const wsrep_buf_t *action)
+{
+    size_t size = 0;
+
+    if (local.shared_text == NULL) {
+        return add_with_zone(p, toi, action);
+    }
+    void *events = ls_rewrite_statement(action->ptr, action->len, local.shared_text, &size);
+    enum ls_rc rc = add_with_zone(p, toi, &(wsrep_buf_t){events, size});
     free(events);
     return rc;
 }
@@ -286,6 +300,8 @@ static void forget_local(void)
 {
     free(local.note);
     local.note = NULL;
+    free(local.shared_text);
+    local.shared_text = NULL;
 }
 
 wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/session.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include <stdint.h>
@@ -102,12 +103,29 @@ unsigned ls_session_error(void)
     return connection != NULL ? (unsigned)ls_symbols.status(connection) : 0;
 }
 
-const void *ls_session_statement(void)
+static const struct ls_server_text *statement_text(void)
 {
     void *connection = ls_symbols.query != NULL ? ls_server_connection() : NULL;
-    const struct ls_server_text *text = connection != NULL ? ls_symbols.query(connection) : NULL;
+
+    return connection != NULL ? ls_symbols.query(connection) : NULL;
+}
+
+const void *ls_session_statement(void)
+{
+    const struct ls_server_text *text = statement_text();
 
     return text != NULL ? text->str : NULL;
+}
+
+char *ls_session_shared_text(void)
+{
+    const struct ls_server_text *text = statement_text();
+
+    if (text == NULL || text->str == NULL || memchr(text->str, '\0', text->length) != NULL) {
+        return NULL;
+    }
+    size_t len = ls_statement_shared_length(text->str, text->length);
+    return len < text->length ? strndup(text->str, len) : NULL;
 }
 
 bool ls_session_may_have_changed_rows(const void *statement)

@@ -415,3 +415,16 @@ bool ls_statement_reads_definitions(const char *text, size_t len)
     }
     return (is(&w, "CREATE") || is(&w, "ALTER")) && find_kind(&w) && is(&w, "VIEW");
 }
+
+size_t ls_statement_shared_length(const char *text, size_t len)
+{
+    const size_t mark = strlen(LS_STATEMENT_OWN_ALGORITHM);
+    size_t end = len;
+
+    while (end > 0 && text[end - 1] >= 'A' && text[end - 1] <= 'Z') {
+        end--;
+    }
+    return end > mark && memcmp(text + end - mark, LS_STATEMENT_OWN_ALGORITHM, mark) == 0
+               ? end - mark
+               : len;
+}

@@ -59,6 +59,13 @@ bool ls_statement_exchanges(const char *text, size_t len);
  * or grants privileges on columns. It errs on the side of yes. */
 bool ls_statement_reads_definitions(const char *text, size_t len);
 
+/* An ALTER TABLE that ends with this and the name of an algorithm has that clause on its origin
+ * only (rule 29). Which algorithms a table allows depends on its history on each node. */
+#define LS_STATEMENT_OWN_ALGORITHM " /* lockstep: on the origin only */, ALGORITHM="
+
+/* The length without such an ending. */
+size_t ls_statement_shared_length(const char *text, size_t len);
+
 #define LS_STATEMENT_WORD_SIZE 16
 
 /* What may be shown of a statement: keywords from fixed lists, and the name of a schema object.
