@@ -14,6 +14,9 @@ CREATE FUNCTION a_function() RETURNS VARCHAR(9) DETERMINISTIC RETURN '😀';
 CREATE PROCEDURE a_procedure() COMMENT 'one' DO 1;
 CREATE OR REPLACE TRIGGER a_trigger BEFORE INSERT ON t FOR EACH ROW SET NEW.s = '😀';
 CREATE EVENT an_event ON SCHEDULE EVERY 1 YEAR DO DO '😀';
+CREATE EVENT ending ON SCHEDULE EVERY 1 YEAR ENDS NOW() + INTERVAL 2 YEAR DO DO 1;
+CREATE TABLE listed (id INT PRIMARY KEY, e ENUM('', 'a'));
+INSERT INTO listed VALUES (1, 1);
 CREATE VIEW a_view AS SELECT '😀' AS s;
 CREATE SEQUENCE limited INCREMENT BY 0;
 CREATE SEQUENCE cycling INCREMENT BY 0;
@@ -39,13 +42,17 @@ must alone 2 "USE k;
     ALTER PROCEDURE a_procedure COMMENT 'two';
     CREATE OR REPLACE TRIGGER a_trigger BEFORE INSERT ON t FOR EACH ROW SET NEW.s = '😁';
     ALTER EVENT an_event DO DO '😁';
+    ALTER EVENT ending ON SCHEDULE EVERY 1 YEAR ENDS NOW() + INTERVAL 3 YEAR;
     ALTER VIEW a_view AS SELECT '😁' AS s;
     ALTER SEQUENCE limited MAXVALUE 99999;
     ALTER SEQUENCE cycling CYCLE"
 expect "definitions that differ in an emoji, a comment or a limit" ctl_exits 1 1 verify k --json
 expect_same "are all named" \
-    "a_function routine,a_procedure routine,a_trigger trigger,a_view view,an_event event,cycling table,limited table" \
+    "a_function routine,a_procedure routine,a_trigger trigger,a_view view,an_event event,cycling table,ending event,limited table" \
     "$(found | paste -sd,)"
+
+must alone 2 "UPDATE k.listed SET e = 0"
+expect "an invalid ENUM value differs from an empty member" ctl_exits 1 1 verify k.listed
 
 # Each row in turn differs, alone and as a part of a composite key.
 KEYS=("''" "'a'" "CONCAT('a', CHAR(9))" "CONCAT('b', CHAR(0))" "CONCAT('a', CHAR(0), 'c')" "'ab'")

@@ -378,7 +378,7 @@ void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 /* ---- checksums ---- */
 
-void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c, const char *value)
+void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
 {
     const char *before = "";
     const char *behind = "";
@@ -393,13 +393,11 @@ void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c, 
         before = "MD5(CAST(";
         behind = " AS BINARY))";
     }
-    ls_ctl_buf_add(sql, "QUOTE(CAST(%s", before);
-    if (value != NULL) {
-        ls_ctl_buf_add(sql, "%s", value);
+    if (type_is(c, " enum set ")) { /* the number 0 reads like a member that is empty */
+        ls_ctl_buf_sql(sql, "QUOTE(CONCAT(`%s` + 0, ' ', CAST(`%s` AS BINARY)))", c->name, c->name);
     } else {
-        ls_ctl_buf_sql(sql, "`%s`", c->name);
+        ls_ctl_buf_sql(sql, "QUOTE(CAST(%s`%s`%s AS BINARY))", before, c->name, behind);
     }
-    ls_ctl_buf_add(sql, "%s AS BINARY))", behind);
 }
 
 void ls_ctl_sum_select(struct ls_ctl_buf *sql, const char *images)
@@ -420,7 +418,7 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     for (size_t i = 0; i < t->column_count; i++) {
         if (t->columns[i].stored) {
             ls_ctl_buf_add(&images, "%s", images.size > 0 ? ", " : "");
-            ls_ctl_column_image(&images, &t->columns[i], NULL);
+            ls_ctl_column_image(&images, &t->columns[i]);
         }
     }
     ls_ctl_buf_add(&sql, "SELECT SQL_NO_CACHE ");

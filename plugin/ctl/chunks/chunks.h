@@ -72,9 +72,8 @@ void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                         const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
 
 /* Adds a binary string expression that differs whenever the column's value does: in case, trailing
- * blanks, the last bit of a float, or NULL. It is never NULL, and short for a BLOB. `value` is SQL
- * of the column's type, or NULL for the column itself. */
-void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c, const char *value);
+ * blanks, the last bit of a float, or NULL. It is never NULL, and short for a BLOB. */
+void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c);
 /* Adds the two aggregates of a checksum, for a select list, over images separated by commas. */
 void ls_ctl_sum_select(struct ls_ctl_buf *sql, const char *images);
 

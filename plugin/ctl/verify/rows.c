@@ -140,7 +140,7 @@ static bool read_columns(struct ls_verify_peer *p, void *ctx)
     for (size_t i = 0; i < r->layout->column_count; i++) {
         if (r->layout->columns[i].stored) {
             ls_ctl_buf_add(&sql, ", MD5(");
-            ls_ctl_column_image(&sql, &r->layout->columns[i], NULL);
+            ls_ctl_column_image(&sql, &r->layout->columns[i]);
             ls_ctl_buf_sql(&sql, ") AS `%s`", r->layout->columns[i].name);
         }
     }
