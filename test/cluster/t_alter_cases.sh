@@ -44,6 +44,12 @@ expect "writes under LOCK TABLES" like_plain "(id INT PRIMARY KEY, a INT)" "INSE
 expect "new NOT NULL columns without a default" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
     "ADD e ENUM('x', 'y') NOT NULL, ADD t TEXT NOT NULL, ADD d DATE NOT NULL, ADD y YEAR NOT NULL, ADD u UUID NOT NULL,
      ADD i INET6 NOT NULL, ADD z SET('x') NOT NULL, ADD m TIME NOT NULL, FORCE" "INSERT INTO @ VALUES (6, 1)"
+expect "a new column with ON UPDATE" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
+    "ADD c DATETIME ON UPDATE NOW(), FORCE" "UPDATE @ SET a = 2"
+for column in "JSON NOT NULL" "POINT NOT NULL" "DOUBLE DEFAULT (id / 3)" "CHAR(9) DEFAULT MONTHNAME(20200100 + id)"; do
+    BY=fenced expect "a new column that a copy cannot fill: $column" like_plain "(id INT PRIMARY KEY)" "INSERT INTO @ VALUES (1)" \
+        "ADD c $column, FORCE"
+done
 BY=fenced expect "conversions that round, or depend on the time zone" like_plain \
     "(id INT PRIMARY KEY, d DECIMAL(8, 3), f DOUBLE, ts TIMESTAMP(3) NULL, e ENUM('a', 'b'), v VARCHAR(9), z DATE)" \
     "INSERT INTO @ SELECT seq, seq / 7, seq / 3, '2020-01-01 12:00:00.5', 1 + seq % 2, CONCAT(seq, ' '), 0 FROM seq_1_to_9" \
@@ -56,6 +62,11 @@ BY=fenced expect "a new AUTO_INCREMENT column" like_plain "(id INT PRIMARY KEY, 
 BY=fenced expect "a first primary key" like_plain "(id INT, a INT)" "INSERT INTO @ VALUES (2, 1), (1, 2)" "ADD PRIMARY KEY (id)"
 for i in 1 2; do must sql "$i" "SET GLOBAL wsrep_mode = 'REQUIRED_PRIMARY_KEY,STRICT_REPLICATION', GLOBAL innodb_force_primary_key = 1"; done
 expect "a server that demands primary keys" like_plain "(id INT PRIMARY KEY, d DECIMAL(5, 1))" "INSERT INTO @ VALUES (1, 1.5)" "MODIFY d DECIMAL(9, 2)"
+for column in "VARCHAR(9) DEFAULT '😀'" "ENUM('😀', 'x') NOT NULL" "VARBINARY(2) DEFAULT 0xff80" "FLOAT DEFAULT 1234567.8"; do
+    BY=fenced expect "and cannot print $column" like_plain "(id INT PRIMARY KEY, v $column) CHARSET utf8mb4" "DO 0" "MODIFY id BIGINT"
+    expect_same "which is kept" 1 "$(ask 1 "INSERT INTO t.ours (id) VALUES (1); INSERT INTO t.plain (id) VALUES (1);
+        SELECT HEX(ours.v) = HEX(plain.v) FROM t.ours, t.plain")"
+done
 for i in 1 2; do must sql "$i" "SET GLOBAL wsrep_mode = '', GLOBAL innodb_force_primary_key = 0"; done
 expect "a text key in another character set and order" like_plain \
     "(k VARCHAR(9), i INT, v TEXT, PRIMARY KEY (k, i)) CHARSET latin1" \
@@ -124,6 +135,8 @@ fails_on() {
 }
 expect "a value that does not fit" ctl_exits 1 1 alter t.a "MODIFY n TINYINT"
 expect "is named" ctl_said "a row does not fit the changed table: .*Out of range"
+expect "a division by zero" ctl_exits 1 1 alter t.a "ADD q INT AS (10 DIV (n - 1)) STORED"
+expect "is named too" ctl_said "Division by 0"
 expect "and nothing is left" nothing_left
 expect "a large value arrives" fails_on "MODIFY n SMALLINT" "UPDATE a SET n = 99999 WHERE id = 900" "Out of range"
 expect_same "and is kept" 99999 "$(ask 1 "SELECT n FROM t.a WHERE id = 900")"

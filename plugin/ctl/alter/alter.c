@@ -3,6 +3,7 @@
 #include "plugin/ctl/alter/alter.h"
 
 #include "plugin/ctl/alter/checks.h"
+#include "plugin/ctl/alter/instant.h"
 #include "plugin/ctl/alter/local.h"
 #include "plugin/ctl/alter/method.h"
 #include "plugin/ctl/alter/nodes.h"
@@ -13,7 +14,6 @@
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
-#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -27,7 +27,8 @@ static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
 static const struct ls_ctl_option options[] = {
     {"cancel", NULL, "End the unfinished change of the table. Takes no CHANGE.", .flag = &cancel},
     {"method", "NAME",
-     "For a change that is not instant, use this method or none: online, copy or fenced.",
+     "For a change that is not instant, use this method or none: online, copy or fenced. With "
+     "instant, refuse such a change.",
      .text = &method},
     {"chunk-time", "TIME",
      "The time that copying a chunk should take. Other commits can wait about as long. Default: "
@@ -43,6 +44,7 @@ struct alter {
     struct ls_alter_run run;
     struct ls_alter_plan plan;
     struct ls_alter_job job;
+    struct ls_alter_instant instant;
     struct ls_alter_copy copy;
     struct ls_alter_local local;
     enum ls_alter_method only; /* --method */
@@ -134,33 +136,27 @@ static void print_plan(const struct alter *a)
     ls_ctl_say(LS_CTL_PLAIN, "5. Swap them in one rename, and drop the old one");
 }
 
-/* Clears the plan's algorithm if the table does not allow what its empty copy did, as when it was
- * created in an older row format. */
 static bool run_instant(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    struct ls_ctl_node *n = r->node;
 
     a->plan.method = LS_ALTER_BY_INSTANT;
     if (ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_BOLD, "The change is instant: ALTER TABLE %s ALGORITHM=%s, %s",
                    r->quoted.text, a->plan.algorithm, r->change.text.text);
+        ls_ctl_say(LS_CTL_PLAIN, "If the table does not allow what its empty copy did, %s",
+                   a->only == LS_ALTER_BY_INSTANT
+                       ? "the change is refused"
+                       : "another method follows. --method=instant prevents that");
         return true;
     }
     if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(r, 0)) {
         return false;
     }
-    a->changed = ls_ctl_exec(n, "ALTER TABLE %s ALGORITHM=%s, %s", r->quoted.text,
-                             a->plan.algorithm, r->change.text.text);
-    if (!a->changed && (n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
-                        n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON)) {
-        a->plan.algorithm = NULL;
-        a->plan.method = LS_ALTER_UNDECIDED;
-        return true;
-    }
-    a->in_doubt =
-        !a->changed && (n->mysql == NULL || ls_alter_undecided(n) || ls_alter_conflicted(n));
-    return a->changed || ls_alter_failed(r, "alter the table");
+    bool ok = ls_alter_instant_make(r, &a->plan, &a->instant);
+    a->changed = a->instant.changed;
+    a->in_doubt = a->instant.in_doubt;
+    return ok;
 }
 
 /* An earlier copy that has failed meanwhile is no reason to fail this run. */
@@ -329,6 +325,11 @@ static bool run_slow(struct alter *a)
     bool copy_first = chunk_us != CHUNK_US || chunk_rows > 0 || pause_us > 0 ||
                       (a->job.owned && is_same_change(a));
 
+    if (a->only == LS_ALTER_BY_INSTANT) {
+        return ls_alter_stop(
+            &a->run, LS_ALTER_REFUSED,
+            "the change cannot be made instantly. Run it without --method=instant");
+    }
     return ls_alter_method_choose(&a->run, &a->plan, a->only, copy_first) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
            (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
@@ -360,7 +361,9 @@ static bool work(struct alter *a)
     if (cancel || a->changed) {
         return true;
     }
-    return ls_alter_plan_try(r, &a->plan) && (a->plan.algorithm == NULL || run_instant(a)) &&
+    return ls_alter_plan_try(r, &a->plan) &&
+           (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
+           (a->plan.algorithm == NULL || run_instant(a)) &&
            (a->plan.algorithm != NULL || run_slow(a));
 }
 
@@ -469,7 +472,7 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began || a->local.began ? LS_CTL_PROBLEM : LS_CTL_FAILED;
+        return a->began || a->local.began || a->instant.unequal ? LS_CTL_PROBLEM : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -509,12 +512,13 @@ static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list
     struct ls_alter_run *r = &a->run;
     const char *why;
 
-    for (enum ls_alter_method m = LS_ALTER_BY_ONLINE; method != NULL && m <= LS_ALTER_BY_FENCE;
+    for (enum ls_alter_method m = LS_ALTER_BY_INSTANT; method != NULL && m <= LS_ALTER_BY_FENCE;
          m++) {
         a->only = strcasecmp(method, ls_alter_method_name(m)) == 0 ? m : a->only;
     }
     if (method != NULL && a->only == LS_ALTER_UNDECIDED) {
-        return ls_ctl_fail(LS_CTL_USAGE, "--method is online, copy or fenced, not '%s'", method);
+        return ls_ctl_fail(LS_CTL_USAGE, "--method is instant, online, copy or fenced, not '%s'",
+                           method);
     }
     if (!ls_alter_split_name(arguments->items[0], &r->db, &r->table)) {
         return ls_ctl_fail(LS_CTL_USAGE,
@@ -590,7 +594,8 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "change, and `--cancel` ends it. Only one run at a time works on a table.\n"
         "\n"
         "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
-        "table unchanged, as for a value that does not fit.",
+        "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "
+        "an instant change.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -1,14 +1,15 @@
 /* The list of conversions that a copy may make; see exact.h. */
 #include "plugin/ctl/alter/exact.h"
 
-#include "wsrep/base/text.h"
+#include "plugin/ctl/alter/defaults.h"
 
 #include <string.h>
 
 #define INTEGERS "tinyint smallint mediumint int bigint"
 #define TEXTS "tinytext text mediumtext longtext"
 #define BLOBS "tinyblob blob mediumblob longblob"
-#define NOW "current_timestamp("
+#define SHAPES                                                                                     \
+    "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection"
 #define UTF8MB4_BYTES 4
 
 bool ls_alter_is_among(const char *type, const char *types)
@@ -68,6 +69,20 @@ enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c)
     return keeps_text(from, c) || keeps_bytes(from, c) ? LS_ALTER_STRING : LS_ALTER_OTHER;
 }
 
+static const char *inexact_if_new(const struct ls_alter_column *c)
+{
+    bool json = strcmp(c->type, "longtext") == 0 && strcmp(c->collation, "utf8mb4_bin") == 0;
+
+    if (!c->nullable && !c->generated && c->fallback[0] == '\0' &&
+        (json || ls_alter_is_among(c->type, SHAPES))) {
+        return "only ALTER TABLE can leave it empty";
+    }
+    if (ls_alter_takes_time(c)) {
+        return "a copy would give each chunk another time";
+    }
+    return ls_alter_takes_session(c) ? "its default would follow the session of each writer" : NULL;
+}
+
 const char *ls_alter_inexact(const struct ls_alter_column *c)
 {
     const struct ls_alter_column *from = c->source;
@@ -81,8 +96,7 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
         return "other nodes may read its default in another time zone";
     }
     if (from == NULL) {
-        return strstr(c->fallback, NOW) != NULL ? "a copy would give each chunk another time"
-                                                : NULL;
+        return inexact_if_new(c);
     }
     if (timestamp && from->nullable && !c->nullable) {
         return "a copy would replace NULL with the time of each chunk";
@@ -92,20 +106,11 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
                : NULL;
 }
 
-bool ls_alter_is_unrepeatable(const struct ls_alter_column *c)
+bool ls_alter_prints_inexactly(const struct ls_alter_column *c)
 {
-    const char *text = c->fallback;
+    bool has_value = c->fallback[0] != '\0' && !ls_alter_is_among(c->fallback, "NULL 0 ''");
 
-    if (c->source != NULL || c->generated || text[0] == '\'') {
-        return false;
-    }
-    if (strncmp(text, NOW, strlen(NOW)) == 0) {
-        text += strlen(NOW); /* every node gets the same SET timestamp */
-    }
-    for (const char *at = text; *at != '\0'; at++) {
-        if (*at == '@' || (at[1] == '(' && ls_text_is_word(*at, "_"))) {
-            return true;
-        }
-    }
-    return false;
+    return strchr(c->full_type, '?') != NULL || strchr(c->fallback, '?') != NULL ||
+           strcmp(c->charset, "binary") == 0 ||
+           (has_value && ls_alter_is_among(c->type, "float binary varbinary " BLOBS));
 }

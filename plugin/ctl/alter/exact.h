@@ -19,8 +19,9 @@ enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c);
 /* Why a copy would not fill this column of the changed table as ALTER TABLE does; NULL: it would.
  */
 const char *ls_alter_inexact(const struct ls_alter_column *c);
-/* The column is new, and its default calls a function that may give each node another value. */
-bool ls_alter_is_unrepeatable(const struct ls_alter_column *c);
+/* SHOW CREATE TABLE may not give this column back: it prints '?' for what utf8mb3 lacks, bytes as
+ * text, and six digits of a FLOAT. */
+bool ls_alter_prints_inexactly(const struct ls_alter_column *c);
 
 /* `types` are separated by blanks. */
 bool ls_alter_is_among(const char *type, const char *types);

@@ -2,7 +2,7 @@
  * as everywhere in this folder, and a refusal of one method leads to the next. */
 #include "plugin/ctl/alter/method.h"
 
-#include "plugin/ctl/alter/exact.h"
+#include "plugin/ctl/alter/defaults.h"
 #include "plugin/ctl/alter/nodes.h"
 
 #include <stdlib.h>

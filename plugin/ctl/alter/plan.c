@@ -128,6 +128,9 @@ bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
     json_t *fates = fold_names(r);
     bool ok = fates != NULL;
 
+    for (size_t i = 0; i < p->changed.column_count; i++) {
+        p->changed.columns[i].source = NULL;
+    }
     for (size_t i = 0; ok && i < p->original.column_count; i++) {
         const struct ls_alter_column *from = &p->original.columns[i];
         const char *name = json_string_value(json_object_get(fates, from->folded));
@@ -263,6 +266,20 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
     return ok;
 }
 
+/* With wsrep_mode=REQUIRED_PRIMARY_KEY the server refuses CREATE TABLE ... LIKE. */
+static bool check_text(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    p->from_text = strstr(ls_ctl_variable(r->node, "wsrep_mode"), "REQUIRED_PRIMARY_KEY") != NULL;
+    for (size_t i = 0; p->from_text && i < p->original.column_count; i++) {
+        if (ls_alter_prints_inexactly(&p->original.columns[i])) {
+            return REFUSE(
+                r, "with wsrep_mode=REQUIRED_PRIMARY_KEY, a copy may not keep the definition of %s",
+                p->original.columns[i].name);
+        }
+    }
+    return true;
+}
+
 /* Bounds of a TIMESTAMP key are unambiguous only in UTC, but the definition and its expressions
  * follow the server's zone. */
 static bool check_time_zone(struct ls_alter_run *r, const struct ls_alter_plan *p)
@@ -283,7 +300,7 @@ static bool check_time_zone(struct ls_alter_run *r, const struct ls_alter_plan *
 
 bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    if (!check_kind(r, p) || !check_columns(r, p) || !check_dependents(r)) {
+    if (!check_kind(r, p) || !check_columns(r, p) || !check_text(r, p) || !check_dependents(r)) {
         return false;
     }
     if (!ls_ctl_layout_read(r->node, r->db, r->table, &p->layout)) {

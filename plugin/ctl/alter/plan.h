@@ -28,6 +28,7 @@ struct ls_alter_plan {
     struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
 
     /* For a copy: */
+    bool from_text; /* the shadow table is made from SHOW CREATE TABLE */
     struct ls_ctl_layout layout;
     const struct ls_alter_key *identity; /* the changed table's key that finds a row's copy */
 };

@@ -19,7 +19,8 @@
  * setting overrides a global one that would limit or change the statements of the copy. READ
  * COMMITTED takes no gap locks, and the switches keep lookups in the shadow table by key. */
 static const char session[] =
-    "SET SESSION sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,NO_AUTO_VALUE_ON_ZERO', "
+    "SET SESSION sql_mode='STRICT_ALL_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION,"
+    "NO_AUTO_VALUE_ON_ZERO', "
     "wsrep_trx_fragment_size=0, wsrep_retry_autocommit=0, max_statement_time=0, "
     "wait_timeout=86400, sql_safe_updates=0, sql_big_selects=1, "
     "sql_select_limit=18446744073709551615, sql_quote_show_create=1, unique_checks=1, "

@@ -9,12 +9,11 @@
 
 #define RENAME_ATTEMPTS 5
 
-/* With wsrep_mode=REQUIRED_PRIMARY_KEY the server refuses LIKE. */
 static bool create_alike(struct ls_alter_copy *c, const char *what)
 {
     struct ls_alter_run *r = c->run;
 
-    if (strstr(ls_ctl_variable(r->node, "wsrep_mode"), "REQUIRED_PRIMARY_KEY") != NULL) {
+    if (c->plan->from_text) {
         return ls_alter_exec(r, what, "CREATE TABLE IF NOT EXISTS `%s`.`%s`%s", r->db,
                              r->names.shadow, c->plan->original.definition);
     }

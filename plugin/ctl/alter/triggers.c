@@ -120,6 +120,10 @@ static void write_update(struct writer *w)
         const struct ls_alter_column *c = &t->columns[i];
         if (c->source == NULL && strchr(c->fallback, '`') != NULL) { /* it names other columns */
             ls_ctl_buf_sql(&w->sql, ", `%s` = DEFAULT", c->name);
+        } else if (c->source == NULL && !c->generated &&
+                   ls_alter_is_among(c->type, "datetime timestamp")) {
+            /* Its ON UPDATE does not count for a write before the change. */
+            ls_ctl_buf_sql(&w->sql, ", `%s` = `%s`.`%s`", c->name, w->run->names.shadow, c->name);
         }
     }
     write_where(w, "NEW");

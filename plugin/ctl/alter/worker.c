@@ -34,6 +34,7 @@ static const char *const shared[] = {"time_zone",
                                      "explicit_defaults_for_timestamp",
                                      "system_versioning_alter_history",
                                      "old_mode",
+                                     "lc_time_names",
                                      COLLATIONS};
 
 struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct ls_ctl_node *n)

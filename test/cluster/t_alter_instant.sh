@@ -1,0 +1,50 @@
+# shellcheck shell=bash
+# An instant change leaves all nodes equal: also where only some of them can make it instantly, and with a default that
+# each node would compute for itself.
+# shellcheck source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/alter.sh
+. "$(dirname "$0")/alter.sh"
+test_begin
+must cluster_start 2
+
+contents() { ask "$1" "SHOW CREATE TABLE t.a; SELECT * FROM t.a ORDER BY id"; }
+nodes_equal() { values_are '=' "$(contents 1)" "$(contents 2)"; }
+# made_by METHOD NODE CHANGE
+made_by() { ctl_exits 0 "$2" alter t.a "$3" --json && ctl_json "j['method'] == '$1'" && nodes_equal; }
+
+# The hidden column of a dropped FULLTEXT index stays until a rebuild, which only node 1 gets.
+uneven_table() {
+    rows_table a 3 && sql 1 "ALTER TABLE t.a ADD FULLTEXT (s); ALTER TABLE t.a DROP INDEX s;
+        SET SESSION wsrep_on = OFF; ALTER TABLE t.a FORCE"
+}
+must uneven_table
+expect "another node has to rebuild the table" made_by instant 1 "ADD c INT AFTER id"
+must uneven_table
+expect "its own node would have to, and --method=instant refuses" ctl_exits 4 2 alter t.a "ADD c INT" --method=instant
+expect "which changes no node" nodes_equal
+expect "otherwise another method follows" made_by copy 2 "ADD c INT"
+
+must rows_table a 3
+must sql 2 "SET GLOBAL innodb_instant_alter_column_allowed = never"
+expect "another node has instant changes turned off" made_by instant 1 "ADD c INT AFTER id"
+must sql 2 "SET GLOBAL innodb_instant_alter_column_allowed = DEFAULT"
+
+must rows_table a 3
+expect "a time with a fraction" made_by instant 1 "ADD t TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP"
+expect_silent "and no node is left uncompared" cat "$LS_WORK/ctl.err"
+expect "one inside an expression" made_by instant 1 "ADD u DECIMAL(20, 6) DEFAULT UNIX_TIMESTAMP(NOW(6))"
+expect "functions that all nodes compute alike" made_by instant 1 "ADD j JSON DEFAULT JSON_ARRAY(), ADD d DATE DEFAULT CURDATE()"
+expect "a random value" made_by copy 1 "ADD r DOUBLE DEFAULT ('1' + RAND())"
+expect "but not in a column that is only renamed" made_by instant 1 "RENAME COLUMN r TO q"
+for default in "USER()" CURRENT_USER "(@@port)"; do
+    expect "$default is refused" ctl_exits 4 1 alter t.a "ADD w VARCHAR(99) DEFAULT $default"
+    expect "with the reason" ctl_said "may give each node other values"
+done
+
+must rows_table a 3
+must ask 2 "SELECT 1 FROM t.a; SET SESSION wsrep_on = OFF; ALTER TABLE t.a ADD c DATE"
+expect "a statement that fails on another node is no success" ctl_exits 1 1 alter t.a "ADD c INT"
+expect "and that node is named" ctl_said "another definition on node2"
