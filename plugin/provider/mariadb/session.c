@@ -6,8 +6,10 @@
 #include "plugin/provider/mariadb/symbols.h"
 
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
+#define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
 #define SCOPE_SESSION 1
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
@@ -125,7 +127,12 @@ char *ls_session_shared_text(void)
         return NULL;
     }
     size_t len = ls_statement_shared_length(text->str, text->length);
-    return len < text->length ? strndup(text->str, len) : NULL;
+    char *shared = len < text->length ? malloc(len + sizeof(ANY_ALGORITHM)) : NULL;
+    if (shared != NULL) {
+        memcpy(shared, text->str, len);
+        memcpy(shared + len, ANY_ALGORITHM, sizeof(ANY_ALGORITHM));
+    }
+    return shared;
 }
 
 bool ls_session_may_have_changed_rows(const void *statement)

@@ -37,8 +37,8 @@ bool ls_session_may_have_changed_rows(const void *statement);
 char *ls_session_replicates(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
-/* The statement without the ALGORITHM that is for this node only (statement.h), for free(). NULL:
- * it has none, or cannot be copied. */
+/* The statement with DEFAULT in place of an ALGORITHM for this node only (statement.h), for free().
+ * NULL: it has none, or cannot be copied. */
 char *ls_session_shared_text(void);
 /* The session's, or else the server's default. NULL: it cannot be read from this server. */
 const char *ls_session_time_zone(bool own);
