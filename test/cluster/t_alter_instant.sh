@@ -36,6 +36,8 @@ must rows_table a 3
 expect "a time with a fraction" made_by instant 1 "ADD t TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP"
 expect_silent "and no node is left uncompared" cat "$LS_WORK/ctl.err"
 expect "one inside an expression" made_by instant 1 "ADD u DECIMAL(20, 6) DEFAULT UNIX_TIMESTAMP(NOW(6))"
+for i in 1 2 3 4 5 6; do must ctl_exits 0 1 alter t.a "ADD t$i DATETIME(6) DEFAULT NOW(6)"; done
+expect "several in one second" nodes_equal
 expect "functions that all nodes compute alike" made_by instant 1 "ADD j JSON DEFAULT JSON_ARRAY(), ADD d DATE DEFAULT CURDATE()"
 expect "a random value" made_by copy 1 "ADD r DOUBLE DEFAULT ('1' + RAND())"
 expect "but not in a column that is only renamed" made_by instant 1 "RENAME COLUMN r TO q"
@@ -45,6 +47,30 @@ for default in "USER()" CURRENT_USER "(@@port)"; do
 done
 
 must rows_table a 3
+must sql 1 "ALTER TABLE t.a ADD r DOUBLE DEFAULT RAND()"
+expect "a plain ALTER TABLE gives each node its own values" test "$(contents 1)" != "$(contents 2)"
+
+must rows_table a 3
+must sql 1 "ALTER TABLE t.a ADD UNIQUE (n), ADD INDEX (s)"
+must node_stop 2
+expect "a node is down" ctl_exits 0 1 alter t.a "DROP INDEX s"
+log_mark 2
+must node_start 2 --loose-alter-algorithm=INSTANT
+expect "and needs no SST" came_back_by_ist 2
+expect "its alter_algorithm does not count" made_by instant 1 "DROP INDEX n"
+if [ "$(sql 2 "SET GLOBAL alter_algorithm = COPY; SHOW GLOBAL VARIABLES LIKE 'alter_algorithm'" | cut -f 2)" = COPY ]; then
+    expect "unless it makes every change a copy" ctl_exits 4 1 alter t.a "ADD c INT" --method=instant
+    must sql 2 "SET GLOBAL alter_algorithm = 'DEFAULT'"
+fi
+
+must rows_table a 3
 must ask 2 "SELECT 1 FROM t.a; SET SESSION wsrep_on = OFF; ALTER TABLE t.a ADD c DATE"
 expect "a statement that fails on another node is no success" ctl_exits 1 1 alter t.a "ADD c INT"
 expect "and that node is named" ctl_said "another definition on node2"
+
+must rows_table a 3
+must alter_until 'FOR SHOW CREATE' 1 1 t.a "ADD c INT"
+node_kill 1
+must alter_signal CONT
+expect "nor is one after which its own node is gone" alter_ends 3
+expect "which leaves the outcome open" ctl_said "may or may not have been made"

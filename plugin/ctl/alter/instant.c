@@ -6,11 +6,17 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/provider/mariadb/statement.h"
 
+#include <inttypes.h>
 #include <mysqld_error.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#define PREFIX_SIZE 64
 #define WHAT "alter the table"
+#define SHOW                                                                                       \
+    "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', sql_quote_show_create=1 "  \
+    "FOR SHOW CREATE TABLE %s"
 
 static bool has_column(const struct ls_alter_table *t, bool (*is)(const struct ls_alter_column *c))
 {
@@ -22,83 +28,109 @@ static bool has_column(const struct ls_alter_table *t, bool (*is)(const struct l
     return false;
 }
 
+/* With that setting the server copies the table, whatever ALGORITHM says. */
+static bool always_copies(const struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->nodes[i]->mysql != NULL &&
+            strcmp(ls_ctl_variable(c->nodes[i], "alter_algorithm"), "COPY") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
     if (!ls_alter_plan_columns(r, p) && r->end == LS_ALTER_REFUSED) {
         r->end = LS_ALTER_GOING; /* a column whose source is not known counts as new */
     }
-    if (has_column(&p->changed, ls_alter_is_unrepeatable)) {
+    if (has_column(&p->changed, ls_alter_is_unrepeatable) || always_copies(&r->cluster)) {
         p->algorithm = NULL;
     }
     return r->end == LS_ALTER_GOING;
 }
 
-/* After everything that was committed; for free(). NULL: the node does not tell. */
-static char *definition_on(const struct ls_alter_run *r, struct ls_ctl_node *n)
+/* For free(); NULL without rows. */
+static char *take_definition(json_t *rows)
 {
-    json_t *rows = ls_ctl_rows(n,
-                               "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', "
-                               "sql_quote_show_create=1 FOR SHOW CREATE TABLE %s",
-                               r->quoted.text);
+    char *text =
+        rows != NULL
+            ? ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"))
+            : NULL;
 
-    if (rows == NULL) {
-        return n->error_number == ER_NO_SUCH_TABLE ? ls_ctl_alloc(1) : NULL;
-    }
-    char *text = ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
     json_decref(rows);
     return text;
 }
 
-enum likeness { EQUAL, UNEQUAL, NOT_KNOWN };
-
-/* The first node is read twice, so that other DDL in between is not taken for a difference. Two
- * versions of the server may print one table differently. */
-static enum likeness compare_with(const struct ls_alter_run *r, struct ls_ctl_node *n)
+/* The run's own node must answer: it leaves the cluster if the statement fails on most nodes. */
+static char *own_definition(struct ls_alter_run *r)
 {
-    char *before = definition_on(r, r->node);
-    char *other = before != NULL ? definition_on(r, n) : NULL;
-    char *after = other != NULL ? definition_on(r, r->node) : NULL;
-    enum likeness found = NOT_KNOWN;
+    return take_definition(ls_alter_rows(r, "read the table's definition", SHOW, r->quoted.text));
+}
 
-    if (after != NULL && (strcmp(other, before) == 0 || strcmp(other, after) == 0)) {
-        found = EQUAL;
-    } else if (after != NULL && strcmp(before, after) == 0 &&
-               strcmp(ls_ctl_variable(n, "version"), ls_ctl_variable(r->node, "version")) == 0) {
-        found = UNEQUAL;
+/* This method does not need the other nodes to accept the account, or to be Synced. */
+static char *other_definition(const struct ls_alter_run *r, size_t index)
+{
+    struct ls_ctl_node *n = r->cluster.nodes[index];
+
+    if (!ls_alter_nodes_is_member(&r->cluster, index) || !ls_ctl_is_synced(n)) {
+        return NULL;
+    }
+    char *text = take_definition(ls_ctl_rows(n, SHOW, r->quoted.text));
+    return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_ctl_alloc(1) : text;
+}
+
+static bool is_same(const char *a, const char *b)
+{
+    return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
+
+/* The own node is read twice, so that other DDL in between is not taken for a difference. Two
+ * versions of the server may print one table differently. */
+static bool compare_with(struct ls_alter_run *r, size_t index, struct ls_alter_instant *out)
+{
+    const struct ls_ctl_node *n = r->cluster.nodes[index];
+    char *before = own_definition(r);
+    char *other = before != NULL ? other_definition(r, index) : NULL;
+    char *after = before != NULL ? own_definition(r) : NULL;
+    bool equal = is_same(other, before) || is_same(other, after);
+
+    out->unequal = !equal && other != NULL && is_same(before, after) &&
+                   is_same(ls_ctl_variable(n, "version"), ls_ctl_variable(r->node, "version"));
+    if (out->unequal) {
+        ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                      "the table has another definition on %s than on %s. See their error logs, "
+                      "and compare the nodes with lockstepctl verify",
+                      n->name, r->node->name);
+    } else if (!equal && after != NULL) {
+        ls_ctl_warn(
+            "the table on %s was not compared. lockstepctl status shows DDL that has failed there",
+            n->name);
     }
     free(before);
     free(other);
     free(after);
-    return found;
+    return r->end == LS_ALTER_GOING;
 }
 
-/* This method does not need the other nodes to accept the account, or to be Synced. */
-static bool compare_nodes(struct ls_alter_run *r)
+/* The server replicates the time of DDL in whole seconds, and each applier adds a fraction of its
+ * own. So the time becomes a part of the statement's text. */
+static bool fix_time(struct ls_alter_run *r, char prefix[PREFIX_SIZE])
 {
-    for (size_t i = 1; i < r->cluster.count; i++) {
-        struct ls_ctl_node *n = r->cluster.nodes[i];
-        bool answers = ls_alter_nodes_is_member(&r->cluster, i) && ls_ctl_is_synced(n);
-        enum likeness found = answers ? compare_with(r, n) : NOT_KNOWN;
-        if (found == UNEQUAL) {
-            return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
-                                 "the table has another definition on %s than on %s. See their "
-                                 "error logs, and compare the nodes with lockstepctl verify",
-                                 n->name, r->node->name);
-        }
-        if (found == NOT_KNOWN) {
-            ls_ctl_warn("the table on %s was not compared. lockstepctl status shows DDL that has "
-                        "failed there",
-                        n->name);
-        }
-    }
-    return true;
+    int64_t now;
+    bool ok = ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
+
+    snprintf(prefix, PREFIX_SIZE, "SET STATEMENT timestamp=%" PRId64 " FOR ", now);
+    return ok;
 }
 
-static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, struct ls_alter_instant *out)
+static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char *prefix,
+                    struct ls_alter_instant *out)
 {
     struct ls_ctl_node *n = r->node;
 
-    out->changed = ls_ctl_exec(n, "ALTER TABLE %s %s" LS_STATEMENT_OWN_ALGORITHM "%s",
+    out->changed = ls_ctl_exec(n, "%sALTER TABLE %s %s" LS_STATEMENT_OWN_ALGORITHM "%s", prefix,
                                r->quoted.text, r->change.text.text, p->algorithm);
     if (out->changed) {
         return true;
@@ -116,15 +148,17 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, struct ls_a
 bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    /* The server replicates the time of DDL in whole seconds. */
-    bool rounds = has_column(&p->changed, ls_alter_takes_fraction);
+    char prefix[PREFIX_SIZE] = "";
+    bool ok = (!has_column(&p->changed, ls_alter_takes_fraction) || fix_time(r, prefix)) &&
+              execute(r, p, prefix, out);
 
-    if ((rounds && !ls_alter_exec(r, WHAT, "SET SESSION timestamp=UNIX_TIMESTAMP()")) ||
-        !execute(r, p, out) ||
-        (rounds && !ls_alter_exec(r, WHAT, "SET SESSION timestamp=DEFAULT"))) {
+    if (!ok) {
         return false;
     }
-    out->unequal = !compare_nodes(r);
-    out->in_doubt = out->unequal && !out->changed;
-    return !out->unequal;
+    for (size_t i = 1; ok && i < r->cluster.count; i++) {
+        ok = compare_with(r, i, out);
+    }
+    out->changed = out->changed && ok;
+    out->in_doubt = !ok;
+    return ok;
 }

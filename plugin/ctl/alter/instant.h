@@ -10,7 +10,8 @@ struct ls_alter_instant {
     bool unequal;  /* two nodes have different definitions */
 };
 
-/* Clears the plan's algorithm if the statement could give each node other values. */
+/* Clears the plan's algorithm if the statement could give each node other values, or if a node
+ * would copy the table. */
 bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p);
 
 /* Runs the statement. Clears the plan's algorithm, and changes nothing, if the table does not allow
