@@ -2,14 +2,13 @@
 #include "plugin/ctl/alter/exact.h"
 
 #include "plugin/ctl/alter/defaults.h"
+#include "plugin/ctl/chunks/chunks.h"
 
 #include <string.h>
 
 #define INTEGERS "tinyint smallint mediumint int bigint"
 #define TEXTS "tinytext text mediumtext longtext"
 #define BLOBS "tinyblob blob mediumblob longblob"
-#define SHAPES                                                                                     \
-    "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection"
 #define UTF8MB4_BYTES 4
 
 bool ls_alter_is_among(const char *type, const char *types)
@@ -74,7 +73,7 @@ static const char *inexact_if_new(const struct ls_alter_column *c)
     bool json = strcmp(c->type, "longtext") == 0 && strcmp(c->collation, "utf8mb4_bin") == 0;
 
     if (!c->nullable && !c->generated && c->fallback[0] == '\0' &&
-        (json || ls_alter_is_among(c->type, SHAPES))) {
+        (json || ls_alter_is_among(c->type, LS_CTL_SHAPES))) {
         return "only ALTER TABLE can leave it empty";
     }
     if (ls_alter_takes_time(c)) {

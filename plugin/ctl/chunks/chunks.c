@@ -20,9 +20,6 @@ static bool type_is(const struct ls_ctl_column *c, const char *types)
 #define ORDINALS " year bit enum set " /* an index sorts them by their number */
 #define SPELT " date time datetime timestamp inet4 inet6 uuid "
 #define BLOBS " tinyblob blob mediumblob longblob tinytext text mediumtext longtext "
-#define SHAPES                                                                                     \
-    " geometry point linestring polygon multipoint multilinestring multipolygon "                  \
-    "geometrycollection "
 
 bool ls_ctl_chunks_session(struct ls_ctl_node *n)
 {
@@ -389,7 +386,7 @@ void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
     } else if (type_is(c, BLOBS)) { /* a copy above max_allowed_packet would be NULL */
         before = "MD5(";
         behind = ")";
-    } else if (type_is(c, SHAPES)) {
+    } else if (type_is(c, LS_CTL_SHAPES)) {
         before = "MD5(CAST(";
         behind = " AS BINARY))";
     }

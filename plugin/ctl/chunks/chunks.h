@@ -7,6 +7,11 @@
 #include "plugin/ctl/frame/node.h"
 #include "plugin/ctl/frame/text.h"
 
+/* The spatial types, each between blanks. */
+#define LS_CTL_SHAPES                                                                              \
+    " geometry point linestring polygon multipoint multilinestring multipolygon "                  \
+    "geometrycollection "
+
 struct ls_ctl_column {
     char *name;
     char *type;    /* DATA_TYPE of information_schema: "int", "varchar" */
