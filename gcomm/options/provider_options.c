@@ -15,6 +15,8 @@
 #include <string.h>
 #include <strings.h>
 
+#define LONG_REQUEST "ddl.change"
+
 struct ls_provider_options {
     ls_mutex change_lock; /* one change at a time, held over the hook; taken before lock */
     ls_mutex lock;        /* guards options */
@@ -492,12 +494,48 @@ static enum ls_rc check_all(struct ls_provider_options *po, const char *text, st
     return rc == LS_OK && next != LS_E_NOTFOUND ? next : rc; /* not a pair at all */
 }
 
+/* The request of lockstepctl alter carries a statement and the names of tables, which exceed a
+ * pair. It comes alone, has nothing to unescape, and is not stored; the hook checks it. Returns its
+ * value and size, or NULL for any other text. */
+static const char *find_long_request(const char *text, size_t *size)
+{
+    const char prefix[] = LONG_REQUEST "=";
+
+    if (strncmp(text, prefix, strlen(prefix)) != 0) {
+        return NULL;
+    }
+    const char *value = text + strlen(prefix);
+    *size = strcspn(value, ";");
+    const char *rest = value + *size;
+    return *size >= LS_OPTION_MAX_BYTES && rest[strspn(rest, "; ")] == '\0' ? value : NULL;
+}
+
+static enum ls_rc pass_long_request(struct ls_provider_options *po, const char *value, size_t size,
+                                    struct ls_error *err)
+{
+    char *request = strndup(value, size);
+
+    if (request == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "option %s: out of memory", LONG_REQUEST);
+    }
+    ls_mutex_lock(&po->change_lock);
+    enum ls_rc rc = po->hook != NULL ? po->hook(po->hook_ctx, LONG_REQUEST, request, err) : LS_OK;
+    ls_mutex_unlock(&po->change_lock);
+    free(request);
+    return rc;
+}
+
 enum ls_rc ls_provider_options_set(struct ls_provider_options *po, const char *text,
                                    struct ls_error *err)
 {
     struct ls_option_pair pair;
+    size_t size;
+    const char *request = find_long_request(text, &size);
     enum ls_rc rc;
 
+    if (request != NULL) {
+        return pass_long_request(po, request, size, err);
+    }
     ls_mutex_lock(&po->change_lock);
     rc = check_all(po, text, err);
     while (rc == LS_OK && ls_options_next_pair(&text, &pair, err) == LS_OK) {
