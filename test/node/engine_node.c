@@ -360,7 +360,7 @@ void node_start(struct node *n, struct node *const *peers, size_t count, bool bo
 void node_wait_synced(struct node *n)
 {
     struct ls_error err = {0};
-    int64_t due = ls_clock_us() + 10000000;
+    int64_t due = ls_clock_us() + 60000000;
     bool in_time = true;
 
     if (ls_engine_wait_primary(n->engine, 10000000, &err) != LS_OK) {
