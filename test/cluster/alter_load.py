@@ -22,12 +22,14 @@ PATIENCE_SECONDS = 120
 
 
 def connect(socket):
+    """A session on a node that has applied all earlier commits."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while True:
         try:
             cursor = pymysql.connect(unix_socket=socket, user="root", autocommit=True).cursor()
             cursor.execute("SET wsrep_sync_wait=1")
             cursor.execute("SELECT 1 FROM t.m LIMIT 1")
+            cursor.execute("SET wsrep_sync_wait=0")
             return cursor
         except pymysql.MySQLError:
             if time.monotonic() > deadline:
@@ -36,13 +38,14 @@ def connect(socket):
 
 
 def read(socket, condition="TRUE"):
-    cursor = connect(socket)
     while True:
+        cursor = connect(socket)
         try:
+            cursor.execute("SET wsrep_sync_wait=1")
             cursor.execute(f"SELECT id, n, s FROM t.m WHERE {condition}")
             return {row[0]: (int(row[1]), row[2]) for row in cursor}
         except pymysql.MySQLError as error:
-            if error.args[0] not in ROLLED_BACK:
+            if error.args[0] not in ROLLED_BACK + UNKNOWN:
                 raise
 
 
@@ -108,7 +111,6 @@ class Writer(threading.Thread):
 
     def work(self):
         cursor = connect(self.socket)
-        cursor.execute("SET wsrep_sync_wait=0")
         while not self.ended.wait(0.004):
             changes = {}
             try:
@@ -119,7 +121,6 @@ class Writer(threading.Thread):
                 cursor.connection.close()
                 committed = error.args[0] in UNKNOWN and self.took_effect(changes)
                 cursor = connect(self.socket)
-                cursor.execute("SET wsrep_sync_wait=0")
             if committed:
                 self.commits += 1
                 self.model.update(changes)

@@ -19,7 +19,7 @@ expect "a wait for a stopped server names the socket" eventually times_out "cann
 node_launch 1 --wsrep-new-cluster
 expect "a wait lasts through the start" ctl_exits 0 1 wait --synced --timeout=120 --json
 expect "and names the node" ctl_json 'j["node"] == "node1" and j["synced"]'
-expect "a wait for more members counts them" eventually times_out "1 of 2 members" --members 2
+expect "a wait for more members counts them" eventually times_out "1 of 2 members" --members 2 --timeout=3
 
 password='p#"ä \w'
 must sql 1 "SET NAMES utf8mb4; CREATE USER admin@'%' IDENTIFIED BY 'p#\"ä \\\\w'"
