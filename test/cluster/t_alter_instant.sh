@@ -69,7 +69,20 @@ expect "a statement that fails on another node is no success" ctl_exits 1 1 alte
 expect "and that node is named" ctl_said "another definition on node2"
 
 must rows_table a 3
-must alter_until 'FOR SHOW CREATE' 1 1 t.a "ADD c INT"
+must sql 1 "CREATE USER here@localhost; GRANT ALL ON *.* TO here@localhost"
+expect "a node that refuses the account is no obstacle" ctl_exits 0 1 alter t.a "ADD c INT" --user=here --json
+expect "but is reported" ctl_json "len(j['not_compared']) == 1"
+
+must rows_table a 3
+must node_stop 2
+must node_start 2 --version=10.11.1-MariaDB
+expect "a node of another version" made_by instant 1 "ADD b INT"
+expect "is compared" ctl_json "j['not_compared'] == []"
+must sql 2 "SET SESSION wsrep_on = OFF; ALTER TABLE t.a ADD c DATE"
+expect "and a statement that fails there is no success either" ctl_exits 1 1 alter t.a "ADD c INT"
+
+must rows_table a 3
+must alter_until 'FOR SHOW CREATE' 2 1 t.a "ADD c INT"
 node_kill 1
 must alter_signal CONT
 expect "nor is one after which its own node is gone" alter_ends 3

@@ -496,14 +496,14 @@ static enum ls_ctl_exit report(const struct alter *a)
     } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
     }
-    ls_ctl_print_json(json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:o*}", "schema",
-                                ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table),
-                                "method", ls_ctl_json_text(ls_alter_method_name(a->plan.method)),
-                                "changed", a->in_doubt ? json_null() : json_boolean(a->changed),
-                                "resumed", a->resumed, "unfinished", a->remains, "copied_rows",
-                                (json_int_t)a->copy.copied, "seconds",
-                                (double)(took_us - took_us % 1000) / 1e6, "error",
-                                r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+    ls_ctl_print_json(
+        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
+                  ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table), "method",
+                  ls_ctl_json_text(ls_alter_method_name(a->plan.method)), "changed",
+                  a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed,
+                  "unfinished", a->remains, "copied_rows", (json_int_t)a->copy.copied, "seconds",
+                  (double)(took_us - took_us % 1000) / 1e6, "not_compared", a->instant.not_compared,
+                  "error", r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
     return exit_code(a);
 }
 
@@ -564,6 +564,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         }
         ls_ctl_cluster_close(&r->cluster);
     }
+    json_decref(a->instant.not_compared);
     ls_alter_local_free(&a->local);
     ls_alter_plan_free(&a->plan);
     ls_alter_run_free(r);

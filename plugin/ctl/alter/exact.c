@@ -90,8 +90,7 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
     if (c->counter && (from == NULL || !from->counter)) {
         return "a copy would leave gaps in its AUTO_INCREMENT values";
     }
-    if (timestamp && c->fallback[0] == '\'' &&
-        (from == NULL || strcmp(c->fallback, from->fallback) != 0)) {
+    if (timestamp && c->fallback[0] == '\'' && ls_alter_takes_zone(c)) {
         return "other nodes may read its default in another time zone";
     }
     if (from == NULL) {

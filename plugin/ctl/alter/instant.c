@@ -3,16 +3,15 @@
 
 #include "plugin/ctl/alter/defaults.h"
 #include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/provider/mariadb/statement.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PREFIX_SIZE 64
 #define WHAT "alter the table"
 #define SHOW                                                                                       \
     "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', sql_quote_show_create=1 "  \
@@ -42,10 +41,17 @@ static bool always_copies(const struct ls_ctl_cluster *c)
 
 bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
+    const struct ls_ctl_node *other_zone = NULL;
+
     if (!ls_alter_plan_columns(r, p) && r->end == LS_ALTER_REFUSED) {
         r->end = LS_ALTER_GOING; /* a column whose source is not known counts as new */
     }
-    if (has_column(&p->changed, ls_alter_is_unrepeatable) || always_copies(&r->cluster)) {
+    if (has_column(&p->changed, ls_alter_takes_zone) &&
+        !ls_alter_settings_find_other_zone(r, &other_zone)) {
+        return false;
+    }
+    if (other_zone != NULL || has_column(&p->changed, ls_alter_is_unrepeatable) ||
+        always_copies(&r->cluster)) {
         p->algorithm = NULL;
     }
     return r->end == LS_ALTER_GOING;
@@ -86,24 +92,45 @@ static bool is_same(const char *a, const char *b)
     return a != NULL && b != NULL && strcmp(a, b) == 0;
 }
 
-/* The own node is read twice, so that other DDL in between is not taken for a difference. Two
- * versions of the server may print one table differently. */
-static bool compare_with(struct ls_alter_run *r, size_t index, struct ls_alter_instant *out)
+static bool has_own_version(const struct ls_alter_run *r, size_t index)
+{
+    return is_same(ls_ctl_variable(r->cluster.nodes[index], "version"),
+                   ls_ctl_variable(r->node, "version"));
+}
+
+/* Two versions of the server may print one table differently, so only what each node printed before
+ * the statement tells whether it has run there. NULL for a node of the own version. */
+static char **read_other_versions(struct ls_alter_run *r)
+{
+    char **old = ls_ctl_alloc(r->cluster.count * sizeof(*old));
+
+    for (size_t i = 1; i < r->cluster.count; i++) {
+        old[i] = has_own_version(r, i) ? NULL : other_definition(r, i);
+    }
+    return old;
+}
+
+/* The own node is read twice, so that other DDL in between is not taken for a difference. `old` is
+ * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition. */
+static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, const char *own_old,
+                         struct ls_alter_instant *out)
 {
     const struct ls_ctl_node *n = r->cluster.nodes[index];
     char *before = own_definition(r);
     char *other = before != NULL ? other_definition(r, index) : NULL;
     char *after = before != NULL ? own_definition(r) : NULL;
     bool equal = is_same(other, before) || is_same(other, after);
+    bool unchanged = is_same(other, old) && !is_same(after, own_old);
 
     out->unequal = !equal && other != NULL && is_same(before, after) &&
-                   is_same(ls_ctl_variable(n, "version"), ls_ctl_variable(r->node, "version"));
+                   (has_own_version(r, index) || unchanged);
     if (out->unequal) {
         ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                       "the table has another definition on %s than on %s. See their error logs, "
                       "and compare the nodes with lockstepctl verify",
                       n->name, r->node->name);
     } else if (!equal && after != NULL) {
+        json_array_append_new(out->not_compared, ls_ctl_json_text(n->name));
         ls_ctl_warn(
             "the table on %s was not compared. lockstepctl status shows DDL that has failed there",
             n->name);
@@ -114,14 +141,25 @@ static bool compare_with(struct ls_alter_run *r, size_t index, struct ls_alter_i
     return r->end == LS_ALTER_GOING;
 }
 
-/* The server replicates the time of DDL in whole seconds, and each applier adds a fraction of its
- * own. So the time becomes a part of the statement's text. */
-static bool fix_time(struct ls_alter_run *r, char prefix[PREFIX_SIZE])
+/* What the statement reads, and the server does not replicate, becomes a part of its text. An
+ * applier has the settings of its node at its start. It gets the time in whole seconds, and adds a
+ * fraction of its own. */
+static bool write_prefix(struct ls_alter_run *r, const struct ls_alter_table *t,
+                         struct ls_ctl_buf *prefix)
 {
-    int64_t now;
-    bool ok = ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
+    bool fraction = has_column(t, ls_alter_takes_fraction);
+    int64_t now = 0;
 
-    snprintf(prefix, PREFIX_SIZE, "SET STATEMENT timestamp=%" PRId64 " FOR ", now);
+    if (!fraction && !has_column(t, ls_alter_takes_session)) {
+        return true;
+    }
+    bool ok = !fraction || ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
+    ls_ctl_buf_add(prefix, "SET STATEMENT ");
+    if (fraction) {
+        ls_ctl_buf_add(prefix, "timestamp=%" PRId64 ", ", now);
+    }
+    ls_alter_settings_add_for_values(r, prefix);
+    ls_ctl_buf_add(prefix, " FOR ");
     return ok;
 }
 
@@ -148,17 +186,24 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char 
 bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    char prefix[PREFIX_SIZE] = "";
-    bool ok = (!has_column(&p->changed, ls_alter_takes_fraction) || fix_time(r, prefix)) &&
-              execute(r, p, prefix, out);
+    struct ls_ctl_buf prefix = {0};
+    char *own_old = own_definition(r), **old = read_other_versions(r);
+    bool ok = own_old != NULL && write_prefix(r, &p->changed, &prefix) &&
+              execute(r, p, ls_ctl_buf_text(&prefix), out);
 
-    if (!ok) {
-        return false;
+    if (out->changed) {
+        out->not_compared = json_array();
+        for (size_t i = 1; ok && i < r->cluster.count; i++) {
+            ok = compare_with(r, i, old[i], own_old, out);
+        }
+        out->changed = ok;
+        out->in_doubt = !ok;
     }
-    for (size_t i = 1; ok && i < r->cluster.count; i++) {
-        ok = compare_with(r, i, out);
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        free(old[i]);
     }
-    out->changed = out->changed && ok;
-    out->in_doubt = !ok;
+    free(old);
+    free(own_old);
+    ls_ctl_buf_free(&prefix);
     return ok;
 }

@@ -5,9 +5,10 @@
 #include "plugin/ctl/alter/plan.h"
 
 struct ls_alter_instant {
-    bool changed;  /* the table has the new definition */
-    bool in_doubt; /* or may have, on some nodes or on all */
-    bool unequal;  /* two nodes have different definitions */
+    bool changed;         /* the table has the new definition */
+    bool in_doubt;        /* or may have, on some nodes or on all */
+    bool unequal;         /* two nodes have different definitions */
+    json_t *not_compared; /* names of nodes, for json_decref(); NULL unless the statement has run */
 };
 
 /* Clears the plan's algorithm if the statement could give each node other values, or if a node

@@ -3,6 +3,7 @@
 #include "plugin/ctl/alter/local.h"
 
 #include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/hash.h"
@@ -18,6 +19,21 @@
 #define NAMES_MOST 16384 /* bytes that a record takes */
 #define EACH_WORKER(l, w)                                                                          \
     for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
+
+/* A wait that ends after PATIENCE_US. A turn counts for REPEAT_US at most, so a command that was
+ * suspended asks the nodes again before it gives up. All zero: it has not begun. */
+struct patience {
+    int64_t last_us, spent_us;
+};
+
+static bool lasts(struct patience *p)
+{
+    int64_t now_us = ls_clock_us(), turn_us = p->last_us != 0 ? now_us - p->last_us : 0;
+
+    p->last_us = now_us;
+    p->spent_us += turn_us < REPEAT_US ? turn_us : REPEAT_US;
+    return p->spent_us < PATIENCE_US;
+}
 
 static bool is_alive(const struct ls_alter_worker *w)
 {
@@ -42,6 +58,16 @@ static int64_t position_of(const struct ls_alter_worker *w)
 static uint64_t hash_of(const char *text)
 {
     return ls_hash64(text, strlen(text));
+}
+
+static uint64_t hash_settings(const struct ls_alter_run *r)
+{
+    struct ls_ctl_buf settings = {0};
+
+    ls_alter_settings_add_all(r, &settings);
+    uint64_t hash = hash_of(settings.text);
+    ls_ctl_buf_free(&settings);
+    return hash;
 }
 
 static int by_uuid(const void *a, const void *b)
@@ -155,7 +181,7 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
     struct ls_alter_worker *w = &l->workers[0];
     int64_t sent_us = 0;
 
-    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+    for (struct patience patience = {0}; lasts(&patience);) {
         if (ls_clock_us() > sent_us + REPEAT_US) {
             sent_us = ls_clock_us();
             if (ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
@@ -261,7 +287,7 @@ static bool run_workers(struct ls_alter_local *l)
 /* Reads every node, and waits until each member is either read or out of the cluster. */
 static bool survey(struct ls_alter_local *l, bool forced)
 {
-    for (int64_t began_us = ls_clock_us();; ls_thread_sleep(10 * POLL_US)) {
+    for (struct patience patience = {0};; ls_thread_sleep(10 * POLL_US)) {
         int64_t members = 0, read = 0, alive = 0;
         EACH_WORKER(l, w)
         {
@@ -274,7 +300,7 @@ static bool survey(struct ls_alter_local *l, bool forced)
         if (read > 0 && (read >= members || forced)) {
             return true;
         }
-        if (alive == 0 || ls_clock_us() > began_us + PATIENCE_US) {
+        if (alive == 0 || !lasts(&patience)) {
             return ls_alter_stop(l->run, LS_ALTER_CUT_OFF,
                                  "only %" PRId64 " of the nodes that take part can be asked", read);
         }
@@ -314,7 +340,7 @@ static bool close_change(struct ls_alter_local *l, uint64_t definition, const ch
 {
     int64_t sent_us = 0;
 
-    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+    for (struct patience patience = {0}; lasts(&patience);) {
         size_t behind = 0;
         EACH_WORKER(l, w)
         {
@@ -421,8 +447,9 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->change = hash_of(l->run->change.text.text);
     l->before = hash_of(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
-    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
-                               (uint64_t)l->timestamp);
+    l->settings = hash_settings(l->run);
+    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
+                               (uint64_t)l->timestamp, l->settings);
     bool ok = write_begin(l, note, &request) && write_statement(l, &request) &&
               prepare_workers(l) && ls_alter_sleep(l->run, 0) &&
               open_change(l, note, request.text) && finish(l);
@@ -443,7 +470,8 @@ static void adopt(struct ls_alter_local *l)
     l->open = true;
     l->change = strtoull(at, &at, 16);
     l->before = strtoull(at + (*at == ':'), &at, 16);
-    l->timestamp = (int64_t)strtoull(at + (*at == ':'), NULL, 16);
+    l->timestamp = (int64_t)strtoull(at + (*at == ':'), &at, 16);
+    l->settings = strtoull(at + (*at == ':'), NULL, 16);
 }
 
 /* An end that the earlier run has sent may still be in flight, and must not come after this run's
@@ -460,7 +488,7 @@ static bool renew(struct ls_alter_local *l)
         int64_t at = ls_alter_worker_refresh(w) ? position_of(w) : 0;
         seen = at > seen ? at : seen;
     }
-    for (int64_t began_us = ls_clock_us(); ls_clock_us() < began_us + PATIENCE_US;) {
+    for (struct patience patience = {0}; lasts(&patience);) {
         size_t renewed = 0, behind = 0;
         EACH_WORKER(l, w)
         {
@@ -491,6 +519,14 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
         return ls_alter_stop(l->run, LS_ALTER_REFUSED,
                              "an earlier run has begun another change of it. Finish that with the "
                              "same command, or end it with --cancel");
+    }
+    /* Nodes that have run the statement and nodes that still have to would get other values. */
+    if (l->settings != hash_settings(l->run)) {
+        return ls_alter_stop(l->run, LS_ALTER_REFUSED,
+                             "the change began with another time_zone, div_precision_increment or "
+                             "similar setting than %s has. Finish it on a node that has the "
+                             "settings of the first one, or end it with --cancel",
+                             l->run->node->name);
     }
     add_workers(l);
     EACH_WORKER(l, w)

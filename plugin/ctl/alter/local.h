@@ -20,7 +20,7 @@ struct ls_alter_local {
     size_t count;
     int64_t seqno;
     /* The record's note: */
-    uint64_t change, before; /* hashes of the clauses, and of the old definition */
+    uint64_t change, before, settings; /* hashes of the clauses, old definition and settings.h */
     int64_t timestamp;
 };
 

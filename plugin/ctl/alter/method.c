@@ -4,6 +4,7 @@
 
 #include "plugin/ctl/alter/defaults.h"
 #include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/settings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -142,7 +143,7 @@ static bool moves_counter(const struct ls_alter_plan *p)
 /* The statement must give every node the same rows. */
 static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    const char *zone = ls_ctl_variable(r->node, "system_time_zone");
+    const struct ls_ctl_node *other;
 
     for (size_t i = 0; i < p->changed.column_count; i++) {
         const struct ls_alter_column *c = &p->changed.columns[i];
@@ -170,12 +171,12 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
         return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
                          "in two steps");
     }
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        const struct ls_ctl_node *n = r->cluster.nodes[i];
-        if (n->mysql != NULL && strcmp(ls_ctl_variable(r->node, "time_zone"), "SYSTEM") == 0 &&
-            strcmp(ls_ctl_variable(n, "system_time_zone"), zone) != 0) {
-            return REFUSE(r, "%s and %s are in different time zones", r->node->name, n->name);
-        }
+    if (!ls_alter_settings_find_other_zone(r, &other)) {
+        return false;
+    }
+    if (other != NULL) {
+        return REFUSE(r, "%s does not show the local times that %s does for time_zone=%s",
+                      other->name, r->node->name, ls_ctl_variable(r->node, "time_zone"));
     }
     return check_cluster(r, p);
 }

@@ -14,6 +14,7 @@ static void take_columns(struct ls_alter_table *t, const json_t *rows)
     for (size_t i = 0; i < t->column_count; i++) {
         const json_t *row = json_array_get(rows, i);
         t->columns[i] = (struct ls_alter_column){
+            .table = t,
             .name = ls_ctl_json_get(row, "COLUMN_NAME"),
             .folded = ls_ctl_json_get(row, "folded"),
             .type = ls_ctl_json_get(row, "DATA_TYPE"),

@@ -5,6 +5,7 @@
 #include "plugin/ctl/alter/run.h"
 
 struct ls_alter_column {
+    const struct ls_alter_table *table;
     const char *name, *folded;        /* the second in lower case, as the server compares names */
     const char *type, *full_type;     /* "varchar", "varchar(20)" */
     const char *charset, *collation;  /* "" unless it holds text */

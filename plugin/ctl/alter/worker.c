@@ -2,6 +2,7 @@
 #include "plugin/ctl/alter/worker.h"
 
 #include "plugin/binlog/write.h"
+#include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/alter/table.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/provider/order/change_rule.h"
@@ -29,13 +30,6 @@ static const char session[] =
     "auto_increment_increment=1, auto_increment_offset=1, foreign_key_checks=1, unique_checks=1, "
     "check_constraint_checks=1";
 #define SQL_MODE_BITS (1U << 22 | 1U << 26 | 1U << 30) /* of that sql_mode */
-static const char *const shared[] = {"time_zone",
-                                     "innodb_strict_mode",
-                                     "explicit_defaults_for_timestamp",
-                                     "system_versioning_alter_history",
-                                     "old_mode",
-                                     "lc_time_names",
-                                     COLLATIONS};
 
 struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct ls_ctl_node *n)
 {
@@ -59,11 +53,6 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
 #define APPLICABILITY "information_schema.COLLATION_CHARACTER_SET_APPLICABILITY"
 #define COLLATION_ID(variable)                                                                     \
     "SELECT ID AS n FROM " APPLICABILITY " WHERE FULL_COLLATION_NAME = @@" variable
-
-static bool has_variable(const struct ls_alter_run *r, const char *name)
-{
-    return json_object_get(r->node->variables, name) != NULL;
-}
 
 /* The workers' value of COLLATIONS, as the pairs of a query event. While that variable is empty,
  * IS_DEFAULT marks the primary collation of each character set. */
@@ -91,7 +80,7 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
                               struct ls_ctl_buf *hex)
 {
     const char *what = "read the server's settings";
-    bool has_defaults = has_variable(r, COLLATIONS);
+    bool has_defaults = json_object_get(r->node->variables, COLLATIONS) != NULL;
     uint16_t defaults[UINT8_MAX][2];
     uint8_t default_count = 0;
     int64_t connection, server;
@@ -136,16 +125,14 @@ static bool keep(struct ls_alter_worker *w, bool ok)
 bool ls_alter_worker_connect(struct ls_alter_worker *w)
 {
     struct ls_ctl_node *n = w->node;
-    bool ok = ls_ctl_connect(n) && ls_ctl_exec(n, "%s", session);
+    struct ls_ctl_buf settings = {0};
 
+    ls_alter_settings_add_all(w->run, &settings);
+    bool ok = ls_ctl_connect(n) && ls_ctl_exec(n, "%s, %s", session, settings.text);
+    ls_ctl_buf_free(&settings);
     if (ok && !ls_ctl_status_is(n, "wsrep_gcomm_uuid", w->uuid)) {
         snprintf(n->error, sizeof(n->error), "its address leads to another node");
         ok = false;
-    }
-    for (size_t i = 0; ok && i < sizeof(shared) / sizeof(shared[0]); i++) {
-        ok = !has_variable(w->run, shared[i]) ||
-             ls_ctl_exec(n, "SET SESSION %s = '%s'", shared[i],
-                         ls_ctl_variable(w->run->node, shared[i]));
     }
     return keep(w, ok);
 }

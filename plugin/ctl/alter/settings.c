@@ -1,0 +1,84 @@
+/* Writes the run's settings as SQL, and compares the nodes' time zones; see settings.h. */
+#include "plugin/ctl/alter/settings.h"
+
+#include "plugin/ctl/alter/nodes.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MONTH_S INT64_C(2629800)
+#define MONTHS 12
+
+static const char *const for_values[] = {"time_zone", "lc_time_names", "div_precision_increment",
+                                         "default_week_format", "default_regex_flags"};
+static const char *const for_statement[] = {"innodb_strict_mode", "explicit_defaults_for_timestamp",
+                                            "system_versioning_alter_history", "old_mode",
+                                            "character_set_collations"};
+
+static void add_setting(const struct ls_alter_run *r, const char *name, struct ls_ctl_buf *sql)
+{
+    const char *value = ls_ctl_variable(r->node, name);
+
+    if (*value != '\0' && value[strspn(value, "0123456789")] == '\0') {
+        ls_ctl_buf_add(sql, "%s=%s", name, value); /* a number takes no quotes */
+    } else {
+        ls_ctl_buf_sql(sql, "%s='%s'", name, value);
+    }
+}
+
+void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    for (size_t i = 0; i < sizeof(for_values) / sizeof(for_values[0]); i++) {
+        ls_ctl_buf_add(sql, "%s", i > 0 ? ", " : "");
+        add_setting(r, for_values[i], sql);
+    }
+}
+
+void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    ls_alter_settings_add_for_values(r, sql);
+    for (size_t i = 0; i < sizeof(for_statement) / sizeof(for_statement[0]); i++) {
+        if (json_object_get(r->node->variables, for_statement[i]) != NULL) {
+            ls_ctl_buf_add(sql, ", ");
+            add_setting(r, for_statement[i], sql);
+        }
+    }
+}
+
+/* Local times through the coming year. The name in system_time_zone does not serve: it is that of
+ * the server's start, such as CET or CEST, and CST names several zones. */
+static void add_zone_query(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    int64_t now = ls_clock_wall_ms() / 1000;
+
+    ls_ctl_buf_add(sql, "SET STATEMENT ");
+    add_setting(r, "time_zone", sql);
+    ls_ctl_buf_add(sql, " FOR SELECT CONCAT_WS(' '");
+    for (int64_t i = 0; i < MONTHS; i++) {
+        ls_ctl_buf_add(sql, ", FROM_UNIXTIME(%" PRId64 ")", now + i * MONTH_S);
+    }
+    ls_ctl_buf_add(sql, ") AS times");
+}
+
+bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
+{
+    struct ls_ctl_buf sql = {0};
+
+    add_zone_query(r, &sql);
+    json_t *rows = ls_alter_rows(r, "read the server's time zone", "%s", sql.text);
+    const char *own = ls_ctl_json_get(json_array_get(rows, 0), "times");
+    *found = NULL;
+    for (size_t i = 1; rows != NULL && *found == NULL && i < r->cluster.count; i++) {
+        struct ls_ctl_node *n = r->cluster.nodes[i];
+        if (ls_alter_nodes_is_member(&r->cluster, i) && ls_ctl_is_synced(n)) {
+            char *other = ls_ctl_value(n, "%s", sql.text);
+            *found = other != NULL && strcmp(other, own) == 0 ? NULL : n;
+            free(other);
+        }
+    }
+    json_decref(rows);
+    ls_ctl_buf_free(&sql);
+    return r->end == LS_ALTER_GOING;
+}

@@ -1,0 +1,18 @@
+/* The settings that decide what a statement makes of the rows. Each node runs it with those of the
+ * run's node. */
+#ifndef LS_CTL_ALTER_SETTINGS_H
+#define LS_CTL_ALTER_SETTINGS_H
+
+#include "plugin/ctl/alter/run.h"
+
+/* Adds "name=value, name=value": those that expressions read. Every series has them. */
+void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
+/* The same, and those that the statement itself reads. For nodes of the run's series. */
+void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
+
+/* Finds a Synced node that is connected, and does not show that the run's time_zone means the same
+ * there; NULL if there is none. SYSTEM is each host's own zone, and a named one needs the node's
+ * time zone tables. */
+bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found);
+
+#endif

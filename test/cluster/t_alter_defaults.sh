@@ -1,0 +1,89 @@
+# shellcheck shell=bash
+# The default of a new column is instant with every function that all nodes compute alike, and gives them the same values
+# whatever their settings and time zones are.
+# shellcheck source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/alter.sh
+. "$(dirname "$0")/alter.sh"
+test_begin
+export TZ=CET-1CEST
+must cluster_start 2
+
+contents() { ask "$1" "SET time_zone = '+00:00'; SHOW CREATE TABLE t.a; SELECT * FROM t.a ORDER BY id" | cat -v; }
+nodes_equal() { values_are '=' "$(contents 1)" "$(contents 2)"; }
+# made_by METHOD CHANGE [OPTION...]
+made_by() { ctl_exits 0 1 alter t.a "${@:2}" --json && ctl_json "j['method'] == '$1'" && nodes_equal; }
+value_is() { values_are '=' "$2" "$(ask 2 "SELECT DISTINCT $1 FROM t.a")"; }
+
+say "  every function of the server"
+own='^(AES_..CRYPT|COMPRESS|CONNECTION_ID|CURRENT_(ROLE|USER)|DATABASE|DES_..CRYPT|ENCRYPT|KDF|PASSWORD|RAND|RANDOM_BYTES|SCHEMA|'
+own+='(SESSION_|SYSTEM_)?USER|SYSDATE|SYS_GUID|UUID.*|VERSION|WSREP_LAST_.*)\('
+must rows_table a 3
+must eval "/usr/bin/python3 alter_functions.py '$(node_dir 1)/sock' >'$LS_WORK/calls'"
+never='^(NATURAL_SORT_KEY|UTC_TIMESTAMP)\(' # the server makes no instant change with these
+mapfile -t alike < <(grep -vE -e "$own" -e "$never" "$LS_WORK/calls")
+expect "there are over 200" test "${#alike[@]}" -gt 200
+
+are_instant() {
+    local call change='' count=0
+    for call in "$@"; do change+="${change:+, }ADD c$((count++)) LONGBLOB DEFAULT ($call)"; done
+    rows_table a 3 && made_by instant "$change" && return 0
+    for call in "$@"; do ctl 1 alter t.a "ADD c LONGBLOB DEFAULT ($call)" --method=instant --dry-run >/dev/null || say "    $call"; done
+    return 1
+}
+for ((i = 0; i < ${#alike[@]}; i += 60)); do
+    expect "${alike[i]} and the next ones are instant" are_instant "${alike[@]:i:60}"
+done
+none_is_instant() {
+    local call
+    while read -r call; do
+        ctl_exits 4 1 alter t.a "ADD c LONGBLOB DEFAULT ($call)" --method=instant || return 1
+    done < <(grep -E "$own" "$LS_WORK/calls")
+}
+must rows_table a 3
+expect "none that depends on its node is" none_is_instant
+expect "the rest is fenced" made_by fenced "ADD c TEXT DEFAULT NATURAL_SORT_KEY(1), ADD u DATETIME DEFAULT UTC_TIMESTAMP()"
+
+say "  settings that only the command's node has"
+must sql 1 "SET GLOBAL div_precision_increment = 12, default_week_format = 1, time_zone = '+05:00', default_regex_flags = 'DOTALL'"
+for method in instant fenced; do
+    rebuild=
+    [ "$method" = instant ] || rebuild=", MODIFY s TEXT"
+    must rows_table a 3
+    expect "$method: a division" made_by "$method" "ADD q VARCHAR(20) DEFAULT (1 / 3)$rebuild"
+    expect "has that node's digits" value_is q 0.333333333333333333
+    must rows_table a 3
+    expect "$method: a week" made_by "$method" "ADD w INT DEFAULT WEEK(20080220)$rebuild"
+    expect "is counted as there" value_is w 8
+    must rows_table a 3
+    expect "$method: a regular expression" made_by "$method" "ADD r INT DEFAULT ('a\\nb' REGEXP 'a.b')$rebuild"
+    expect "has its flags" value_is r 1
+    must rows_table a 3
+    expect "$method: the local time" made_by "$method" "ADD d DATETIME DEFAULT NOW()$rebuild"
+    must rows_table a 3
+    expect "$method: a TIMESTAMP" made_by "$method" "ADD t TIMESTAMP DEFAULT '2030-01-01 05:00'$rebuild"
+    expect "is read in its zone" value_is "UNIX_TIMESTAMP(t)" 1893456000
+done
+expect "so is a new default of one that exists" made_by instant "ALTER t SET DEFAULT '2031-01-01'"
+expect "a default that reads it is not copied" made_by fenced "ADD d DATETIME DEFAULT (t)"
+
+must rows_table a 3
+must alter_until "ddl.change.*start," 1 1 t.a "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
+alter_signal KILL
+must alter_ends 137
+expect "a node with other settings does not finish a change" ctl_exits 4 2 alter t.a "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
+expect "and says why" ctl_said "began with another time_zone"
+expect "the first node does" made_by fenced "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
+must sql 1 "SET GLOBAL time_zone = SYSTEM"
+
+say "  the zones of the hosts"
+restarts_in() { node_stop 2 && TZ=$1 node_start 2 && rows_table a 3; }
+must restarts_in MEZ-1MESZ
+expect "another name of the same zone is no obstacle" made_by fenced "ADD d DATETIME DEFAULT NOW(), MODIFY s TEXT"
+expect "nor to an instant change" made_by instant "ADD e DATETIME DEFAULT NOW()"
+must restarts_in CET-7CEST
+expect "another zone of the same name is" ctl_exits 4 1 alter t.a "ADD d DATETIME DEFAULT NOW()"
+expect "and its node is named" ctl_said "node2 does not show the local times"
+expect "but not to a time without a zone" made_by instant "ADD t TIMESTAMP DEFAULT NOW(), ADD u BIGINT DEFAULT UNIX_TIMESTAMP()"
