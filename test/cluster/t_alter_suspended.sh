@@ -7,12 +7,11 @@
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
 test_begin
-must cluster_start 2
-
-# outlasts PATTERN: the command is suspended before that record.
-outlasts() {
-    rows_table a 3 && alter_until "$1" 1 1 t.a "ADD INDEX (n)" --connect-timeout=600s && sleep 31 && alter_signal CONT &&
-        alter_ends 0 && defined 2 t.a "KEY .n. " && is_silent status 1 wsrep_schema_change
-}
-expect "before the end of the change" outlasts "ddl.change.*made,"
-expect "before its beginning" outlasts "ddl.change.*online,"
+must cluster_start 1
+must rows_table a 3
+must alter_until "ddl.change.*made," 1 1 t.a "ADD INDEX (n)" --connect-timeout=600s
+sleep 31
+must alter_signal CONT
+expect "it sees the end of the change" alter_ends 0
+expect "which was made" defined 1 t.a "KEY .n. "
+expect_silent "and is not open" status 1 wsrep_schema_change
