@@ -9,7 +9,8 @@ import sys
 import pymysql
 
 # SQL_FUNCTIONS lacks the spatial functions before MariaDB 11, and some functions have a syntax of their own.
-SPATIAL = "ST_AsText ST_GeomFromText ST_X ST_SRID ST_Area ST_Buffer ST_Distance MBRContains LineString MultiPoint GeometryCollection"
+SPATIAL = ("ST_AsText ST_GeomFromText ST_X ST_SRID ST_Area ST_Buffer ST_Distance MBRContains LineString MultiPoint "
+           "GeometryCollection")
 SPECIAL = ["TIMESTAMPDIFF(DAY, 20200101, 20210101)", "EXTRACT(YEAR FROM 20200101)", "GET_FORMAT(DATE, 'EUR')",
            "CAST(1 AS DOUBLE(4, 2))", "CAST(1 AS DATETIME(3))", "SHA2('a', 256)", "COLUMN_CREATE('a', 1)",
            "Polygon(LineString(Point(0, 0), Point(0, 1), Point(1, 1), Point(0, 0)))",
@@ -30,7 +31,8 @@ def accepts(cursor, call):
 def main():
     cursor = pymysql.connect(unix_socket=sys.argv[1], user="root", autocommit=True).cursor()
     cursor.execute("SET wsrep_on=OFF, max_statement_time=0.2")
-    cursor.execute("SELECT FUNCTION FROM information_schema.SQL_FUNCTIONS UNION SELECT WORD FROM information_schema.KEYWORDS")
+    cursor.execute("SELECT FUNCTION FROM information_schema.SQL_FUNCTIONS "
+                   "UNION SELECT WORD FROM information_schema.KEYWORDS")
     for name in sorted({row[0] for row in cursor} | set(SPATIAL.upper().split())):
         if re.fullmatch(r"\w+", name) and not name.startswith("WSREP_SYNC"):
             calls = (f"{name}({', '.join([argument] * count)})" for argument in ARGUMENTS for count in range(6))
