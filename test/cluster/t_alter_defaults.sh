@@ -87,3 +87,29 @@ must restarts_in CET-7CEST
 expect "another zone of the same name is" ctl_exits 4 1 alter t.a "ADD d DATETIME DEFAULT NOW()"
 expect "and its node is named" ctl_said "node2 does not show the local times"
 expect "but not to a time without a zone" made_by instant "ADD t TIMESTAMP DEFAULT NOW(), ADD u BIGINT DEFAULT UNIX_TIMESTAMP()"
+
+# other_zone CHANGE [OPTION...]
+other_zone() { ctl_exits 4 1 alter t.a "$@" && ctl_said "does not show the local times"; }
+expect "a TIME takes the local date" other_zone "ADD d DATETIME DEFAULT MAKETIME(1, 2, 3)"
+expect "a bound of a partition is a local time" other_zone --method=copy \
+    "PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (UNIX_TIMESTAMP('2020-01-01')))"
+must sql 2 "SET GLOBAL wsrep_desync = ON"
+expect "a desynced node counts" other_zone "ADD d DATETIME DEFAULT NOW()"
+must sql 2 "SET GLOBAL wsrep_desync = OFF"
+must wait_until 60 node_is_synced 2
+must sql 1 "SET time_zone = '+01:00'; SELECT NOW(); CREATE OR REPLACE TABLE t.a (id INT PRIMARY KEY, n INT, t TIMESTAMP NULL DEFAULT '2030-01-01')"
+expect "a default that is repeated is read again" other_zone "MODIFY t TIMESTAMP NULL DEFAULT '2030-01-01' COMMENT 'x'"
+expect "also in a copy" other_zone "MODIFY t TIMESTAMP NULL DEFAULT '2030-01-01', MODIFY n BIGINT"
+expect "an index on that table is copied" ctl_exits 0 1 alter t.a "ADD INDEX (t)"
+must sql 1 "SET GLOBAL wsrep_mode = REQUIRED_PRIMARY_KEY"
+expect "but not from the text of its definition" other_zone "MODIFY n BIGINT"
+must sql 1 "SET GLOBAL wsrep_mode = ''"
+
+must sql 1 "CREATE OR REPLACE TABLE t.a (id INT PRIMARY KEY, t TIMESTAMP NULL, d DATE AS (DATE(t)) STORED)"
+expect "a stored local date is not copied" ctl_exits 4 1 alter t.a "ADD UNIQUE (t)" --method=copy
+expect "which is the reason" ctl_said "other settings than their writers"
+
+must node_stop 1
+must eval "TZ=Europe/Moscow node_start 1"
+must restarts_in Europe/Istanbul
+expect "zones that differ only in the past" other_zone "ADD t TIMESTAMP DEFAULT '2012-01-01'"

@@ -24,8 +24,10 @@ must rows_table a 3
 expect "a long statement, online" made_by online "$(indexes k 2)" "KEY .k2. "
 expect "one near the limit, fenced" made_by fenced "MODIFY n BIGINT, $(indexes m 31)" "KEY .m31. "
 must rows_table a 3
-expect "one beyond it is refused" ctl_exits 4 1 alter t.a "$(indexes k 34)"
+expect "one beyond it is refused" ctl_exits 4 1 alter t.a "$(indexes k 34)" --method=online --dry-run
 expect "with the limit" ctl_said "does not fit the 32768 bytes"
+expect "or copied" ctl_exits 0 1 alter t.a "$(indexes k 34)" --json
+expect "by the next method" ctl_json "j['method'] == 'copy'"
 
 children=
 for ((i = 0; i < 20; i++)); do

@@ -285,7 +285,7 @@ static bool run_local(struct alter *a)
     struct ls_alter_run *r = &a->run;
 
     if (!ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan)) ||
-        !ls_alter_related_find(r, &a->local.related)) {
+        !ls_alter_related_find(r, &a->local.related) || !ls_alter_local_check_fence(&a->local)) {
         return false;
     }
     print_local_plan(a);
@@ -438,7 +438,8 @@ static const char *state_text(const struct alter *a)
         return "This run has left the table to it";
     }
     if (a->local.began && a->local.open) {
-        return "The change is still open. Run the same command again, on any node, to finish it, "
+        return "The change is still open, unless another run has ended it. Run the same command "
+               "again, on any node, to finish it, "
                "or with --cancel to end it";
     }
     if (a->local.began && !a->changed) {

@@ -13,6 +13,7 @@ enum {
     FRACTION = 4,
     SESSION = 8, /* the account, or a setting other than the time zone */
     ZONE = 16,
+    CLOCK = 32, /* a TIME value, which becomes a date by the local one */
 };
 
 /* Every function that MariaDB 10.11 and 11.8 accept in a default is here, in `families`, or
@@ -28,16 +29,18 @@ static const struct {
      "field find_in_set floor format_bytes format_pico_time from_base64 from_days "
      "geometrycollection get_format greatest hex hour if ifnull inet6_aton inet6_ntoa inet_aton "
      "inet_ntoa insert interval last_day last_value lcase least left linestring ln locate log "
-     "log10 log2 lpad lpad_oracle ltrim ltrim_oracle make_set makedate maketime md5 microsecond "
+     "log10 log2 lpad lpad_oracle ltrim ltrim_oracle make_set makedate md5 microsecond "
      "minute month multilinestring multipoint multipolygon natural_sort_key nullif nvl2 "
      "octet_length old_password ord period_add period_diff pi point polygon pow quarter quote "
      "radians repeat replace replace_oracle reverse right round rpad rpad_oracle rtrim "
-     "rtrim_oracle sec_to_time second sformat sha sha2 sign sin soundex space sqrt srid strcmp "
-     "substr substr_oracle substring_index subtime tan time time_to_sec timediff timestamp "
+     "rtrim_oracle second sformat sha sha2 sign sin soundex space sqrt srid strcmp "
+     "substr substr_oracle substring_index subtime tan time_to_sec timestamp "
      "timestampdiff to_base64 to_days to_seconds trim trim_oracle truncate ucase uncompress "
      "uncompressed_length unhex updatexml weekday weight_string year yearweek",
      0},
-    {"unix_timestamp utc_date utc_time utc_timestamp", TIME},
+    {"maketime sec_to_time time timediff", CLOCK},
+    {"utc_time", TIME | CLOCK},
+    {"unix_timestamp utc_date utc_timestamp", TIME},
     {"curdate current_timestamp curtime", TIME | ZONE},
     {"convert_tz from_unixtime", ZONE},
     {"date_format dayname format monthname regexp_instr regexp_replace regexp_substr str_to_date "
@@ -112,7 +115,7 @@ static unsigned traits_of_token(const struct ls_alter_column *c, const char *at,
         if (at[token.size] == '(') {
             return traits_of_call(word, at + token.size + 1);
         }
-        return strcmp(word, "regexp") == 0 ? SESSION : 0;
+        return strcmp(word, "regexp") == 0 ? SESSION : strcmp(word, "TIME") == 0 ? CLOCK : 0;
     case LS_SQL_QUOTED:
         if (token.unclosed) {
             return UNREPEATABLE;
@@ -140,18 +143,27 @@ static bool is_local_time(const char *fallback)
            !begins_with(fallback, "'0000-00-00 00:00:00");
 }
 
-static unsigned traits_of(const struct ls_alter_column *c)
+static unsigned traits_of_text(const struct ls_alter_column *c, const char *text)
 {
-    const char *end = c->fallback + strlen(c->fallback);
+    const char *end = text + strlen(text);
     unsigned traits = 0;
 
-    if (c->source != NULL || c->generated) {
-        return 0;
-    }
-    for (const char *at = c->fallback; at < end;) {
+    for (const char *at = text; at < end;) {
         struct ls_sql_token token = ls_sql_token_at(at, end, LS_SQL_BACKSLASH_ESCAPES);
         traits |= traits_of_token(c, at, token);
         at += token.size;
+    }
+    return traits;
+}
+
+static unsigned traits_of(const struct ls_alter_column *c)
+{
+    if (c->source != NULL || c->generated) {
+        return 0;
+    }
+    unsigned traits = traits_of_text(c, c->fallback);
+    if ((traits & CLOCK) != 0 && strcmp(c->type, "time") != 0) {
+        traits |= ZONE;
     }
     if (is_timestamp(c)) {
         traits = is_local_time(c->fallback) ? traits | ZONE : traits & ~(unsigned)ZONE;
@@ -174,12 +186,22 @@ bool ls_alter_takes_fraction(const struct ls_alter_column *c)
     return (traits_of(c) & FRACTION) != 0;
 }
 
+bool ls_alter_has_local_literal(const struct ls_alter_column *c)
+{
+    return is_timestamp(c) && c->fallback[0] == '\'' && is_local_time(c->fallback);
+}
+
+bool ls_alter_stores_session(const struct ls_alter_column *c)
+{
+    return (traits_of_text(c, c->stored) & (SESSION | ZONE)) != 0;
+}
+
 bool ls_alter_takes_zone(const struct ls_alter_column *c)
 {
     if (c->source == NULL) {
         return (traits_of(c) & ZONE) != 0;
     }
-    return is_timestamp(c) && c->fallback[0] == '\'' && is_local_time(c->fallback) &&
+    return ls_alter_has_local_literal(c) &&
            (!is_timestamp(c->source) || strcmp(c->fallback, c->source->fallback) != 0);
 }
 

@@ -18,4 +18,10 @@ bool ls_alter_takes_zone(const struct ls_alter_column *c);
  */
 bool ls_alter_takes_session(const struct ls_alter_column *c);
 
+/* These two are for any column. It is a TIMESTAMP whose default is printed and read in the
+ * session's zone; it is a stored generated column whose values depend on the settings of their
+ * writer. */
+bool ls_alter_has_local_literal(const struct ls_alter_column *c);
+bool ls_alter_stores_session(const struct ls_alter_column *c);
+
 #endif

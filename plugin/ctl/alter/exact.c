@@ -93,6 +93,9 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
     if (timestamp && c->fallback[0] == '\'' && ls_alter_takes_zone(c)) {
         return "other nodes may read its default in another time zone";
     }
+    if (ls_alter_stores_session(c)) {
+        return "a copy would compute its values with other settings than their writers had";
+    }
     if (from == NULL) {
         return inexact_if_new(c);
     }

@@ -17,16 +17,6 @@
     "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', sql_quote_show_create=1 "  \
     "FOR SHOW CREATE TABLE %s"
 
-static bool has_column(const struct ls_alter_table *t, bool (*is)(const struct ls_alter_column *c))
-{
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (is(&t->columns[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* With that setting the server copies the table, whatever ALGORITHM says. */
 static bool always_copies(const struct ls_ctl_cluster *c)
 {
@@ -46,11 +36,10 @@ bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
     if (!ls_alter_plan_columns(r, p) && r->end == LS_ALTER_REFUSED) {
         r->end = LS_ALTER_GOING; /* a column whose source is not known counts as new */
     }
-    if (has_column(&p->changed, ls_alter_takes_zone) &&
-        !ls_alter_settings_find_other_zone(r, &other_zone)) {
+    if (ls_alter_plan_reads_zone(r, p) && !ls_alter_settings_find_other_zone(r, &other_zone)) {
         return false;
     }
-    if (other_zone != NULL || has_column(&p->changed, ls_alter_is_unrepeatable) ||
+    if (other_zone != NULL || ls_alter_has_column(&p->changed, ls_alter_is_unrepeatable) ||
         always_copies(&r->cluster)) {
         p->algorithm = NULL;
     }
@@ -144,13 +133,14 @@ static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, 
 /* What the statement reads, and the server does not replicate, becomes a part of its text. An
  * applier has the settings of its node at its start. It gets the time in whole seconds, and adds a
  * fraction of its own. */
-static bool write_prefix(struct ls_alter_run *r, const struct ls_alter_table *t,
+static bool write_prefix(struct ls_alter_run *r, const struct ls_alter_plan *p,
                          struct ls_ctl_buf *prefix)
 {
-    bool fraction = has_column(t, ls_alter_takes_fraction);
+    bool fraction = ls_alter_has_column(&p->changed, ls_alter_takes_fraction);
     int64_t now = 0;
 
-    if (!fraction && !has_column(t, ls_alter_takes_session)) {
+    if (!fraction && !ls_alter_has_column(&p->changed, ls_alter_takes_session) &&
+        !ls_alter_plan_reads_zone(r, p)) {
         return true;
     }
     bool ok = !fraction || ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
@@ -188,7 +178,7 @@ bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
 {
     struct ls_ctl_buf prefix = {0};
     char *own_old = own_definition(r), **old = read_other_versions(r);
-    bool ok = own_old != NULL && write_prefix(r, &p->changed, &prefix) &&
+    bool ok = own_old != NULL && write_prefix(r, p, &prefix) &&
               execute(r, p, ls_ctl_buf_text(&prefix), out);
 
     if (out->changed) {

@@ -149,30 +149,47 @@ static size_t write_names(const json_t *tables, size_t count, struct ls_ctl_buf 
     return count;
 }
 
-static bool write_begin(struct ls_alter_local *l, const char *note, struct ls_ctl_buf *request)
+static bool write_fence(struct ls_alter_local *l, struct ls_ctl_buf *request)
 {
-    ls_ctl_buf_add(request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     return write_names(l->related.tables, l->related.fenced, request) == l->related.fenced ||
            ls_alter_stop(l->run, LS_ALTER_REFUSED,
                          "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
                          l->related.fenced - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
 }
 
-/* For free(). */
-static char *statement_of(const struct ls_alter_local *l)
+bool ls_alter_local_check_fence(struct ls_alter_local *l)
 {
-    return ls_ctl_format("ALTER TABLE %s %s%s", l->run->quoted.text,
-                         l->fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ",
-                         l->run->change.text.text);
+    struct ls_ctl_buf names = {0};
+    bool ok = write_fence(l, &names);
+
+    ls_ctl_buf_free(&names);
+    return ok;
 }
 
-static bool write_statement(const struct ls_alter_local *l, struct ls_ctl_buf *request)
+/* For free(). */
+static char *statement_of(const struct ls_alter_run *r, bool fenced)
 {
-    char *statement = statement_of(l);
+    return ls_ctl_format("ALTER TABLE %s %s%s", r->quoted.text,
+                         fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ", r->change.text.text);
+}
+
+static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timestamp,
+                            struct ls_ctl_buf *request)
+{
+    char *statement = statement_of(r, fenced);
 
     ls_ctl_buf_add(request, ",");
-    bool ok = ls_alter_worker_describe(l->run, statement, l->timestamp, request);
+    bool ok = ls_alter_worker_describe(r, statement, timestamp, request);
     free(statement);
+    return ok;
+}
+
+bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
+{
+    struct ls_ctl_buf event = {0};
+    bool ok = write_statement(r, fenced, 0, &event);
+
+    ls_ctl_buf_free(&event);
     return ok;
 }
 
@@ -262,7 +279,7 @@ static void watch_workers(struct ls_alter_local *l)
 static bool run_workers(struct ls_alter_local *l)
 {
     struct ls_alter_run *r = l->run;
-    char *statement = statement_of(l);
+    char *statement = statement_of(r, l->fenced);
     struct ls_ctl_buf near = {0};
 
     (void)write_names(l->related.tables, json_array_size(l->related.tables), &near);
@@ -450,9 +467,10 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->settings = hash_settings(l->run);
     char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
                                (uint64_t)l->timestamp, l->settings);
-    bool ok = write_begin(l, note, &request) && write_statement(l, &request) &&
-              prepare_workers(l) && ls_alter_sleep(l->run, 0) &&
-              open_change(l, note, request.text) && finish(l);
+    ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
+    bool ok = write_fence(l, &request) &&
+              write_statement(l->run, l->fenced, l->timestamp, &request) && prepare_workers(l) &&
+              ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) && finish(l);
     free(note);
     ls_ctl_buf_free(&request);
     return ok;
@@ -534,7 +552,9 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
         bool got = false;
         for (int i = 0; is_alive(w) && ls_alter_worker_lock(w, false, &got) && !got; i++) {
             if (i == 0) {
-                ls_ctl_warn("waiting for the earlier run or its statement on %s", w->node->name);
+                ls_ctl_warn(
+                    "waiting for the earlier run or its statement on %s. --cancel would end it",
+                    w->node->name);
             }
             if (!ls_alter_sleep(l->run, 0)) {
                 return false;

@@ -3,6 +3,7 @@
 #include "plugin/ctl/alter/method.h"
 
 #include "plugin/ctl/alter/defaults.h"
+#include "plugin/ctl/alter/local.h"
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/settings.h"
 
@@ -123,7 +124,11 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
         ls_ctl_buf_free(&keys[i]);
         ls_ctl_buf_free(&rest[i]);
     }
-    return ok && check_cluster(r, p);
+    /* The nodes' definitions are compared as text. */
+    return ok &&
+           (!ls_alter_has_column(&p->changed, ls_alter_has_local_literal) ||
+            ls_alter_settings_check_zone(r)) &&
+           check_cluster(r, p) && ls_alter_local_check_statement(r, false);
 }
 
 /* The server goes on from the table's counter, unless the column that had it is dropped. */
@@ -143,8 +148,6 @@ static bool moves_counter(const struct ls_alter_plan *p)
 /* The statement must give every node the same rows. */
 static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    const struct ls_ctl_node *other;
-
     for (size_t i = 0; i < p->changed.column_count; i++) {
         const struct ls_alter_column *c = &p->changed.columns[i];
         if (ls_alter_is_unrepeatable(c)) {
@@ -171,14 +174,8 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
         return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
                          "in two steps");
     }
-    if (!ls_alter_settings_find_other_zone(r, &other)) {
-        return false;
-    }
-    if (other != NULL) {
-        return REFUSE(r, "%s does not show the local times that %s does for time_zone=%s",
-                      other->name, r->node->name, ls_ctl_variable(r->node, "time_zone"));
-    }
-    return check_cluster(r, p);
+    return ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
+           ls_alter_local_check_statement(r, true);
 }
 
 /* ---- the choice ---- */

@@ -2,6 +2,9 @@
  * probe.c has ls_alter_plan_try(). */
 #include "plugin/ctl/alter/plan.h"
 
+#include "plugin/ctl/alter/defaults.h"
+#include "plugin/ctl/alter/settings.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -139,6 +142,14 @@ bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
     }
     json_decref(fates);
     return ok;
+}
+
+/* A clause that repeats a column's default has to name its type. */
+bool ls_alter_plan_reads_zone(const struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    return ls_alter_has_column(&p->changed, ls_alter_takes_zone) ||
+           (ls_alter_has_column(&p->changed, ls_alter_has_local_literal) &&
+            strcasestr(r->change.text.text, "timestamp") != NULL);
 }
 
 static bool covers(const struct ls_alter_key *key, const struct ls_alter_key *original)
@@ -311,7 +322,13 @@ bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p)
                       "its primary key has a column prefix or a CHAR with a NO PAD collation, or "
                       "mixes ASC and DESC, so it cannot be read in small ranges");
     }
-    return find_identity(r, p) && check_time_zone(r, p);
+    /* Each node makes the shadow table from the same text. */
+    bool reads_zone =
+        ls_alter_plan_reads_zone(r, p) ||
+        (r->change.partitions && strcasestr(r->change.text.text, "unix_timestamp") != NULL) ||
+        (p->from_text && ls_alter_has_column(&p->original, ls_alter_has_local_literal));
+    return find_identity(r, p) && check_time_zone(r, p) &&
+           (!reads_zone || ls_alter_settings_check_zone(r));
 }
 
 void ls_alter_plan_free(struct ls_alter_plan *p)

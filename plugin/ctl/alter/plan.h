@@ -39,6 +39,8 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *p);
 bool ls_alter_plan_tidy(struct ls_alter_run *r);
 /* Finds the source of each column of the changed table. */
 bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p);
+/* Whether the server reads a default of the change in the session's time zone. After that. */
+bool ls_alter_plan_reads_zone(const struct ls_alter_run *r, const struct ls_alter_plan *p);
 /* Fills in what a copy needs, or refuses a change that a copy cannot make exactly. */
 bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p);
 void ls_alter_plan_free(struct ls_alter_plan *p);

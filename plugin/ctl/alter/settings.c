@@ -2,14 +2,9 @@
 #include "plugin/ctl/alter/settings.h"
 
 #include "plugin/ctl/alter/nodes.h"
-#include "wsrep/os/clock.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define MONTH_S INT64_C(2629800)
-#define MONTHS 12
 
 static const char *const for_values[] = {"time_zone", "lc_time_names", "div_precision_increment",
                                          "default_week_format", "default_regex_flags"};
@@ -47,19 +42,17 @@ void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *
     }
 }
 
-/* Local times through the coming year. The name in system_time_zone does not serve: it is that of
- * the server's start, such as CET or CEST, and CST names several zones. */
+/* A checksum of the local times from 1970 to 2037, 23 hours apart: rows may hold any of them. The
+ * name in system_time_zone does not serve: it is that of the server's start, such as CET or CEST,
+ * and CST names several zones. */
 static void add_zone_query(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
 {
-    int64_t now = ls_clock_wall_ms() / 1000;
-
-    ls_ctl_buf_add(sql, "SET STATEMENT ");
+    ls_ctl_buf_add(sql, "SET STATEMENT max_recursive_iterations=1000, ");
     add_setting(r, "time_zone", sql);
-    ls_ctl_buf_add(sql, " FOR SELECT CONCAT_WS(' '");
-    for (int64_t i = 0; i < MONTHS; i++) {
-        ls_ctl_buf_add(sql, ", FROM_UNIXTIME(%" PRId64 ")", now + i * MONTH_S);
-    }
-    ls_ctl_buf_add(sql, ") AS times");
+    ls_ctl_buf_add(sql,
+                   " FOR WITH RECURSIVE d (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM d WHERE "
+                   "n < 159) SELECT SUM(CRC32(FROM_UNIXTIME((a.n * 160 + b.n) * 82800))) AS "
+                   "times FROM d a, d b");
 }
 
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
@@ -72,7 +65,7 @@ bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_c
     *found = NULL;
     for (size_t i = 1; rows != NULL && *found == NULL && i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
-        if (ls_alter_nodes_is_member(&r->cluster, i) && ls_ctl_is_synced(n)) {
+        if (ls_alter_nodes_is_member(&r->cluster, i) && ls_ctl_status_is(n, "wsrep_ready", "ON")) {
             char *other = ls_ctl_value(n, "%s", sql.text);
             *found = other != NULL && strcmp(other, own) == 0 ? NULL : n;
             free(other);
@@ -81,4 +74,15 @@ bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_c
     json_decref(rows);
     ls_ctl_buf_free(&sql);
     return r->end == LS_ALTER_GOING;
+}
+
+bool ls_alter_settings_check_zone(struct ls_alter_run *r)
+{
+    const struct ls_ctl_node *other;
+
+    return ls_alter_settings_find_other_zone(r, &other) &&
+           (other == NULL ||
+            ls_alter_stop(r, LS_ALTER_REFUSED,
+                          "%s does not show the local times that %s does for time_zone=%s",
+                          other->name, r->node->name, ls_ctl_variable(r->node, "time_zone")));
 }

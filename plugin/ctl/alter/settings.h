@@ -10,9 +10,11 @@ void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ct
 /* The same, and those that the statement itself reads. For nodes of the run's series. */
 void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 
-/* Finds a Synced node that is connected, and does not show that the run's time_zone means the same
+/* Finds a member that takes queries, and does not show that the run's time_zone means the same
  * there; NULL if there is none. SYSTEM is each host's own zone, and a named one needs the node's
  * time zone tables. */
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found);
+/* Refuses if there is one. */
+bool ls_alter_settings_check_zone(struct ls_alter_run *r);
 
 #endif

@@ -22,6 +22,9 @@ static void take_columns(struct ls_alter_table *t, const json_t *rows)
             .charset = ls_ctl_json_get(row, "CHARACTER_SET_NAME"),
             .collation = ls_ctl_json_get(row, "COLLATION_NAME"),
             .fallback = ls_ctl_json_get(row, "COLUMN_DEFAULT"),
+            .stored = strstr(ls_ctl_json_get(row, "EXTRA"), "STORED") != NULL
+                          ? ls_ctl_json_get(row, "GENERATION_EXPRESSION")
+                          : "",
             .characters = ls_ctl_json_number(row, "CHARACTER_MAXIMUM_LENGTH", 0),
             .bytes = ls_ctl_json_number(row, "CHARACTER_OCTET_LENGTH", 0),
             .scale = ls_ctl_json_number(row, "NUMERIC_SCALE", 0),
@@ -119,6 +122,17 @@ void ls_alter_table_free(struct ls_alter_table *t)
     free(t->parts);
     json_decref(t->answers);
     *t = (struct ls_alter_table){0};
+}
+
+bool ls_alter_has_column(const struct ls_alter_table *t,
+                         bool (*is)(const struct ls_alter_column *c))
+{
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (is(&t->columns[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool ls_alter_has_primary_key(const struct ls_alter_table *t)

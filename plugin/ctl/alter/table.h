@@ -6,10 +6,11 @@
 
 struct ls_alter_column {
     const struct ls_alter_table *table;
-    const char *name, *folded;        /* the second in lower case, as the server compares names */
-    const char *type, *full_type;     /* "varchar", "varchar(20)" */
-    const char *charset, *collation;  /* "" unless it holds text */
-    const char *fallback;             /* its DEFAULT as SQL; "" if it has none */
+    const char *name, *folded;       /* the second in lower case, as the server compares names */
+    const char *type, *full_type;    /* "varchar", "varchar(20)" */
+    const char *charset, *collation; /* "" unless it holds text */
+    const char *fallback;            /* its DEFAULT as SQL; "" if it has none */
+    const char *stored;              /* the expression of a stored generated column; otherwise "" */
     int64_t characters, bytes, scale; /* limits of a string; decimal places */
     bool nullable, generated, counter;
     /* In the changed table: the original's column whose values it takes, or NULL. */
@@ -44,6 +45,8 @@ struct ls_alter_table {
 /* The table `name` of the run's database. A missing one is no failure. Free it in any case. */
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t);
 void ls_alter_table_free(struct ls_alter_table *t);
+bool ls_alter_has_column(const struct ls_alter_table *t,
+                         bool (*is)(const struct ls_alter_column *c));
 bool ls_alter_has_primary_key(const struct ls_alter_table *t);
 
 /* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is
