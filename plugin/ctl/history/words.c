@@ -91,8 +91,14 @@ void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size
     static const char *const secrets[] = {"IDENTIFIED",      "PASSWORD",   "OLD_PASSWORD",
                                           "MASTER_PASSWORD", "CONNECTION", "authentication_string"};
     struct ls_sql_text shown = {s->text, s->size < most ? s->size : most, s->db};
-    size_t end = shown.size;
 
+    /* Not inside a UTF-8 character. */
+    for (int back = 0; back < 3 && shown.size > 0 && shown.size < s->size &&
+                       ((unsigned char)s->text[shown.size] & 0xc0) == 0x80;
+         back++) {
+        shown.size--;
+    }
+    size_t end = shown.size;
     for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++) {
         size_t at = find_word(&shown, secrets[i]);
 

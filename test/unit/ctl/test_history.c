@@ -201,6 +201,12 @@ static void passwords_are_masked(void **state)
     assert_masked("ALTER TABLE t ADD password TEXT", "ALTER TABLE t ADD password TEXT");
 }
 
+static void a_statement_is_cut_between_characters(void **state)
+{
+    assert_masked("ALTER TABLE t COMMENT '12345678901234567890123456789012345😀'",
+                  "ALTER TABLE t COMMENT '12345678901234567890123456789012345...");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,6 +216,7 @@ int main(void)
         cmocka_unit_test(times_are_read_as_people_type_them),
         cmocka_unit_test(a_statement_counts_if_it_may_name_the_table),
         cmocka_unit_test(passwords_are_masked),
+        cmocka_unit_test(a_statement_is_cut_between_characters),
     };
 
     setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
