@@ -41,7 +41,7 @@ static const struct {
     {"maketime sec_to_time time timediff", CLOCK},
     {"utc_time", TIME | CLOCK},
     {"unix_timestamp utc_date utc_timestamp", TIME},
-    {"curdate current_timestamp curtime", TIME | ZONE},
+    {"curdate current_timestamp curtime localtimestamp", TIME | ZONE},
     {"convert_tz from_unixtime", ZONE},
     {"date_format dayname format monthname regexp_instr regexp_replace regexp_substr str_to_date "
      "time_format to_char week",
@@ -52,7 +52,7 @@ static const struct {
 };
 
 /* The functions with these prefixes depend on their arguments alone. */
-static const char *const families[] = {"column_", "is_ipv", "json_", "mbr", "st_", "vec_"};
+static const char *const families[] = {"column_", "is_ipv", "json_", "mbr", "st_", "VEC_"};
 
 static bool begins_with(const char *text, const char *prefix)
 {
