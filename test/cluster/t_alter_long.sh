@@ -7,6 +7,7 @@
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
 test_begin
+NODE_CNF=loose-plugin-wsrep-provider=ON # the default of MariaDB 11
 must cluster_start 2
 
 # made_by METHOD CHANGE REGEX: both nodes have a definition that matches.
@@ -37,4 +38,14 @@ must sql 1 "$children"
 expect "many children, online" made_by online "ADD INDEX (s)" "KEY .s. "
 expect "and fenced" made_by fenced "MODIFY n BIGINT" "n. bigint"
 expect_silent "no change stays open" status 1 wsrep_schema_change
-expect "a long request that is invalid is refused" refused 1210 1 "SET GLOBAL wsrep_provider_options = CONCAT('ddl.change=', REPEAT('x', 200000))"
+
+if [ -z "$(sql 1 "SHOW VARIABLES LIKE 'wsrep_provider_ddl_change'")" ]; then
+    expect "a long request that is invalid is refused" \
+        refused 1210 1 "SET GLOBAL wsrep_provider_options = CONCAT('ddl.change=', REPEAT('x', 200000))"
+else
+    must node_stop 2
+    must node_start 2 --plugin-wsrep-provider=OFF
+    expect "without the server's plugin, many children fit" made_by fenced "MODIFY n INT" "n. int"
+    expect "but not with a long statement" ctl_exits 4 1 alter t.a "$(indexes p 1)" --method=online --dry-run
+    expect "and the reason is named" ctl_said "with plugin-wsrep-provider=OFF"
+fi

@@ -285,7 +285,8 @@ static bool run_local(struct alter *a)
     struct ls_alter_run *r = &a->run;
 
     if (!ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan)) ||
-        !ls_alter_related_find(r, &a->local.related) || !ls_alter_local_check_fence(&a->local)) {
+        !ls_alter_related_find(r, &a->local.related) ||
+        !ls_alter_local_check_fence(&a->local, &a->plan)) {
         return false;
     }
     print_local_plan(a);

@@ -16,7 +16,8 @@
 #define POLL_US 10000
 #define REPEAT_US 1000000 /* a record that has failed certification leaves no trace */
 #define PATIENCE_US 30000000
-#define NAMES_MOST 16384 /* bytes that a record takes */
+#define NAMES_MOST 16384   /* bytes that a record takes */
+#define SHORT_REQUEST 3968 /* of 4096; the option's name, the verb and the note take the rest */
 #define EACH_WORKER(l, w)                                                                          \
     for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
 
@@ -127,8 +128,32 @@ static bool prepare_workers(struct ls_alter_local *l)
     return true;
 }
 
-/* Writes as many of the first tables as fit, and returns their number. */
-static size_t write_names(const json_t *tables, size_t count, struct ls_ctl_buf *out)
+/* MariaDB 11 limits the size of wsrep_provider_options, but not of the variable that the plugin
+ * wsrep-provider has for each option. */
+static bool takes_long_requests(const struct ls_alter_run *r)
+{
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        const struct ls_ctl_node *n = r->cluster.nodes[i];
+        if (n->mysql != NULL && strtol(ls_ctl_variable(n, "version"), NULL, 10) >= 11 &&
+            json_object_get(n->variables, "wsrep_provider_ddl_change") == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool check_request(struct ls_alter_run *r, size_t size)
+{
+    return size <= SHORT_REQUEST || takes_long_requests(r) ||
+           ls_alter_stop(
+               r, LS_ALTER_REFUSED,
+               "with plugin-wsrep-provider=OFF, the statement and the names of its tables can "
+               "have only about 1800 bytes. Make the change in several steps, or turn that "
+               "plugin on");
+}
+
+/* Writes as many of the first tables as fit `most` bytes, and returns their number. */
+static size_t write_names(const json_t *tables, size_t count, size_t most, struct ls_ctl_buf *out)
 {
     size_t size = 0;
 
@@ -136,7 +161,7 @@ static size_t write_names(const json_t *tables, size_t count, struct ls_ctl_buf 
         const json_t *pair = json_array_get(tables, i);
         size += json_string_length(json_array_get(pair, 0)) +
                 json_string_length(json_array_get(pair, 1)) + 2;
-        if (size > NAMES_MOST) {
+        if (size > most) {
             return i;
         }
         for (size_t part = 0; part < 2; part++) {
@@ -151,19 +176,11 @@ static size_t write_names(const json_t *tables, size_t count, struct ls_ctl_buf 
 
 static bool write_fence(struct ls_alter_local *l, struct ls_ctl_buf *request)
 {
-    return write_names(l->related.tables, l->related.fenced, request) == l->related.fenced ||
+    return write_names(l->related.tables, l->related.fenced, NAMES_MOST, request) ==
+               l->related.fenced ||
            ls_alter_stop(l->run, LS_ALTER_REFUSED,
                          "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
                          l->related.fenced - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
-}
-
-bool ls_alter_local_check_fence(struct ls_alter_local *l)
-{
-    struct ls_ctl_buf names = {0};
-    bool ok = write_fence(l, &names);
-
-    ls_ctl_buf_free(&names);
-    return ok;
 }
 
 /* For free(). */
@@ -187,9 +204,21 @@ static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timesta
 bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
     struct ls_ctl_buf event = {0};
-    bool ok = write_statement(r, fenced, 0, &event);
+    bool ok =
+        write_statement(r, fenced, 0, &event) && check_request(r, event.size + 2 * r->quoted.size);
 
     ls_ctl_buf_free(&event);
+    return ok;
+}
+
+bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p)
+{
+    struct ls_ctl_buf request = {0};
+    bool ok = write_fence(l, &request) &&
+              write_statement(l->run, p->method == LS_ALTER_BY_FENCE, 0, &request) &&
+              check_request(l->run, request.size);
+
+    ls_ctl_buf_free(&request);
     return ok;
 }
 
@@ -282,7 +311,8 @@ static bool run_workers(struct ls_alter_local *l)
     char *statement = statement_of(r, l->fenced);
     struct ls_ctl_buf near = {0};
 
-    (void)write_names(l->related.tables, json_array_size(l->related.tables), &near);
+    (void)write_names(l->related.tables, json_array_size(l->related.tables),
+                      takes_long_requests(r) ? NAMES_MOST : SHORT_REQUEST / 2, &near);
     EACH_WORKER(l, w)
     {
         if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && !is_done(l, w)) {
