@@ -59,6 +59,26 @@ static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
     return p->super || REFUSE(r, "it needs the SUPER privilege");
 }
 
+/* The definition shows whether a node has run the statement. It has a question mark for each
+ * character outside the BMP, so a change of such strings alone would not show. */
+static bool check_shows(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    const char *text = r->change.text.text;
+    bool has_string =
+        strpbrk(text, "'\"") != NULL || strstr(text, "0x") != NULL || strstr(text, "0b") != NULL;
+
+    if (strcmp(p->empty_definition, p->changed.definition) != 0) {
+        return true;
+    }
+    if (json_array_size(r->change.columns) > 0) {
+        return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
+                         "in two steps");
+    }
+    return !has_string || strchr(p->changed.definition, '?') == NULL ||
+           REFUSE(r, "it may change only characters that the definition shows as '?'. Add another "
+                     "change to it, such as a new COMMENT");
+}
+
 /* Sorts the lines of a definition, without their commas, into keys that are not unique and the
  * rest. */
 static void split_definition(const char *text, struct ls_ctl_buf *keys, struct ls_ctl_buf *rest)
@@ -125,7 +145,7 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
         ls_ctl_buf_free(&rest[i]);
     }
     /* The nodes' definitions are compared as text. */
-    return ok &&
+    return ok && check_shows(r, p) &&
            (!ls_alter_has_column(&p->changed, ls_alter_has_local_literal) ||
             ls_alter_settings_check_zone(r)) &&
            check_cluster(r, p) && ls_alter_local_check_statement(r, false);
@@ -168,13 +188,7 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
         return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
                          "AUTO_INCREMENT=N to the change");
     }
-    /* A later run tells by the definition whether a node has run the statement. */
-    if (json_array_size(r->change.columns) > 0 &&
-        strcmp(p->empty_definition, p->changed.definition) == 0) {
-        return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
-                         "in two steps");
-    }
-    return ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
+    return check_shows(r, p) && ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
            ls_alter_local_check_statement(r, true);
 }
 
