@@ -186,6 +186,7 @@ bool ls_verify_may_retry(const struct ls_verify *v)
     case ER_UNKNOWN_COM_ERROR:
     case CR_SERVER_GONE_ERROR:
     case CR_SERVER_LOST:
+    case CR_MALFORMED_PACKET: /* has closed the connection too */
         return true;
     default:
         return false;
