@@ -32,9 +32,11 @@ votes() { status 1 lockstep_members | grep -qE 'garb: Synced, weight 1(;|$)'; }
 expect "it votes" wait_until 30 votes
 load_start a 1 t.k
 must load_grows a
+log_mark 1
 must on_node 3 pkill -KILL -x garbd
 expect "its death holds up nobody" load_grows a
-expect "it is missed" cluster_wait_size 2 1 2
+# If the agent is quick, one view replaces the old arbitrator with the new one, and the size stays 3.
+expect "it is missed" wait_until 60 log_adds 1 "New COMPONENT: primary = yes"
 expect "the agent starts it again" cluster_wait_size 3 1 2
 expect "it votes again" wait_until 30 votes
 must on_node 2 pkill -KILL -F /mnt/pid
