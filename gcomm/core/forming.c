@@ -49,28 +49,29 @@ static bool is_repeated(const struct ls_forming_place *places, uint32_t place)
     return false;
 }
 
-/* A verdict of 0: the roster is whole, and this node is at the step's place. */
+/* Returns a reason to wait; or, if the roster is whole, decision 0 and this node's place. */
 static struct ls_forming_step check_roster(const struct ls_forming *f,
                                            const struct ls_forming_place *places, uint32_t count)
 {
-    struct ls_forming_step step = {.verdict = LS_FORMING_UNLISTED};
+    struct ls_forming_step step = {.decision = LS_FORMING_UNLISTED};
 
     if (!f->listed) {
         return step;
     }
     if (count != f->expect || count > LS_MAX_MEMBERS) {
-        return (struct ls_forming_step){.verdict = LS_FORMING_COUNT};
+        return (struct ls_forming_step){.decision = LS_FORMING_COUNT};
     }
     for (uint32_t i = 0; i < count; i++) {
         if (ls_uuid_is_zero(&places[i].id)) {
-            return (struct ls_forming_step){.verdict = LS_FORMING_UNREACHED, .place = i};
+            return (struct ls_forming_step){.decision = LS_FORMING_UNREACHED, .place = i};
         }
         if (is_repeated(places, i)) {
-            return (struct ls_forming_step){.verdict = LS_FORMING_TWICE, .place = i};
+            return (struct ls_forming_step){.decision = LS_FORMING_TWICE, .place = i};
         }
         if (ls_uuid_equal(&places[i].id, &f->self)) {
             bool fits = f->placed ? i == f->place : i == 0 || f->kind != LS_FORMING_SEEDED;
-            step = (struct ls_forming_step){.verdict = fits ? 0 : LS_FORMING_MISPLACED, .place = i};
+            step =
+                (struct ls_forming_step){.decision = fits ? 0 : LS_FORMING_MISPLACED, .place = i};
         }
     }
     return step;
@@ -84,10 +85,10 @@ struct ls_forming_step ls_forming_decide(struct ls_forming *f,
     }
     if (f->over || f->kind == LS_FORMING_USED || f->kind == LS_FORMING_STANDALONE) {
         bool waits = !f->listed && f->kind != LS_FORMING_USED;
-        return (struct ls_forming_step){.verdict = waits ? LS_FORMING_UNLISTED : LS_FORMING_OVER};
+        return (struct ls_forming_step){.decision = waits ? LS_FORMING_UNLISTED : LS_FORMING_OVER};
     }
     struct ls_forming_step step = check_roster(f, places, count);
-    if (step.verdict != 0) {
+    if (step.decision != 0) {
         step.statement = LS_FORMING_INCOMPLETE;
         return step;
     }
@@ -97,16 +98,16 @@ struct ls_forming_step ls_forming_decide(struct ls_forming *f,
     step.statement = hash_roster(places, count);
     for (uint32_t i = 0; i < count; i++) {
         if (i != f->place && places[i].statement != step.statement) {
-            step.verdict = places[i].statement == LS_FORMING_SILENT ? LS_FORMING_NOT_EMPTY
-                                                                    : LS_FORMING_OTHER_ROSTER;
+            step.decision = places[i].statement == LS_FORMING_SILENT ? LS_FORMING_NOT_EMPTY
+                                                                     : LS_FORMING_OTHER_ROSTER;
             step.place = i;
             return step;
         }
     }
     step.place = 0;
-    step.verdict = f->place != 0                 ? LS_FORMING_NOT_FIRST
-                   : f->kind == LS_FORMING_BLANK ? LS_FORMING_INSTALL
-                                                 : LS_FORMING_BOOTSTRAP;
+    step.decision = f->place != 0                 ? LS_FORMING_NOT_FIRST
+                    : f->kind == LS_FORMING_BLANK ? LS_FORMING_INSTALL
+                                                  : LS_FORMING_BOOTSTRAP;
     return step;
 }
 

@@ -56,10 +56,10 @@ struct ls_forming_place {
     uint64_t statement; /* its last one on that connection */
 };
 
-enum ls_forming_verdict {
+enum ls_forming_decision {
     LS_FORMING_BOOTSTRAP = 1,
     LS_FORMING_INSTALL,      /* it would bootstrap, but needs system tables first */
-    LS_FORMING_OVER,         /* all other verdicts say why the node waits */
+    LS_FORMING_OVER,         /* all other decisions say why the node waits */
     LS_FORMING_UNLISTED,     /* it has not found itself in the list, and joins no cluster either */
     LS_FORMING_COUNT,        /* the list is not of the expected length */
     LS_FORMING_UNREACHED,    /* at the step's place: no node, */
@@ -71,7 +71,7 @@ enum ls_forming_verdict {
 };
 
 struct ls_forming_step {
-    uint8_t verdict; /* enum ls_forming_verdict */
+    uint8_t decision; /* enum ls_forming_decision */
     uint32_t place;
     uint64_t statement; /* for all peers */
 };

@@ -13,7 +13,7 @@ bool core_lease_is_followed(struct ls_core *c);
 /* False: it is the answer to a read. */
 bool core_lease_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m);
-/* Tells a member to campaign, and gives up the lease. */
+/* Asks a member to campaign, and releases the lease. */
 void core_lease_transfer(struct ls_core *c, const struct ls_uuid *to);
 
 #endif

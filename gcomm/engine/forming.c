@@ -102,9 +102,9 @@ static void send_statement(struct ls_engine *e, uint64_t statement)
     }
 }
 
-static const char *reason_at_place(uint8_t verdict)
+static const char *reason_at_place(uint8_t decision)
 {
-    switch (verdict) {
+    switch (decision) {
     case LS_FORMING_UNREACHED:
         return "is not connected, or its name stands for several nodes. It may have data";
     case LS_FORMING_TWICE:
@@ -125,25 +125,25 @@ static void log_wait(struct ls_engine *e, const struct ls_forming_step *step)
 {
     struct forming *f = &e->forming;
 
-    if (step->verdict != f->last.verdict || step->place != f->last.place) {
+    if (step->decision != f->last.decision || step->place != f->last.place) {
         f->last = *step;
         f->log_us = e->now_us + LOG_AFTER_US;
     }
-    if (e->now_us < f->log_us || step->verdict == LS_FORMING_OVER) {
+    if (e->now_us < f->log_us || step->decision == LS_FORMING_OVER) {
         return;
     }
     f->log_us = e->now_us + LOG_AGAIN_US;
-    if (step->verdict == LS_FORMING_UNLISTED) {
+    if (step->decision == LS_FORMING_UNLISTED) {
         ls_info(
             "Neither joining nor bootstrapping: no entry of wsrep_cluster_address leads to this "
             "node. With cluster.bootstrap_expect, every node must be in the list of every node");
-    } else if (step->verdict == LS_FORMING_COUNT) {
+    } else if (step->decision == LS_FORMING_COUNT) {
         ls_info("Not bootstrapping a new cluster: wsrep_cluster_address lists %u nodes, and "
                 "cluster.bootstrap_expect is %u. This node only joins an existing cluster",
                 f->count, f->rule.expect);
     } else {
         ls_info("Not bootstrapping a new cluster: %s %s", f->list[step->place],
-                reason_at_place(step->verdict));
+                reason_at_place(step->decision));
     }
 }
 
@@ -181,18 +181,18 @@ void engine_forming_tick(struct ls_engine *e)
     f->check_us = e->now_us + CHECK_US;
     find_places(e);
     const struct ls_forming_step step = ls_forming_decide(&f->rule, f->places, f->count);
-    bool chosen = step.verdict == LS_FORMING_BOOTSTRAP || step.verdict == LS_FORMING_INSTALL;
+    bool chosen = step.decision == LS_FORMING_BOOTSTRAP || step.decision == LS_FORMING_INSTALL;
 
     /* No part of the proof: members that the list lacks get a moment to dial this node. */
     if (chosen && e->now_us < f->listen_until_us) {
         return;
     }
     send_statement(e, step.statement);
-    if (step.verdict == LS_FORMING_BOOTSTRAP) {
+    if (step.decision == LS_FORMING_BOOTSTRAP) {
         bootstrap(e);
-    } else if (step.verdict == LS_FORMING_INSTALL) {
+    } else if (step.decision == LS_FORMING_INSTALL) {
         ask_for_tables(e);
-    } else if (step.verdict == LS_FORMING_OVER) {
+    } else if (step.decision == LS_FORMING_OVER) {
         f->rule.kind = LS_FORMING_USED;
     } else {
         log_wait(e, &step);

@@ -192,9 +192,9 @@ void machine_tick(struct world *w, unsigned i)
             .system_tables = true, .log = true, .grastate = true, .cluster = m->cluster};
     }
     const struct ls_forming_step step = decide(w, i);
-    if (step.verdict == LS_FORMING_BOOTSTRAP) {
+    if (step.decision == LS_FORMING_BOOTSTRAP) {
         bootstrap(w, i);
-    } else if (step.verdict == LS_FORMING_INSTALL) {
+    } else if (step.decision == LS_FORMING_INSTALL) {
         note(w, i, "is chosen, and creates its databases");
         m->disk.chosen = m->disk.system_tables = true;
         m->disk.seeded = ls_prng_chance(&w->rng, 1, 2);
