@@ -16,7 +16,7 @@
 #define RETRY_PAUSE_US 100000
 
 /* The last fragment of a streaming transaction may have only keys. */
-static bool has_named_key(struct ls_change *c, const struct ls_ws_builder *b)
+static bool has_named_key(struct ls_open_change *c, const struct ls_ws_builder *b)
 {
     const char *db, *table;
     struct ls_ws_key key;
@@ -33,7 +33,7 @@ static bool has_named_key(struct ls_change *c, const struct ls_ws_builder *b)
 }
 
 /* CREATE TABLE ... SELECT is DDL in a write-set, whose keys do not name the new table's parents. */
-static bool defines_table(struct ls_change *c, const struct ls_table_name *replaced)
+static bool defines_table(struct ls_open_change *c, const struct ls_table_name *replaced)
 {
     const char *db, *table;
     size_t first = 0;
@@ -54,7 +54,7 @@ static bool defines_table(struct ls_change *c, const struct ls_table_name *repla
 bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bool fragment,
                                    const struct ls_table_name *replaced)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     trx->fence_seen = atomic_load(&c->begun_at);
     if (!atomic_load(&c->open)) {
@@ -86,7 +86,7 @@ static bool covers(const wsrep_key_t *key, const char *db, const char *table)
 bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
                                       const wsrep_key_t *keys, size_t count)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     const char *db, *table;
     char reason[512] = "";
 

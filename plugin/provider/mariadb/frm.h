@@ -12,7 +12,7 @@
 #define LS_INDEX_LABELS_SIZE 4096
 
 /* The server's numbers. */
-enum ls_column_type {
+enum ls_frm_type {
     LS_TYPE_TINY = 1,
     LS_TYPE_SHORT = 2,
     LS_TYPE_LONG = 3,
@@ -35,7 +35,7 @@ enum ls_column_type {
 };
 
 struct ls_index_part {
-    uint8_t type; /* enum ls_column_type */
+    uint8_t type; /* enum ls_frm_type */
     uint16_t collation;
     uint16_t bytes; /* in the index; the most, for a text */
     uint16_t width; /* of the column, as it is displayed */

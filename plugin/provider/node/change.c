@@ -21,7 +21,7 @@
 #define START "start,"
 #define RENEW "renew,"
 
-static void publish(struct ls_change *c)
+static void publish(struct ls_open_change *c)
 {
     atomic_store(&c->aside, c->state.role == LS_CHANGE_BYSTANDER);
     atomic_store(&c->open, c->state.role != LS_CHANGE_OUT);
@@ -49,7 +49,7 @@ void ls_change_destroy(struct ls_provider *p)
 /* The change's lock is held. */
 static void close_change(struct ls_provider *p)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     if (c->marked) {
         ls_saved_state_mark_safe(p->data.saved, NULL);
@@ -103,7 +103,7 @@ void ls_change_bootstrapped(struct ls_provider *p)
 /* In this order: the change may end between the first two reads. */
 int64_t ls_change_calm_at(struct ls_provider *p)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     int64_t applied = ls_monitor_position(&p->apply_order);
     bool calm =
         atomic_load(&c->unchecked) == 0 && !atomic_load(&c->open) && !atomic_load(&c->delivering);
@@ -146,7 +146,7 @@ static int64_t read_reports(struct ls_provider *p, int64_t position)
 /* The first answer is kept: a node that lags would never reach the latest one. */
 static bool check_database(struct ls_provider *p, int64_t position, int64_t applied)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     if (c->unchecked_us == 0) {
         c->unchecked_us = ls_clock_us();
@@ -245,7 +245,7 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
     return rc;
 }
 
-static enum ls_rc check_member(const struct ls_change *c, int64_t seqno, struct ls_error *err)
+static enum ls_rc check_member(const struct ls_open_change *c, int64_t seqno, struct ls_error *err)
 {
     return c->state.role == LS_CHANGE_MEMBER && c->begin.seqno == seqno
                ? LS_OK
@@ -263,7 +263,7 @@ static enum ls_rc refuse_text(const char *text, struct ls_error *err)
 static enum ls_rc start(struct ls_provider *p, const char *text, struct ls_change_record *near,
                         struct ls_error *err)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     if (!ls_change_parse_start(text + strlen(START), near)) {
         return refuse_text(text, err);
@@ -282,7 +282,7 @@ static enum ls_rc start(struct ls_provider *p, const char *text, struct ls_chang
 static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_change_record *r,
                           struct ls_error *err)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     int64_t seen = ls_monitor_position(&p->apply_order);
     enum ls_rc rc;
 
@@ -329,7 +329,7 @@ enum ls_rc ls_change_request(struct ls_provider *p, const char *text, struct ls_
 /* The record that is due, if any. Both locks are held. */
 static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_record *r)
 {
-    const struct ls_change *c = &p->change;
+    const struct ls_open_change *c = &p->change;
     const struct ls_config *config = &p->cluster.config;
 
     if (atomic_load(&p->state.phase) < LS_PHASE_JOINED || applied < p->cluster.joined_seqno) {
@@ -349,7 +349,7 @@ static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_re
 
 static void send_due(struct ls_provider *p, int64_t applied)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     struct ls_change_record *r = malloc(sizeof(*r));
     ls_mutex_lock(&c->lock);
     ls_mutex_lock(&p->lock);
@@ -364,7 +364,7 @@ static void send_due(struct ls_provider *p, int64_t applied)
 
 bool ls_change_watch(struct ls_provider *p)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     int64_t applied = ls_monitor_position(&p->apply_order), position = atomic_load(&c->unchecked);
 
     if (atomic_load(&p->state.inconsistent)) {
@@ -392,7 +392,7 @@ static const char *table_of(const struct ls_change_record *r)
 static bool open_change(struct ls_provider *p, int64_t seqno, const struct ls_change_record *r,
                         const struct ls_uuid *group)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     c->begin = *r;
     c->begin.seqno = r->kind == LS_CHANGE_BEGIN ? seqno : r->seqno;
@@ -413,7 +413,7 @@ static bool open_change(struct ls_provider *p, int64_t seqno, const struct ls_ch
 static const char *follow(struct ls_provider *p, int64_t seqno, const struct ls_change_record *r,
                           bool again)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     ls_mutex_lock(&p->lock);
     struct ls_change_member self = {p->cluster.self, p->cluster.incarnation};
@@ -473,7 +473,7 @@ void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_vi
 
 bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
     struct ls_reader events = ls_reader_init(data, size);
     struct ls_piece mapped[2];
     bool found = false;
@@ -488,7 +488,7 @@ bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size
 
 void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE])
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     snprintf(out, LS_CHANGE_TEXT_SIZE, "%s",
              ls_node_format(p) < LS_FORMAT_CHANGES ? "unavailable" : "");

@@ -127,7 +127,7 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
 }
 
-static void drop_donations(struct ls_change *c)
+static void drop_donations(struct ls_open_change *c)
 {
     while (c->donation_count > 0) {
         free(c->donations[--c->donation_count].donation);

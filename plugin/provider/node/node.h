@@ -210,7 +210,7 @@ struct ls_long_ddl {
 
 /* See change.h. Guarded by its own `lock`, which is taken before the provider's; except the
  * atomics. */
-struct ls_change {
+struct ls_open_change {
     ls_mutex lock;
     struct ls_change_state state;
     struct ls_change_record begin;    /* unless the role is OUT; empty if a restart has lost it */
@@ -261,7 +261,7 @@ struct ls_provider {
     struct ls_gate gate;
     struct ls_stall stall;
     struct ls_long_ddl long_ddl;
-    struct ls_change change;
+    struct ls_open_change change;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
     struct ls_apply_context *apply;

@@ -38,7 +38,7 @@ bool ls_state_accepts_writes(struct ls_provider *p)
 /* The log may be inside a schema change that this node's database has not seen begin (rule 39). */
 static bool is_outside_change(struct ls_provider *p)
 {
-    const struct ls_change *c = &p->change;
+    const struct ls_open_change *c = &p->change;
 
     return atomic_load(&c->unchecked) != 0 || atomic_load(&c->aside) ||
            (atomic_load(&c->delivering) && !atomic_load(&c->open));

@@ -36,7 +36,7 @@ static json_t *row_of(const struct ls_provider *p, const struct ls_conflict *c, 
     return row;
 }
 
-void ls_conflict_rows_add(struct ls_provider *p, bool with_keys, struct ls_rows *rows)
+void ls_conflict_rows_add(struct ls_provider *p, bool with_keys, struct ls_status_rows *rows)
 {
     struct ls_conflict *latest = malloc(LS_CONFLICTS_KEPT * sizeof(*latest));
     size_t count = latest != NULL ? ls_conflicts_latest(&p->client->conflicts, latest) : 0;

@@ -7,6 +7,6 @@
 struct ls_provider;
 
 /* with_keys: the reader may see key values, which are row data. */
-void ls_conflict_rows_add(struct ls_provider *p, bool with_keys, struct ls_rows *rows);
+void ls_conflict_rows_add(struct ls_provider *p, bool with_keys, struct ls_status_rows *rows);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-void ls_event_rows_add(struct ls_provider *p, struct ls_rows *rows)
+void ls_event_rows_add(struct ls_provider *p, struct ls_status_rows *rows)
 {
     struct ls_timeline_event *latest = malloc(LS_TIMELINE_KEPT * sizeof(*latest));
     size_t count = latest != NULL ? ls_timeline_latest(&p->timeline, latest) : 0;

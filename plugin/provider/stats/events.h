@@ -7,7 +7,7 @@
 
 struct ls_provider;
 
-void ls_event_rows_add(struct ls_provider *p, struct ls_rows *rows);
+void ls_event_rows_add(struct ls_provider *p, struct ls_status_rows *rows);
 /* A new object; NULL while there is no long DDL. */
 json_t *ls_event_long_ddl(struct ls_provider *p);
 /* A new array. */

@@ -517,7 +517,7 @@ int lockstep_more_status_v1(struct lockstep_status *out)
     return export_status(out, fill_more);
 }
 
-static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_rows *rows)
+static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_status_rows *rows)
 {
     struct ls_members *all;
 
@@ -548,7 +548,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
 int lockstep_rows_v1(enum lockstep_rows which,
                      void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
 {
-    struct ls_rows rows = {.fn = fn, .ctx = ctx};
+    struct ls_status_rows rows = {.fn = fn, .ctx = ctx};
 
     ls_mutex_lock(&gate);
     bool open = in_use != NULL;

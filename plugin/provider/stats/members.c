@@ -201,7 +201,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     return row;
 }
 
-void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows)
+void ls_members_add_rows(const struct ls_members *all, struct ls_status_rows *rows)
 {
     for (uint32_t i = 0; i < all->config.count; i++) {
         ls_rows_add(rows, row_of(all, &all->config.members[i], true));
@@ -211,7 +211,7 @@ void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows)
     }
 }
 
-void ls_members_add_missing_rows(const struct ls_members *all, struct ls_rows *rows)
+void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_rows *rows)
 {
     for (uint32_t i = 0; i < all->config.missing_count; i++) {
         const struct ls_missing *m = &all->config.missing[i];

@@ -28,8 +28,8 @@ bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m)
 bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m);
 
 /* A row for each member, and one for this node if it is none. */
-void ls_members_add_rows(const struct ls_members *all, struct ls_rows *rows);
+void ls_members_add_rows(const struct ls_members *all, struct ls_status_rows *rows);
 /* A row for each node that the cluster expects and that is no member. */
-void ls_members_add_missing_rows(const struct ls_members *all, struct ls_rows *rows);
+void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_rows *rows);
 
 #endif

@@ -55,7 +55,7 @@ static bool drop_longest(json_t *row)
     return longest != NULL && json_object_del(row, longest) == 0;
 }
 
-void ls_rows_add(struct ls_rows *rows, json_t *row)
+void ls_rows_add(struct ls_status_rows *rows, json_t *row)
 {
     const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6);
     char name[48], text[LS_ROW_BYTES_MAX + 1];

@@ -9,7 +9,7 @@
 
 #define LS_ROW_BYTES_MAX 2000
 
-struct ls_rows {
+struct ls_status_rows {
     void (*fn)(void *ctx, const char *name, const char *value);
     void *ctx;
     const char *prefix; /* of the names, which end in the row's number */
@@ -18,7 +18,7 @@ struct ls_rows {
 
 /* Passes the row on as ASCII, and takes its reference. If it is too long, its longest strings are
  * left out. */
-void ls_rows_add(struct ls_rows *rows, json_t *row);
+void ls_rows_add(struct ls_status_rows *rows, json_t *row);
 
 /* A JSON string of any bytes. Those that are not UTF-8 are read as Latin-1. */
 json_t *ls_rows_string(const char *text);

@@ -20,7 +20,7 @@ static void queue(struct ls_provider *p, const struct ls_item *item)
 
 void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     if (!atomic_load(&c->delivering) || item->donation->bypass_at != LS_SEQNO_UNDEFINED) {
         queue(p, item);
@@ -34,7 +34,7 @@ void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
 
 void ls_deferred_check_joiners(struct ls_provider *p)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     for (size_t i = c->donation_count; i-- > 0;) {
         struct ls_donation *d = c->donations[i].donation;
@@ -60,7 +60,7 @@ void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view)
 
 void ls_deferred_release(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_change *c = &p->change;
+    struct ls_open_change *c = &p->change;
 
     while (!atomic_load(&c->delivering) && c->donation_count > 0) {
         struct ls_item *item = &c->donations[--c->donation_count];

@@ -234,7 +234,7 @@ static void keep_row(void *ctx, const char *name, const char *value)
 static void test_rows(void **state)
 {
     char found[100], huge[500];
-    struct ls_rows rows = {.fn = keep_row, .ctx = found, .prefix = "r"};
+    struct ls_status_rows rows = {.fn = keep_row, .ctx = found, .prefix = "r"};
     json_t *row = json_object();
 
     memset(huge, 0xe4, sizeof(huge) - 1);
