@@ -27,7 +27,9 @@ expect "the log's floor suits the disk" wait_until 100 is_below 3 40
 # Another file takes the space at once: the log of node2 has old segments to give.
 expect "the log keeps what fits" test "$(log_mib 2)" -gt 80
 must fallocate -l "$(($(disk_room "${LS_DISK[2]}") - 20 * 1024))K" "${LS_DISK[2]}/other"
-expect "and gives it up for another file" wait_until 60 is_below 2 40
+# It shrinks until 192 MiB are free, less its spare segment, or until it is at its floor.
+gave_way() { [ "$(disk_room "${LS_DISK[2]}")" -ge $((180 * 1024)) ] || is_below 2 40; }
+expect "and gives it up for another file" wait_until 60 gave_way
 must write 5
 expect "no node has left" none_has_left
 expect "all have the same rows" tables_equal "1 2 3" t.b
