@@ -445,12 +445,16 @@ static bool has_log(const struct ls_core *c, const struct peer *p)
 
 /* Whether this member holds back the commit cut. One that the leader has not met yet does: it may
  * be running, or return for an IST. One that lags far behind does not, or every node would keep the
- * log for ever; it has the unapplied entries in its own log (P4). */
+ * log for ever; it has the unapplied entries in its own log (P4). While space is low, a peer that
+ * has not reported its position since an election or its restart counts as lagging: behind a thin
+ * link its first ACK can take minutes. */
 static bool holds_cut(const struct ls_core *c, const struct ls_member *m, const struct peer *p)
 {
+    if (p != NULL && p->progress.applied < c->leader.lag_floor) {
+        return false;
+    }
     if (p != NULL && p->progress.applied >= 0 &&
-        ((c->applied - p->progress.applied > c->params.lag_limit && has_log(c, p)) ||
-         p->progress.applied < c->leader.lag_floor)) {
+        c->applied - p->progress.applied > c->params.lag_limit && has_log(c, p)) {
         return false;
     }
     return !m->no_data && !ls_uuid_equal(&m->id, &c->me.id) &&
