@@ -13,12 +13,15 @@ must client 1 --default-character-set=utf8mb4 -e "CREATE DATABASE t CHARSET utf8
     CREATE TABLE t.post (id INT PRIMARY KEY); INSERT INTO t.post VALUES (1);
     CREATE TABLE t.r (id INT PRIMARY KEY, post INT, e ENUM('👍','👎') NOT NULL, v VARCHAR(9) DEFAULT '👍',
         FOREIGN KEY (post) REFERENCES t.post (id));
-    INSERT INTO t.r (id, post, e) VALUES (1, 1, '👍')"
+    INSERT INTO t.r (id, post, e) VALUES (1, 1, '👍');
+    CREATE TABLE t.f (id INT PRIMARY KEY, f FLOAT DEFAULT 1.0000001)"
 
 reorder="MODIFY e ENUM('👎','👍') NOT NULL"
 expect "a new order of emoji is refused" ctl_exits 4 1 alter t.r "$reorder"
-expect "and the reason is named" ctl_said "that the definition shows as"
+expect "and the reason is named" ctl_said "that the definition does not show exactly"
 expect "so is a rebuild with another emoji as default" ctl_exits 4 1 alter t.r "MODIFY v VARCHAR(9) DEFAULT '👎', FORCE"
+expect "and one with a FLOAT default that prints alike" \
+    ctl_exits 4 1 alter t.f "MODIFY f FLOAT DEFAULT 1.0000002, FORCE" --method=fenced
 expect_same "the row is unchanged" 1 "$(ask 2 "SELECT e + 0 FROM t.r")"
 expect "a rebuild alone is made" ctl_exits 0 1 alter t.r FORCE
 expect "with a comment, so is the new order" ctl_exits 0 1 alter t.r "$reorder, COMMENT 'reordered'"

@@ -59,13 +59,15 @@ static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
     return p->super || REFUSE(r, "it needs the SUPER privilege");
 }
 
-/* The definition shows whether a node has run the statement. It has a question mark for each
- * character outside the BMP, so a change of such strings alone would not show. */
+/* The definition shows whether a node has run the statement. It rounds some defaults, and has a
+ * question mark for each character outside the BMP, so a change of those alone would not show. */
 static bool check_shows(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     const char *text = r->change.text.text;
-    bool has_string =
-        strpbrk(text, "'\"") != NULL || strstr(text, "0x") != NULL || strstr(text, "0b") != NULL;
+    bool has_value = strpbrk(text, "'\"") != NULL || strstr(text, "0x") != NULL ||
+                     strstr(text, "0b") != NULL || strcasestr(text, "default") != NULL;
+    bool inexact = strchr(p->changed.definition, '?') != NULL ||
+                   ls_alter_has_column(&p->changed, ls_alter_prints_inexactly);
 
     if (strcmp(p->empty_definition, p->changed.definition) != 0) {
         return true;
@@ -74,9 +76,9 @@ static bool check_shows(struct ls_alter_run *r, const struct ls_alter_plan *p)
         return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
                          "in two steps");
     }
-    return !has_string || strchr(p->changed.definition, '?') == NULL ||
-           REFUSE(r, "it may change only characters that the definition shows as '?'. Add another "
-                     "change to it, such as a new COMMENT");
+    return !has_value || !inexact ||
+           REFUSE(r, "it may change only values that the definition does not show exactly. Add "
+                     "another change to it, such as a new COMMENT");
 }
 
 /* Sorts the lines of a definition, without their commas, into keys that are not unique and the
