@@ -153,7 +153,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     }
     p->heard_us = c->now_us;
     if (leads && core_epoch_is_past(c, p)) {
-        return; /* our EPOCH message tells it that it is out of date */
+        return; /* it learns from our EPOCH message that it is out of date */
     }
     switch (m->type) {
     case LS_MSG_APPEND:

@@ -359,7 +359,7 @@ struct ls_core_status {
     struct ls_uuid leader;
     struct ls_log_pos last;
     uint64_t commit;
-    bool primary;                   /* as the server was told */
+    bool primary;                   /* as last reported to the server */
     bool majority;                  /* a quorum was heard within quiet_us, or the leader was */
     int64_t unbacked_us;            /* time since a quorum was known to follow our leader */
     int64_t cut;                    /* in the log up to last */

@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-/* Joiner: one of its own submissions, which tell how far its SST has come. */
+/* Joiner: one of its own submissions, which report how far its SST has come. */
 void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev);
 /* Joiner: its acknowledgements carry LS_ACK_IN_SST. */
 bool core_early_vote_is_offered(const struct ls_core *c);

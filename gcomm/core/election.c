@@ -422,7 +422,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
         }
     }
     if (leader_alive && !granted && p != NULL && !core_peers_is_member(c, from)) {
-        /* The leader may have been elected after its removal, so no other node would tell it. */
+        /* The leader may have been elected after its removal, which no other node would report. */
         core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node is not a member of the cluster");
     }
     r = core_send(c, from, LS_MSG_VOTE_RESP);

@@ -1,7 +1,7 @@
 /* One entry of the replicated log, and its chain hash.
  *
  * The log index counts everything; the wsrep seqno counts only what the server sees (rule 3).
- * Each entry stores the seqno in force after it, and LS_EF_SEQNO tells whether it took that
+ * Each entry stores the seqno in force after it, and LS_EF_SEQNO records whether it took that
  * number itself. */
 #ifndef LS_CORE_ENTRY_H
 #define LS_CORE_ENTRY_H

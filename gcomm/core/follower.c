@@ -315,7 +315,7 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
     }
     if (m->term < c->term) {
         struct ls_log_pos pos = resume_pos(c);
-        send_nack(c, from, &pos, false); /* tells a stale leader our term */
+        send_nack(c, from, &pos, false); /* sends our term to a stale leader */
         return;
     }
     if (m->term > c->term) {

@@ -723,7 +723,7 @@ void core_members_tick(struct ls_core *c)
     if (core_needs_view(c) && c->role == LS_ROLE_FOLLOWER && !core_election_may_campaign(c) &&
         c->now_us - c->follower.leader_heard_us >
             (core_epoch_is_superseded(c) ? c->params.election_max_us : c->params.suspect_us)) {
-        /* A node that never campaigns would not be told of its removal. */
+        /* A node that never campaigns would not learn of its removal. */
         core_states_join(&c->states, JOIN_ON_ASK);
     }
     if (!core_is_primary(c) && c->now_us - c->follower.leader_heard_us > c->params.suspect_us &&

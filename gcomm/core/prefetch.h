@@ -18,7 +18,7 @@ bool core_prefetch_welcome(struct ls_core *c, struct peer *p);
 
 /* An admission waits for the entry at the commit cut, which must not move on meanwhile. */
 bool core_prefetch_holds_cut(const struct ls_core *c);
-/* Answers this FETCH later, and tells the candidate to wait. */
+/* Answers this FETCH later, and asks the candidate to wait. */
 void core_prefetch_defer_fetch(struct ls_core *c, const struct ls_uuid *from,
                                const struct ls_log_pos *pos);
 void core_prefetch_resume(struct ls_core *c);

@@ -1,6 +1,6 @@
 /* Rule 30. Only the leader sends entries, but its log may be the shortest: it may have received an
- * SST recently, have less disk space, or have found corruption. So nodes tell each other where
- * their logs start, and a leader that cannot serve an IST transfers leadership to a voter that can.
+ * SST recently, have less disk space, or have found corruption. So each node reports where
+ * its log starts, and a leader that cannot serve an IST transfers leadership to a voter that can.
  *
  * Reports only choose the leader. The new one checks the joiner's position against its own log as
  * ever, so a wrong or stale report costs at most an election. */

@@ -12,7 +12,7 @@
 /* Whether this node asks for admission, and what its data are worth.
  *
  * In every state but JOIN_NONE the node is *joining*. It repeats JOIN to its peers, or admits
- * itself if it leads. Entries commit, but the host is not told: it first needs LS_ACT_WELCOME,
+ * itself if it leads. Entries commit, but the host gets none: it first needs LS_ACT_WELCOME,
  * which says where delivery starts. */
 enum join_state {
     /* Admitted, or not started yet (LS_ROLE_IDLE). */

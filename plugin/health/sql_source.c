@@ -49,7 +49,7 @@ struct ls_sql_source {
     bool tidy_password;       /* which reading of the password file worked last */
     MYSQL_RES *events;        /* as of last_event; NULL: not read on this connection */
     int64_t last_event;
-    char told[560]; /* the trouble that is in the log already */
+    char logged[560]; /* the trouble that is in the log already */
 };
 
 enum ls_rc ls_sql_source_create(const struct ls_health_command *c, struct ls_sql_source **out,
@@ -327,7 +327,7 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
 {
     struct ls_sql_source *s = ctx;
     bool kept = s->mysql != NULL;
-    char why[sizeof(s->told)] = "";
+    char why[sizeof(s->logged)] = "";
     bool ok = ask_once(s, out, why, sizeof(why));
 
     if (!ok && kept) { /* the server may have been restarted meanwhile */
@@ -338,11 +338,11 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
     } else if (!ok) {
         ls_health_sample_fail(out, why);
     }
-    if (ok && s->told[0] != '\0') {
+    if (ok && s->logged[0] != '\0') {
         ls_info("The server answers again");
-        s->told[0] = '\0';
-    } else if (!ok && strcmp(why, s->told) != 0) {
+        s->logged[0] = '\0';
+    } else if (!ok && strcmp(why, s->logged) != 0) {
         ls_warn("Reporting the node as down: %s", why);
-        strcpy(s->told, why);
+        strcpy(s->logged, why);
     }
 }

@@ -32,7 +32,7 @@ bool reader_shows_status(void *connection)
     return !find("thd_sql_command", (void *)&command) || command(connection) == SQLCOM_SHOW_STATUS;
 }
 
-/* Asks for no privilege, and is told which ones the account has. A check of PROCESS itself would
+/* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would
  * count each reader without it in Access_denied_errors. */
 bool reader_may_see_keys(void *connection)
 {

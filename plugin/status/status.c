@@ -188,5 +188,5 @@ maria_declare_plugin(lockstep_status){
     vars,
     settings,
     LS_VERSION,
-    MariaDB_PLUGIN_MATURITY_STABLE,
+    MariaDB_PLUGIN_MATURITY_STABLE, /* or a server with plugin_maturity=stable would refuse it */
 } maria_declare_plugin_end;

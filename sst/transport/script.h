@@ -58,7 +58,7 @@ enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_scri
 /* The methods that do not provably encrypt with these options. */
 uint32_t ls_script_plain_methods(const struct ls_script_options *o);
 
-/* The joiner's rsync daemon runs, and no donor has told it that the SST is complete. */
+/* The joiner's rsync daemon runs, and no donor has reported that the SST is complete. */
 bool ls_script_rsync_waits(const char *data_dir);
 
 #endif

@@ -20,7 +20,7 @@
 #define LAG_POLL_US 5000
 #define LAG_POLL_MOST_US 100000
 #define RETRY_PAUSE_US 20000
-#define TELL_AFTER_US 3000000
+#define REPORT_AFTER_US 3000000
 #define NO_QUORUM_MOST_US 30000000
 
 static bool is_defined_as(struct ls_alter_run *r, const char *name, const char *wanted,
@@ -186,12 +186,12 @@ static bool insert_chunk(struct ls_alter_copy *c, const struct ls_alter_walk *w)
 static bool wait_for_cluster(struct ls_alter_copy *c)
 {
     int64_t began_us = ls_clock_us();
-    bool told = false;
+    bool reported = false;
 
     while (ls_alter_pace_is_ahead(c->run, &c->pace)) {
         int64_t waited_us = ls_clock_us() - began_us;
-        if (waited_us > TELL_AFTER_US && !told) {
-            told = true;
+        if (waited_us > REPORT_AFTER_US && !reported) {
+            reported = true;
             ls_ctl_warn("waiting for %s, which lags behind", c->pace.slow);
         }
         int64_t poll_us = LAG_POLL_US + waited_us / 4;
@@ -206,7 +206,7 @@ static bool wait_for_cluster(struct ls_alter_copy *c)
 /* Failed attempts at one place of the table. */
 struct setback {
     int64_t since_us, undecided_us;
-    bool told;
+    bool reported;
 };
 
 static bool explain_failure(struct ls_alter_copy *c, const struct ls_alter_walk *w)
@@ -241,8 +241,8 @@ static bool back_off(struct ls_alter_copy *c, struct ls_alter_walk *w, struct se
         (!ls_alter_undecided(r->node) || now_us > s->undecided_us + NO_QUORUM_MOST_US)) {
         return explain_failure(c, w);
     }
-    if (now_us > s->since_us + TELL_AFTER_US && !s->told && s->undecided_us == 0) {
-        s->told = true;
+    if (now_us > s->since_us + REPORT_AFTER_US && !s->reported && s->undecided_us == 0) {
+        s->reported = true;
         ls_ctl_warn("waiting for a transaction that has locked the row %s",
                     w->end.count > 0 ? w->end.text : "at the end of the table");
     }

@@ -160,7 +160,7 @@ static bool try_to_own(struct ls_alter_job *j, const json_t *row)
 
 struct watch {
     int64_t owner, beat, since_us;
-    bool told;
+    bool reported;
 };
 
 /* The row is another run's, or missing. */
@@ -173,7 +173,7 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
         return try_to_own(j, row) && ls_alter_sleep(r, 0);
     }
     if (owner != w->owner) {
-        *w = (struct watch){owner, count, ls_clock_us(), w->told};
+        *w = (struct watch){owner, count, ls_clock_us(), w->reported};
     } else if (count != w->beat) {
         return ls_alter_stop(
             r, LS_ALTER_REFUSED,
@@ -183,8 +183,8 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
             ls_ctl_json_get(row, "node"));
     }
     int64_t silent_us = ls_clock_us() - w->since_us;
-    if (silent_us > LEASE_US / 4 && !w->told) {
-        w->told = true;
+    if (silent_us > LEASE_US / 4 && !w->reported) {
+        w->reported = true;
         ls_ctl_warn("the earlier run on %s is silent; taking over after %d s",
                     ls_ctl_json_get(row, "node"), LEASE_US / 1000000);
     }

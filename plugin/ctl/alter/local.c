@@ -284,7 +284,7 @@ static bool await_nodes(struct ls_alter_local *l)
 
 static void watch_workers(struct ls_alter_local *l)
 {
-    int *told = ls_ctl_alloc((l->count + 1) * sizeof(*told));
+    int *reported = ls_ctl_alloc((l->count + 1) * sizeof(*reported));
     size_t running;
 
     do {
@@ -293,8 +293,8 @@ static void watch_workers(struct ls_alter_local *l)
         for (size_t i = 0; i < l->count; i++) {
             int waits = atomic_load(&l->workers[i].lock_waits);
             running += atomic_load(&l->workers[i].running);
-            if (waits > told[i]) {
-                told[i] = waits;
+            if (waits > reported[i]) {
+                reported[i] = waits;
                 ls_ctl_warn("a transaction or query on %s keeps the table open; trying again there",
                             l->workers[i].node->name);
             }
@@ -302,7 +302,7 @@ static void watch_workers(struct ls_alter_local *l)
         ls_ctl_progress((int64_t)(l->count - running), (int64_t)l->count, "nodes", "Altering");
     } while (running > 0);
     ls_ctl_progress_end();
-    free(told);
+    free(reported);
 }
 
 static bool run_workers(struct ls_alter_local *l)

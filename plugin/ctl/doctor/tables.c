@@ -1,4 +1,4 @@
-/* Checks of the tables, on one Synced node: DDL is the same on all, or `verify` tells. */
+/* Checks of the tables, on one Synced node: DDL is the same on all, or `verify` reports it. */
 #include "plugin/ctl/doctor/tables.h"
 
 #include "plugin/ctl/frame/privileges.h"

@@ -1,4 +1,4 @@
-/* Tells which privileges a connection has. information_schema silently leaves out what an account
+/* Finds which privileges a connection has. information_schema silently leaves out what an account
  * may not see, so a command that reads it must ask first. */
 #ifndef LS_CTL_PRIVILEGES_H
 #define LS_CTL_PRIVILEGES_H

@@ -124,17 +124,18 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
 {
     int64_t deadline_us = ls_clock_us() + timeout_us, committed = LS_SEQNO_UNDEFINED;
     enum ls_ctl_exit code = LS_CTL_OK;
-    char *told = NULL;
+    char *reported = NULL;
 
     for (bool first = true; code == LS_CTL_OK; first = false) {
         char *reason = NULL;
 
         code = look(c, plan, first, &committed, &reason);
-        if (code == LS_CTL_OK && reason != NULL && (told == NULL || strcmp(told, reason) != 0)) {
+        if (code == LS_CTL_OK && reason != NULL &&
+            (reported == NULL || strcmp(reported, reason) != 0)) {
             ls_ctl_say(LS_CTL_DIM, "Waiting: %s", reason);
         }
-        free(told);
-        told = reason;
+        free(reported);
+        reported = reason;
         if (code != LS_CTL_OK || reason == NULL) {
             break;
         }
@@ -147,7 +148,7 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
             ls_migrate_refresh(c);
         }
     }
-    free(told);
+    free(reported);
     return code;
 }
 

@@ -119,7 +119,7 @@ static bool another_serves(const struct ls_ctl_node *n)
 
     json_array_foreach(members, i, m)
     {
-        const char *state = ls_ctl_json_get(m, "state"); /* Galera does not tell */
+        const char *state = ls_ctl_json_get(m, "state"); /* absent with Galera */
 
         found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
                           !ls_ctl_member_is(m, "stale") && !ls_ctl_member_is(m, "drained") &&

@@ -21,11 +21,11 @@ static atomic_bool reviving; /* for good where it cannot be done */
 
 static void *revive(void *connection)
 {
-    static atomic_flag told = ATOMIC_FLAG_INIT;
+    static atomic_flag warned = ATOMIC_FLAG_INIT;
 
     if (ls_server_revive(connection)) {
         atomic_store(&reviving, false);
-        if (!atomic_flag_test_and_set(&told)) {
+        if (!atomic_flag_test_and_set(&warned)) {
             ls_info("DDL has killed InnoDB's purge thread, which was using its table. Purge was "
                     "restarted, and no action is needed. This is logged only once");
         }

@@ -1,4 +1,4 @@
-/* Tells which connection a BF abort is meant for.
+/* Finds which connection a BF abort is meant for.
  *
  * The server names the victim only by its transaction id. That is a query id of the node where the
  * transaction began, so a stream of another node can have the id of a local transaction (trap 41).

@@ -74,7 +74,7 @@ struct ls_trx {
     ls_cond cond; /* the state moved on from SUBMITTING or SENT */
     uint64_t id;  /* the server's, or the connection of a TOI */
     uint64_t conn;
-    void *connection; /* the server's, to tell whom a BF abort means; NULL: unknown */
+    void *connection; /* the server's, to find a BF abort's victim; NULL: unknown */
     bool given_up;    /* the server aborts it no more, and its connection may have ended */
     enum ls_trx_state state;
     bool aborted;   /* by an ordered write-set, see abort in the drawing */
