@@ -329,6 +329,8 @@ void core_bulk_tick(struct ls_core *c)
 {
     for (size_t i = c->bulk.count; i-- > 0;) {
         struct bulk_payload *s = &c->bulk.payloads[i];
+
+        order_if_held(c, s); /* a new configuration can make its holders a quorum */
         if (s->index != 0) {
             ordered_tick(c, i);
         } else if (ls_uuid_equal(&s->sub.origin, &c->me.id)) {
