@@ -225,6 +225,15 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     p->acked = 0;
 }
 
+/* Where a voter's log starts again: at the commit cut, and at a committed entry. Control entries
+ * take no seqno, so the last entry at the cut may be one that waits for this very voter. */
+static bool find_voter_base(struct ls_core *c, struct ls_log_pos *base)
+{
+    return core_reconfigure_find_joiner_base(c, base) &&
+           (base->index <= c->commit ||
+            (core_prefetch_pos(c, c->commit) && core_store_pos_at(c, c->commit, base)));
+}
+
 /* Resets the log of a voter that the quorum needs, and whose log ends before ours begins (rule 11).
  * Such a node would normally become a learner and receive an SST, but that change needs a commit.
  * Every committed entry that it has acknowledged precedes our base, which is committed too. So its
@@ -241,7 +250,7 @@ void core_members_rebase_voters(struct ls_core *c)
             p->progress.match >= c->base.index ||
             (p->join.rebased_us != 0 && c->now_us - p->join.rebased_us < WELCOME_RETRY_US) ||
             !core_prefetch_admission(c, p) || !core_prefetch_pos(c, c->config_index) ||
-            !core_reconfigure_find_joiner_base(c, &base) || base.index > c->commit) {
+            !find_voter_base(c, &base)) {
             continue;
         }
         joined = base;
