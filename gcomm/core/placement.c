@@ -32,7 +32,6 @@
 #define SAMPLE_ENTRIES 5       /* fewer are no evidence */
 #define FAR_US 2000            /* a round trip worth saving, with three voters or fewer */
 #define BUSY_ENTRIES 200       /* of a sample: messages worth saving, however near */
-#define BEHIND_ENTRIES 10000   /* a new leader must fetch them before it orders */
 
 #define LATE_US 150000       /* beyond the usual round trip: a retransmission */
 #define LOST_US 500000       /* a packet lost this long before a request may delay its answer */
@@ -169,7 +168,7 @@ static bool could_lead(struct ls_core *c, const struct peer *p)
     return m != NULL && m->role == LS_MEMBER_VOTER && !m->no_data && m->weight > 0 &&
            m->state == LS_NODE_SYNCED && !p->progress.unwilling &&
            m->incarnation == p->incarnation && core_reconfigure_is_heard(c, &p->id) &&
-           p->progress.match + BEHIND_ENTRIES >= c->last.index && core_reach_could_serve_all(c, p);
+           core_reach_could_adopt(c, p) && core_reach_could_serve_all(c, p);
 }
 
 /* The peer that originated nearly all write-sets of the last sample; NULL if there is none. */

@@ -89,6 +89,14 @@ uint64_t core_reach_archived(const struct ls_core *c)
     return index > c->base.index ? index : c->base.index;
 }
 
+bool core_reach_could_adopt(const struct ls_core *c, const struct peer *successor)
+{
+    uint64_t match = successor->progress.match;
+
+    return match >= c->term_first && match >= core_reach_archived(c) &&
+           match + BEHIND_ENTRIES >= c->last.index;
+}
+
 /* A voter that would serve an IST as the leader. */
 static bool is_source(const struct ls_core *c, const struct peer *p)
 {
@@ -195,7 +203,7 @@ static bool transfer_for_ist(struct ls_core *c, struct peer *joiner)
         return false;
     }
     if (c->pending_index == 0 && c->commit >= c->term_first && !core_is_leaving(c) &&
-        source->progress.match + BEHIND_ENTRIES >= c->last.index &&
+        core_reach_could_adopt(c, source) &&
         (c->lease.transferred_us == 0 || c->now_us - c->lease.transferred_us >= RETRY_US)) {
         core_log(c, LS_LOGGER_INFO,
                  "Transferring leadership to node %s: it can serve the IST of node %s from seqno "

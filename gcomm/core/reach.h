@@ -28,5 +28,9 @@ void core_reach_on_welcome(struct ls_core *c, const struct ls_uuid *from, const 
 
 /* A candidate that lacks entries up to here would stall the cluster while it fetched them. */
 uint64_t core_reach_archived(const struct ls_core *c);
+/* Leader: whether the peer has shown that it holds enough of the log to win an election and fetch
+ * the rest quickly. A transfer to any other only ends the term. Repeated, that leaves no term the
+ * time to reset the log of a voter that the quorum needs (rule 11). */
+bool core_reach_could_adopt(const struct ls_core *c, const struct peer *successor);
 
 #endif

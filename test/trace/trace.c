@@ -39,6 +39,9 @@ static void submit_state(struct stage *s, int i, const char *state)
 
     if (strcmp(state, "SYNCED") == 0) {
         m.state = LS_NODE_SYNCED;
+    } else if (strcmp(state, "DESYNCED") == 0) {
+        m.state = LS_NODE_DONOR;
+        m.desynced = 1;
     }
     LS_ASSERT(ls_member_state_encode(&m, &w));
     submit(s, i, LS_ENTRY_STATE, buf, (size_t)(w.pos - buf));
