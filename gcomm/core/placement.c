@@ -161,6 +161,12 @@ static uint32_t count_voters(const struct ls_config *config)
     return n;
 }
 
+/* Few entries can take long to fetch, if they are large or the peer's link is thin. */
+static bool lags(const struct ls_core *c, const struct peer *p)
+{
+    return c->leader.commit_then != UINT64_MAX && p->progress.match < c->leader.commit_then;
+}
+
 static bool could_lead(struct ls_core *c, const struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->old, &p->id);
@@ -168,7 +174,7 @@ static bool could_lead(struct ls_core *c, const struct peer *p)
     return m != NULL && m->role == LS_MEMBER_VOTER && !m->no_data && m->weight > 0 &&
            m->state == LS_NODE_SYNCED && !p->progress.unwilling &&
            m->incarnation == p->incarnation && core_reconfigure_is_heard(c, &p->id) &&
-           core_reach_could_adopt(c, p) && core_reach_could_serve_all(c, p);
+           !lags(c, p) && core_reach_could_adopt(c, p) && core_reach_could_serve_all(c, p);
 }
 
 /* The peer that originated nearly all write-sets of the last sample; NULL if there is none. */
