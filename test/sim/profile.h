@@ -17,6 +17,7 @@ struct ls_profile {
     double crashes, crash_all, pauses, leaves, wipes, desyncs;
     int64_t cut_max_us; /* longest partition, default 25 s */
     double spite; /* chance that a process dies just after one of the rare things (actions.c) */
+    bool absence; /* in the end one node stays down (absence.h) */
     /* disks */
     double outages;     /* all crash, one a moment after the other, and one disk is gone */
     double last_copies; /* a server crashes, and before it is back the other one's disk is gone */

@@ -1,5 +1,6 @@
 #include "test/sim/world.h"
 
+#include "test/sim/absence.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
 #include "test/sim/server.h"
@@ -105,7 +106,7 @@ static void draw_params(struct ls_world *w)
     w->params.sync_majority = ls_world_chance(w, w->profile.sync_majority);
     w->params.ack_all = w->seed % 8 == 5; /* not drawn: older seeds keep their course */
     w->one_writer = w->seed % 16 == 11;
-    if (w->seed % 8 == 3) {
+    if (w->seed % 8 == 3 || w->profile.absence) {
         w->params.lag_limit = 4 + (int64_t)(w->seed / 8 % 128);
         if (w->seed / 16 % 2 == 1) {
             w->params.low_on_space = 1;
@@ -215,8 +216,7 @@ static void start(struct ls_node *n)
     ls_host_start(n, bootstrap);
 }
 
-/* Everything due before `until`. */
-static void run_until(struct ls_world *w, int64_t until)
+void ls_world_run_until(struct ls_world *w, int64_t until)
 {
     while (!w->oracle.failed) {
         int64_t next = ls_fault_due(w);
@@ -255,19 +255,22 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     int64_t healed;
 
     for (int64_t t = 1000000; t <= duration_us && !w->oracle.failed; t += 1000000) {
-        run_until(w, t);
+        ls_world_run_until(w, t);
         ls_oracle_bounds(w);
+    }
+    if (w->profile.absence && !w->oracle.failed) {
+        ls_absence_run(w);
     }
     ls_fault_heal(w);
     healed = w->now;
-    run_until(w, healed + NEW_WORK_US);
+    ls_world_run_until(w, healed + NEW_WORK_US);
     w->workload_on = false;
     while (!w->oracle.failed && !ls_oracle_settled_world(w, why, sizeof(why))) {
         if (w->now > healed + SETTLE_LIMIT_US) {
             ls_oracle_fail(&w->oracle, "live: %lld s after all was healed: %s",
                            (long long)((w->now - healed) / 1000000), why);
         }
-        run_until(w, w->now + CHECK_US);
+        ls_world_run_until(w, w->now + CHECK_US);
     }
     return !w->oracle.failed;
 }

@@ -272,6 +272,8 @@ void ls_world_destroy(struct ls_world *w);
 /* Runs to the end: `duration_us` with faults, then heals everything and waits until all is well.
  * False when an oracle was violated: oracle.text says how. */
 bool ls_world_run(struct ls_world *w, int64_t duration_us);
+/* Everything due before `until`. */
+void ls_world_run_until(struct ls_world *w, int64_t until);
 
 /* Time-outs as somebody might set them, with the provider's limits on those that follow. */
 void ls_world_draw_timeouts(struct ls_world *w, struct ls_core_params *params);
