@@ -277,7 +277,10 @@ static void print_local_plan(const struct alter *a)
         print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
-    ls_ctl_say(LS_CTL_PLAIN, "A node that is down or restarts meanwhile will need an SST");
+    ls_ctl_say(LS_CTL_PLAIN, "%s",
+               p->shows ? "A node that is down or restarts meanwhile will need an SST"
+                        : "A node that restarts meanwhile will need an SST. One that is down needs "
+                          "none if the definition stays the same: its table is then not rebuilt");
 }
 
 static bool run_local(struct alter *a)

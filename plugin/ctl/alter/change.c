@@ -165,6 +165,22 @@ static void note_parent(struct span s, struct ls_alter_change *c)
     json_decref(names);
 }
 
+static void note_foreign_key(struct span s, struct ls_alter_change *c)
+{
+    bool drops = take(&s, "DROP FOREIGN KEY");
+
+    c->drops_foreign = c->drops_foreign || (drops && !begins(s, "IF EXISTS"));
+    c->may_drop_foreign = c->may_drop_foreign || drops || begins(s, "DROP CONSTRAINT");
+    if (!adds_foreign_key(s) || find(s, "IF NOT EXISTS", false) != s.end) {
+        return;
+    }
+    if (take(&s, "ADD CONSTRAINT") && !begins(s, "FOREIGN KEY")) {
+        take_name(&s, c->adds_foreign);
+    } else {
+        json_array_append_new(c->adds_foreign, ls_ctl_json_text(""));
+    }
+}
+
 /* Clauses that remove or move rows, reach other tables, or copy the table whatever ALGORITHM says.
  */
 static const char *unsupported(struct span s)
@@ -220,6 +236,25 @@ static bool sets_counter(struct span s)
     return take(&s, "AUTO_INCREMENT") && s.at < s.end && strchr("=0123456789", *s.at->at) != NULL;
 }
 
+/* Table options need no comma between them, so each one is read. */
+static bool only_rebuilds(struct span s)
+{
+    static const char *const clauses[] = {
+        "FORCE",       "ADD INDEX",  "ADD KEY",  "ADD UNIQUE",       "ADD FULLTEXT",
+        "ADD SPATIAL", "DROP INDEX", "DROP KEY", "DROP FOREIGN KEY", "DROP CONSTRAINT"};
+
+    for (size_t i = 0; i < sizeof(clauses) / sizeof(clauses[0]); i++) {
+        if (begins(s, clauses[i])) {
+            return true;
+        }
+    }
+    while (take(&s, "ENGINE") || take(&s, "ROW_FORMAT") || take(&s, "KEY_BLOCK_SIZE")) {
+        take(&s, "=");
+        s.at += s.at < s.end;
+    }
+    return s.at == s.end || adds_foreign_key(s);
+}
+
 static void add_clause(struct span s, struct ls_alter_change *c)
 {
     append(&c->text, ", ", s);
@@ -243,7 +278,9 @@ static void add_clause(struct span s, struct ls_alter_change *c)
         append(drops_index ? &c->index_drops : &c->rest, ", ", s);
     }
     c->sets_counter = c->sets_counter || sets_counter(s);
+    c->only_rebuilds = c->only_rebuilds && only_rebuilds(s);
     note_column(s, c);
+    note_foreign_key(s, c);
 }
 
 static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_change *c,
@@ -254,6 +291,8 @@ static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_chang
     if (tail.at == tail.end) {
         tail.at = find(all, "REMOVE PARTITIONING", false);
     }
+    c->partitions = tail.at < tail.end;
+    c->only_rebuilds = !c->partitions;
     for (struct span rest = {all.at, tail.at}; rest.at < rest.end;) {
         struct span clause = {rest.at, find(rest, ",", false)};
         if (clause.at == clause.end || clause.end + 1 == rest.end) {
@@ -266,7 +305,6 @@ static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_chang
         add_clause(clause, c);
         rest.at = clause.end + (clause.end < rest.end);
     }
-    c->partitions = tail.at < tail.end;
     append(&c->text, " ", tail);
     append(&c->for_copy, " ", tail);
     *why = unsupported(tail);
@@ -296,7 +334,8 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
     enum ls_alter_reading reading = LS_ALTER_INVALID;
     size_t count = 0;
 
-    *c = (struct ls_alter_change){.columns = json_array(), .parents = json_array()};
+    *c = (struct ls_alter_change){
+        .columns = json_array(), .parents = json_array(), .adds_foreign = json_array()};
     *why = tokenize(ls_text_trim(copy), tokens, &count);
     while (count > 0 && *tokens[count - 1].at == ';') {
         count--;
@@ -318,7 +357,8 @@ void ls_alter_change_free(struct ls_alter_change *c)
     ls_ctl_buf_free(&c->for_copy);
     json_decref(c->columns);
     json_decref(c->parents);
-    c->columns = c->parents = NULL;
+    json_decref(c->adds_foreign);
+    c->columns = c->parents = c->adds_foreign = NULL;
 }
 
 static size_t name_size(const char *s)

@@ -59,28 +59,6 @@ static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
     return p->super || REFUSE(r, "it needs the SUPER privilege");
 }
 
-/* The definition shows whether a node has run the statement. It rounds some defaults, and has a
- * question mark for each character outside the BMP, so a change of those alone would not show. */
-static bool check_shows(struct ls_alter_run *r, const struct ls_alter_plan *p)
-{
-    const char *text = r->change.text.text;
-    bool has_value = strpbrk(text, "'\"") != NULL || strstr(text, "0x") != NULL ||
-                     strstr(text, "0b") != NULL || strcasestr(text, "default") != NULL;
-    bool inexact = strchr(p->changed.definition, '?') != NULL ||
-                   ls_alter_has_column(&p->changed, ls_alter_prints_inexactly);
-
-    if (strcmp(p->empty_definition, p->changed.definition) != 0) {
-        return true;
-    }
-    if (json_array_size(r->change.columns) > 0) {
-        return REFUSE(r, "it drops or renames columns, yet leaves the definition as it is. Make it "
-                         "in two steps");
-    }
-    return !has_value || !inexact ||
-           REFUSE(r, "it may change only values that the definition does not show exactly. Add "
-                     "another change to it, such as a new COMMENT");
-}
-
 /* Sorts the lines of a definition, without their commas, into keys that are not unique and the
  * rest. */
 static void split_definition(const char *text, struct ls_ctl_buf *keys, struct ls_ctl_buf *rest)
@@ -92,6 +70,57 @@ static void split_definition(const char *text, struct ls_ctl_buf *keys, struct l
         ls_ctl_buf_add(to, "\n");
         text += size + (text[size] == '\n');
     }
+}
+
+/* The empty copy has no foreign keys, so this rests on the clauses. A key that is dropped may be
+ * added again as it was. */
+static bool changes_foreign_keys(const struct ls_alter_change *c, const char *definition)
+{
+    bool sure = c->drops_foreign && json_array_size(c->parents) == 0;
+
+    for (size_t i = 0; !sure && i < json_array_size(c->adds_foreign); i++) {
+        const char *name = json_string_value(json_array_get(c->adds_foreign, i));
+        struct ls_ctl_buf line = {0};
+        ls_ctl_buf_sql(&line, "CONSTRAINT `%s` ", name);
+        sure = !c->may_drop_foreign || (*name != '\0' && strcasestr(definition, line.text) == NULL);
+        ls_ctl_buf_free(&line);
+    }
+    return sure;
+}
+
+/* A new foreign key may bring back an index that the empty copy has lost. */
+static bool changes_definition(const struct ls_alter_change *c, const struct ls_alter_plan *p)
+{
+    struct ls_ctl_buf keys = {0}, before = {0}, after = {0};
+    bool keys_count = json_array_size(c->parents) == 0;
+
+    split_definition(p->empty_definition, keys_count ? &before : &keys, &before);
+    split_definition(p->changed.definition, keys_count ? &after : &keys, &after);
+    bool differs = strcmp(ls_ctl_buf_text(&before), ls_ctl_buf_text(&after)) != 0;
+    ls_ctl_buf_free(&keys);
+    ls_ctl_buf_free(&before);
+    ls_ctl_buf_free(&after);
+    return differs || changes_foreign_keys(c, p->original.definition);
+}
+
+static bool is_stored(const struct ls_alter_column *c)
+{
+    return c->stored[0] != '\0';
+}
+
+/* Only the definition shows whether a node has run the statement. Unless that is sure to change,
+ * nodes that have run it stay beside nodes that have not, so it must leave the content alone. A
+ * rebuild in place does; one in which the server copies computes stored columns again. */
+static bool check_outcome(struct ls_alter_run *r, const struct ls_alter_plan *p, bool in_place)
+{
+    bool computes = !in_place && ls_alter_has_column(&p->original, is_stored);
+
+    return p->shows || (r->change.only_rebuilds && !computes) ||
+           REFUSE(r,
+                  "it may %s, and the definition may not show which nodes have made it. Add "
+                  "another change to it, such as a new COMMENT",
+                  r->change.only_rebuilds ? "compute stored columns again"
+                                          : "do more than rebuild the table");
 }
 
 static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
@@ -147,7 +176,7 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
         ls_ctl_buf_free(&rest[i]);
     }
     /* The nodes' definitions are compared as text. */
-    return ok && check_shows(r, p) &&
+    return ok && check_outcome(r, p, true) &&
            (!ls_alter_has_column(&p->changed, ls_alter_has_local_literal) ||
             ls_alter_settings_check_zone(r)) &&
            check_cluster(r, p) && ls_alter_local_check_statement(r, false);
@@ -190,7 +219,7 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
         return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
                          "AUTO_INCREMENT=N to the change");
     }
-    return check_shows(r, p) && ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
+    return check_outcome(r, p, false) && ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
            ls_alter_local_check_statement(r, true);
 }
 
@@ -228,6 +257,7 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
         !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view)) {
         return false;
     }
+    p->shows = changes_definition(&r->change, p);
     for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
         if (only != LS_ALTER_UNDECIDED && only != order[i]) {
             continue;
