@@ -148,6 +148,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     ls_problems_of_long_ddl(&p, &f);
     find_problems(&p, s, policy, disabled);
     ls_problems_of_missing(&p, &f, missing);
+    ls_problems_of_unmatched(&p, &f, rows);
     ls_problems_of_mismatches(&p, &f);
     ls_problems_of_members(&p, &f, rows);
     ls_problems_of_setup(&p, &f);

@@ -9,6 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
+#define ENTRIES_SIZE 1024 /* for a list of entries in a message */
+
 const char *ls_missing_limit(const struct ls_facts *f)
 {
     if (ls_facts_has(f, "lockstep_expected_size")) {
@@ -30,7 +32,9 @@ const char *ls_missing_source(const struct ls_facts *f)
 struct matching {
     struct ls_cluster_url url;
     bool taken[LS_URL_MAX_PEERS];
-    size_t left; /* entries that are not taken */
+    size_t left;       /* entries that are not taken */
+    uint16_t own_port; /* this node's for replication; 0 if unknown */
+    bool doubtful;     /* a member that may be unlisted is counted for an entry */
 };
 
 /* For free(); NULL if there is no valid address, or no memory. */
@@ -55,12 +59,49 @@ static bool is_on_host(const char *address, const char *host)
     return ls_address_parse(address, 0, &a, NULL) == LS_OK && strcasecmp(a.host, host) == 0;
 }
 
-/* A host identifies a member only if the address names it once. */
+static bool is_self(const json_t *row)
+{
+    return json_is_true(json_object_get(row, "self"));
+}
+
+static bool is_arbitrator(const json_t *row)
+{
+    return strcmp(ls_problems_field(row, "role"), "arbitrator") == 0 ||
+           json_is_true(json_object_get(row, "arbitrator"));
+}
+
+static bool is_numeric(const char *address)
+{
+    struct ls_address a;
+
+    return ls_address_parse(address, 0, &a, NULL) == LS_OK && ls_address_is_numeric(a.host) &&
+           !ls_address_is_any(a.host);
+}
+
+static uint16_t group_port(const json_t *row)
+{
+    struct ls_address a;
+
+    return ls_address_parse(ls_problems_field(row, "group_address"), 0, &a, NULL) == LS_OK ? a.port
+                                                                                           : 0;
+}
+
+/* An entry without a port is parsed with the default, but dialled at this node's own port. */
+static bool may_have_port(const struct matching *m, const json_t *row, uint16_t listed)
+{
+    uint16_t port = group_port(row);
+
+    return port == 0 || port == listed || (listed == LS_URL_DEFAULT_PORT && port == m->own_port);
+}
+
+/* A host identifies a member only if the address names it once. An arbitrator can share a
+ * host with a node, so its port must fit too. */
 static bool names_host(const struct matching *m, size_t at, const json_t *row)
 {
     struct ls_address a;
 
-    if (ls_address_parse(m->url.peers[at], 0, &a, NULL) != LS_OK) {
+    if (ls_address_parse(m->url.peers[at], 0, &a, NULL) != LS_OK ||
+        (is_arbitrator(row) && !may_have_port(m, row, a.port))) {
         return false;
     }
     for (size_t i = 0; i < m->url.count; i++) {
@@ -73,7 +114,8 @@ static bool names_host(const struct matching *m, size_t at, const json_t *row)
            strcasecmp(ls_problems_field(row, "name"), a.host) == 0;
 }
 
-static bool take_entry(struct matching *m, const json_t *row)
+/* Returns the entry that names the member, or NULL. */
+static const char *take_entry(struct matching *m, const json_t *row)
 {
     for (size_t i = 0; i < m->url.count; i++) {
         if (!m->taken[i] &&
@@ -81,10 +123,10 @@ static bool take_entry(struct matching *m, const json_t *row)
              names_host(m, i, row))) {
             m->taken[i] = true;
             m->left--;
-            return true;
+            return m->url.peers[i];
         }
     }
-    return false;
+    return NULL;
 }
 
 static json_t *rows_of_incoming(const struct ls_facts *f)
@@ -92,35 +134,103 @@ static json_t *rows_of_incoming(const struct ls_facts *f)
     const char *list = ls_facts_text(f, "wsrep_incoming_addresses");
     int64_t self = ls_facts_number(f, "wsrep_local_index", -1);
     json_t *rows = json_array();
+    bool more = *list != '\0';
 
-    for (int64_t i = 0; *list != '\0'; i++) {
+    for (int64_t i = 0; more; i++) {
         size_t size = strcspn(list, ",");
 
-        json_array_append_new(
-            rows, json_pack("{s:s%, s:b}", "sql_address", list, size, "self", i == self));
-        list += size + (list[size] == ',');
+        json_array_append_new(rows, json_pack("{s:s%, s:b, s:b}", "sql_address", list, size, "self",
+                                              i == self, "arbitrator", size == 0));
+        more = list[size] == ',';
+        list += size + more;
     }
     return rows;
 }
 
-/* How many nodes are certainly missing. An entry that matches no member may be another spelling of
- * one, so mostly the numbers decide. But an address often lists only the other nodes. */
-static size_t count_missing(struct matching *m, const json_t *rows, size_t size)
+/* What the entries say about the members. */
+struct tally {
+    size_t listed;
+    bool self_listed;
+    size_t announced;   /* listed by the host that they announce for replication */
+    size_t numeric;     /* match no entry, and announce an IP address */
+    size_t arbitrators; /* match no entry */
+};
+
+static struct tally take_entries(struct matching *m, const json_t *rows)
 {
-    size_t others = 0;
-    bool self_listed = false;
+    struct tally t = {0};
+    struct ls_address a;
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-        bool listed = take_entry(m, row), self = json_is_true(json_object_get(row, "self"));
-
-        others += listed && !self;
-        self_listed = self_listed || (listed && self);
+        if (is_self(json_array_get(rows, i))) {
+            m->own_port = group_port(json_array_get(rows, i));
+        }
     }
-    if (!self_listed && others > 0 && others + 1 == size) {
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *entry = take_entry(m, row), *address = ls_problems_field(row, "group_address");
+
+        if (entry != NULL) {
+            t.listed++;
+            t.self_listed = t.self_listed || is_self(row);
+            t.announced +=
+                ls_address_parse(entry, 0, &a, NULL) == LS_OK && is_on_host(address, a.host);
+        } else {
+            t.numeric += is_numeric(address);
+            t.arbitrators += is_arbitrator(row);
+        }
+    }
+    return t;
+}
+
+/* How many members are not in the address under any spelling. Where it lists members as they
+ * announce themselves, only a host name can be another spelling of an IP address. */
+static size_t count_unlisted(const struct matching *m, const struct tally *t)
+{
+    size_t names = 0;
+
+    for (size_t i = 0; i < m->url.count; i++) {
+        names += !m->taken[i] && !is_numeric(m->url.peers[i]);
+    }
+    return t->announced > 0 && t->numeric > names ? t->numeric - names : 0;
+}
+
+/* How many nodes are missing for all that is known. An entry that matches no member may be another
+ * spelling of one, so mostly the numbers decide. But an address often lists only the other nodes.
+ */
+static size_t count_missing(struct matching *m, const json_t *rows, size_t size)
+{
+    struct tally t = take_entries(m, rows);
+    size_t known = t.listed + count_unlisted(m, &t);
+
+    if (known >= size || (!t.self_listed && t.listed > 0 && t.listed + 1 == size)) {
         return m->left;
     }
-    return m->url.count > size ? m->url.count - size : 0;
+    m->doubtful = m->left > 0 && (t.listed > 0 || t.arbitrators > 0);
+    return m->left > size - known ? m->left - (size - known) : 0;
+}
+
+static size_t match_members(struct matching *m, const struct ls_facts *f, const json_t *rows)
+{
+    json_t *incoming = json_array_size(rows) == 0 ? rows_of_incoming(f) : NULL;
+    size_t count = count_missing(m, incoming != NULL ? incoming : rows,
+                                 (size_t)ls_facts_number(f, "wsrep_cluster_size", 0));
+
+    json_decref(incoming);
+    return count;
+}
+
+/* The entries that are not taken: "a, b", or "1 of a, b" if count is less than all. */
+static void format_left(const struct matching *m, size_t count, char *out, size_t size)
+{
+    size_t used = count < m->left ? (size_t)snprintf(out, size, "%zu of ", count) : 0, listed = 0;
+
+    for (size_t i = 0; i < m->url.count && used < size; i++) {
+        if (!m->taken[i]) {
+            used += (size_t)snprintf(out + used, size - used, "%s%s", listed++ > 0 ? ", " : "",
+                                     m->url.peers[i]);
+        }
+    }
 }
 
 static void add_unknown(json_t *missing, const char *name, bool is_address)
@@ -132,39 +242,39 @@ static void add_unknown(json_t *missing, const char *name, bool is_address)
 static void add_by_address(json_t *missing, const struct ls_facts *f, const json_t *rows)
 {
     struct matching *m = read_address(f);
-    json_t *incoming = json_array_size(rows) == 0 ? rows_of_incoming(f) : NULL;
-    size_t size = (size_t)ls_facts_number(f, "wsrep_cluster_size", 0);
-    size_t count = m != NULL ? count_missing(m, incoming != NULL ? incoming : rows, size) : 0;
-    char several[1024];
-    size_t used = (size_t)snprintf(several, sizeof(several), "%zu of", count), listed = 0;
+    size_t count = m != NULL ? match_members(m, f, rows) : 0;
+    char several[ENTRIES_SIZE] = "";
 
     for (size_t i = 0; count > 0 && i < m->url.count; i++) {
         if (!m->taken[i] && m->left == count) {
             add_unknown(missing, m->url.peers[i], true);
-        } else if (!m->taken[i] && used < sizeof(several)) {
-            used += (size_t)snprintf(several + used, sizeof(several) - used, "%s %s",
-                                     listed++ > 0 ? "," : "", m->url.peers[i]);
         }
     }
     if (count > 0 && json_array_size(missing) == 0) {
+        format_left(m, count, several, sizeof(several));
         add_unknown(missing, several, false);
     }
-    json_decref(incoming);
     free(m);
+}
+
+static void append_rows(json_t *rows, const struct ls_facts *f, const char *prefix)
+{
+    char name[48];
+
+    for (unsigned i = 0;; i++) {
+        snprintf(name, sizeof(name), "%s_%02u", prefix, i);
+        if (!ls_facts_has(f, name)) {
+            return;
+        }
+        json_array_append_new(rows, ls_facts_json(f, name));
+    }
 }
 
 json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows)
 {
     json_t *missing = json_array();
-    char name[48];
 
-    for (unsigned i = 0;; i++) {
-        snprintf(name, sizeof(name), "lockstep_missing_row_%02u", i);
-        if (!ls_facts_has(f, name)) {
-            break;
-        }
-        json_array_append_new(missing, ls_facts_json(f, name));
-    }
+    append_rows(missing, f, "lockstep_missing_row");
     if (ls_missing_limit(f) != NULL && ls_facts_has_quorum(f)) {
         add_by_address(missing, f, rows);
     }
@@ -214,19 +324,51 @@ void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, con
     }
 }
 
+void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, const json_t *rows)
+{
+    struct matching *m =
+        ls_missing_limit(f) != NULL && ls_facts_has_quorum(f) ? read_address(f) : NULL;
+    char entries[ENTRIES_SIZE] = "";
+
+    if (m != NULL && match_members(m, f, rows) == 0 && m->doubtful) {
+        format_left(m, m->left, entries, sizeof(entries));
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_EXPECTED_UNKNOWN, NULL,
+                        "Cannot tell whether a node is missing at %s", entries);
+        ls_problems_detail(p, "no member is known by that spelling in wsrep_cluster_address. Check "
+                              "that all your nodes are members");
+    }
+    free(m);
+}
+
+static void check_unused_entries(struct ls_problems *p, const struct ls_facts *f)
+{
+    struct matching *m = read_address(f);
+    json_t *rows = json_array();
+    size_t expected = (size_t)ls_facts_number(f, "lockstep_expected_size", 0);
+    char entries[ENTRIES_SIZE] = "";
+
+    append_rows(rows, f, "lockstep_member_row");
+    append_rows(rows, f, "lockstep_missing_row");
+    size_t count = m != NULL ? count_missing(m, rows, expected) : 0;
+    if (count > 0) {
+        format_left(m, count, entries, sizeof(entries));
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_UNUSED_ADDRESS, f->node,
+                        "has nodes in wsrep_cluster_address that the cluster does not expect");
+        ls_problems_detail(
+            p,
+            "%s. They were removed, have not joined yet, or were down when the format was raised",
+            entries);
+    }
+    json_decref(rows);
+    free(m);
+}
+
 void ls_problems_of_expected(struct ls_problems *p, const struct ls_facts *f)
 {
-    int64_t expected = ls_facts_number(f, "lockstep_expected_size", -1);
-    struct matching *m = expected >= 0 ? read_address(f) : NULL;
-
     if (ls_missing_limit(f) != NULL) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_EXPECTED_UNKNOWN, NULL, LS_MISSING_BY_ADDRESS);
         ls_problems_detail(p, "%s", ls_missing_limit(f));
-    } else if (m != NULL && m->url.count > (size_t)expected) {
-        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_UNUSED_ADDRESS, f->node,
-                        "has %zu nodes in wsrep_cluster_address, and the cluster expects %lld",
-                        m->url.count, (long long)expected);
-        ls_problems_detail(p, "the others were removed, or have not joined yet");
+    } else {
+        check_unused_entries(p, f);
     }
-    free(m);
 }

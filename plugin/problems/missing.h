@@ -20,6 +20,9 @@ json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows);
 
 /* A problem for each of those. */
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing);
+/* A note if ls_missing_nodes() finds none only because it takes an entry of wsrep_cluster_address
+ * for another spelling of a member. No host name is resolved. */
+void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, const json_t *rows);
 /* Notes on what the list cannot show. */
 void ls_problems_of_expected(struct ls_problems *p, const struct ls_facts *f);
 

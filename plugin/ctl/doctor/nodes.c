@@ -77,6 +77,7 @@ static void check_missing(struct ls_doctor *d)
     json_t *missing = ls_ctl_missing_explained(d->cluster), *row;
     size_t i;
 
+    ls_ctl_warn_of_unmatched(d->cluster);
     json_array_foreach(missing, i, row)
     {
         bool error = strcmp(ls_ctl_json_get(row, "level"), "error") == 0;

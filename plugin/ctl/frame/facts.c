@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/output.h"
 #include "plugin/problems/missing.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
@@ -75,14 +76,8 @@ static void add_own_address(json_t *member, const struct ls_ctl_node *n)
     free(host);
 }
 
-json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
+static json_t *known_members(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
 {
-    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
-
-    if (witness == NULL) {
-        return json_array();
-    }
-    struct ls_facts f = ls_ctl_facts(witness);
     json_t *members = ls_ctl_members(witness);
 
     for (size_t i = 0; i < c->count; i++) {
@@ -94,9 +89,45 @@ json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
                 n);
         }
     }
-    json_t *missing = ls_missing_nodes(&f, members);
+    return members;
+}
+
+json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    if (witness == NULL) {
+        return json_array();
+    }
+    struct ls_facts f = ls_ctl_facts(witness);
+    json_t *members = known_members(c, witness), *missing = ls_missing_nodes(&f, members);
+
     json_decref(members);
     return missing;
+}
+
+void ls_ctl_check_unmatched(struct ls_problems *p, const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    if (witness != NULL) {
+        struct ls_facts f = ls_ctl_facts(witness);
+        json_t *members = known_members(c, witness);
+
+        ls_problems_of_unmatched(p, &f, members);
+        json_decref(members);
+    }
+}
+
+void ls_ctl_warn_of_unmatched(const struct ls_ctl_cluster *c)
+{
+    struct ls_problems p = {0};
+
+    ls_ctl_check_unmatched(&p, c);
+    if (!c->listed && p.list != NULL) {
+        ls_ctl_warn("%s", ls_problems_field(json_array_get(p.list, 0), "text"));
+    }
+    json_decref(p.list);
 }
 
 json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c)
@@ -144,6 +175,7 @@ json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
         }
     }
     json_decref(missing);
+    ls_ctl_warn_of_unmatched(c);
     /* Without quorum, Galera lists only the nodes that it still reaches. */
     if (witness->provider == LS_CTL_GALERA && !ls_ctl_has_quorum(witness)) {
         add_absent(absent, "other nodes",

@@ -347,6 +347,7 @@ static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
     json_t *missing = ls_ctl_missing_explained(c), *row;
     size_t i;
 
+    ls_ctl_warn_of_unmatched(c);
     json_array_foreach(missing, i, row)
     {
         add(r, c->listed || ls_ctl_member_is(row, "arbitrator") ? WARNING : BLOCKER,

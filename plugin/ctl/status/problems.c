@@ -96,6 +96,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
         return;
     }
     ls_problems_of_expected(p, &best);
+    ls_ctl_check_unmatched(p, c);
     check_archive(p, witness);
     if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_OLD_FORMAT, NULL,

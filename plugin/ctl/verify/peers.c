@@ -232,6 +232,7 @@ static void leave_out_missing(struct ls_verify *v)
     json_t *missing = v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster), *row;
     size_t i;
 
+    ls_ctl_warn_of_unmatched(&v->cluster);
     json_array_foreach(missing, i, row)
     {
         struct ls_ctl_node n = {0};

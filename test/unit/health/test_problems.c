@@ -99,8 +99,44 @@ static void test_by_address(void **state)
     check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://p,q,r",
           "warning missing: 1 of p:4567, q:4567, r:4567 is missing");
     check(GALERA "wsrep_incoming_addresses=x:3306,z:3306 wsrep_cluster_address=gcomm://p,q", well);
-    check(GALERA "wsrep_incoming_addresses=x:3306, wsrep_cluster_address=gcomm://x,garb", well);
+    check(GALERA "wsrep_incoming_addresses=x:3306, wsrep_cluster_address=gcomm://x,garb",
+          "note expected-unknown: Cannot tell whether a node is missing at garb:4567");
     check(GALERA "wsrep_cluster_address=junk", well);
+}
+
+#define AT(address) ",\"group_address\":\"" address "\""
+#define TWO_AT(port)                                                                               \
+    ROW(0, "a", ",\"self\":true" AT("10.0.0.1:" port)) ROW(1, "b", AT("10.0.0.2:" port))
+#define TWO TWO_AT("4567")
+#define GARB(address) ROW(2, "garb", ",\"role\":\"arbitrator\"" AT(address))
+#define LISTS "lockstep_version=1 wsrep_cluster_address=gcomm://"
+
+static void test_unlisted_member_hides_no_node(void **state)
+{
+    static const char third[] = "warning missing: 10.0.0.3:4567 is missing";
+
+    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO GARB("10.0.0.9:4567"), third);
+    check(LISTS "10.0.0.2,10.0.0.3" TWO GARB("10.0.0.9:4567"), third);
+    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO GARB("10.0.0.3:4444"), third);
+    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO ROW(2, "d", AT("10.0.0.4:4567")), third);
+    check(LISTS "a,b,c" TWO GARB("10.0.0.9:4567"),
+          "note expected-unknown: Cannot tell whether a node is missing at c:4567");
+}
+
+static void test_whole_cluster_raises_no_alarm(void **state)
+{
+    static const char well[] =
+        "All 3 nodes are synced. The cluster keeps quorum if any one node fails. Only nodes in "
+        "wsrep_cluster_address are missed, because the cluster remembers its members only from "
+        "format 4 on";
+
+    check(LISTS "10.0.0.1,10.0.0.2" TWO GARB("10.0.0.9:4567"), well);
+    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.9" TWO GARB("10.0.0.9:4567"), well);
+    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.9" TWO_AT("5000") GARB("10.0.0.9:5000"), well);
+    check(LISTS "a,b,garb" TWO GARB("10.0.0.9:4567"), well);
+    check(LISTS "10.1.0.1,10.1.0.2,10.1.0.3" TWO ROW(2, "c", AT("10.0.0.3:4567")), well);
+    check(LISTS "10.0.0.1,10.0.0.2,witness" TWO GARB("10.0.0.9:4567"),
+          "note expected-unknown: Cannot tell whether a node is missing at witness:4567");
 }
 
 static void test_fence(void **state)
@@ -126,6 +162,8 @@ int main(void)
         cmocka_unit_test(test_members),
         cmocka_unit_test(test_remembered),
         cmocka_unit_test(test_by_address),
+        cmocka_unit_test(test_unlisted_member_hides_no_node),
+        cmocka_unit_test(test_whole_cluster_raises_no_alarm),
         cmocka_unit_test(test_fence),
         cmocka_unit_test(test_every_code_has_a_name),
     };
