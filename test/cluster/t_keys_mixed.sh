@@ -1,8 +1,11 @@
 # 'a' and 'a ' conflict between this release and each older one, whichever writes first. Once the format is raised, keys
-# that differ in inner spaces stop conflicting.
+# that differ in inner spaces stop conflicting. lockstepctl raises no format through a node of an older release.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
 test_begin
+must with_plugin
 pairs() { "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir "$1")/sock" "$(node_dir "$2")/sock" "${@:3}"; }
 for release in 4fc6e78 0a71a58; do
     must "$LS_ROOT/scripts/build-release" $release
@@ -17,10 +20,14 @@ for old in 1 2; do
     expect "and second" pairs 3 $old older
 done
 
-for i in 1 2; do
-    must node_stop $i
-    must node_start $i
-done
+must node_stop 1
+must node_start 1
+must wait_until 60 sql 1 "SET GLOBAL wsrep_provider_options='cluster.raise_format=3'"
+must wait_until 60 log_says 2 "format is raised to 3"
+expect "upgrade-format does not take an older node's format for the newest" ctl_exits 4 2 upgrade-format --yes
+expect "and names that node" ctl_said "node2 runs a release that supports only format 3"
+must node_stop 2
+must node_start 2
 expect "upgraded nodes conflict alike before the format is raised" pairs 1 2 older
 must sql 1 "SET GLOBAL wsrep_provider_options='cluster.raise_format=4'"
 has_format() { log_says "$1" "format is raised to 4"; }

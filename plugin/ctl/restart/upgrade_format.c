@@ -1,6 +1,7 @@
 /* lockstepctl upgrade-format: raises the cluster format, the last step of an upgrade. */
 #include "plugin/ctl/restart/upgrade_format.h"
 
+#include "gcomm/core/config.h"
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/members.h"
@@ -52,32 +53,44 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
             "%s runs a release with only one format. Upgrade and restart every node first",
             n->name);
     }
+    if (ls_ctl_status_number(n, "lockstep_format_supported", 0) < LS_RECORD_FORMAT) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s runs a release that supports only format %s, and the newest is %d. "
+                           "Upgrade and restart every node first",
+                           n->name, ls_ctl_status(n, "lockstep_format_supported"),
+                           LS_RECORD_FORMAT);
+    }
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
     }
     return LS_CTL_OK;
 }
 
-static void warn_of_absent(struct ls_ctl_node *n)
+/* Adds their names to `unchecked`. They are no obstacle: an entry of wsrep_cluster_address may
+ * belong to a node that is gone for good. */
+static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
 {
     json_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true), *node;
     size_t i;
 
     json_array_foreach(absent, i, node)
     {
-        ls_ctl_warn("%s is missing, so its release is not checked", ls_ctl_json_get(node, "name"));
+        ls_ctl_warn("%s is missing, so its release is not checked. Start it first: once the format "
+                    "is raised, it is no longer reported as missing, and must be upgraded to join",
+                    ls_ctl_json_get(node, "name"));
+        json_array_append(unchecked, json_object_get(node, "name"));
     }
     json_decref(absent);
 }
 
-static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format)
+static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *unchecked)
 {
     const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
     enum ls_ctl_exit code;
     char value[24];
 
     print_members(n);
-    warn_of_absent(n);
+    warn_of_absent(n, unchecked);
     if (obstacle[0] != '\0') {
         return ls_ctl_fail(
             LS_CTL_REFUSED,
@@ -111,13 +124,14 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
+    json_t *unchecked = json_array();
 
     if (code == LS_CTL_OK) {
         int64_t before = ls_ctl_status_number(n, "lockstep_format", 0);
         int64_t newest = ls_ctl_status_number(n, "lockstep_format_supported", 0);
 
         if (before < newest) {
-            code = raise_to(n, newest);
+            code = raise_to(n, newest, unchecked);
         } else {
             ls_ctl_say(LS_CTL_GOOD, "The cluster format is already %" PRId64 ", the newest.",
                        before);
@@ -125,10 +139,12 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         if (code == LS_CTL_OK) {
             int64_t now = ls_ctl_status_number(n, "lockstep_format", 0);
 
-            ls_ctl_print_json(json_pack("{s:I, s:I, s:b}", "format", (json_int_t)now, "supported",
-                                        (json_int_t)newest, "raised", now > before));
+            ls_ctl_print_json(json_pack("{s:I, s:I, s:b, s:O}", "format", (json_int_t)now,
+                                        "supported", (json_int_t)newest, "raised", now > before,
+                                        "unchecked", unchecked));
         }
     }
+    json_decref(unchecked);
     ls_ctl_node_free(n);
     return code;
 }
@@ -136,8 +152,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .name = "upgrade-format",
     .summary = "Raise the cluster format after an upgrade",
-    .description = "Raises it to the newest that the node supports, and refuses if a member is too "
-                   "old or not connected. This cannot be undone. It needs the `SUPER` privilege.",
+    .description =
+        "Raises it to the newest, and refuses if a member is too old or not connected. A node that "
+        "has stopped or crashed is no member: it gets a warning if it is in "
+        "`wsrep_cluster_address`. This cannot be undone. It needs the `SUPER` privilege.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
 };
