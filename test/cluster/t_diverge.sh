@@ -38,6 +38,18 @@ else
     expect "a stored column from a TIMESTAMP follows each node's time zone" differs zone_TIMESTAMP
 fi
 expect "one from a DATETIME is equal" is_equal zone_DATETIME
+must run 1 "CREATE TABLE zone_hashed (id INT PRIMARY KEY, ts TIMESTAMP, h INT AS (HOUR(ts) * 60 + MINUTE(ts)) STORED, k TEXT UNIQUE);
+    SET time_zone='+09:07'; INSERT INTO zone_hashed (id, ts) VALUES (1, '2024-01-01 01:00')"
+expect "beside a unique TEXT, one from a TIMESTAMP differs on every version" differs zone_hashed
+
+must run 1 "SET default_storage_engine=Aria; CREATE TABLE implied (id INT PRIMARY KEY); CREATE TABLE stated (id INT PRIMARY KEY) ENGINE=InnoDB"
+expect "DDL takes the session's default_storage_engine on its node only" differs implied
+expect "ENGINE= avoids that" is_equal stated
+add_third() { run 1 "CREATE TABLE $1 LIKE local; INSERT INTO $1 VALUES (1); $2; ALTER TABLE $1 ADD r DECIMAL(30,20) AS (id / 3) STORED"; }
+must add_third precise "SET div_precision_increment=12"
+expect "and its div_precision_increment" differs precise
+must add_third usual "SET div_precision_increment=DEFAULT"
+expect "the server's own value avoids that" is_equal usual
 
 has_sent_more() { [ "$(status 2 wsrep_replicated)" -gt "$1" ]; }
 # race FIRST SECOND TABLE...: node2 orders its statement before it has applied that of node1. It must not commit.
@@ -79,3 +91,9 @@ is_voted_down "INSERT INTO zero VALUES (1, 0e0)" "INSERT INTO zero VALUES (2, -1
 is_voted_down "INSERT INTO german VALUES (1, 'ß')" "INSERT INTO german VALUES (2, 'ss')" t.german
 is_voted_down "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
 conflicts "DELETE FROM parent WHERE a = 2" "INSERT INTO by_key VALUES (1, 2)" t.parent t.by_key
+
+must run 1 "CREATE TABLE versioned (id INT PRIMARY KEY) WITH SYSTEM VERSIONING;
+    SET system_versioning_alter_history=KEEP; ALTER TABLE versioned ADD b INT"
+expect "an ALTER that needs the session's system_versioning_alter_history fails on the other nodes" differs versioned
+is_reported() { ctl_exits 1 1 status && ctl_said "failed on node2 with error 4119"; }
+expect "and status reports it" eventually is_reported

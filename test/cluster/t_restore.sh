@@ -70,3 +70,15 @@ expect "with what is in it" has 3 "before 3"
 expect "and nothing else" has 3 "after the backup" 0
 row 2 "after all"
 expect "the same rows everywhere at last" tables_equal "1 2 3" t.k
+
+# One member gets old files in a running cluster, without lockstep*, as docs/operating/backup.md advises.
+member=$(status 3 wsrep_gcomm_uuid)
+rm -rf "$LS_WORK/snapshot3"
+must snapshot 3
+row 3 "after its snapshot"
+node_kill 3
+rm -rf "$(data_of 3)" "$LS_WORK"/snapshot3/lockstep* && mv "$LS_WORK/snapshot3" "$(data_of 3)"
+must node_start 3
+expect_different "one node with old files joins as a new member" "$member" "$(status 3 wsrep_gcomm_uuid)"
+expect "in place of the old one" cluster_wait_size 3 1 2 3
+expect "and has what it acknowledged since" has 3 "after its snapshot"
