@@ -6,7 +6,11 @@
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
-NODE_CNF="default-time-zone=+05:00"
+NODE_CNF="default-time-zone=+05:00
+div-precision-increment=7
+default-week-format=3
+default-regex-flags=DOTALL,UNGREEDY
+lc-time-names=de_DE"
 NODE_OPTIONS="gcache.size=8M"
 must cluster_start 2
 store=$LS_WORK/archive
@@ -42,7 +46,16 @@ fails() { refused "$1" 1 "$2" && seqno=$(position); }
 
 must rows_table a 50
 must sql 1 "CREATE TABLE t.b LIKE t.a; CREATE TABLE t.c LIKE t.a; CREATE TABLE t.d LIKE t.a; INSERT INTO t.d VALUES (1, 1, ''), (2, 1, '')"
+must sql 1 "CREATE TABLE t.plain (id INT PRIMARY KEY, d DATE); INSERT INTO t.plain VALUES (1, '2021-01-01');
+    CREATE TABLE t.fenced (PRIMARY KEY (id)) SELECT * FROM t.plain"
 must back_up 0
+
+say "  settings that a query event lacks"
+computed="ADD third VARCHAR(40) DEFAULT (CONCAT(id / 3)), ADD week INT DEFAULT (WEEK(d)), ADD month VARCHAR(20) DEFAULT (MONTHNAME(d)),
+    ADD digits VARCHAR(9) DEFAULT (REGEXP_SUBSTR(d, '[0-9]+'))"
+must sql 1 "ALTER TABLE t.plain $computed"
+must sql 1 "SET GLOBAL div_precision_increment=12, GLOBAL default_week_format=2, GLOBAL default_regex_flags='', GLOBAL lc_time_names=fr_FR"
+must ctl_exits 0 1 alter t.fenced "$computed" --method fenced
 
 say "  errors that the log has"
 must fails 1051 "DROP TABLE t.b, t.missing"
@@ -83,12 +96,16 @@ expect "undo refuses a transaction from before it" ctl_exits 4 1 undo "$deleted"
 expect "and names the statement" ctl_said "altered since, at seqno $online: ALTER TABLE"
 expect "the change itself cannot be undone" ctl_exits 4 1 undo "$fenced" --yes
 expect "but restored" ctl_said "restore DIR --before $fenced"
+must ctl_exits 0 2 log --table t.a --seqno "$fenced" --json
+expect "log shows its settings" ctl_json "j['ddl'] and 'div_precision_increment=12' in j['statements'][0]"
 expect "other tables can be undone" ctl_exits 0 1 undo "$other" --dry-run
 sleep 1 # a replay that took its own time would show
 expect "a restore crosses all of this" restores 0
 expect "with the hidden error" ctl_said "Seqno $hidden .* as it did in the cluster"
 expect "and the one that was voted on" ctl_said "Seqno $voted .* as it did in the cluster"
 expect "and equals the cluster" equals_cluster
+expect_same "plain DDL has the settings of the backup" "0.3333333 53 Januar 2" "$(ask 3 "SELECT third, week, month, digits FROM t.plain")"
+expect_same "a fenced change has its own" "0.333333333333 52 janvier 2021" "$(ask 3 "SELECT third, week, month, digits FROM t.fenced")"
 expect "a restore ends before a change" restores 0 --before "$fenced"
 must node_start 3 --wsrep-new-cluster
 expect_same "with the column that it drops" s7 "$(ask 3 "SELECT s FROM t.a WHERE id = 7")"
