@@ -38,6 +38,30 @@ expect_same "  on all nodes" "0 0 0" "$(count_of "$columns AND table_name = 't'"
 expect "an account cannot grant itself a role" denied 1698 "GRANT boss TO u@localhost"
 expect_same "  on any node" "0 0 0" "$(count_of "mysql.roles_mapping WHERE user = 'u'")"
 
+# The account has no privilege on the other table. The server checks some of these only after it has replicated them.
+must sql 1 "CREATE TABLE ids.secret (id INT PRIMARY KEY); CREATE TABLE t.own (id INT PRIMARY KEY);
+    CREATE TABLE t.merged (id INT PRIMARY KEY) ENGINE=MERGE; CREATE TABLE t.parts (id INT PRIMARY KEY)
+    PARTITION BY RANGE (id) (PARTITION p0 VALUES LESS THAN (0), PARTITION p1 VALUES LESS THAN (1))"
+definitions="SHOW TABLES FROM ids; SHOW TABLES FROM t; SHOW CREATE TABLE t.own; SHOW CREATE TABLE t.parts; SHOW CREATE TABLE t.merged"
+before=$(everywhere "$definitions")
+for statement in "ALTER TABLE own RENAME ids.moved" \
+    "ALTER TABLE own RENAME COLUMN id TO n, RENAME TO ids.moved" \
+    "EXECUTE IMMEDIATE CONCAT('ALTER TABLE own RE', 'NAME ids.moved')" \
+    "ALTER TABLE own ADD FOREIGN KEY (id) REFERENCES ids.secret (id)" \
+    "ALTER TABLE own ADD n INT REFERENCES ids.secret (id)" \
+    "ALTER TABLE parts CONVERT PARTITION p0 TO TABLE ids.converted" \
+    "ALTER TABLE parts CONVERT TABLE ids.secret TO PARTITION p2 VALUES LESS THAN (9)" \
+    "ALTER TABLE parts EXCHANGE PARTITION p0 WITH TABLE ids.secret" \
+    "ALTER TABLE merged UNION = (ids.secret)" \
+    "CREATE TABLE child (id INT PRIMARY KEY REFERENCES ids.secret (id))" \
+    "RENAME TABLE own TO ids.moved"; do
+    expect "$statement is denied" denied 1142 "$statement"
+    expect_same "  and changes no node" "$before" "$(everywhere "$definitions")"
+done
+expect "within the account's database they succeed" client 1 --user=u t -e "ALTER TABLE parts CONVERT PARTITION p0 TO TABLE part;
+    ALTER TABLE part ADD FOREIGN KEY (id) REFERENCES own (id); ALTER TABLE part RENAME child"
+expect_same "  on all nodes" "1 1 1" "$(count_of "information_schema.referential_constraints WHERE table_name = 'child'")"
+
 must sql 1 "SET time_zone = '+05:00'; CREATE TABLE t.z (id INT PRIMARY KEY, at TIMESTAMP DEFAULT '2000-01-01 05:00:00');
     SET time_zone = DEFAULT; ALTER TABLE t.z ADD since TIMESTAMP DEFAULT '2000-01-01 00:00:00'"
 defaults="SET time_zone = '+00:00'; SELECT column_default FROM $columns AND table_name = 'z' ORDER BY column_name"

@@ -48,7 +48,7 @@ static bool needs_holding(const struct ls_provider *p, const struct ls_local_toi
         return locked;
     case LS_COMMAND_ALTER_TABLE:
         return locked || t->shared_text != NULL || ls_session_limits_alter() ||
-               may_use_sequences(p, t);
+               ls_refuse_checks_other_table() || may_use_sequences(p, t);
     case LS_COMMAND_CREATE_TABLE:
     case LS_COMMAND_MAINTAIN:
         return locked || may_use_sequences(p, t);

@@ -208,6 +208,13 @@ bool ls_refuse_names_sequence(void)
     return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }
 
+bool ls_refuse_checks_other_table(void)
+{
+    const struct ls_server_text *text = statement();
+
+    return text == NULL || ls_statement_checks_other_table(text->str, text->length);
+}
+
 bool ls_refuse_reads_definitions(void)
 {
     const struct ls_server_text *text = statement();

@@ -19,6 +19,8 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
 bool ls_refuse_exchanges(void);
 bool ls_refuse_names_sequence(void);
 bool ls_refuse_reads_definitions(void);
+/* Whether the server may yet deny that ALTER TABLE the other table that it names. */
+bool ls_refuse_checks_other_table(void);
 /* Whether it is a CREATE TABLE that may define a foreign key. */
 bool ls_refuse_creates_child(void);
 /* Whether it is DROP TABLE. */

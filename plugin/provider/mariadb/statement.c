@@ -187,19 +187,60 @@ bool ls_statement_drops_tables(const char *text, size_t len)
     return ls_statement_locks(text, len) == LS_LOCKS_NONE_FOR_READ;
 }
 
-/* Quotes and comments are searched too: where they end depends on sql_mode. */
-static bool mentions(const char *text, size_t len, const char *const *words)
+/* A keyword needs no blank after a number such as 1e1, or after \N. */
+static bool may_begin_keyword(const char *text, const char *at)
 {
-    struct words w = {text, text + len, ""};
+    return at == text || !is_word(at[-1]) || isdigit((unsigned char)at[-1]) ||
+           (at - text >= 2 && memcmp(at - 2, "\\N", 2) == 0);
+}
 
-    while (w.at < w.end) {
-        if (!isalpha((unsigned char)*w.at)) {
-            w.at++;
-        } else if (next_word(&w) && is_one_of(w.word, words)) {
+/* Moves past one of the words, if it stands right here. */
+static bool skip_one_of(struct words *w, const char *const *words)
+{
+    const size_t left = (size_t)(w->end - w->at);
+
+    for (; *words != NULL; words++) {
+        size_t len = strlen(*words);
+        if (len <= left && strncasecmp(w->at, *words, len) == 0 &&
+            (len == left || !is_word(w->at[len]))) {
+            w->at += len;
             return true;
         }
     }
     return false;
+}
+
+/* Whether one of the keywords certainly comes next: "key.t" and "key$" are names. */
+static bool continues_with(struct words w, const char *const *words)
+{
+    while (w.at < w.end && isspace((unsigned char)*w.at)) {
+        w.at++;
+    }
+    return skip_one_of(&w, words) && peek(&w).kind == LS_SQL_BLANK;
+}
+
+/* Whether one of the words occurs without one of `unless` after it. Quotes and comments are
+ * searched too: where they end depends on sql_mode. */
+static bool mentions_unless(const char *text, size_t len, const char *const *words,
+                            const char *const *unless)
+{
+    struct words w = {text, text + len, ""};
+
+    while (w.at < w.end) {
+        if (!may_begin_keyword(text, w.at) || !skip_one_of(&w, words)) {
+            w.at++;
+        } else if (!continues_with(w, unless)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool mentions(const char *text, size_t len, const char *const *words)
+{
+    static const char *const none[] = {NULL};
+
+    return mentions_unless(text, len, words, none);
 }
 
 bool ls_statement_names_sequence(const char *text, size_t len)
@@ -216,6 +257,17 @@ bool ls_statement_names_parent(const char *text, size_t len)
     static const char *const references[] = {"REFERENCES", NULL};
 
     return mentions(text, len, references);
+}
+
+bool ls_statement_checks_other_table(const char *text, size_t len)
+{
+    static const char *const renames[] = {"RENAME", NULL};
+    static const char *const parts[] = {"COLUMN", "INDEX", "KEY", NULL};
+    static const char *const converts[] = {"CONVERT", NULL};
+    static const char *const charset[] = {"TO", NULL};
+
+    return ls_statement_names_parent(text, len) || mentions_unless(text, len, renames, parts) ||
+           mentions_unless(text, len, converts, charset);
 }
 
 bool ls_statement_opens_others(const char *text, size_t len)

@@ -34,6 +34,11 @@ bool ls_statement_names_sequence(const char *text, size_t len);
 /* Whether it may define a foreign key. It errs on the side of yes. */
 bool ls_statement_names_parent(const char *text, size_t len);
 
+/* Whether ALTER TABLE may name another table whose privileges the server checks only after it has
+ * replicated the statement: by RENAME TO, CONVERT PARTITION, CONVERT TABLE or REFERENCES. Those of
+ * EXCHANGE PARTITION and UNION are checked before. It errs on the side of yes. */
+bool ls_statement_checks_other_table(const char *text, size_t len);
+
 /* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
 bool ls_statement_replaces_table(const char *text, size_t len);
 

@@ -77,6 +77,30 @@ static void test_exchange(void **state)
     assert_false(ls_statement_exchanges(yes, strlen("alter table a.`b` exchange")));
 }
 
+static bool checks_other(const char *text)
+{
+    return ls_statement_checks_other_table(text, strlen(text));
+}
+
+static void test_other_table(void **state)
+{
+    (void)state;
+    assert_true(checks_other("alter table a rename o.b"));
+    assert_true(checks_other("ALTER TABLE a RENAME COLUMN x TO y, RENAME TO b"));
+    assert_true(checks_other("ALTER TABLE a RENAME key.b"));
+    assert_true(checks_other("ALTER TABLE a RENAME index$"));
+    assert_true(checks_other("ALTER TABLE a RENAME /*!999999 COLUMN */ b"));
+    assert_true(checks_other("ALTER TABLE a COMMENT 'it\\'s', /*!50000RENAME`b`*/"));
+    assert_true(checks_other("ALTER TABLE a WAIT 1e1RENAME b"));
+    assert_true(checks_other("ALTER TABLE a ADD x INT DEFAULT \\NREFERENCES b (x)"));
+    assert_true(checks_other("ALTER TABLE a CONVERT PARTITION p TO TABLE b"));
+    assert_true(checks_other("ALTER TABLE a CONVERT TABLE b TO PARTITION p DEFAULT"));
+    assert_false(checks_other("ALTER TABLE a RENAME COLUMN x TO y, rename\n key i TO j"));
+    assert_false(checks_other("ALTER TABLE a RENAME INDEX `i` TO j, DROP FOREIGN KEY f"));
+    assert_false(checks_other("ALTER TABLE a CONVERT TO CHARACTER SET utf8mb4"));
+    assert_false(checks_other("ALTER TABLE preferences ADD renamed INT, ADD to_convert INT"));
+}
+
 /* Text that ends anywhere. */
 static void test_cut_off(void **state)
 {
@@ -122,6 +146,7 @@ int main(void)
         cmocka_unit_test(test_with_locked_tables),
         cmocka_unit_test(test_definer),
         cmocka_unit_test(test_exchange),
+        cmocka_unit_test(test_other_table),
         cmocka_unit_test(test_cut_off),
         cmocka_unit_test(test_replaced_name),
     };
