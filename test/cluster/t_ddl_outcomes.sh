@@ -38,6 +38,11 @@ expect_same "  on all nodes" "0 0 0" "$(count_of "$columns AND table_name = 't'"
 expect "an account cannot grant itself a role" denied 1698 "GRANT boss TO u@localhost"
 expect_same "  on any node" "0 0 0" "$(count_of "mysql.roles_mapping WHERE user = 'u'")"
 
+must sql 1 "CREATE TABLE t.recreated (id INT PRIMARY KEY DEFAULT NEXTVAL(ids.s)); INSERT INTO t.recreated VALUES (1);
+    ALTER TABLE t.recreated ENGINE=MyISAM"
+expect "TRUNCATE of a MyISAM table is denied its sequence" denied 1142 "TRUNCATE recreated"
+expect_same "  and empties no node" "1 1 1" "$(count_of t.recreated)"
+
 # The account has no privilege on the other table. The server checks some of these only after it has replicated them.
 must sql 1 "CREATE TABLE ids.secret (id INT PRIMARY KEY); CREATE TABLE t.own (id INT PRIMARY KEY);
     CREATE TABLE t.merged (id INT PRIMARY KEY) ENGINE=MERGE; CREATE TABLE t.parts (id INT PRIMARY KEY)

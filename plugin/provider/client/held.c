@@ -51,6 +51,7 @@ static bool needs_holding(const struct ls_provider *p, const struct ls_local_toi
                ls_refuse_checks_other_table() || may_use_sequences(p, t);
     case LS_COMMAND_CREATE_TABLE:
     case LS_COMMAND_MAINTAIN:
+    case LS_COMMAND_TRUNCATE:
         return locked || may_use_sequences(p, t);
     default:
         return true;

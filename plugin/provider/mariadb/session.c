@@ -37,7 +37,7 @@ static const struct {
     {"delete", LS_COMMAND_ROWS},
     {"delete_multi", LS_COMMAND_ROWS},
     {"load", LS_COMMAND_ROWS},
-    {"truncate", LS_COMMAND_PLAIN},
+    {"truncate", LS_COMMAND_TRUNCATE},
     {"drop_table", LS_COMMAND_PLAIN},
     {"analyze", LS_COMMAND_MAINTAIN},
     {"flush", LS_COMMAND_PLAIN},

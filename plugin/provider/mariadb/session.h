@@ -10,6 +10,7 @@ enum ls_command {
     LS_COMMAND_CREATE_TABLE, /* checks the account's rights on the sequences of the table late */
     LS_COMMAND_ALTER_TABLE,  /* likewise, and the session's alter_algorithm; also for an index */
     LS_COMMAND_MAINTAIN,     /* OPTIMIZE, REPAIR, ANALYZE: the sequences; errors are rows */
+    LS_COMMAND_TRUNCATE,     /* the sequences, if the storage engine creates the table again */
     LS_COMMAND_RENAME_TABLE,
     LS_COMMAND_ROWS,  /* DML, which is TOI for MyISAM and Aria tables */
     LS_COMMAND_PLAIN, /* on tables or databases, with all checks of the account made before */
