@@ -1,5 +1,5 @@
 # 'a' and 'a ' conflict between this release and each older one, whichever writes first. Once the format is raised, keys
-# that differ in inner spaces stop conflicting. lockstepctl raises no format through a node of an older release.
+# that differ in inner spaces stop conflicting. Through an older node, lockstepctl raises the format only to that node's.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
@@ -22,7 +22,8 @@ done
 
 must node_stop 1
 must node_start 1
-must wait_until 60 sql 1 "SET GLOBAL wsrep_provider_options='cluster.raise_format=3'"
+expect "upgrade-format works through an older node" wait_until 60 ctl_exits 0 2 upgrade-format --yes
+expect "and says that there is a newer format" ctl_said "supports only format 3"
 must wait_until 60 log_says 2 "format is raised to 3"
 expect "upgrade-format does not take an older node's format for the newest" ctl_exits 4 2 upgrade-format --yes
 expect "and names that node" ctl_said "node2 runs a release that supports only format 3"

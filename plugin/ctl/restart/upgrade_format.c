@@ -53,12 +53,15 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
             "%s runs a release with only one format. Upgrade and restart every node first",
             n->name);
     }
-    if (ls_ctl_status_number(n, "lockstep_format_supported", 0) < LS_RECORD_FORMAT) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s runs a release that supports only format %s, and the newest is %d. "
-                           "Upgrade and restart every node first",
-                           n->name, ls_ctl_status(n, "lockstep_format_supported"),
-                           LS_RECORD_FORMAT);
+    int64_t supported = ls_ctl_status_number(n, "lockstep_format_supported", 0);
+    if (supported < LS_RECORD_FORMAT) {
+        ls_ctl_warn("%s runs a release that supports only format %" PRId64 ", and the newest is %d",
+                    n->name, supported, LS_RECORD_FORMAT);
+        if (ls_ctl_status_number(n, "lockstep_format", 0) >= supported) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "%s cannot raise the format. Upgrade and restart every node first",
+                               n->name);
+        }
     }
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
@@ -153,7 +156,8 @@ const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .name = "upgrade-format",
     .summary = "Raise the cluster format after an upgrade",
     .description =
-        "Raises it to the newest, and refuses if a member is too old or not connected. A node that "
+        "Raises it to the newest that the node supports, and refuses if a member is too old or not "
+        "connected. A node that "
         "has stopped or crashed is no member: it gets a warning if it is in "
         "`wsrep_cluster_address`. This cannot be undone. It needs the `SUPER` privilege.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
