@@ -419,6 +419,12 @@ void stage_free(struct stage *s)
         s->count--;
     }
     for (int i = 0; i < NODES; i++) {
+        for (int to = 0; to < NODES; to++) {
+            if (s->nodes[i].late[to] != NULL) {
+                free_message(s->nodes[i].late[to]);
+                s->nodes[i].late[to] = NULL;
+            }
+        }
         if (s->nodes[i].running) {
             stage_stop(s, i);
         }
