@@ -91,7 +91,6 @@ static bool is_primary(const struct ls_provider *p)
 void ls_clearance_send_due(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
-    int64_t now_us = ls_clock_us();
     struct ls_clearance c;
     uint8_t bytes[LS_CLEARANCE_SIZE];
 
@@ -99,6 +98,8 @@ void ls_clearance_send_due(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
+    int64_t now_us = ls_clock_us();
+    ls_clearances_tick(&p->apply->clearances, now_us);
     while (ls_clearances_next_due(&p->apply->clearances, is_primary(p) ? &p->cluster.config : NULL,
                                   now_us, &c)) {
         ls_mutex_unlock(&p->lock);

@@ -183,6 +183,16 @@ static enum ls_clearance_word impatient_word(const struct ls_held *h,
     return !h->claims ? LS_WORD_EXECUTE : open ? LS_WORD_WITHDRAW : LS_WORD_SKIP;
 }
 
+void ls_clearances_tick(struct ls_clearances *all, int64_t now_us)
+{
+    bool stalled = all->tick_us != 0 && now_us - all->tick_us > LS_CLEARANCE_STALL_US;
+
+    for (size_t i = 0; stalled && i < all->count; i++) {
+        all->held[i].since_us = now_us;
+    }
+    all->tick_us = now_us;
+}
+
 bool ls_clearances_next_due(struct ls_clearances *all, const struct ls_config *members,
                             int64_t now_us, struct ls_clearance *out)
 {

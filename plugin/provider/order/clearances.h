@@ -24,6 +24,7 @@
 #define LS_CLEARANCE_UNCLAIMED_US 1000000 /* from the delivery of the statement */
 #define LS_CLEARANCE_CLAIMED_US 1500000   /* from that of the claim, or this node's turn */
 #define LS_CLEARANCE_FORMAT3_US 5000000   /* from this node's turn */
+#define LS_CLEARANCE_STALL_US 500000      /* between two ticks: this node was stalled itself */
 #define LS_CLEARANCES_KEPT 1024           /* seqnos; a client thread may ask after the applier */
 
 /* The numbers are those of the payload. */
@@ -85,6 +86,7 @@ struct ls_held {
 struct ls_clearances {
     struct ls_held *held; /* in no order */
     size_t count, capacity;
+    int64_t tick_us; /* 0: no tick yet */
 };
 
 void ls_clearances_clear(struct ls_clearances *all);
@@ -114,6 +116,9 @@ bool ls_clearances_say(struct ls_clearances *all, const struct ls_clearance *c, 
 /* See `left_open`. The statement is undecided. */
 void ls_clearances_leave_open(struct ls_clearances *all, int64_t seqno,
                               enum ls_clearance_state matches);
+/* Called several times a second, before ls_clearances_next_due(). After a stall of this node all
+ * patience begins again: the origin's word may be unread, or have had no leader to order it. */
+void ls_clearances_tick(struct ls_clearances *all, int64_t now_us);
 /* One that is to be sent now; false: none. members: NULL without a primary component, when no
  * origin can speak, and all patience begins again. */
 bool ls_clearances_next_due(struct ls_clearances *all, const struct ls_config *members,

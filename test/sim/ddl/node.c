@@ -260,6 +260,7 @@ static void send_due(struct world *w, struct node *n)
     bool primary = is_primary(w, n);
     struct entry e = {.type = E_CLEARANCE};
 
+    ls_clearances_tick(&n->p.clearances, w->now_us);
     while (ls_clearances_next_due(&n->p.clearances, primary ? &w->members : NULL, w->now_us,
                                   &e.clearance)) {
         struct entry *s = &w->log[e.clearance.seqno];

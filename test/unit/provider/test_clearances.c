@@ -119,6 +119,25 @@ static void test_a_stalled_origin_is_waited_for_once(void **state)
     assert_int_equal(due(&members, late_us), LS_WORD_WITHDRAW);
 }
 
+static void test_a_stall_of_this_node_is_not_the_origins(void **state)
+{
+    const struct ls_config members = with_origin(1);
+    const int64_t resumed_us = 3000000;
+    int64_t now_us = resumed_us;
+
+    (void)state;
+    deliver(5, true);
+    assert_int_equal(after(5, LS_WORD_CLAIM), LS_CLEARANCE_CLAIMED);
+    ls_clearances_await(&all, 5, 0);
+    ls_clearances_tick(&all, 100000);
+    for (; now_us < resumed_us + LS_CLEARANCE_CLAIMED_US; now_us += 100000) {
+        ls_clearances_tick(&all, now_us);
+        assert_int_equal(due(&members, now_us), LS_WORD_NONE);
+    }
+    ls_clearances_tick(&all, now_us);
+    assert_int_equal(due(&members, now_us), LS_WORD_SKIP);
+}
+
 static void test_an_origin_that_is_gone_is_not_waited_for(void **state)
 {
     const struct ls_config gone[] = {{.count = 0}, with_origin(2)};
@@ -259,6 +278,7 @@ int main(void)
         cmocka_unit_test_teardown(test_a_word_is_repeated_until_the_log_decides, clear),
         cmocka_unit_test_teardown(test_a_stalled_origin_is_waited_for_once, clear),
         cmocka_unit_test_teardown(test_an_origin_that_is_gone_is_not_waited_for, clear),
+        cmocka_unit_test_teardown(test_a_stall_of_this_node_is_not_the_origins, clear),
         cmocka_unit_test(test_bytes),
         cmocka_unit_test(test_outcome_bytes),
         cmocka_unit_test(test_notes),
