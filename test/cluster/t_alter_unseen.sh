@@ -54,6 +54,9 @@ expect "the same partitions" is_refused t.parts "PARTITION BY HASH (id) PARTITIO
 expect "a foreign key that may exist" is_refused t.child "ADD CONSTRAINT up FOREIGN KEY IF NOT EXISTS $parent"
 expect "one that comes back with its index" is_refused t.child "DROP FOREIGN KEY up, DROP KEY up, ADD CONSTRAINT up FOREIGN KEY $parent"
 expect "and a counter behind another option" is_refused t.counted "ENGINE=InnoDB AUTO_INCREMENT=500" --method=fenced
+expect "an index in place of a foreign key's implicit one is refused" is_refused t.r "ADD INDEX (post)"
+expect "also if it is dropped first" is_refused t.child "DROP KEY up, ADD KEY up (p), FORCE"
+expect "another index shows" is_planned t.r "ADD INDEX (v)"
 expect "a copy sets the counter" made_by copy t.counted "AUTO_INCREMENT=100000, FORCE"
 expect "a rebuild in place keeps stored columns" made_by online t.dated FORCE
 expect "also by storage engine" made_by online t.child "ENGINE = InnoDB"

@@ -110,17 +110,20 @@ static bool is_stored(const struct ls_alter_column *c)
 
 /* Only the definition shows whether a node has run the statement. Unless that is sure to change,
  * nodes that have run it stay beside nodes that have not, so it must leave the content alone. A
- * rebuild in place does; one in which the server copies computes stored columns again. */
+ * rebuild in place does; one in which the server copies computes stored columns again.
+ * The definition also hides whether an index is a foreign key's implicit one, which the server
+ * drops when a later index covers it. */
 static bool check_outcome(struct ls_alter_run *r, const struct ls_alter_plan *p, bool in_place)
 {
     bool computes = !in_place && ls_alter_has_column(&p->original, is_stored);
+    bool has_foreign = strstr(p->original.definition, " FOREIGN KEY (") != NULL;
+    bool rebuilds = r->change.only_rebuilds && !(r->change.changes_keys && has_foreign);
 
-    return p->shows || (r->change.only_rebuilds && !computes) ||
+    return p->shows || (rebuilds && !computes) ||
            REFUSE(r,
                   "it may %s, and the definition may not show which nodes have made it. Add "
                   "another change to it, such as a new COMMENT",
-                  r->change.only_rebuilds ? "compute stored columns again"
-                                          : "do more than rebuild the table");
+                  rebuilds ? "compute stored columns again" : "do more than rebuild the table");
 }
 
 static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
