@@ -165,7 +165,7 @@ enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transa
         return LS_OK;
     }
     ls_ctl_buf_add(&text, "(");
-    ls_words_add_masked(&text, sql, 80);
+    ls_words_add_excerpt(&text, sql, 80);
     if (succeeded) {
         ls_ctl_buf_add(&text, ") succeeds here");
     } else {

@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define STATEMENTS_KEPT 100
 #define STATEMENT_BYTES 4096
@@ -131,10 +132,15 @@ static void add_table(struct ls_ctl_buf *b, const json_t *table)
     }
 }
 
+/* A statement that does not fit loses its settings first. */
 static void print_statement(const char *text)
 {
+    struct ls_sql_text sql = {text, strlen(text), ""};
     struct ls_ctl_buf line = {0};
 
+    if (sql.size > STATEMENT_BYTES_PRINTED) {
+        text = ls_words_skip_settings(&sql).text;
+    }
     for (; *text != '\0' && (line.size < STATEMENT_BYTES_PRINTED || (*text & 0x80) != 0); text++) {
         if (!isspace((unsigned char)*text)) {
             ls_ctl_buf_bytes(&line, text, 1);

@@ -173,7 +173,7 @@ const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *
     if (change != NULL) {
         struct ls_ctl_buf text = {0};
 
-        ls_words_add_masked(&text, &change->sql, 120);
+        ls_words_add_excerpt(&text, &change->sql, 120);
         ls_error_set(err, LS_E_VERSION,
                      "%s.%s may have been altered since, at seqno %" PRId64 ": %s", db, table,
                      change->seqno, text.text);

@@ -1,6 +1,8 @@
 /* See words.h. */
 #include "plugin/ctl/history/words.h"
 
+#include "wsrep/base/sql.h"
+
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
@@ -55,10 +57,32 @@ static bool has_unusual_byte(const char *text, size_t size, const char *also)
     return false;
 }
 
+struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s)
+{
+    size_t at = ls_words_begin_with(s, "SET STATEMENT") ? 0 : s->size;
+
+    while (at < s->size) {
+        const char *token = s->text + at;
+        struct ls_sql_token t = ls_sql_token_at(token, s->text + s->size, LS_SQL_BACKSLASH_PLAIN);
+
+        if (t.kind == LS_SQL_EXECUTABLE || has_unusual_byte(token, t.size, "\\([")) {
+            break;
+        }
+        at += t.size;
+        if (t.size == 3 && strncasecmp(token, "FOR", t.size) == 0) {
+            at += at < s->size && s->text[at] == ' ';
+            return (struct ls_sql_text){s->text + at, s->size - at, s->db};
+        }
+    }
+    return *s;
+}
+
 /* A name with a quote, or outside of ASCII, has several spellings. */
 static bool may_name(const struct ls_sql_text *s, const char *name)
 {
-    return ls_words_has(s, name) ||
+    struct ls_sql_text statement = ls_words_skip_settings(s);
+
+    return ls_words_has(&statement, name) ||
            (has_unusual_byte(name, strlen(name), "`\"") &&
             has_unusual_byte(s->text, s->size, strpbrk(name, "`\"") != NULL ? "`\"" : ""));
 }
@@ -111,6 +135,13 @@ void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size
         ls_ctl_buf_bytes(b, s->text[i] != '\0' ? &s->text[i] : "?", 1);
     }
     ls_ctl_buf_add(b, "%s", end < shown.size ? "<masked>" : end < s->size ? "..." : "");
+}
+
+void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+{
+    struct ls_sql_text statement = ls_words_skip_settings(s);
+
+    ls_words_add_masked(b, &statement, most);
 }
 
 static void split(const char *pattern, char db[NAME_SIZE], char table[NAME_SIZE])

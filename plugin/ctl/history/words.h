@@ -21,9 +21,15 @@ bool ls_words_begin_with(const struct ls_sql_text *s, const char *word);
 /* False only if it cannot have changed the table's definition, or removed its rows. */
 bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char *table);
 
+/* What follows "SET STATEMENT ... FOR ". The whole text, unless the settings are plain values that
+ * read alike in every sql_mode and character set. */
+struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s);
+
 /* Adds the text, up to `most` bytes of it. It ends at the first quote after a word that can
  * introduce a password. */
 void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most);
+/* The same for a short quote in a message: without a leading SET STATEMENT ... FOR. */
+void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most);
 
 /* A pattern is TABLE, DB.TABLE or DB.*, with or without backticks. No patterns match all. */
 bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table);

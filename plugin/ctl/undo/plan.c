@@ -136,7 +136,7 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
         struct ls_ctl_buf text = {0};
 
-        ls_words_add_masked(&text, &sql, 120);
+        ls_words_add_excerpt(&text, &sql, 120);
         ls_undo_refuse(r->plan,
                        "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. Get "
                        "the data from a backup with 'lockstepctl restore DIR --before %" PRId64 "'",

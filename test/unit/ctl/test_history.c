@@ -180,6 +180,11 @@ static void a_statement_counts_if_it_may_name_the_table(void **state)
     assert_false(may_change("other", "DROP TABLE orders", "orders"));
     assert_false(may_change("shop", "DROP TABLE old_orders, orders2", "orders"));
     assert_false(may_change("shop", "ANALYZE TABLE orders", "orders"));
+    assert_false(
+        may_change("shop", "SET STATEMENT a=' FOR ', b='ERROR' FOR DROP TABLE t", "error"));
+    assert_true(may_change("shop", "SET STATEMENT a='b' FOR DROP TABLE t", "t"));
+    assert_true(
+        may_change("shop", "SET STATEMENT a='\\'' FOR ALTER TABLE t COMMENT ' FOR x'", "t"));
 }
 
 static void assert_masked(const char *text, const char *wanted)
