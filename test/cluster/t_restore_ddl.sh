@@ -48,6 +48,7 @@ must rows_table a 50
 must sql 1 "CREATE TABLE t.b LIKE t.a; CREATE TABLE t.c LIKE t.a; CREATE TABLE t.d LIKE t.a; INSERT INTO t.d VALUES (1, 1, ''), (2, 1, '')"
 must sql 1 "CREATE TABLE t.plain (id INT PRIMARY KEY, d DATE); INSERT INTO t.plain VALUES (1, '2021-01-01');
     CREATE TABLE t.fenced (PRIMARY KEY (id)) SELECT * FROM t.plain"
+must sql 1 "CREATE TABLE t.versioned (id INT PRIMARY KEY, n INT, j JSON) WITH SYSTEM VERSIONING; CREATE TABLE t.lax (id INT PRIMARY KEY)"
 must back_up 0
 
 say "  settings that a query event lacks"
@@ -56,6 +57,12 @@ computed="ADD third VARCHAR(40) DEFAULT (CONCAT(id / 3)), ADD week INT DEFAULT (
 must sql 1 "ALTER TABLE t.plain $computed"
 must sql 1 "SET GLOBAL div_precision_increment=12, GLOBAL default_week_format=2, GLOBAL default_regex_flags='', GLOBAL lc_time_names=fr_FR"
 must ctl_exits 0 1 alter t.fenced "$computed" --method fenced
+must sql 1 "SET GLOBAL system_versioning_alter_history=KEEP, GLOBAL innodb_strict_mode=OFF"
+must ctl_exits 0 1 alter t.versioned "MODIFY n BIGINT" --method fenced
+must ctl_exits 4 1 undo "$(position)" --yes
+expect "a message quotes the statement without them" ctl_said "not in the log: ALTER TABLE"
+must ctl_exits 0 1 alter t.lax "KEY_BLOCK_SIZE=3" --method fenced
+must sql 1 "SET GLOBAL system_versioning_alter_history=ERROR, GLOBAL innodb_strict_mode=ON"
 
 say "  errors that the log has"
 must fails 1051 "DROP TABLE t.b, t.missing"
@@ -98,6 +105,8 @@ expect "the change itself cannot be undone" ctl_exits 4 1 undo "$fenced" --yes
 expect "but restored" ctl_said "restore DIR --before $fenced"
 must ctl_exits 0 2 log --table t.a --seqno "$fenced" --json
 expect "log shows its settings" ctl_json "j['ddl'] and 'div_precision_increment=12' in j['statements'][0]"
+must ctl_exits 0 2 log --seqno "$fenced"
+expect "but not in place of the statement" ctl_said "^ +ALTER TABLE .*MODIFY n BIGINT"
 expect "other tables can be undone" ctl_exits 0 1 undo "$other" --dry-run
 sleep 1 # a replay that took its own time would show
 expect "a restore crosses all of this" restores 0

@@ -2,7 +2,6 @@
  * local.h. The end names only nodes whose definition was read under the worker's lock. */
 #include "plugin/ctl/alter/local.h"
 
-#include "plugin/ctl/alter/defaults.h"
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -149,7 +148,7 @@ static bool check_request(struct ls_alter_run *r, size_t size)
            ls_alter_stop(
                r, LS_ALTER_REFUSED,
                "with plugin-wsrep-provider=OFF, the statement and the names of its tables can "
-               "have only about 1800 bytes. Make the change in several steps, or turn that "
+               "have only about 1600 bytes. Make the change in several steps, or turn that "
                "plugin on");
 }
 
@@ -191,28 +190,16 @@ static char *statement_of(const struct ls_alter_run *r, bool fenced)
                          fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ", r->change.text.text);
 }
 
-static bool is_generated(const struct ls_alter_column *c)
-{
-    return c->generated;
-}
-
-/* The query event lacks most settings that expressions read, so they become a part of its text.
- * Other statements go without, since messages quote only the beginning of that text. */
-static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *p, bool fenced,
-                            int64_t timestamp, struct ls_ctl_buf *request)
+/* The query event lacks most of the workers' settings, so they become a part of its text. */
+static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timestamp,
+                            struct ls_ctl_buf *request)
 {
     char *statement = statement_of(r, fenced);
     struct ls_ctl_buf text = {0};
 
-    if (ls_alter_has_column(&p->changed, ls_alter_takes_session) ||
-        ls_alter_has_column(&p->changed, is_generated) ||
-        ls_alter_has_column(&p->original, is_generated) ||
-        strstr(p->changed.definition, " CHECK (") != NULL) {
-        ls_ctl_buf_add(&text, "SET STATEMENT ");
-        ls_alter_settings_add_for_values(r, &text);
-        ls_ctl_buf_add(&text, " FOR ");
-    }
-    ls_ctl_buf_add(&text, "%s", statement);
+    ls_ctl_buf_add(&text, "SET STATEMENT ");
+    ls_alter_settings_add_for_log(r, &text);
+    ls_ctl_buf_add(&text, " FOR %s", statement);
     ls_ctl_buf_add(request, ",");
     bool ok = ls_alter_worker_describe(r, text.text, timestamp, request);
     ls_ctl_buf_free(&text);
@@ -220,12 +207,11 @@ static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *
     return ok;
 }
 
-bool ls_alter_local_check_statement(struct ls_alter_run *r, const struct ls_alter_plan *p,
-                                    bool fenced)
+bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
     struct ls_ctl_buf event = {0};
-    bool ok = write_statement(r, p, fenced, 0, &event) &&
-              check_request(r, event.size + 2 * r->quoted.size);
+    bool ok =
+        write_statement(r, fenced, 0, &event) && check_request(r, event.size + 2 * r->quoted.size);
 
     ls_ctl_buf_free(&event);
     return ok;
@@ -235,7 +221,7 @@ bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_
 {
     struct ls_ctl_buf request = {0};
     bool ok = write_fence(l, &request) &&
-              write_statement(l->run, p, p->method == LS_ALTER_BY_FENCE, 0, &request) &&
+              write_statement(l->run, p->method == LS_ALTER_BY_FENCE, 0, &request) &&
               check_request(l->run, request.size);
 
     ls_ctl_buf_free(&request);
@@ -519,7 +505,7 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
                                (uint64_t)l->timestamp, l->settings);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     bool ok = write_fence(l, &request) &&
-              write_statement(l->run, p, l->fenced, l->timestamp, &request) && prepare_workers(l) &&
+              write_statement(l->run, l->fenced, l->timestamp, &request) && prepare_workers(l) &&
               ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) && finish(l);
     free(note);
     ls_ctl_buf_free(&request);

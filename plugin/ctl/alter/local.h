@@ -25,8 +25,7 @@ struct ls_alter_local {
 };
 
 /* Refuses a statement that does not fit the record. */
-bool ls_alter_local_check_statement(struct ls_alter_run *r, const struct ls_alter_plan *p,
-                                    bool fenced);
+bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced);
 /* After ls_alter_related_find(); the first refuses tables whose names do not fit. */
 bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p);
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p);

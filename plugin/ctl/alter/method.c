@@ -182,7 +182,7 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
     return ok && check_outcome(r, p, true) &&
            (!ls_alter_has_column(&p->changed, ls_alter_has_local_literal) ||
             ls_alter_settings_check_zone(r)) &&
-           check_cluster(r, p) && ls_alter_local_check_statement(r, p, false);
+           check_cluster(r, p) && ls_alter_local_check_statement(r, false);
 }
 
 /* The server goes on from the table's counter, unless the column that had it is dropped. */
@@ -223,7 +223,7 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
                          "AUTO_INCREMENT=N to the change");
     }
     return check_outcome(r, p, false) && ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
-           ls_alter_local_check_statement(r, p, true);
+           ls_alter_local_check_statement(r, true);
 }
 
 /* ---- the choice ---- */

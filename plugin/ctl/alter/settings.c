@@ -31,6 +31,18 @@ void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ct
     }
 }
 
+void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    static const char *const names[] = {"innodb_strict_mode", "system_versioning_alter_history",
+                                        "old_mode"};
+
+    ls_alter_settings_add_for_values(r, sql);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        ls_ctl_buf_add(sql, ", ");
+        add_setting(r, names[i], sql);
+    }
+}
+
 void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
 {
     ls_alter_settings_add_for_values(r, sql);

@@ -9,6 +9,9 @@
 void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 /* The same, and those that the statement itself reads. For nodes of the run's series. */
 void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
+/* Those that the query event lacks, for SET STATEMENT on any series. That takes effect after
+ * parsing, too late for old_mode to decide what "utf8" means. */
+void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 
 /* Finds a member that takes queries, and does not show that the run's time_zone means the same
  * there; NULL if there is none. SYSTEM is each host's own zone, and a named one needs the node's
