@@ -152,7 +152,7 @@ struct tally {
     size_t listed;
     bool self_listed;
     size_t announced;   /* listed by the host that they announce for replication */
-    size_t numeric;     /* match no entry, and announce an IP address */
+    size_t numeric;     /* arbitrators that match no entry, and announce an IP address */
     size_t arbitrators; /* match no entry */
 };
 
@@ -176,15 +176,16 @@ static struct tally take_entries(struct matching *m, const json_t *rows)
             t.announced +=
                 ls_address_parse(entry, 0, &a, NULL) == LS_OK && is_on_host(address, a.host);
         } else {
-            t.numeric += is_numeric(address);
+            t.numeric += is_arbitrator(row) && is_numeric(address);
             t.arbitrators += is_arbitrator(row);
         }
     }
     return t;
 }
 
-/* How many members are not in the address under any spelling. Where it lists members as they
- * announce themselves, only a host name can be another spelling of an IP address. */
+/* How many arbitrators are not in the address under any spelling. Where it lists members as they
+ * announce themselves, only a host name counts as another spelling. A data node is usually listed,
+ * and may be under a second IP address, as behind NAT. */
 static size_t count_unlisted(const struct matching *m, const struct tally *t)
 {
     size_t names = 0;

@@ -116,9 +116,9 @@ static void test_unlisted_member_hides_no_node(void **state)
     static const char third[] = "warning missing: 10.0.0.3:4567 is missing";
 
     check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO GARB("10.0.0.9:4567"), third);
-    check(LISTS "10.0.0.2,10.0.0.3" TWO GARB("10.0.0.9:4567"), third);
+    check(LISTS "10.0.0.2,10.0.0.3" TWO GARB("10.0.0.9:4567"),
+          "note expected-unknown: Cannot tell whether a node is missing at 10.0.0.3:4567");
     check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO GARB("10.0.0.3:4444"), third);
-    check(LISTS "10.0.0.1,10.0.0.2,10.0.0.3" TWO ROW(2, "d", AT("10.0.0.4:4567")), third);
     check(LISTS "a,b,c" TWO GARB("10.0.0.9:4567"),
           "note expected-unknown: Cannot tell whether a node is missing at c:4567");
 }
@@ -135,6 +135,8 @@ static void test_whole_cluster_raises_no_alarm(void **state)
     check(LISTS "10.0.0.1,10.0.0.2,10.0.0.9" TWO_AT("5000") GARB("10.0.0.9:5000"), well);
     check(LISTS "a,b,garb" TWO GARB("10.0.0.9:4567"), well);
     check(LISTS "10.1.0.1,10.1.0.2,10.1.0.3" TWO ROW(2, "c", AT("10.0.0.3:4567")), well);
+    check(LISTS "10.0.0.1,10.0.0.2,10.1.0.3" TWO ROW(2, "c", AT("10.0.0.3:4567")),
+          "note expected-unknown: Cannot tell whether a node is missing at 10.1.0.3:4567");
     check(LISTS "10.0.0.1,10.0.0.2,witness" TWO GARB("10.0.0.9:4567"),
           "note expected-unknown: Cannot tell whether a node is missing at witness:4567");
 }
