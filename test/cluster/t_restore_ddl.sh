@@ -11,6 +11,8 @@ div-precision-increment=7
 default-week-format=3
 default-regex-flags=DOTALL,UNGREEDY
 lc-time-names=de_DE"
+# Small segments. The log still keeps ten times that timeout (rule 20), in place of a minute.
+NODE_CNF+=$'\ninnodb-flush-log-at-timeout=180'
 NODE_OPTIONS="gcache.size=8M"
 must cluster_start 2
 store=$LS_WORK/archive
