@@ -11,8 +11,6 @@ div-precision-increment=7
 default-week-format=3
 default-regex-flags=DOTALL,UNGREEDY
 lc-time-names=de_DE"
-# Small segments. The log still keeps ten times that timeout (rule 20), in place of a minute.
-NODE_CNF+=$'\ninnodb-flush-log-at-timeout=180'
 NODE_OPTIONS="gcache.size=8M"
 must cluster_start 2
 store=$LS_WORK/archive
@@ -52,6 +50,8 @@ must sql 1 "CREATE TABLE t.plain (id INT PRIMARY KEY, d DATE); INSERT INTO t.pla
     CREATE TABLE t.fenced (PRIMARY KEY (id)) SELECT * FROM t.plain"
 must sql 1 "CREATE TABLE t.versioned (id INT PRIMARY KEY, n INT, j JSON) WITH SYSTEM VERSIONING; CREATE TABLE t.lax (id INT PRIMARY KEY)"
 must back_up 0
+# The small log then keeps ten times this (rule 20), and not one minute. mariabackup would fail with it.
+must everywhere "SET GLOBAL innodb_flush_log_at_timeout=180"
 
 say "  settings that a query event lacks"
 computed="ADD third VARCHAR(40) DEFAULT (CONCAT(id / 3)), ADD week INT DEFAULT (WEEK(d)), ADD month VARCHAR(20) DEFAULT (MONTHNAME(d)),
