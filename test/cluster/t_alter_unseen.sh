@@ -34,6 +34,8 @@ dated="id INT PRIMARY KEY, ts TIMESTAMP NULL, d DATE AS (DATE(ts)) STORED"
 must sql 1 "USE t; CREATE TABLE dated ($dated); CREATE TABLE texts ($dated, x TEXT, FULLTEXT a (x), FULLTEXT b (x));
     CREATE TABLE parts ($dated) PARTITION BY HASH (id) PARTITIONS 2;
     CREATE TABLE child ($dated, p INT COMMENT 'why?', CONSTRAINT up FOREIGN KEY (p) REFERENCES post (id));
+    CREATE TABLE orphan (id INT PRIMARY KEY, p INT, q INT, CONSTRAINT former FOREIGN KEY (p) REFERENCES post (id));
+    ALTER TABLE orphan DROP FOREIGN KEY former;
     CREATE TABLE counted (id INT AUTO_INCREMENT PRIMARY KEY); INSERT INTO counted VALUES (1)"
 # MariaDB 11 computes the column again when it applies a row, so each node writes its own.
 for i in 1 2; do
@@ -56,6 +58,7 @@ expect "one that comes back with its index" is_refused t.child "DROP FOREIGN KEY
 expect "and a counter behind another option" is_refused t.counted "ENGINE=InnoDB AUTO_INCREMENT=500" --method=fenced
 expect "an index in place of a foreign key's implicit one is refused" is_refused t.r "ADD INDEX (post)"
 expect "also if it is dropped first" is_refused t.child "DROP KEY up, ADD KEY up (p), FORCE"
+expect "once the foreign key is gone, a copy replaces its index" made_by copy t.orphan "ADD INDEX former (p)"
 expect "another index shows" is_planned t.r "ADD INDEX (v)"
 expect "a copy sets the counter" made_by copy t.counted "AUTO_INCREMENT=100000, FORCE"
 expect "a rebuild in place keeps stored columns" made_by online t.dated FORCE
@@ -73,3 +76,7 @@ must node_start 2
 expect "the node returns by IST" came_back_by_ist 2
 expect "with the same rows" ctl_exits 0 1 verify
 expect "and the counter" defined 2 t.counted "AUTO_INCREMENT=1000[0-9]{2} "
+must sql 1 "ALTER TABLE t.orphan ADD INDEX wider (p, q)"
+for i in 1 2; do
+    expect "node$i keeps the explicit index beside a wider one" defined "$i" t.orphan 'KEY .former. '
+done

@@ -236,24 +236,10 @@ static bool sets_counter(struct span s)
     return take(&s, "AUTO_INCREMENT") && s.at < s.end && strchr("=0123456789", *s.at->at) != NULL;
 }
 
-static bool changes_key(struct span s)
-{
-    static const char *const clauses[] = {"ADD INDEX",    "ADD KEY",          "ADD UNIQUE",
-                                          "ADD FULLTEXT", "ADD SPATIAL",      "DROP INDEX",
-                                          "DROP KEY",     "DROP FOREIGN KEY", "DROP CONSTRAINT"};
-
-    for (size_t i = 0; i < sizeof(clauses) / sizeof(clauses[0]); i++) {
-        if (begins(s, clauses[i])) {
-            return true;
-        }
-    }
-    return adds_foreign_key(s);
-}
-
 /* Table options need no comma between them, so each one is read. */
 static bool only_rebuilds(struct span s)
 {
-    if (begins(s, "FORCE") || changes_key(s)) {
+    if (begins(s, "FORCE")) {
         return true;
     }
     while (take(&s, "ENGINE") || take(&s, "ROW_FORMAT") || take(&s, "KEY_BLOCK_SIZE")) {
@@ -287,7 +273,6 @@ static void add_clause(struct span s, struct ls_alter_change *c)
     }
     c->sets_counter = c->sets_counter || sets_counter(s);
     c->only_rebuilds = c->only_rebuilds && only_rebuilds(s);
-    c->changes_keys = c->changes_keys || changes_key(s);
     note_column(s, c);
     note_foreign_key(s, c);
 }

@@ -17,8 +17,7 @@ struct ls_alter_change {
     bool foreign;       /* it adds or drops a foreign key, or may */
     bool partitions;    /* ends with PARTITION BY or REMOVE PARTITIONING */
     bool sets_counter;  /* has the table option AUTO_INCREMENT */
-    bool only_rebuilds; /* has nothing but FORCE, storage options, indexes and foreign keys */
-    bool changes_keys;  /* adds or drops a secondary index or a foreign key */
+    bool only_rebuilds; /* has nothing but FORCE and storage options */
     /* What it does to foreign keys if it succeeds: */
     json_t *adds_foreign; /* names of those that it is sure to add; "" if the server chooses one */
     bool drops_foreign, may_drop_foreign;

@@ -111,13 +111,12 @@ static bool is_stored(const struct ls_alter_column *c)
 /* Only the definition shows whether a node has run the statement. Unless that is sure to change,
  * nodes that have run it stay beside nodes that have not, so it must leave the content alone. A
  * rebuild in place does; one in which the server copies computes stored columns again.
- * The definition also hides whether an index is a foreign key's implicit one, which the server
- * drops when a later index covers it. */
+ * No index clause counts as a rebuild: the definition hides whether an index is the implicit one of
+ * a present or former foreign key, which the server drops when a later index covers it. */
 static bool check_outcome(struct ls_alter_run *r, const struct ls_alter_plan *p, bool in_place)
 {
     bool computes = !in_place && ls_alter_has_column(&p->original, is_stored);
-    bool has_foreign = strstr(p->original.definition, " FOREIGN KEY (") != NULL;
-    bool rebuilds = r->change.only_rebuilds && !(r->change.changes_keys && has_foreign);
+    bool rebuilds = r->change.only_rebuilds;
 
     return p->shows || (rebuilds && !computes) ||
            REFUSE(r,
