@@ -71,8 +71,11 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
 {
     char *running = ls_ctl_value(n, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
                                     "WHERE VARIABLE_NAME = 'SLAVES_RUNNING'");
-    bool replicates = running != NULL && strcmp(running, "0") != 0;
 
+    if (running == NULL) {
+        return ls_alter_failed_on(r, n, "look for running replicas");
+    }
+    bool replicates = strcmp(running, "0") != 0;
     free(running);
     return !replicates ||
            ls_alter_stop(r, LS_ALTER_REFUSED,

@@ -55,7 +55,11 @@ bool ls_alter_undecided(const struct ls_ctl_node *n)
 
 bool ls_alter_failed(struct ls_alter_run *r, const char *what)
 {
-    const struct ls_ctl_node *n = r->node;
+    return ls_alter_failed_on(r, r->node, what);
+}
+
+bool ls_alter_failed_on(struct ls_alter_run *r, const struct ls_ctl_node *n, const char *what)
+{
     bool gone = n->mysql == NULL || n->error_number == ER_CONNECTION_KILLED ||
                 n->error_number == ER_SERVER_SHUTDOWN;
 

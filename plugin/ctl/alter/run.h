@@ -53,6 +53,7 @@ bool ls_alter_stop(struct ls_alter_run *r, enum ls_alter_end end, const char *fm
     LS_CTL_PRINTF(3, 4);
 /* The same for the node's last error. `what` completes "cannot ...". */
 bool ls_alter_failed(struct ls_alter_run *r, const char *what);
+bool ls_alter_failed_on(struct ls_alter_run *r, const struct ls_ctl_node *n, const char *what);
 /* False if a signal has arrived. */
 bool ls_alter_sleep(struct ls_alter_run *r, int64_t us);
 /* Whether the node is in a cluster of format 4 or later. It needs no status plugin. */

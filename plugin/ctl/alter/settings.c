@@ -3,8 +3,11 @@
 
 #include "plugin/ctl/alter/nodes.h"
 
+#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define ZONE_QUERY_US 60000000 /* beyond the usual limit: it converts 25,600 times */
 
 static const char *const for_values[] = {"time_zone", "lc_time_names", "div_precision_increment",
                                          "default_week_format", "default_regex_flags"};
@@ -67,6 +70,23 @@ static void add_zone_query(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
                    "times FROM d a, d b");
 }
 
+/* A node that gives no answer ends the run: it is not known to differ. */
+static bool has_other_zone(struct ls_alter_run *r, struct ls_ctl_node *n, const char *sql,
+                           const char *own)
+{
+    int64_t timeout_us = n->timeout_us;
+
+    n->timeout_us += ZONE_QUERY_US;
+    char *times = ls_ctl_value(n, "%s", sql);
+    n->timeout_us = timeout_us;
+    if (times == NULL && n->error_number != ER_UNKNOWN_TIME_ZONE) {
+        return ls_alter_failed_on(r, n, "read the server's time zone");
+    }
+    bool differs = times == NULL || strcmp(times, own) != 0;
+    free(times);
+    return differs;
+}
+
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
 {
     struct ls_ctl_buf sql = {0};
@@ -75,12 +95,10 @@ bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_c
     json_t *rows = ls_alter_rows(r, "read the server's time zone", "%s", sql.text);
     const char *own = ls_ctl_json_get(json_array_get(rows, 0), "times");
     *found = NULL;
-    for (size_t i = 1; rows != NULL && *found == NULL && i < r->cluster.count; i++) {
+    for (size_t i = 1; r->end == LS_ALTER_GOING && *found == NULL && i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
         if (ls_alter_nodes_is_member(&r->cluster, i) && ls_ctl_status_is(n, "wsrep_ready", "ON")) {
-            char *other = ls_ctl_value(n, "%s", sql.text);
-            *found = other != NULL && strcmp(other, own) == 0 ? NULL : n;
-            free(other);
+            *found = has_other_zone(r, n, sql.text, own) ? n : NULL;
         }
     }
     json_decref(rows);

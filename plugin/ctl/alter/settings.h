@@ -15,7 +15,7 @@ void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_b
 
 /* Finds a member that takes queries, and does not show that the run's time_zone means the same
  * there; NULL if there is none. SYSTEM is each host's own zone, and a named one needs the node's
- * time zone tables. */
+ * time zone tables. Ends the run if such a member does not answer. */
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found);
 /* Refuses if there is one. */
 bool ls_alter_settings_check_zone(struct ls_alter_run *r);
