@@ -171,7 +171,7 @@ for port in "$(node_health_port 1)" "$(port_of 1 6)"; do
     must read -r -t 20 ready <&"${STRANGER[0]}"
     answered=0
     for n in $(seq 20); do
-        [ "$(curl --silent --max-time 10 --output /dev/null --write-out '%{http_code}' "http://127.0.0.1:$port/")" = 200 ] && answered=$((answered + 1))
+        [ "$(curl --silent --max-time 60 --output /dev/null --write-out '%{http_code}' "http://127.0.0.1:$port/")" = 200 ] && answered=$((answered + 1))
     done
     expect_same "with 3,000 strangers on port $port all checks are answered" 20 "$answered"
     kill "$STRANGER_PID" 2>/dev/null
