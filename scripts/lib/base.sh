@@ -43,10 +43,9 @@ tracked() { git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" ls-files "$@"; }
 # pid_alive PID: the process exists and is no zombie. A killed one is shown as a zombie, its first
 # thread, while others of its threads still run and hold files and ports.
 pid_alive() {
-    local state threads
-    state=$(sed -n 's/^[0-9]* (.*) \(.\).*/\1/p' "/proc/$1/stat" 2>/dev/null)
-    [ -n "$state" ] || return 1
-    [ "$state" = Z ] || return 0
+    local stat threads
+    [ -n "$1" ] && { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return 1
+    [[ ${stat##*) } = Z* ]] || return 0
     threads=("/proc/$1/task/"*)
     [ "${#threads[@]}" -gt 1 ]
 }

@@ -279,7 +279,10 @@ node_is_synced() {
         tr '\n' ' ')" = "ON Synced " ]
 }
 
-node_is_up_or_dead() { ! node_alive "$1" || node_is_synced "$1"; }
+# A server makes its socket late in its start, after an SST. Until then a client would only cost CPU time.
+node_is_up_or_dead() {
+    ! node_alive "$1" || { [ "$LS_WORK/n$1/sock" -nt "$LS_WORK/n$1/started" ] && node_is_synced "$1"; }
+}
 
 # node_wait I [SECONDS]: until it is synced; a server that ended or never came shows its log.
 node_wait() {
