@@ -258,8 +258,8 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
     return true;
 }
 
-/* A session that has done nothing yet can get error 1213 from MariaDB 11.8 beside DDL. Nothing here
- * changes data, so it is safe to repeat. */
+/* A new session can get error 1213: a cached thread of the server keeps it after an abort inside a
+ * trigger. Nothing here changes data, so it is safe to repeat. */
 static bool open_session(struct ls_ctl_node *n)
 {
     for (int tries = 1;; tries++) {
