@@ -7,6 +7,7 @@ t.m starts with the ids 1..ROWS, n = id and s = 's<id>'. Each node's writer owns
 the copy's chunks span the ids of all three. The file PROGRESS has each writer's number of commits. A writer whose node
 is down waits for it. Prints what is wrong, and exits with 1 then.
 """
+import contextlib
 import os
 import random
 import signal
@@ -35,6 +36,14 @@ def connect(socket):
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.2)
+
+
+def close(cursor):
+    """A session that was aborted inside a trigger may fail every SET with error 1213, and the server's thread cache
+    passes that on to later connections. A SELECT ends it."""
+    with contextlib.suppress(pymysql.MySQLError):
+        cursor.execute("SELECT 1")
+    cursor.connection.close()
 
 
 def read(socket, condition="TRUE"):
@@ -118,7 +127,7 @@ class Writer(threading.Thread):
             except pymysql.MySQLError as error:
                 if error.args[0] not in ROLLED_BACK + UNKNOWN:
                     raise
-                cursor.connection.close()
+                close(cursor)
                 committed = error.args[0] in UNKNOWN and self.took_effect(changes)
                 cursor = connect(self.socket)
             if committed:
