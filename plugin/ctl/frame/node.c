@@ -258,7 +258,7 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
     return true;
 }
 
-/* A new session can get error 1213: a cached thread of the server keeps it after an abort inside a
+/* A new session can get error 1213 beside DDL, as when its cached thread was aborted inside a
  * trigger. Nothing here changes data, so it is safe to repeat. */
 static bool open_session(struct ls_ctl_node *n)
 {
