@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define RETRY_PAUSE_US 100000
+#define REASON_SIZE 512
 
 /* The last fragment of a streaming transaction may have only keys. */
 static bool has_named_key(struct ls_open_change *c, const struct ls_ws_builder *b)
@@ -83,32 +84,50 @@ static bool covers(const wsrep_key_t *key, const char *db, const char *table)
            (key->key_parts_num == 1 || key->key_parts[1].len == 0 || is_part(key, 1, table));
 }
 
-bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
-                                      const wsrep_key_t *keys, size_t count)
+/* any_table: the statement may use tables that its keys do not name. */
+static bool uses_open_table(struct ls_open_change *c, struct ls_trx *toi, const wsrep_key_t *keys,
+                            size_t count, bool any_table, char reason[REASON_SIZE])
 {
-    struct ls_open_change *c = &p->change;
     const char *db, *table;
-    char reason[512] = "";
+    bool uses = false;
 
     toi->fence_seen = atomic_load(&c->begun_at);
     ls_mutex_lock(&c->lock);
-    for (size_t at = 0; reason[0] == '\0' && ls_change_next_table(&c->begin, &at, &db, &table);) {
-        bool uses = ls_refuse_reads_definitions(); /* of any table, for all that its keys say */
+    for (size_t at = 0; !uses && ls_change_next_table(&c->begin, &at, &db, &table);) {
+        uses = any_table;
         for (size_t i = 0; !uses && i < count; i++) {
             uses = covers(&keys[i], db, table);
         }
         if (uses) {
-            snprintf(reason, sizeof(reason),
+            snprintf(reason, REASON_SIZE,
                      "lockstepctl alter is using the table '%.192s.%.192s'. Try again when it has "
                      "ended; see lockstepctl status",
                      db, table);
         }
     }
     ls_mutex_unlock(&c->lock);
-    if (reason[0] != '\0') {
+    return uses;
+}
+
+bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
+                                      const wsrep_key_t *keys, size_t count)
+{
+    char reason[REASON_SIZE];
+    bool uses =
+        uses_open_table(&p->change, toi, keys, count, ls_refuse_reads_definitions(), reason);
+
+    if (uses) {
         (void)ls_server_fail_statement(reason);
     }
-    return reason[0] != '\0';
+    return uses;
+}
+
+bool ls_table_fence_refuses_own_statement(struct ls_provider *p, struct ls_trx *toi,
+                                          const wsrep_key_t *key)
+{
+    char reason[REASON_SIZE];
+
+    return uses_open_table(&p->change, toi, key, 1, false, reason);
 }
 
 int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *trx, int64_t seen)

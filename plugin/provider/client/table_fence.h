@@ -21,7 +21,11 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bo
 /* The same for a TOI statement, whose error this sets. */
 bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
                                       const wsrep_key_t *keys, size_t count);
-/* The last_seen to send: a write-set has not seen a BEGIN that it was not checked against. */
+/* The same for one that the provider has written. The client's error stays. */
+bool ls_table_fence_refuses_own_statement(struct ls_provider *p, struct ls_trx *toi,
+                                          const wsrep_key_t *key);
+/* The last_seen to send: a write-set has not seen a BEGIN that it was not checked against, even one
+ * that has ended. So every submission must pass one of the checks above. */
 int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *trx, int64_t seen);
 /* How long the client of a released transaction should wait before it tries again. */
 int64_t ls_table_fence_pause_us(const struct ls_trx *trx);

@@ -131,6 +131,10 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
     if (toi == NULL) {
         return seqno;
     }
+    if (ls_table_fence_refuses_own_statement(p, toi, key)) {
+        ls_trx_remove(&p->client->tois, toi);
+        return seqno;
+    }
     toi->conn = conn;
     enum ls_rc rc = ls_submit_add_keys(toi->builder, key, 1, LS_KEY_EXCLUSIVE);
     rc = rc == LS_OK ? ls_ws_add_data(toi->builder, event->ptr, event->len, true) : rc;
