@@ -64,8 +64,10 @@ struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s)
     while (at < s->size) {
         const char *token = s->text + at;
         struct ls_sql_token t = ls_sql_token_at(token, s->text + s->size, LS_SQL_BACKSLASH_PLAIN);
+        /* The server reads 1.0FOR as two tokens. */
+        bool glued = t.size > 3 && strncasecmp(token + t.size - 3, "FOR", 3) == 0;
 
-        if (t.kind == LS_SQL_EXECUTABLE || has_unusual_byte(token, t.size, "\\([")) {
+        if (glued || t.kind == LS_SQL_EXECUTABLE || has_unusual_byte(token, t.size, "\\([")) {
             break;
         }
         at += t.size;

@@ -183,6 +183,7 @@ static void a_statement_counts_if_it_may_name_the_table(void **state)
     assert_false(
         may_change("shop", "SET STATEMENT a=' FOR ', b='ERROR' FOR DROP TABLE t", "error"));
     assert_true(may_change("shop", "SET STATEMENT a='b' FOR DROP TABLE t", "t"));
+    assert_true(may_change("shop", "SET STATEMENT a=1.0FOR ALTER TABLE t DROP PERIOD FOR p", "t"));
     assert_true(
         may_change("shop", "SET STATEMENT a='\\'' FOR ALTER TABLE t COMMENT ' FOR x'", "t"));
 }
