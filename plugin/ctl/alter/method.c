@@ -108,9 +108,10 @@ static bool is_stored(const struct ls_alter_column *c)
     return c->stored[0] != '\0';
 }
 
-/* Only the definition shows whether a node has run the statement. Unless that is sure to change,
- * nodes that have run it stay beside nodes that have not, so it must leave the content alone. A
- * rebuild in place does; one in which the server copies computes stored columns again.
+/* After an interruption, only the definition shows whether a node has run the statement. Unless
+ * that is sure to change, nodes that have run it stay beside nodes that have not, so it must leave
+ * the content alone. A rebuild in place does; one in which the server copies computes stored
+ * columns again.
  * No index clause counts as a rebuild: the definition hides whether an index is the implicit one of
  * a present or former foreign key, which the server drops when a later index covers it. */
 static bool check_outcome(struct ls_alter_run *r, const struct ls_alter_plan *p, bool in_place)
@@ -199,7 +200,7 @@ static bool moves_counter(const struct ls_alter_plan *p)
 }
 
 /* The statement must give every node the same rows. */
-static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
+static bool check_values(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     for (size_t i = 0; i < p->changed.column_count; i++) {
         const struct ls_alter_column *c = &p->changed.columns[i];
@@ -221,7 +222,12 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
         return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
                          "AUTO_INCREMENT=N to the change");
     }
-    return check_outcome(r, p, false) && ls_alter_settings_check_zone(r) && check_cluster(r, p) &&
+    return ls_alter_settings_check_zone(r);
+}
+
+static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    return check_values(r, p) && check_outcome(r, p, false) && check_cluster(r, p) &&
            ls_alter_local_check_statement(r, true);
 }
 
@@ -241,6 +247,17 @@ static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
                          "Add one in the same change");
     }
     return true;
+}
+
+/* A plain ALTER TABLE runs on each node too, so it is no way around check_values(). */
+static bool refuse_all(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    bool same_rows = check_values(r, p);
+
+    r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_GOING : r->end;
+    return REFUSE(r, "no method can make the change. %s%s", p->passed_over.text,
+                  same_rows ? LS_ALTER_ALTERNATIVE
+                            : "A plain ALTER TABLE may leave the nodes with different rows");
 }
 
 bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
@@ -275,5 +292,5 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
                        r->why.text);
         r->end = LS_ALTER_GOING;
     }
-    return REFUSE(r, "no method can make the change. %s" LS_ALTER_ALTERNATIVE, p->passed_over.text);
+    return refuse_all(r, p);
 }
