@@ -61,10 +61,7 @@ expect "also if it is dropped first" is_refused t.child "DROP KEY up, ADD KEY up
 expect "once the foreign key is gone, a copy replaces its index" made_by copy t.orphan "ADD INDEX former (p)"
 expect "another index shows" is_planned t.r "ADD INDEX (v)"
 expect "a copy sets the counter" made_by copy t.counted "AUTO_INCREMENT=100000, FORCE"
-expect "a rebuild in place keeps stored columns" made_by online t.dated FORCE
-expect "also by storage engine" made_by online t.child "ENGINE = InnoDB"
-expect "a table without them is rebuilt behind a fence too" ctl_exits 0 1 alter t.r FORCE --method=fenced
-expect "and no SST is announced" ctl_said "One that is down needs none"
+expect "a rebuild announces the SST" is_planned t.dated FORCE
 expect "a new foreign key shows, whatever its name" is_planned t.child "ADD CONSTRAINT fk_default FOREIGN KEY $parent"
 expect "also without one" is_planned t.child "ADD FOREIGN KEY $parent"
 expect "or in place of another" is_planned t.child "DROP FOREIGN KEY up, ADD CONSTRAINT other FOREIGN KEY $parent"
@@ -74,7 +71,11 @@ expect "and a new comment" is_planned t.texts "FORCE, COMMENT 'rebuilt'"
 log_mark 2
 must node_start 2
 expect "the node returns by IST" came_back_by_ist 2
-expect "with the same rows" ctl_exits 0 1 verify
+expect "a rebuild in place keeps stored columns" made_by online t.dated FORCE
+expect "also by storage engine" made_by online t.child "ENGINE = InnoDB"
+expect_same "with their values" "2024-01-02 2024-01-02" "$(ask 2 "SELECT dated.d, child.d FROM t.dated, t.child")"
+expect "a table without them is rebuilt behind a fence too" ctl_exits 0 1 alter t.r FORCE --method=fenced
+expect "the nodes have the same rows" ctl_exits 0 1 verify
 expect "and the counter" defined 2 t.counted "AUTO_INCREMENT=1000[0-9]{2} "
 must sql 1 "ALTER TABLE t.orphan ADD INDEX wider (p, q)"
 for i in 1 2; do

@@ -277,10 +277,7 @@ static void print_local_plan(const struct alter *a)
         print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
-    ls_ctl_say(LS_CTL_PLAIN, "%s",
-               p->shows ? "A node that is down or restarts meanwhile will need an SST"
-                        : "A node that restarts meanwhile will need an SST. One that is down needs "
-                          "none if the definition stays the same: its table is then not rebuilt");
+    ls_ctl_say(LS_CTL_PLAIN, "A node that is down or restarts meanwhile will need an SST");
 }
 
 static bool run_local(struct alter *a)
@@ -319,7 +316,8 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
     }
     ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
                a->local.changed ? "most nodes had made it already, so it stands"
-                                : "the table is unchanged");
+                                : "the definition is unchanged. If it was a plain rebuild, some "
+                                  "nodes may have made it: run it again");
     return true;
 }
 

@@ -46,9 +46,17 @@ static bool takes_part(const struct ls_alter_local *l, const struct ls_alter_wor
     return is_alive(w) && w->open.member && w->open.seqno == l->seqno;
 }
 
+/* A plain rebuild keeps the definition, so only this run's answer shows it. It counts all the same:
+ * the rebuilt table may accept rows and DDL that the old one refuses. */
 static bool is_done(const struct ls_alter_local *l, const struct ls_alter_worker *w)
 {
-    return w->open.started && w->definition != l->before;
+    return w->open.started && (w->succeeded || w->definition != l->before);
+}
+
+static bool is_alike(const struct ls_alter_local *l, const struct ls_alter_worker *a,
+                     const struct ls_alter_worker *b)
+{
+    return a->definition == b->definition && is_done(l, a) == is_done(l, b);
 }
 
 static int64_t position_of(const struct ls_alter_worker *w)
@@ -366,12 +374,12 @@ static size_t count_alike(const struct ls_alter_local *l, const struct ls_alter_
 
     EACH_WORKER(l, w)
     {
-        count += takes_part(l, w) && (like == NULL || w->definition == like->definition);
+        count += takes_part(l, w) && (like == NULL || is_alike(l, w, like));
     }
     return count;
 }
 
-/* A node of the cluster with the most frequent definition; the new one wins a tie. */
+/* A node of the cluster with the most frequent result; the new table wins a tie. */
 static struct ls_alter_worker *find_winner(const struct ls_alter_local *l)
 {
     struct ls_alter_worker *winner = NULL;
@@ -422,27 +430,26 @@ static bool conclude(struct ls_alter_local *l)
 {
     const struct ls_alter_worker *winner = find_winner(l);
     struct ls_ctl_buf request = {0};
-    bool made = is_done(l, winner), succeeded = true, failed = true;
+    bool made = is_done(l, winner), failed = true;
 
     ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
     EACH_WORKER(l, w)
     {
-        if (takes_part(l, w) && w->definition == winner->definition) {
+        if (takes_part(l, w) && is_alike(l, w, winner)) {
             ls_ctl_buf_add(&request, ",%s", w->uuid);
-            succeeded = succeeded && w->succeeded;
             failed = failed && w->error != NULL;
         } else if (made || w->open.started || w->statement != NULL) {
             ls_ctl_warn("%s is not known to have the table that the other nodes have (%s). It "
                         "leaves the cluster: restart it, and it receives an SST",
                         w->node->name,
                         w->error != NULL ? w->error
-                        : is_alive(w)    ? "its definition differs"
+                        : is_alive(w)    ? "its result differs"
                                          : w->node->error);
         }
     }
     bool ok = close_change(l, winner->definition, request.text);
-    /* A rebuild leaves the definition as it is; a statement that has failed has not changed it. */
-    l->changed = ok && !failed && (made || succeeded);
+    /* If the statement has failed, a new definition is another statement's. */
+    l->changed = ok && made && !failed;
     ls_ctl_buf_free(&request);
     return ok;
 }
