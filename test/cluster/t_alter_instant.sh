@@ -44,6 +44,7 @@ expect "but not in a column that is only renamed" made_by instant 1 "RENAME COLU
 for default in "USER()" CURRENT_USER "(@@port)"; do
     expect "$default is refused" ctl_exits 4 1 alter t.a "ADD w VARCHAR(99) DEFAULT $default"
     expect "with the reason" ctl_said "may give each node other values"
+    expect "and a warning of the plain statement" ctl_said "plain ALTER TABLE may leave the nodes with different rows"
 done
 
 must rows_table a 3
@@ -53,10 +54,13 @@ expect "a plain ALTER TABLE gives each node its own values" test "$(contents 1)"
 must rows_table a 3
 must sql 1 "ALTER TABLE t.a ADD UNIQUE (n), ADD INDEX (s)"
 must node_stop 2
-expect "a node is down" ctl_exits 0 1 alter t.a "DROP INDEX s"
+expect "a node is down" ctl_exits 0 1 alter t.a "DROP INDEX s" --json
+expect "and is reported" ctl_json "len(j['not_compared']) == 1"
+must ctl_exits 0 1 alter t.a "ADD d DATETIME DEFAULT NOW()"
+expect "as is its unknown zone" ctl_said "reads each host's time zone"
 log_mark 2
 must node_start 2 --loose-alter-algorithm=INSTANT
-expect "and needs no SST" came_back_by_ist 2
+expect "it needs no SST" came_back_by_ist 2
 expect "its alter_algorithm does not count" made_by instant 1 "DROP INDEX n"
 if [ "$(sql 2 "SET GLOBAL alter_algorithm = COPY; SHOW GLOBAL VARIABLES LIKE 'alter_algorithm'" | cut -f 2)" = COPY ]; then
     expect "unless it makes every change a copy" ctl_exits 4 1 alter t.a "ADD c INT" --method=instant

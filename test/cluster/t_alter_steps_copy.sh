@@ -5,5 +5,5 @@
 . "$(dirname "$0")/alter.sh"
 . "$(dirname "$0")/alter_steps.sh"
 test_begin
-at_each_step copy '^ALTER TABLE .*_new' 1 '^CREATE TRIGGER' 2 '^SET STATEMENT .* INSERT INTO' 1 "phase = 'swap'" 1 \
+at_each_step copy 'FOR ALTER TABLE .*_new' 1 '^CREATE TRIGGER' 2 '^SET STATEMENT .* INSERT INTO' 1 "phase = 'swap'" 1 \
     '^RENAME TABLE' 1 '^DROP TRIGGER' 2 '^DROP TABLE .*_job' 1

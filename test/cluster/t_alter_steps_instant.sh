@@ -5,4 +5,4 @@
 . "$(dirname "$0")/alter.sh"
 . "$(dirname "$0")/alter_steps.sh"
 test_begin
-at_each_step instant '^ALTER TABLE .*_try' 1 '^ALTER TABLE .t...m. ' 1
+at_each_step instant '^ALTER TABLE .*_try' 1 'FOR ALTER TABLE .t...m. ' 1

@@ -4,6 +4,8 @@
 #include "plugin/ctl/alter/defaults.h"
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/settings.h"
+#include "plugin/ctl/frame/facts.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/provider/mariadb/statement.h"
 
@@ -13,9 +15,6 @@
 #include <string.h>
 
 #define WHAT "alter the table"
-#define SHOW                                                                                       \
-    "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', sql_quote_show_create=1 "  \
-    "FOR SHOW CREATE TABLE %s"
 
 /* With that setting the server copies the table, whatever ALGORITHM says. */
 static bool always_copies(const struct ls_ctl_cluster *c)
@@ -46,22 +45,10 @@ bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
     return r->end == LS_ALTER_GOING;
 }
 
-/* For free(); NULL without rows. */
-static char *take_definition(json_t *rows)
-{
-    char *text =
-        rows != NULL
-            ? ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"))
-            : NULL;
-
-    json_decref(rows);
-    return text;
-}
-
 /* The run's own node must answer: it leaves the cluster if the statement fails on most nodes. */
 static char *own_definition(struct ls_alter_run *r)
 {
-    return take_definition(ls_alter_rows(r, "read the table's definition", SHOW, r->quoted.text));
+    return ls_alter_comparable_definition(r, r->table);
 }
 
 /* This method does not need the other nodes to accept the account, or to be Synced. */
@@ -72,7 +59,8 @@ static char *other_definition(const struct ls_alter_run *r, size_t index)
     if (!ls_alter_nodes_is_member(&r->cluster, index) || !ls_ctl_is_synced(n)) {
         return NULL;
     }
-    char *text = take_definition(ls_ctl_rows(n, SHOW, r->quoted.text));
+    char *text =
+        ls_alter_take_definition(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
     return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_ctl_alloc(1) : text;
 }
 
@@ -99,6 +87,34 @@ static char **read_other_versions(struct ls_alter_run *r)
     return old;
 }
 
+static void report_not_compared(const char *name, struct ls_alter_instant *out)
+{
+    json_array_append_new(out->not_compared, ls_ctl_json_text(name));
+    ls_ctl_warn(
+        "the table on %s was not compared. lockstepctl status shows DDL that has failed there",
+        name);
+}
+
+/* A missing node is no member now, but executes the statement in its IST. */
+static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_plan *p,
+                           struct ls_alter_instant *out)
+{
+    json_t *missing = ls_ctl_missing(&r->cluster);
+
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        const json_t *row = json_array_get(missing, i);
+        if (!ls_ctl_member_is(row, "arbitrator")) {
+            report_not_compared(ls_ctl_json_get(row, "name"), out);
+        }
+    }
+    json_decref(missing);
+    if (json_array_size(out->not_compared) > 0 && ls_alter_plan_reads_zone(r, p) &&
+        strcmp(ls_ctl_variable(r->node, "time_zone"), "SYSTEM") == 0) {
+        ls_ctl_warn("the change reads each host's time zone, so a node that was not compared may "
+                    "get other values. Run lockstepctl verify when all nodes are Synced");
+    }
+}
+
 /* The own node is read twice, so that other DDL in between is not taken for a difference. `old` is
  * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition. */
 static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, const char *own_old,
@@ -119,10 +135,7 @@ static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, 
                       "and compare the nodes with lockstepctl verify",
                       n->name, r->node->name);
     } else if (!equal && after != NULL) {
-        json_array_append_new(out->not_compared, ls_ctl_json_text(n->name));
-        ls_ctl_warn(
-            "the table on %s was not compared. lockstepctl status shows DDL that has failed there",
-            n->name);
+        report_not_compared(n->name, out);
     }
     free(before);
     free(other);
@@ -133,33 +146,35 @@ static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, 
 /* What the statement reads, and the server does not replicate, becomes a part of its text. An
  * applier has the settings of its node at its start. It gets the time in whole seconds, and adds a
  * fraction of its own. */
-static bool write_prefix(struct ls_alter_run *r, const struct ls_alter_plan *p,
-                         struct ls_ctl_buf *prefix)
+static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *p,
+                            struct ls_ctl_buf *sql)
 {
     bool fraction = ls_alter_has_column(&p->changed, ls_alter_takes_fraction);
     int64_t now = 0;
-
-    if (!fraction && !ls_alter_has_column(&p->changed, ls_alter_takes_session) &&
-        !ls_alter_plan_reads_zone(r, p)) {
-        return true;
-    }
     bool ok = !fraction || ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
-    ls_ctl_buf_add(prefix, "SET STATEMENT ");
+
+    ls_ctl_buf_add(sql, "SET STATEMENT ");
     if (fraction) {
-        ls_ctl_buf_add(prefix, "timestamp=%" PRId64 ", ", now);
+        ls_ctl_buf_add(sql, "timestamp=%" PRId64 ", ", now);
     }
-    ls_alter_settings_add_for_values(r, prefix);
-    ls_ctl_buf_add(prefix, " FOR ");
+    if (fraction || ls_alter_has_column(&p->changed, ls_alter_takes_session) ||
+        ls_alter_plan_reads_zone(r, p)) {
+        ls_alter_settings_add_for_values(r, sql);
+        ls_ctl_buf_add(sql, ", ");
+    }
+    ls_alter_settings_add_for_appliers(r, sql);
+    ls_ctl_buf_add(sql, " FOR ALTER TABLE %s ", r->quoted.text);
+    ls_alter_settings_add_clauses(r, sql);
+    ls_ctl_buf_add(sql, LS_STATEMENT_OWN_ALGORITHM "%s", p->algorithm);
     return ok;
 }
 
-static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char *prefix,
+static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
                     struct ls_alter_instant *out)
 {
     struct ls_ctl_node *n = r->node;
 
-    out->changed = ls_ctl_exec(n, "%sALTER TABLE %s %s" LS_STATEMENT_OWN_ALGORITHM "%s", prefix,
-                               r->quoted.text, r->change.text.text, p->algorithm);
+    out->changed = ls_ctl_exec(n, "%s", sql);
     if (out->changed) {
         return true;
     }
@@ -176,16 +191,16 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char 
 bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    struct ls_ctl_buf prefix = {0};
+    struct ls_ctl_buf sql = {0};
     char *own_old = own_definition(r), **old = read_other_versions(r);
-    bool ok = own_old != NULL && write_prefix(r, p, &prefix) &&
-              execute(r, p, ls_ctl_buf_text(&prefix), out);
+    bool ok = own_old != NULL && write_statement(r, p, &sql) && execute(r, p, sql.text, out);
 
     if (out->changed) {
         out->not_compared = json_array();
         for (size_t i = 1; ok && i < r->cluster.count; i++) {
             ok = compare_with(r, i, old[i], own_old, out);
         }
+        report_unasked(r, p, out);
         out->changed = ok;
         out->in_doubt = !ok;
     }
@@ -194,6 +209,6 @@ bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
     }
     free(old);
     free(own_old);
-    ls_ctl_buf_free(&prefix);
+    ls_ctl_buf_free(&sql);
     return ok;
 }

@@ -194,8 +194,12 @@ static bool write_fence(struct ls_alter_local *l, struct ls_ctl_buf *request)
 /* For free(). */
 static char *statement_of(const struct ls_alter_run *r, bool fenced)
 {
-    return ls_ctl_format("ALTER TABLE %s %s%s", r->quoted.text,
-                         fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ", r->change.text.text);
+    struct ls_ctl_buf sql = {0};
+
+    ls_ctl_buf_add(&sql, "ALTER TABLE %s %s", r->quoted.text,
+                   fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ");
+    ls_alter_settings_add_clauses(r, &sql);
+    return sql.text;
 }
 
 /* The query event lacks most of the workers' settings, so they become a part of its text. */

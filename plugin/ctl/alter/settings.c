@@ -2,6 +2,7 @@
 #include "plugin/ctl/alter/settings.h"
 
 #include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/utf8.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -34,16 +35,41 @@ void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ct
     }
 }
 
+static bool has_old_mode(const struct ls_alter_run *r, const char *flag)
+{
+    return strstr(ls_ctl_variable(r->node, "old_mode"), flag) != NULL;
+}
+
+/* The other flags of old_mode change no table, and some are errors on an older series. */
+void ls_alter_settings_add_for_appliers(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    static const char *const flags[] = {"UTF8_IS_UTF8MB3", "ZERO_DATE_TIME_CAST"};
+    const char *comma = "";
+
+    add_setting(r, "system_versioning_alter_history", sql);
+    ls_ctl_buf_add(sql, ", old_mode='");
+    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
+        if (has_old_mode(r, flags[i])) {
+            ls_ctl_buf_add(sql, "%s%s", comma, flags[i]);
+            comma = ",";
+        }
+    }
+    ls_ctl_buf_add(sql, "'");
+}
+
 void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
 {
-    static const char *const names[] = {"innodb_strict_mode", "system_versioning_alter_history",
-                                        "old_mode"};
-
     ls_alter_settings_add_for_values(r, sql);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        ls_ctl_buf_add(sql, ", ");
-        add_setting(r, names[i], sql);
-    }
+    ls_ctl_buf_add(sql, ", ");
+    add_setting(r, "innodb_strict_mode", sql);
+    ls_ctl_buf_add(sql, ", ");
+    ls_alter_settings_add_for_appliers(r, sql);
+}
+
+void ls_alter_settings_add_clauses(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
+{
+    ls_alter_utf8_spell_out(r->change.text.text,
+                            has_old_mode(r, "UTF8_IS_UTF8MB3") ? "utf8mb3" : "utf8mb4", sql);
 }
 
 void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql)

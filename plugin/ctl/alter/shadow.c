@@ -1,6 +1,8 @@
 /* Creates, renames and removes the shadow table; see shadow.h. */
 #include "plugin/ctl/alter/shadow.h"
 
+#include "plugin/ctl/alter/nodes.h"
+#include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/alter/triggers.h"
 
 #include <inttypes.h>
@@ -21,6 +23,68 @@ static bool create_alike(struct ls_alter_copy *c, const char *what)
                          r->names.shadow, r->db, r->table);
 }
 
+static bool apply_change(struct ls_alter_run *r, const char *what)
+{
+    struct ls_ctl_buf sql = {0};
+
+    ls_ctl_buf_add(&sql, "SET STATEMENT ");
+    ls_alter_settings_add_for_appliers(r, &sql);
+    ls_ctl_buf_sql(&sql, " FOR ALTER TABLE `%s`.`%s` ", r->db, r->names.shadow);
+    ls_alter_settings_add_clauses(r, &sql);
+    bool ok = ls_ctl_exec(r->node, "%s", sql.text) || ls_alter_failed(r, what);
+    ls_ctl_buf_free(&sql);
+    return ok;
+}
+
+struct definitions {
+    const struct ls_ctl_node *node;
+    char *original, *shadow;
+};
+
+static bool read_definitions(struct ls_alter_run *r, struct definitions *d)
+{
+    *d = (struct definitions){r->node, ls_alter_comparable_definition(r, r->table), NULL};
+    d->shadow = d->original != NULL ? ls_alter_comparable_definition(r, r->names.shadow) : NULL;
+    return d->shadow != NULL;
+}
+
+/* Two versions of the server may print one table differently. */
+static bool compare_node(struct ls_alter_run *r, void *ctx)
+{
+    const struct definitions *own = ctx;
+    struct definitions other;
+
+    if (r->node == own->node ||
+        strcmp(ls_ctl_variable(r->node, "version"), ls_ctl_variable(own->node, "version")) != 0) {
+        return true;
+    }
+    bool ok = read_definitions(r, &other);
+    if (ok && strcmp(other.original, own->original) == 0 &&
+        strcmp(other.shadow, own->shadow) != 0) {
+        ok = ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                           "the change gives another definition on %s than on %s. Compare their "
+                           "settings, and see their error logs",
+                           r->node->name, own->node->name);
+    }
+    free(other.original);
+    free(other.shadow);
+    return ok;
+}
+
+/* Each node has made its own shadow table, and some settings are beyond SET STATEMENT. Equal tables
+ * must have given equal ones before a row is written: a node that cannot apply it would leave. */
+static bool compare_nodes(struct ls_alter_run *r)
+{
+    struct definitions own;
+    int64_t view;
+    bool ok = read_definitions(r, &own) && ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &view) &&
+              ls_alter_nodes_each(r, compare_node, &own);
+
+    free(own.original);
+    free(own.shadow);
+    return ok;
+}
+
 bool ls_alter_shadow_create(struct ls_alter_copy *c)
 {
     struct ls_alter_run *r = c->run;
@@ -28,11 +92,8 @@ bool ls_alter_shadow_create(struct ls_alter_copy *c)
 
     return ls_alter_job_sweep(c->job, false) &&
            ls_alter_job_renew(c->job, c->plan->original.definition) && create_alike(c, what) &&
-           (ls_ctl_exec(r->node, "ALTER TABLE `%s`.`%s` %s", r->db, r->names.shadow,
-                        r->change.text.text) ||
-            ls_alter_failed(r, what)) &&
-           ls_alter_sleep(r, 0) && ls_alter_triggers_create(r, c->plan) &&
-           ls_alter_job_enter(c->job, LS_ALTER_COPY);
+           apply_change(r, what) && compare_nodes(r) && ls_alter_sleep(r, 0) &&
+           ls_alter_triggers_create(r, c->plan) && ls_alter_job_enter(c->job, LS_ALTER_COPY);
 }
 
 static bool read_counter(struct ls_alter_run *r, const char *name, uint64_t *counter)

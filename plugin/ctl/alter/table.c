@@ -151,7 +151,7 @@ bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists)
     return ok;
 }
 
-char *ls_alter_definition_in(const char *create)
+static char *definition_in(const char *create)
 {
     static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
     const char *at = create + strcspn(create, "`");
@@ -172,6 +172,15 @@ char *ls_alter_definition_in(const char *create)
     return text;
 }
 
+char *ls_alter_take_definition(json_t *rows)
+{
+    const char *create = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
+    char *text = rows != NULL ? definition_in(create) : NULL;
+
+    json_decref(rows);
+    return text;
+}
+
 char *ls_alter_definition(struct ls_alter_run *r, const char *name)
 {
     bool exists;
@@ -182,13 +191,13 @@ char *ls_alter_definition(struct ls_alter_run *r, const char *name)
     if (!exists) {
         return ls_ctl_alloc(1);
     }
-    json_t *rows = ls_alter_rows(r, WHAT, "SHOW CREATE TABLE `%s`.`%s`", r->db, name);
-    char *text =
-        rows == NULL
-            ? NULL
-            : ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
-    json_decref(rows);
-    return text;
+    return ls_alter_take_definition(
+        ls_alter_rows(r, WHAT, "SHOW CREATE TABLE `%s`.`%s`", r->db, name));
+}
+
+char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name)
+{
+    return ls_alter_take_definition(ls_alter_rows(r, WHAT, LS_ALTER_SHOW_COMPARABLE, r->db, name));
 }
 
 bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other)

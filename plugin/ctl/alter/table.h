@@ -52,8 +52,13 @@ bool ls_alter_has_primary_key(const struct ls_alter_table *t);
 /* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is
  * missing. NULL after a failure. */
 char *ls_alter_definition(struct ls_alter_run *r, const char *name);
-/* The same from the text of SHOW CREATE TABLE. */
-char *ls_alter_definition_in(const char *create);
+/* The same as any node of this version prints it, once it has caught up. The table must exist. */
+char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name);
+#define LS_ALTER_SHOW_COMPARABLE                                                                   \
+    "SET STATEMENT wsrep_sync_wait=15, sql_mode='', time_zone='+00:00', sql_quote_show_create=1 "  \
+    "FOR SHOW CREATE TABLE `%s`.`%s`"
+/* The same from the rows of SHOW CREATE TABLE, which it frees. NULL gives NULL. */
+char *ls_alter_take_definition(json_t *rows);
 bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
 
 /* Counts the table's triggers that belong to the current copy, and names one that is not ours at

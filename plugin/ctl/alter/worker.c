@@ -173,10 +173,9 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w)
         w->definition = 0;
         return keep(w, w->node->mysql != NULL && w->node->error_number == ER_NO_SUCH_TABLE);
     }
-    char *text = ls_alter_definition_in(ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
+    char *text = ls_alter_take_definition(rows);
     w->definition = ls_hash64(text, strlen(text));
     free(text);
-    json_decref(rows);
     return true;
 }
 

@@ -1,5 +1,6 @@
 /* How lockstepctl alter reads a change and a table's name. */
 #include "plugin/ctl/alter/change.h"
+#include "plugin/ctl/alter/utf8.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -136,6 +137,31 @@ static void splits_names(void **state)
     }
 }
 
+static void spells_out_utf8(void **state)
+{
+    static const char *const cases[][2] = {
+        {"ADD utf8 TEXT CHARSET UTF8 COLLATE utf8_bin", "ADD utf8 TEXT CHARSET @ COLLATE @_bin"},
+        {"ADD (a TEXT char set 'utf8')", "ADD (a TEXT char set '@')"},
+        {"CONVERT TO CHARACTER SET `utf8`", "CONVERT TO CHARACTER SET `@`"},
+        {"DEFAULT CHARSET = utf8 COLLATE=\"utf8_bin\"", "DEFAULT CHARSET = @ COLLATE=\"@_bin\""},
+        {"ADD CHECK (CONVERT(a USING utf8) > _utf8'')", "ADD CHECK (CONVERT(a USING @) > _@'')"},
+        {"ADD CHECK (charset = 'utf8'), CHARSET=utf8", "ADD CHECK (charset = 'utf8'), CHARSET=@"},
+        {"CHARSET utf8mb3 COLLATE utf8mb3_bin COMMENT 'CHARSET utf8'", NULL},
+        {"CHANGE charset utf8 INT, CHANGE COLUMN charset utf8 INT", NULL},
+        {"CHANGE IF EXISTS charset utf8 INT, CHANGE t.collate utf8_bin INT", NULL},
+        {"ADD `_utf8` SET('utf8') DEFAULT 'utf8', DROP t._utf8", NULL},
+        {"COLLATE '", NULL},
+    };
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct ls_ctl_buf out = {0};
+
+        ls_alter_utf8_spell_out(cases[i][0], "@", &out);
+        assert_string_equal(out.text, cases[i][cases[i][1] != NULL]);
+        ls_ctl_buf_free(&out);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -144,6 +170,7 @@ int main(void)
         cmocka_unit_test(rejects_what_is_no_list_of_clauses),
         cmocka_unit_test(refuses_what_must_not_run_on_a_copy),
         cmocka_unit_test(splits_names),
+        cmocka_unit_test(spells_out_utf8),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
