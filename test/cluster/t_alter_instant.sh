@@ -46,6 +46,10 @@ for default in "USER()" CURRENT_USER "(@@port)"; do
     expect "with the reason" ctl_said "may give each node other values"
     expect "and a warning of the plain statement" ctl_said "plain ALTER TABLE may leave the nodes with different rows"
 done
+for default in "(1 / 3)" "UTC_TIMESTAMP(3)"; do
+    must ctl_exits 4 1 alter t.a "MODIFY n BIGINT, ADD w VARCHAR(99) DEFAULT $default" --method=online
+    expect "$default gets that warning too" ctl_said "plain ALTER TABLE may leave the nodes with different rows"
+done
 
 must rows_table a 3
 must sql 1 "ALTER TABLE t.a ADD r DOUBLE DEFAULT RAND()"

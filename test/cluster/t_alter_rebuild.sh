@@ -34,6 +34,12 @@ must alter_ends 137
 expect "a rebuild that was killed half way is finished" ctl_exits 0 2 alter t.b FORCE
 expect_same "on both nodes" "Dynamic Dynamic" "$(row_format 1 b) $(row_format 2 b)"
 
+must alter_until "ddl.change.*start," 2 1 t.b FORCE
+alter_signal KILL
+must alter_ends 137
+must ctl_exits 0 2 alter t.b --cancel --json
+expect "one that is cancelled is reported as uncertain" ctl_said "only some nodes may have made it"
+
 must node_stop 2
 must ctl_exits 0 1 alter t.c FORCE
 log_mark 2

@@ -316,8 +316,10 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
     }
     ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
                a->local.changed ? "most nodes had made it already, so it stands"
-                                : "the definition is unchanged. If it was a plain rebuild, some "
-                                  "nodes may have made it: run it again");
+                                : "the definition is unchanged");
+    if (!a->local.changed) {
+        ls_ctl_warn("if it was a plain rebuild, only some nodes may have made it: run it again");
+    }
     return true;
 }
 

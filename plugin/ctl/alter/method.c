@@ -249,10 +249,14 @@ static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
     return true;
 }
 
-/* A plain ALTER TABLE runs on each node too, so it is no way around check_values(). */
+/* A plain ALTER TABLE runs on each node too, so it is no way around check_values(). It also
+ * lacks the settings and the time that this command gives to all nodes. */
 static bool refuse_all(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    bool same_rows = check_values(r, p);
+    bool same_rows = !ls_alter_has_column(&p->changed, ls_alter_takes_session) &&
+                     !ls_alter_has_column(&p->changed, ls_alter_takes_fraction) &&
+                     !ls_alter_has_column(&p->changed, ls_alter_stores_session) &&
+                     check_values(r, p);
 
     r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_GOING : r->end;
     return REFUSE(r, "no method can make the change. %s%s", p->passed_over.text,
