@@ -30,7 +30,7 @@ static void publish(struct ls_open_change *c)
 void ls_change_init(struct ls_provider *p)
 {
     ls_mutex_init(&p->change.lock);
-    p->change.guard = ls_guard_create(&p->change.open);
+    p->change.guard = ls_guard_create(&p->change.open, &p->delivered_seqno, &p->apply_order);
     if (p->data.ddl_seqno == LS_CHANGE_MARK) {
         p->change.state = LS_CHANGE_HEIR;
         p->change.marked = true; /* the mark of rule 22 may go before the change has ended */

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/mariadb/table_maps.h"
+#include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -25,6 +26,8 @@
 
 struct ls_guard {
     const atomic_bool *open;
+    const _Atomic int64_t *delivered;
+    const struct ls_monitor *applied;
     ls_mutex lock;
     ls_cond changed;
     /* Written by the sweeper, under the lock, while no gate runs: */
@@ -307,6 +310,18 @@ static void *run_gate(void *arg)
 
 /* ---- start and end ---- */
 
+/* A write-set that began before `running` was set has not entered the guard, and takes its locks in
+ * any order. The server would end its deadlock with the statement or the gate by failing it. */
+static void await_unguarded(const struct ls_guard *g)
+{
+    int64_t last = atomic_load(g->delivered);
+
+    while (ls_monitor_position(g->applied) < last && atomic_load(&g->running) &&
+           atomic_load(g->open)) {
+        ls_thread_sleep(POLL_US);
+    }
+}
+
 static void guard_one(struct ls_guard *g)
 {
     struct ls_own_connection c;
@@ -343,6 +358,7 @@ static void *run_sweeper(void *arg)
         g->starting = true;
         atomic_store(&g->running, true);
         ls_mutex_unlock(&g->lock);
+        await_unguarded(g);
         guard_one(g);
         ls_mutex_lock(&g->lock);
         g->starting = false;
@@ -352,12 +368,15 @@ static void *run_sweeper(void *arg)
     return NULL;
 }
 
-struct ls_guard *ls_guard_create(const atomic_bool *open)
+struct ls_guard *ls_guard_create(const atomic_bool *open, const _Atomic int64_t *delivered,
+                                 const struct ls_monitor *applied)
 {
     struct ls_guard *g = calloc(1, sizeof(*g));
 
     LS_ASSERT(g != NULL);
     g->open = open;
+    g->delivered = delivered;
+    g->applied = applied;
     ls_mutex_init(&g->lock);
     ls_cond_init(&g->changed);
     return g;

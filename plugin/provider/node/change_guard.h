@@ -7,7 +7,7 @@
  * meets the exclusive lock kills it. Each failure discards all its work. Hence:
  *
  * - Appliers of the *near* tables run one at a time, and wait for the table's lock before they hold
- *   any other.
+ *   any other. The statement begins only when all write-sets from before the guard are applied.
  * - The gate, a thread, holds the weakest lock on the table. When the statement waits only for that
  *   one, the gate stops appliers, locks the near tables against writes, and lets the statement go.
  * - The sweeper, another thread, BF-aborts the local transactions for which either of them waits.
@@ -21,9 +21,11 @@
 #include <stdatomic.h>
 
 struct ls_guard;
+struct ls_monitor;
 
-/* open: the guard ends when this is false. */
-struct ls_guard *ls_guard_create(const atomic_bool *open);
+/* open: the guard ends when this is false. delivered, applied: the node's positions. */
+struct ls_guard *ls_guard_create(const atomic_bool *open, const _Atomic int64_t *delivered,
+                                 const struct ls_monitor *applied);
 void ls_guard_destroy(struct ls_guard *g);
 
 /* Guards the statements of this thread's connection, for as long as that holds any lock. near: the
