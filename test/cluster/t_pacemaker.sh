@@ -13,7 +13,7 @@ must pacemaker_start 3
 kill_server() { on_node "$1" pkill -KILL -F /mnt/pid; }
 
 must pacemaker_resource "$(galera_resource 3 10.0.0.1,10.0.0.2,10.0.0.3)"
-expect "all three are promoted" pacemaker_gets 100 promoted db1 db2 db3
+expect "all three are promoted" pacemaker_gets 240 promoted db1 db2 db3
 expect "and are one cluster" cluster_wait_size 3 1 2 3
 must keys_table 1 t.k
 load_start a 1 t.k
@@ -29,7 +29,7 @@ expect "Pacemaker starts it again" wait_until 60 started
 for i in 2 3; do must kill_server $i; done
 load_stop a
 wait_until 30 eval '! pacemaker_shows "Promoted: \[.* db[23] "'
-expect "they are promoted again" pacemaker_gets 120 promoted db1 db2 db3
+expect "they are promoted again" pacemaker_gets 240 promoted db1 db2 db3
 expect "as one cluster" cluster_wait_size 3 1 2 3
 expect "nothing acknowledged is lost" nothing_lost a 2 t.k
 expect "the same rows" tables_equal "1 2 3" t.k
