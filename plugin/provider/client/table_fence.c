@@ -84,9 +84,9 @@ static bool covers(const wsrep_key_t *key, const char *db, const char *table)
            (key->key_parts_num == 1 || key->key_parts[1].len == 0 || is_part(key, 1, table));
 }
 
-/* any_table: the statement may use tables that its keys do not name. */
+/* of_client: it is this session's statement, which may use tables that its keys do not name. */
 static bool uses_open_table(struct ls_open_change *c, struct ls_trx *toi, const wsrep_key_t *keys,
-                            size_t count, bool any_table, char reason[REASON_SIZE])
+                            size_t count, bool of_client, char reason[REASON_SIZE])
 {
     const char *db, *table;
     bool uses = false;
@@ -94,7 +94,7 @@ static bool uses_open_table(struct ls_open_change *c, struct ls_trx *toi, const 
     toi->fence_seen = atomic_load(&c->begun_at);
     ls_mutex_lock(&c->lock);
     for (size_t at = 0; !uses && ls_change_next_table(&c->begin, &at, &db, &table);) {
-        uses = any_table;
+        uses = of_client && ls_refuse_reads_definitions();
         for (size_t i = 0; !uses && i < count; i++) {
             uses = covers(&keys[i], db, table);
         }
@@ -113,8 +113,7 @@ bool ls_table_fence_refuses_statement(struct ls_provider *p, struct ls_trx *toi,
                                       const wsrep_key_t *keys, size_t count)
 {
     char reason[REASON_SIZE];
-    bool uses =
-        uses_open_table(&p->change, toi, keys, count, ls_refuse_reads_definitions(), reason);
+    bool uses = uses_open_table(&p->change, toi, keys, count, true, reason);
 
     if (uses) {
         (void)ls_server_fail_statement(reason);
