@@ -119,7 +119,7 @@ static bool check_outcome(struct ls_alter_run *r, const struct ls_alter_plan *p,
     bool computes = !in_place && ls_alter_has_column(&p->original, is_stored);
     bool rebuilds = r->change.only_rebuilds;
 
-    return p->shows || (rebuilds && !computes) ||
+    return changes_definition(&r->change, p) || (rebuilds && !computes) ||
            REFUSE(r,
                   "it may %s, and the definition may not show which nodes have made it. Add "
                   "another change to it, such as a new COMMENT",
@@ -280,7 +280,6 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
         !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view)) {
         return false;
     }
-    p->shows = changes_definition(&r->change, p);
     for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
         if (only != LS_ALTER_UNDECIDED && only != order[i]) {
             continue;

@@ -24,7 +24,6 @@ struct ls_alter_plan {
     const char *algorithm;  /* "INSTANT" or "NOCOPY"; NULL: the change reads the rows */
     bool without_lock;      /* the server accepts it with ALGORITHM=INPLACE, LOCK=NONE */
     bool super;             /* the account has that privilege */
-    bool shows;             /* the table is sure to print another definition afterwards */
     enum ls_alter_method method;
     struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
 
