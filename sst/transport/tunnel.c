@@ -44,6 +44,10 @@ void ls_tunnel_fail(struct ls_tunnel *t, const char *fmt, ...)
     va_start(args, fmt);
     vsnprintf(t->status.failure, sizeof(t->status.failure), fmt, args);
     va_end(args);
+    /* The halt makes the script exit, and the thread that notices that asks for the reason. */
+    ls_mutex_lock(&t->mutex);
+    t->shared.status = t->status;
+    ls_mutex_unlock(&t->mutex);
     close_link(t);
     ls_relay_halt(t);
 }
