@@ -155,6 +155,49 @@ expect_same "  and all nodes have both tables" "6 6 6 5 5 5" "$(ids r 1 2 3) $(i
 needed_by "another node creates a view of it" "CREATE VIEW t.v AS SELECT id FROM t.r"
 expect_same "  and all nodes have the view" "5 5 5" "$(ids v 1 2 3)"
 
+# fails_behind STATEMENT: node 2's statement is ordered before the drop, and node 1 applies neither until `catch_up`.
+fails_behind() {
+    begin 1
+    session_open holder 1
+    must session holder "LOCK TABLES t.taken WRITE"
+    must sql 2 "INSERT INTO t.taken SELECT COUNT(*) FROM t.taken; $1"
+    must sql 1 "KILL QUERY $(sql 1 "SELECT id FROM information_schema.processlist WHERE state = 'User lock'")"
+    proceed
+    must gets "1[03]"
+    must session client "DO 1"
+    session_close client
+}
+catch_up() { session_close holder; }
+must sql 2 "SET GLOBAL wsrep_provider_options = 'ddl.dismiss=$(status 2 wsrep_last_committed)'"
+fails_behind "DROP TABLE t.r"
+expect "a node that has not applied its drop needs an SST after a crash" is_marked 1
+catch_up
+expect_same "  the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
+expect "  and then so is the mark" wait_until 20 eval "! is_marked 1"
+fails_behind "RENAME TABLE t.r TO t.kept"
+expect_same "  and an earlier DROP TABLE is no mismatch" "[]" "$(status 2 lockstep_ddl_mismatches)"
+catch_up
+expect "an earlier RENAME TABLE makes it leave" wait_until 30 is_out 1
+must node_stop 1
+must node_start 1
+expect_same "  and all nodes have the renamed table" "5 5 5" "$(ids kept 1 2 3)"
+
+old r
+must wait_until 20 counts 1 1 t.r
+session_open client 1
+session_open holder 1
+must session holder "LOCK TABLES t.taken WRITE"
+seq -f 'INSERT INTO t.taken VALUES (%g);' 100 999 | client 2 &
+writer=$!
+is_held_back() { [ "$(status 1 wsrep_flow_control_active)" = true ]; }
+must wait_until 60 is_held_back
+session_send client "SET wsrep_sync_wait = 0; CREATE OR REPLACE TABLE t.r SELECT 1 AS a, 2 AS a"
+expect "a drop does not keep its locks until flow control ends" gets 1060
+catch_up
+session_close client
+must wait "$writer"
+expect_same "  and the table is gone on all nodes" "$gone" "$(ids r 1 2 3)"
+
 cut_off() {
     begin 1
     must space_cut 1

@@ -14,6 +14,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replacements.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -280,6 +281,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     ls_guard_leave(p->change.guard);
     finish(p, &r);
     if (r.toi.marked) { /* syncs that no other commit has to wait for */
+        ls_replacements_close_applied(p);
         ls_ddl_mark_end(p);
     }
 }

@@ -206,7 +206,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
         return WSREP_TRX_FAIL;
     }
     trx->conn = conn;
-    if (ls_submit_and_wait(p, trx, flags, trx->id, true) == LS_E_TOOBIG) {
+    if (ls_submit_and_wait(p, trx, flags, trx->id, LS_SUBMIT_UNTIL_ABORTED) == LS_E_TOOBIG) {
         return WSREP_SIZE_EXCEEDED;
     }
     return certify_decided(p, trx, meta);

@@ -6,7 +6,6 @@
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replacements.h"
 #include "plugin/provider/order/ddl_rules.h"
@@ -93,8 +92,8 @@ static enum ls_replace_action decide(struct ls_provider *p, const struct ls_repl
     return ls_ddl_after_replace(&e);
 }
 
-/* Returns whether that makes this node equal. */
-static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_replacement *r, bool locked)
+/* False: nothing is known to be ordered, and r is still the caller's. */
+static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, bool locked)
 {
     const struct ls_table_name *t = &r->name;
     struct subject s = {0};
@@ -103,7 +102,7 @@ static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_replacement
 
     describe(t, &s);
     int64_t seqno = ls_toi_order_for_appliers(p, &s.key, &(wsrep_buf_t){event, size},
-                                              &(wsrep_buf_t){s.note, s.note_size});
+                                              &(wsrep_buf_t){s.note, s.note_size}, locked);
     free(s.note);
     free(event);
     if (seqno == LS_SEQNO_UNDEFINED) {
@@ -112,26 +111,11 @@ static bool drop_on_all_nodes(struct ls_provider *p, const struct ls_replacement
     ls_info("CREATE OR REPLACE TABLE ... SELECT has failed after the server had dropped %s.%s. All "
             "nodes drop that table, with seqno %lld",
             t->db, t->table, (long long)seqno);
+    ls_replacements_close_at(p, r, seqno);
     if (!locked) {
         await_applied(p, seqno);
     }
-    ls_mutex_lock(&p->lock);
-    bool overtaken = r->linked != 0 && r->linked < seqno;
-    ls_mutex_unlock(&p->lock);
-    return !overtaken;
-}
-
-/* Returns whether the table is, or will be, what the log says. */
-static bool make_equal(struct ls_provider *p, const struct ls_replacement *r,
-                       struct ls_replace_ending e)
-{
-    /* It may have lost a conflict with another node's replacement, whose table is to stay. */
-    if (!e.locked && decide(p, r, e) != LS_REPLACE_EQUAL) {
-        await_applied(p, atomic_load(&p->delivered_seqno));
-    }
-    enum ls_replace_action action = decide(p, r, e);
-    return action == LS_REPLACE_EQUAL ||
-           (action == LS_REPLACE_DROP && drop_on_all_nodes(p, r, e.locked));
+    return true;
 }
 
 static struct ls_replacement *take_local(void)
@@ -146,12 +130,15 @@ static struct ls_replacement *take_local(void)
 static void end_uncommitted(struct ls_provider *p, struct ls_replacement *r,
                             struct ls_replace_ending e)
 {
-    if (make_equal(p, r, e)) {
+    /* It may have lost a conflict with another node's replacement, whose table is to stay. */
+    if (!e.locked && decide(p, r, e) != LS_REPLACE_EQUAL) {
+        await_applied(p, atomic_load(&p->delivered_seqno));
+    }
+    enum ls_replace_action action = decide(p, r, e);
+    if (action == LS_REPLACE_EQUAL) {
         ls_replacements_close(p, r);
-    } else if (!ls_replacements_abandon(p, r)) {
-        ls_fatal_diverge(p, "CREATE OR REPLACE TABLE ... SELECT has failed, and may have dropped "
-                            "its table on this node only");
-        ls_replacements_close(p, r);
+    } else if (action != LS_REPLACE_DROP || !drop_on_all_nodes(p, r, e.locked)) {
+        ls_replacements_abandon(p, r);
     }
 }
 

@@ -216,9 +216,12 @@ static bool await_window(struct ls_provider *p, struct ls_trx *trx, bool cancell
     return true;
 }
 
-static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
+static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, enum ls_submit_wait wait)
 {
-    if (!ls_streams_await_rollbacks(&p->streams, trx) || !await_window(p, trx, cancellable)) {
+    const bool cancellable = wait == LS_SUBMIT_UNTIL_ABORTED, at_once = wait == LS_SUBMIT_AT_ONCE;
+
+    if (!ls_streams_await_rollbacks(&p->streams, trx) ||
+        (!at_once && !await_window(p, trx, cancellable))) {
         return LS_E_INTERRUPTED;
     }
     struct ls_engine *e = ls_node_use_engine(p);
@@ -226,7 +229,7 @@ static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, bool canc
         return LS_E_NOT_PRIMARY;
     }
     enum ls_rc rc =
-        ls_engine_submit(e, &trx->sub, cancellable ? cancelled : yields_its_locks, false);
+        ls_engine_submit(e, &trx->sub, cancellable ? cancelled : yields_its_locks, at_once);
     ls_node_drop_engine(p);
     return rc;
 }
@@ -253,7 +256,7 @@ static bool is_withdrawn(struct ls_provider *p, struct ls_trx *trx)
 }
 
 enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_t flags,
-                              uint64_t trx_id, bool cancellable)
+                              uint64_t trx_id, enum ls_submit_wait wait)
 {
     ls_mutex_lock(&trx->lock);
     if (trx->state == LS_TRX_ABORTED) {
@@ -267,8 +270,8 @@ enum ls_rc ls_submit_and_wait(struct ls_provider *p, struct ls_trx *trx, uint32_
     prepare(p, trx, flags, trx_id);
     sample_send_queue(&p->counters);
     ls_server_wait_begin();
-    enum ls_rc rc = hand_over(p, trx, cancellable);
-    if (rc == LS_OK && cancellable && is_withdrawn(p, trx)) {
+    enum ls_rc rc = hand_over(p, trx, wait);
+    if (rc == LS_OK && wait == LS_SUBMIT_UNTIL_ABORTED && is_withdrawn(p, trx)) {
         rc = LS_E_INTERRUPTED;
     }
 

@@ -122,7 +122,7 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
 }
 
 int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
-                                  const wsrep_buf_t *event, const wsrep_buf_t *note)
+                                  const wsrep_buf_t *event, const wsrep_buf_t *note, bool locked)
 {
     const wsrep_conn_id_t conn = ls_server_connection_id();
     struct ls_trx *toi = ls_state_accepts_commits(p) ? ls_trx_create(&p->client->tois, conn) : NULL;
@@ -141,7 +141,8 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
     rc = rc == LS_OK ? ls_ws_add_data(toi->builder, note->ptr, note->len, false) : rc;
     if (rc == LS_OK) {
         rc = ls_submit_and_wait(p, toi, LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION,
-                                WSREP_UNDEFINED_TRX_ID, false);
+                                WSREP_UNDEFINED_TRX_ID,
+                                locked ? LS_SUBMIT_AT_ONCE : LS_SUBMIT_UNTIL_SENT);
     }
     if (rc != LS_OK || toi->state != LS_TRX_CERTIFIED) {
         (void)fail_start(p, toi, rc);
@@ -290,7 +291,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     enum ls_rc rc = build(p, toi, r);
     if (rc == LS_OK) {
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
-                                WSREP_UNDEFINED_TRX_ID, false);
+                                WSREP_UNDEFINED_TRX_ID, LS_SUBMIT_UNTIL_SENT);
     }
     wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, meta)
                                                                           : fail_start(p, toi, rc);

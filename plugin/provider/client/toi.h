@@ -15,8 +15,9 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
 struct ls_provider;
 
 /* Orders a statement of the provider's own, which an applier executes on this node too. Returns its
- * seqno; LS_SEQNO_UNDEFINED: it may not have been ordered. */
+ * seqno; LS_SEQNO_UNDEFINED: it may not have been ordered. locked: the client still holds the locks
+ * of its statement. */
 int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
-                                  const wsrep_buf_t *event, const wsrep_buf_t *note);
+                                  const wsrep_buf_t *event, const wsrep_buf_t *note, bool locked);
 
 #endif
