@@ -187,6 +187,7 @@ must wait_until 20 counts 1 1 t.r
 session_open client 1
 session_open holder 1
 must session holder "LOCK TABLES t.taken WRITE"
+must sql 1 "SET GLOBAL wsrep_provider_options = 'fc.time_limit=0'"
 seq -f 'INSERT INTO t.taken VALUES (%g);' 100 999 | client 2 &
 writer=$!
 is_held_back() { [ "$(status 1 wsrep_flow_control_active)" = true ]; }
@@ -216,9 +217,9 @@ expect_same "  and all nodes have the old table" "5 5 5" "$(ids r 1 2 3)"
 must node_stop 3
 cut_off "its node is cut off, and is the last one: the client gets an error"
 must node_kill 2
-must space_mend 1
 must sql 1 "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'"
 must node_wait 1 60
+must space_mend 1 # only now: node 2's kernel still sends its last heartbeats, in which it is primary
 expect "  it goes on alone" wait_until 20 eval "! is_marked 1"
 must node_launch 3
 expect "  a node that returns leaves" wait_until 60 log_says 3 "has recovered from interrupted DDL without this node"
