@@ -182,6 +182,20 @@ must node_stop 1
 must node_start 1
 expect_same "  and all nodes have the renamed table" "5 5 5" "$(ids kept 1 2 3)"
 
+begin 1
+session_open holder 1
+must session holder "LOCK TABLES t.taken WRITE"
+must sql 2 "INSERT INTO t.taken VALUES (99); CREATE VIEW t.early AS SELECT id FROM t.r"
+proceed
+is_replaced() { [ "$(ids r 2)" = 8 ]; }
+must wait_until 30 is_replaced
+catch_up
+expect "a view that is ordered before a replacement commits makes its node leave" wait_until 30 is_out 1
+session_close client
+must node_stop 1
+must node_start 1
+expect_same "  and all nodes have the view of the new table" "8 8 8" "$(ids early 1 2 3)"
+
 old r
 must wait_until 20 counts 1 1 t.r
 session_open client 1

@@ -607,6 +607,7 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
     ls_server_release_locks(trx->yielded);
     ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, NULL, NULL);
     ls_monitor_wait(&p->apply_order, trx->seqno - 1, -1, NULL, NULL);
+    ls_client_replace_replays(p);
     /* The server replays on a connection of its own, which ends before the release. */
     ls_trx_run_on(trx, ls_victim_connection(trx->id));
     wsrep_status_t rc = replay_entry(p, trx, trx_ctx);

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replacements.h"
 #include "plugin/provider/order/ddl_rules.h"
@@ -21,6 +22,7 @@
 
 static _Thread_local struct {
     bool noticed; /* at later syncs the table is the new one */
+    bool missed;  /* a statement before its replay has needed the old table */
     struct ls_replacement *open;
 } local;
 
@@ -122,7 +124,7 @@ static struct ls_replacement *take_local(void)
 {
     struct ls_replacement *r = local.open;
 
-    local.noticed = false;
+    local.noticed = local.missed = false;
     local.open = NULL;
     return r;
 }
@@ -157,11 +159,25 @@ const struct ls_table_name *ls_client_replace_table(void)
     return local.open != NULL ? &local.open->name : NULL;
 }
 
+void ls_client_replace_replays(struct ls_provider *p)
+{
+    if (local.open != NULL) {
+        ls_mutex_lock(&p->lock);
+        local.missed = local.open->linked != 0;
+        ls_mutex_unlock(&p->lock);
+    }
+}
+
 void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed)
 {
+    const bool missed = local.missed;
     struct ls_replacement *r = take_local();
 
     if (r != NULL && committed) {
+        if (missed) {
+            ls_fatal_diverge(p, "DDL has needed a table that CREATE OR REPLACE TABLE ... SELECT "
+                                "had dropped on this node only");
+        }
         void *connection = ls_server_leave_connection();
         ls_replacements_close(p, r);
         ls_server_enter_connection(connection);

@@ -15,6 +15,10 @@ void ls_client_replace_destroy(struct ls_provider *p);
 /* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
 const struct ls_table_name *ls_client_replace_table(void);
 
+/* Before this thread's transaction is replayed, with all earlier seqnos applied. A replacement has
+ * given up its lock meanwhile, so one of those may have missed its table. */
+void ls_client_replace_replays(struct ls_provider *p);
+
 /* At the release of each local transaction, on its thread. If the transaction was such a statement,
  * this returns only when the drop is ordered, or this node cannot order it. So the drop takes
  * effect before the client has its error. failed: the provider knows that it has. */
