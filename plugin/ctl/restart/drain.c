@@ -195,9 +195,9 @@ static bool count_clients(struct ls_ctl_node *n, struct clients *out)
     const json_t *row = json_array_get(rows, 0);
 
     free(out->users);
-    *out = (struct clients){ls_ctl_json_number(row, "connected", 0),
-                            ls_ctl_json_number(row, "busy", 0),
-                            ls_ctl_format("%s", ls_ctl_json_get(row, "users"))};
+    out->users = ls_ctl_format("%s", ls_ctl_json_get(row, "users"));
+    out->connected = ls_ctl_json_number(row, "connected", 0);
+    out->busy = ls_ctl_json_number(row, "busy", 0);
     json_decref(rows);
     return rows != NULL;
 }
