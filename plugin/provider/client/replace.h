@@ -16,7 +16,7 @@ void ls_client_replace_destroy(struct ls_provider *p);
 const struct ls_table_name *ls_client_replace_table(void);
 
 /* Before this thread's transaction is replayed, with all earlier seqnos applied. A replacement has
- * given up its lock meanwhile, so one of those may have missed its table. */
+ * released its lock meanwhile, so one of those may have missed its table. */
 void ls_client_replace_replays(struct ls_provider *p);
 
 /* At the release of each local transaction, on its thread. If the transaction was such a statement,
