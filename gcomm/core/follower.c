@@ -223,6 +223,14 @@ bool core_follower_prev_fits(struct ls_core *c, const struct ls_log_pos *prev)
     return core_store_pos_at(c, prev->index, &mine) && ls_hash128_equal(mine.chain, prev->chain);
 }
 
+/* Whether an APPEND that ends at `end` leaves this node nothing to acknowledge. A NACK that crossed
+ * the WELCOME sends the leader back to the log that this node has since discarded. Without an
+ * answer the leader's window would fill there, and stay full. */
+static bool ends_before_log(const struct ls_core *c, uint64_t end)
+{
+    return end < c->base.index && c->follower.matched.term == 0;
+}
+
 /* Whether the message contradicts an entry that is committed here. Its leader then belongs to an
  * epoch that was started without this node, from an older state. The chain hash covers all earlier
  * entries, so it is enough to check `prev` and the last committed entry of the message. */
@@ -338,7 +346,7 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
     core_election_note_leader_heard(c);
     c->quorum_seen_us = c->now_us;
 
-    if (!core_follower_prev_fits(c, &m->u.append.prev)) {
+    if (!core_follower_prev_fits(c, &m->u.append.prev) || ends_before_log(c, end)) {
         struct ls_log_pos pos = resume_pos(c);
         send_nack(c, from, &pos, false);
         return;
