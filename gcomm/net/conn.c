@@ -425,8 +425,11 @@ static bool write_out(struct conn *c, const struct ls_piece *more, size_t more_c
     for (size_t i = 0; i < more_count; i++) {
         pieces[n++] = more[i];
     }
-    if (ls_tcp_write(c->tcp, pieces, n, &written, &err) != LS_OK) {
-        ls_conn_break(c, err.text);
+    enum ls_rc rc = ls_tcp_write(c->tcp, pieces, n, &written, &err);
+    if (rc != LS_OK) {
+        /* The peer's refusal of our TLS handshake may reach a write before it reaches a read. */
+        bool early = c->dialled && c->state == CONN_HELLO;
+        ls_conn_break(c, early ? ls_handshake_lost(c, rc, err.text) : err.text);
         return false;
     }
     c->net->stats.sent_bytes += written;

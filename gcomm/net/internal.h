@@ -307,7 +307,7 @@ bool ls_handshake_detect(struct conn *c);
 /* For a connection that ends or breaks the protocol before it is up. Returns `why`, or a better
  * reason from its first bytes, and records in c->foreign if the other side is no Lockstep node. */
 const char *ls_handshake_diagnose(struct conn *c, const char *why);
-/* A read has failed in the state HELLO. Logs that if it is worth a line, and returns the reason. */
+/* I/O has failed in the state HELLO. Logs that if it is worth a line, and returns the reason. */
 const char *ls_handshake_lost(struct conn *c, enum ls_rc rc, const char *why);
 void ls_handshake_frame(struct conn *c, const struct ls_frame *f, const uint8_t *body);
 /* A HELLO on a connection that is up: the sender's current list of peers. */

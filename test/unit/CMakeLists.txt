@@ -72,7 +72,8 @@ ls_test(test_tls SOURCES net/test_tls.c net/fixture.c net/certs.c LINK ls_net Pk
 set_tests_properties(test_tls PROPERTIES ENVIRONMENT OPENSSL_CONF=/dev/null) # what we allow, not the machine
 ls_test(test_strangers SOURCES net/test_strangers.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_format_handshake SOURCES net/test_format_handshake.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
-ls_test(test_sst_connection SOURCES net/test_sst_connection.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
+ls_test(test_sst_connection SOURCES net/test_sst_connection.c net/fixture.c net/certs.c LINK ls_net PkgConfig::CMOCKA
+    -Wl,--wrap=SSL_write_ex)
 ls_test(test_transport SOURCES provider/test_transport.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_families SOURCES net/test_families.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo)
 ls_test(test_key_password SOURCES net/test_key_password.c net/certs.c LINK ls_os PkgConfig::CMOCKA)

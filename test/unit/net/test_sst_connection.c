@@ -1,4 +1,5 @@
 /* A donor's connection is handed over only if the joiner expects it. */
+#include "test/unit/net/certs.h"
 #include "test/unit/net/fixture.h"
 
 #include "wsrep/os/clock.h"
@@ -10,8 +11,10 @@
 #include <stddef.h>
 
 #include <cmocka.h>
+#include <openssl/ssl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { INCARNATION = 5, GRANTED = 40, NOT_YET = 41, OTHER = 42 };
 
@@ -19,6 +22,22 @@ static struct node *donor, *joiner;
 static atomic_int connections, failures;
 static char last_why[256];
 static bool last_refused;
+static atomic_bool writes_late;
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
+int __real_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written);
+int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written);
+
+/* A TLS 1.3 client ends its handshake before the server has checked its certificate. */
+int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written)
+{
+    if (writes_late && !SSL_is_server(ssl) && SSL_do_handshake(ssl) == 1) {
+        ls_thread_sleep(100000);
+        size = 1; /* the first write to a closed socket still succeeds */
+    }
+    return __real_SSL_write_ex(ssl, data, size, written);
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 
 static enum ls_rc expects(void *ctx, const struct ls_net_sst_id *id, struct ls_error *err)
 {
@@ -40,6 +59,9 @@ static void not_connected(void *ctx, const struct ls_net_sst_id *id, const char 
     last_refused = refused;
     failures++;
 }
+
+static const struct ls_net_sst sst = {
+    .expects = expects, .connected = connected, .not_connected = not_connected};
 
 static void dial(struct node *n, void *id)
 {
@@ -63,8 +85,6 @@ static bool connects(const struct node *to, uint64_t incarnation, uint64_t index
 
 static void test_only_the_ordered_request_is_accepted(void **state)
 {
-    struct ls_net_sst sst = {
-        .expects = expects, .connected = connected, .not_connected = not_connected};
     struct node *arbitrator = node_start(&(struct node_options){.id = 3, .incarnation = 1});
 
     donor = node_start(&(struct node_options){.id = 1, .sst = sst});
@@ -88,9 +108,46 @@ static void test_only_the_ordered_request_is_accepted(void **state)
     node_stop(donor);
 }
 
+static void test_a_refused_certificate_counts_on_read_and_on_write(void **state)
+{
+    const char *dir = cert_dir(), *names[] = {"ca", "foreign", "donor", "joiner"};
+    struct ls_error err = {0};
+
+    cert_make_authority(dir, "ca", NULL);
+    cert_make_authority(dir, "foreign", NULL);
+    cert_make(dir, "donor", "ca", -1, 30);
+    cert_make(dir, "joiner", "ca", -1, 30);
+    struct ls_tls *tls[] = {cert_load(dir, "donor", "ca"), cert_load(dir, "joiner", "ca")};
+    donor = node_start(&(struct node_options){.id = 1, .tls = tls[0], .sst = sst});
+    joiner = node_start(
+        &(struct node_options){.id = 2, .incarnation = INCARNATION, .tls = tls[1], .sst = sst});
+    node_know(donor, joiner);
+    assert_true(node_wait(donor, joiner, seen_up));
+
+    cert_make(dir, "donor", "foreign", -1, 30);
+    assert_int_equal(ls_tls_reload(tls[0], &err), LS_OK);
+    for (int i = 0; i < 4; i++) {
+        writes_late = i > 0;
+        assert_false(connects(joiner, INCARNATION, GRANTED));
+        assert_true(last_refused);
+    }
+    writes_late = false;
+    node_stop(joiner);
+    node_stop(donor);
+    ls_tls_destroy(tls[0]);
+    ls_tls_destroy(tls[1]);
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        cert_remove(dir, names[i]);
+    }
+    assert_int_equal(rmdir(dir), 0);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_only_the_ordered_request_is_accepted)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_only_the_ordered_request_is_accepted),
+        cmocka_unit_test(test_a_refused_certificate_counts_on_read_and_on_write),
+    };
 
     log_reset();
     return cmocka_run_group_tests(tests, NULL, NULL);
