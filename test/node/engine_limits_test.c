@@ -67,7 +67,11 @@ static void write_huge(int writer, size_t mib)
 
 static void test_huge(void **state)
 {
+#ifdef __SANITIZE_ADDRESS__
+    write_huge(1, HUGE_MIB / 10); /* the event loop's longest turn takes ten times as long */
+#else
     write_huge(1, HUGE_MIB);
+#endif
 }
 
 /* The leader orders it once a majority holds it, and the third member gets it with its entry. */
