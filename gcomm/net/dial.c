@@ -378,7 +378,7 @@ static bool is_worth_logging(const struct ls_net *net, const struct endpoint *e)
 static bool is_refusal(const struct endpoint *e, const struct conn *c)
 {
     return c != NULL && !c->refused_for_now && !e->self &&
-           (c->tls_failed || c->foreign != FOREIGN_NONE ||
+           (c->tls_error != LS_OK || c->foreign != FOREIGN_NONE ||
             (c->hello_sent && ls_clock_us() < c->deadline_us));
 }
 
@@ -498,7 +498,7 @@ void ls_dial_ended(struct conn *c, bool was_up, const char *why)
     }
     close_spare(e);
     e->conn = NULL;
-    e->plain = c->net->tls_dynamic && c->tls_failed;
+    e->plain = c->net->tls_dynamic && (c->tls_error == LS_E_PROTO || c->tls_error == LS_E_CLOSED);
     if (was_up) {
         e->fails = 0;
         e->pause_us = PAUSE_MIN_US;

@@ -209,7 +209,7 @@ static void log_silent(const struct conn *c)
 const char *ls_handshake_lost(struct conn *c, enum ls_rc rc, const char *why)
 {
     why = ls_handshake_diagnose(c, why);
-    c->tls_failed = c->dialled && ls_tcp_is_secure(c->tcp);
+    c->tls_error = c->dialled && ls_tcp_is_secure(c->tcp) ? rc : LS_OK;
     if (!c->dialled && !c->quiet && rc == LS_E_PROTO) {
         warn_no_tls(c, why);
     } else if (!c->dialled && !c->quiet && c->in_len == 0 && rc == LS_E_CLOSED) {

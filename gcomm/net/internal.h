@@ -83,16 +83,19 @@ struct conn {
     bool blocked;   /* the socket's send buffer is full */
     /* The peer refused it temporarily. That is no failed reconnect: the peer is alive. */
     bool refused_for_now;
-    bool broken;     /* shut down by this node; the event that closes it is pending */
-    bool dropped;    /* closed on purpose or refused for good: no immediate reconnect */
-    bool started;    /* START was received */
-    bool hello_due;  /* parked before we answered its HELLO */
-    bool quiet;      /* its closing is not logged */
-    bool known;      /* accepted from a host where a node is known */
-    bool fresh;      /* accepted, and nothing was read yet */
-    bool waits;      /* fresh, has unread bytes, and is queued for a TLS handshake */
-    bool detect;     /* accepted with socket.dynamic; its first byte has not arrived */
-    bool tls_failed; /* dialled with TLS, and ended before the peer's HELLO */
+    bool broken;    /* shut down by this node; the event that closes it is pending */
+    bool dropped;   /* closed on purpose or refused for good: no immediate reconnect */
+    bool started;   /* START was received */
+    bool hello_due; /* parked before we answered its HELLO */
+    bool quiet;     /* its closing is not logged */
+    bool known;     /* accepted from a host where a node is known */
+    bool fresh;     /* accepted, and nothing was read yet */
+    bool waits;     /* fresh, has unread bytes, and is queued for a TLS handshake */
+    bool detect;    /* accepted with socket.dynamic; its first byte has not arrived */
+    /* How a dial with TLS ended before the peer's HELLO, or LS_OK. LS_E_PROTO: TLS itself refused,
+     * by an alert or a failed verification. LS_E_CLOSED: an orderly close, which is how a node
+     * without TLS answers. LS_E_IO: a reset, say, which tells nothing about the peer. */
+    enum ls_rc tls_error;
     bool hello_sent; /* dialled: connected, and our HELLO was sent */
     enum foreign foreign;
     int64_t deadline_us;       /* of connecting or of the handshake */

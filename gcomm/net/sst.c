@@ -78,7 +78,8 @@ void ls_sst_hand_over(struct conn *c)
 
 void ls_sst_closed(struct conn *c, const char *why)
 {
-    bool refused = c->dropped || c->tls_failed || strcmp(why, strerror(ECONNREFUSED)) == 0;
+    bool refused =
+        c->dropped || c->tls_error == LS_E_PROTO || strcmp(why, strerror(ECONNREFUSED)) == 0;
 
     c->net->sst.not_connected(c->net->sst.ctx, &c->sst, why, refused);
 }

@@ -33,7 +33,7 @@ struct ls_net_sst {
     enum ls_rc (*expects)(void *ctx, const struct ls_net_sst_id *id, struct ls_error *err);
     /* On both sides. The callee owns the connection. */
     void (*connected)(void *ctx, const struct ls_net_sst_id *id, struct ls_tcp_detached *tcp);
-    /* refused: by the peer, its machine or an allow list, and not only for the moment. */
+    /* refused: by the peer, its machine or our allow list, and not only for the moment. */
     void (*not_connected)(void *ctx, const struct ls_net_sst_id *id, const char *why, bool refused);
     void *ctx;
 };

@@ -22,7 +22,7 @@ static struct node *donor, *joiner;
 static atomic_int connections, failures;
 static char last_why[256];
 static bool last_refused;
-static atomic_bool writes_late;
+static atomic_bool writes_late, resets;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
 int __real_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written);
@@ -108,7 +108,14 @@ static void test_only_the_ordered_request_is_accepted(void **state)
     node_stop(donor);
 }
 
-static void test_a_refused_certificate_counts_on_read_and_on_write(void **state)
+/* Closing a socket whose first bytes are unread resets the connection. */
+static bool allow_or_reset(void *ctx, const char *address)
+{
+    ls_thread_sleep(resets ? 100000 : 0);
+    return !resets;
+}
+
+static void test_a_bad_certificate_is_a_refusal_and_a_reset_is_not(void **state)
 {
     const char *dir = cert_dir(), *names[] = {"ca", "foreign", "donor", "joiner"};
     struct ls_error err = {0};
@@ -119,10 +126,16 @@ static void test_a_refused_certificate_counts_on_read_and_on_write(void **state)
     cert_make(dir, "joiner", "ca", -1, 30);
     struct ls_tls *tls[] = {cert_load(dir, "donor", "ca"), cert_load(dir, "joiner", "ca")};
     donor = node_start(&(struct node_options){.id = 1, .tls = tls[0], .sst = sst});
-    joiner = node_start(
-        &(struct node_options){.id = 2, .incarnation = INCARNATION, .tls = tls[1], .sst = sst});
+    joiner = node_start(&(struct node_options){
+        .id = 2, .incarnation = INCARNATION, .tls = tls[1], .allow = allow_or_reset, .sst = sst});
     node_know(donor, joiner);
     assert_true(node_wait(donor, joiner, seen_up));
+
+    resets = true;
+    assert_false(connects(joiner, INCARNATION, GRANTED));
+    assert_false(last_refused);
+    resets = false;
+    assert_true(connects(joiner, INCARNATION, GRANTED));
 
     cert_make(dir, "donor", "foreign", -1, 30);
     assert_int_equal(ls_tls_reload(tls[0], &err), LS_OK);
@@ -146,7 +159,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_the_ordered_request_is_accepted),
-        cmocka_unit_test(test_a_refused_certificate_counts_on_read_and_on_write),
+        cmocka_unit_test(test_a_bad_certificate_is_a_refusal_and_a_reset_is_not),
     };
 
     log_reset();

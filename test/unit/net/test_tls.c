@@ -581,6 +581,31 @@ static void test_dynamic(void **state)
     stop(&p);
 }
 
+static void test_dynamic_keeps_tls_after_a_reset(void **state)
+{
+    struct ls_tls *tls = cert_load(*state, "one", "ca");
+    struct node *n = node_start(&(struct node_options){.id = 1, .tls = tls, .tls_dynamic = true});
+    struct sockaddr_in addr = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(addr);
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+
+    assert_int_equal(bind(listener, (struct sockaddr *)&addr, size), 0);
+    assert_int_equal(getsockname(listener, (struct sockaddr *)&addr, &size), 0);
+    assert_int_equal(listen(listener, 4), 0);
+    node_know_port(n, ntohs(addr.sin_port));
+    for (int i = 0; i < 3; i++) {
+        int fd = accept(listener, NULL, NULL);
+        uint8_t first = 0;
+
+        assert_int_equal(raw_receive(fd, &first, 1, 0), 1);
+        assert_int_equal(first, SSL3_RT_HANDSHAKE);
+        close(fd); /* with unread bytes: a reset */
+    }
+    close(listener);
+    node_stop(n);
+    ls_tls_destroy(tls);
+}
+
 static void bad(const struct ls_tls_files *files, const char *text)
 {
     struct ls_error err = {0};
@@ -690,6 +715,7 @@ int main(void)
         cmocka_unit_test(test_flood),
         cmocka_unit_test(test_flood_from_known_host),
         cmocka_unit_test(test_dynamic),
+        cmocka_unit_test(test_dynamic_keeps_tls_after_a_reset),
         cmocka_unit_test(test_bad_files),
     };
     return cmocka_run_group_tests(tests, make_all, remove_all);
