@@ -31,7 +31,12 @@ int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written
 /* A TLS 1.3 client ends its handshake before the server has checked its certificate. */
 int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written)
 {
-    if (writes_late && !SSL_is_server(ssl) && SSL_do_handshake(ssl) == 1) {
+    static _Thread_local const SSL *dialled; /* the main connection keeps its speed */
+
+    if (writes_late && !SSL_is_server(ssl) && SSL_in_before(ssl)) {
+        dialled = ssl;
+    }
+    if (writes_late && ssl == dialled && SSL_do_handshake(ssl) == 1) {
         ls_thread_sleep(100000);
         size = 1; /* the first write to a closed socket still succeeds */
     }
