@@ -122,7 +122,8 @@ static void tell_to_go_on(struct ls_node *n, bool on)
 }
 
 /* The survivors stay up, the others come back with nothing. Somebody tells the survivors to go on
- * without them, before (pc.ignore_quorum) or after (pc.bootstrap). */
+ * without them, before (pc.ignore_quorum) or after (pc.bootstrap). A leaving node is no survivor:
+ * once removed it refuses both, and only `lockstepctl recover` starts a cluster from its data. */
 void ls_hands_lose_majority(struct ls_world *w)
 {
     int keep = (int)ls_world_between(w, 1, (w->count + 1) / 2), kept = 0;
@@ -134,7 +135,7 @@ void ls_hands_lose_majority(struct ls_world *w)
     }
     for (int i = 0; i < w->count; i++) {
         struct ls_node *n = &w->nodes[(first + i) % w->count];
-        n->survives = kept < keep && knows_all(w, n);
+        n->survives = kept < keep && !n->leaving && knows_all(w, n);
         kept += n->survives;
     }
     if (kept == 0) {
