@@ -91,6 +91,7 @@ must sql 1 "USE t; INSERT INTO a SELECT seq, seq, REPEAT('m', 40) FROM seq_100_t
 expect "no backup is taken during a change" back_up 4
 must alter_signal CONT
 must alter_ends 0
+must wait_until 300 is_silent status 2 wsrep_schema_change # the large transactions may outlast the command's wait
 online=$(position)
 must ctl_exits 0 1 alter t.a "DROP s, ADD é VARCHAR(9) CHARSET utf8mb4 DEFAULT '😀', ADD made TIMESTAMP DEFAULT NOW(),
     ADD fixed TIMESTAMP DEFAULT '2024-01-01 12:00', ADD local DATETIME DEFAULT NOW(), MODIFY n BIGINT /* $(printf %20000s '') */" --method fenced
