@@ -41,7 +41,7 @@ arbitrator_launch() {
         LS_IN_SPACE=${LS_SPACE[$i]:-} as_server setsid "$LS_WORK/arbitrator" \
             --address "$(arbitrator_address "$i")" --group "$CLUSTER" --name "arbitrator$i" \
             --workdir "$(arbitrator_state "$i")" --log "$dir/error.log" \
-            --options "gmcast.listen_addr=tcp://$(node_host "$i"):$(node_group_port "$i");$ARBITRATOR_OPTIONS" \
+            --options "gmcast.listen_addr=tcp://$(node_host "$i"):$(node_group_port "$i");$(profile_options "$ARBITRATOR_OPTIONS")" \
             "$@" 9>&- >>"$dir/output" 2>&1
     ) &
     LS_PID[$i]=$!

@@ -63,7 +63,7 @@ with_plugin() {
     local plugin
     plugin=$(dirname "$PROVIDER")/lockstep_status.so
     [ -r "$plugin" ] || plugin=$LS_ROOT/build/lockstep_status.so
-    mkdir "$LS_WORK/plugins" && cp "$plugin" "$LS_WORK/plugins/" && chmod -R a+rX "$LS_WORK/plugins" || return 1
+    mkdir "$LS_WORK/plugins" && cp "$plugin" $(profile_plugins) "$LS_WORK/plugins/" && chmod -R a+rX "$LS_WORK/plugins" || return 1
     LS_PLUGIN=yes
     NODE_CNF="plugin-dir=$LS_WORK/plugins
 plugin-load-add=lockstep_status

@@ -9,7 +9,7 @@
 #
 # Settings: PROVIDER (library under test), SST (rsync), THREADS (appliers), CLUSTER (name),
 # NODE_OPTIONS (added to wsrep_provider_options), NODE_CNF (lines for [mysqld]), NODE_PRELOAD (a library
-# to load first), NODES (addresses named in the cluster address).
+# to load first), NODES (addresses named in the cluster address), PROFILE (profile.sh).
 
 : "${PROVIDER:=$LS_ROOT/build/liblockstep.so}"
 : "${SST:=rsync}"
@@ -58,9 +58,12 @@ server_owns() {
     [ "$(id -u)" != 0 ] || chown -R mysql:mysql "$@"
 }
 
-# The template is made once a machine and server version and copied for every node.
+# The template is made once a machine, server version and set of accounts, and copied for every node.
 template_dir() {
-    echo "/var/tmp/lockstep-template.$(id -u).$(mariadbd --version | sed -n 's/.*Ver \([0-9.]*\).*/\1/p')"
+    local accounts
+    accounts=$(profile_accounts)
+    [ -z "$accounts" ] || accounts=.$(cksum <<<"$accounts" | cut -d ' ' -f 1)
+    echo "/var/tmp/lockstep-template.$(id -u).$(mariadbd --version | sed -n 's/.*Ver \([0-9.]*\).*/\1/p')$accounts"
 }
 
 # A starting server deletes all temporary tables in its tmpdir, also those of a test beside this one.
@@ -76,11 +79,12 @@ template_make() {
         --auth-root-authentication-method=normal --skip-test-db \
         --innodb-log-file-size=16M) >"$dir/log" 2>&1 ||
         ! (cd "$dir" && as_server mariadbd --no-defaults --datadir="$dir/data" --tmpdir="$dir" --bootstrap \
-            --innodb-log-file-size=16M) >>"$dir/log" 2>&1 <<'SQL'; then
+            --innodb-log-file-size=16M) >>"$dir/log" 2>&1 <<SQL; then
 FLUSH PRIVILEGES;
 CREATE USER haproxy_check@'%';
 CREATE USER app@'%';
 GRANT ALL ON *.* TO app@'%' WITH GRANT OPTION;
+$(profile_accounts)
 SQL
         tail -n 20 "$dir/log" >&2
         warn "cannot make a data directory in $dir"
@@ -104,7 +108,7 @@ work_begin() {
     cp "$PROVIDER" "$LS_WORK/provider.so" && chmod 644 "$LS_WORK/provider.so"
     mkdir "$LS_WORK/tmp"
     server_owns "$LS_WORK"
-    ports_take && template_make
+    ports_take && profile_begin && template_make
 }
 
 work_end() {
@@ -169,13 +173,14 @@ wsrep-cluster-address=$(cluster_address)
 wsrep-node-name=node$i
 wsrep-node-address=$host:$group
 wsrep-node-incoming-address=$host:$(node_port "$i")
-wsrep-provider-options="base_port=$group;gmcast.listen_addr=tcp://$host:$group;ist.recv_addr=$host:$(node_ist_port "$i");gcache.size=64M;${LS_PLUGIN:+writer.disabled_file=$LS_WORK/disabled$i;}$NODE_OPTIONS"
+wsrep-provider-options="base_port=$group;gmcast.listen_addr=tcp://$host:$group;ist.recv_addr=$host:$(node_ist_port "$i");gcache.size=64M;${LS_PLUGIN:+writer.disabled_file=$LS_WORK/disabled$i;}$(profile_options "$NODE_OPTIONS")"
 wsrep-slave-threads=$THREADS
 wsrep-sst-method=$SST
-wsrep-sst-auth=root:
+wsrep-sst-auth=$(profile_sst_auth)
 wsrep-sst-receive-address=$host:$(node_sst_port "$i")
+$(profile_settings "$i")
 $NODE_CNF
-
+$(profile_groups "$i")
 [sst]
 ssl-mode=DISABLED
 CNF
@@ -210,14 +215,16 @@ tool_preload() { { sanitizer_preload && echo "$1"; } | paste -sd :; }
 server_loader() { ldd "$(command -v mariadbd)" | grep -o '/[^ ]*/ld-linux[^ ]*'; }
 
 # Sets `program` to what runs a server with what it needs preloaded. By the loader and not by LD_PRELOAD, which
-# state transfer scripts would inherit: ps hangs with it.
+# state transfer scripts would inherit: ps hangs with it. The profile's library alone does them no harm.
 server_program() {
-    local preload
+    local preload slow
+    slow=$(profile_preload)
     # shellcheck disable=SC2046,SC2116,SC2086 # names separated by blanks
     preload=$(echo $(sanitizer_preload) ${NODE_PRELOAD:-})
     program=(mariadbd)
+    [ -z "$slow" ] || program=(env "LD_PRELOAD=$slow" "$(command -v mariadbd)")
     [ -z "$preload" ] || program=(env ASAN_OPTIONS=detect_leaks=0:abort_on_error=1
-        "$(server_loader)" --preload "$preload" --argv0 mariadbd "$(command -v mariadbd)")
+        "$(server_loader)" --preload "$preload${slow:+ $slow}" --argv0 mariadbd "$(command -v mariadbd)")
 }
 
 # Prints what stands for mariadbd-safe: itself, or where something has to be preloaded, a script that has it start such a server.
@@ -266,6 +273,7 @@ node_launch() {
     (
         cd "$dir/data" || exit 1
         ulimit -c unlimited
+        unset MYSQL_PWD
         LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} as_server setsid "${program[@]}" --defaults-file="$dir/my.cnf" \
             ${position:+--wsrep-start-position="$position"} "$@" 9>&- >>"$dir/output" 2>&1
     ) &
@@ -299,7 +307,8 @@ node_wait() {
 node_start() {
     local i=$1
     node_launch "$@"
-    node_wait "$i"
+    node_wait "$i" || return 1
+    [[ $* != *--wsrep-new-cluster* ]] || profile_bootstrapped "$i"
 }
 
 # node_stop I [SECONDS]: a graceful end.
@@ -331,6 +340,17 @@ node_wipe() {
     node_prepare "$1"
 }
 
+# node_backup I DIR [ARG...]: a prepared backup by mariabackup. With --no-defaults the prepare step would not read the
+# backup's own option file, which names the plugins for encrypted and compressed tables.
+node_backup() {
+    local dir
+    dir=$(node_dir "$1")
+    { mariabackup --no-defaults --backup --target-dir="$2" --user=root --socket="$dir/sock" --datadir="$dir/data" "${@:3}" &&
+        mariabackup --prepare --target-dir="$2"; } >"$LS_WORK/backup.log" 2>&1 && return 0
+    tail -n 20 "$LS_WORK/backup.log" >&2
+    return 1
+}
+
 # client I ARG...: the command line client, as root through the socket; ready for a here document.
 client() {
     local i=$1
@@ -343,6 +363,9 @@ sql() {
     shift
     client "$i" --batch --skip-column-names -e "$*"
 }
+
+# sql_within SECONDS I STATEMENT: for a server that may be stalled.
+sql_within() { timeout "$1" mariadb --no-defaults --user=root --socket="$(node_dir "$2")/sock" --batch --skip-column-names -e "$3"; }
 
 status() {
     sql "$1" "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME='$2'"

@@ -43,7 +43,7 @@ COUNTERS = ("region", "staff", "customer")
 
 
 def connect(socket):
-    return pymysql.connect(unix_socket=socket, user="root", autocommit=True).cursor()
+    return pymysql.connect(unix_socket=socket, user="root", password=os.getenv("MYSQL_PWD"), autocommit=True).cursor()
 
 
 class Writer(threading.Thread):

@@ -3,6 +3,7 @@
 
     alter_functions.py SOCKET
 """
+import os
 import re
 import sys
 
@@ -29,7 +30,8 @@ def accepts(cursor, call):
 
 
 def main():
-    cursor = pymysql.connect(unix_socket=sys.argv[1], user="root", autocommit=True).cursor()
+    cursor = pymysql.connect(unix_socket=sys.argv[1], user="root", password=os.getenv("MYSQL_PWD"),
+                             autocommit=True).cursor()
     cursor.execute("SET wsrep_on=OFF, max_statement_time=0.2")
     cursor.execute("SELECT FUNCTION FROM information_schema.SQL_FUNCTIONS "
                    "UNION SELECT WORD FROM information_schema.KEYWORDS")

@@ -27,7 +27,8 @@ def connect(socket):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while True:
         try:
-            cursor = pymysql.connect(unix_socket=socket, user="root", autocommit=True).cursor()
+            cursor = pymysql.connect(unix_socket=socket, user="root", password=os.getenv("MYSQL_PWD"),
+                                     autocommit=True).cursor()
             cursor.execute("SET wsrep_sync_wait=1")
             cursor.execute("SELECT 1 FROM t.m LIMIT 1")
             cursor.execute("SET wsrep_sync_wait=0")

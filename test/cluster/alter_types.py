@@ -9,6 +9,7 @@ refuses must be refused by INSERT ... SELECT too, which is how the copy writes. 
 seeded sample of OTHERS runs fenced. Prints what is wrong, and exits with 1 then.
 """
 import json
+import os
 import random
 import re
 import subprocess
@@ -34,7 +35,8 @@ TYPES = {
 }
 KNOWN_TO_DIFFER = [("FLOAT", "VARCHAR(30)"), ("INT(5) ZEROFILL", "CHAR(5)"), ("VARCHAR(9) CHARSET utf8mb3", "INT")]
 PROGRAM, SOCKET, OTHERS = sys.argv[1], sys.argv[2], int(sys.argv[3])
-CURSOR = pymysql.connect(unix_socket=SOCKET, user="root", autocommit=True, charset="utf8mb4").cursor()
+CURSOR = pymysql.connect(unix_socket=SOCKET, user="root", password=os.getenv("MYSQL_PWD"),
+                         autocommit=True, charset="utf8mb4").cursor()
 
 
 def accepts(*statements):

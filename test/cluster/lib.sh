@@ -2,6 +2,7 @@
 # needs, and says what it expects with `expect`. It ends 0 when every expectation was met.
 set -u
 . "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib/cluster.sh"
+. "$LS_ROOT/test/cluster/production.sh"
 
 # A sanitizer's own exit code is 1, which a test could take for a refusal.
 export ASAN_OPTIONS=abort_on_error=1 UBSAN_OPTIONS=abort_on_error=1
@@ -96,6 +97,9 @@ log_forget() {
 # The shell's last act: what the servers say of themselves, then the verdict.
 test_end() {
     local rc=$? i
+    if [ "$rc" = 0 ] && [ "$LS_MET" -gt 0 ] && production_exists; then
+        expect "the profile's schema is sound and equal on the Synced nodes" production_holds
+    fi
     for i in 1 2 3 4 5; do
         crash_count "$i"
     done
@@ -211,9 +215,11 @@ load_start() {
         >"$LS_WORK/load.$name" 9>&- &
     LS_PID[load_$name]=$!
     disown $!
+    production_load_start "$name" "$node"
 }
 
 load_stop() {
+    production_load_stop "$1"
     server_end_session "${LS_PID[load_$1]}"
     unset "LS_PID[load_$1]"
 }
@@ -236,7 +242,7 @@ longest_stall() {
 load_count() { wc -l <"$LS_WORK/load.$1"; }
 
 # One that stands still must not keep a test from its end.
-stalled_asks() { timeout 3 mariadb --no-defaults -u root --socket="$(node_dir "$1")/sock" --skip-column-names -e "$2"; }
+stalled_asks() { sql_within 3 "$@"; }
 
 # stalled: what every server is doing, and with LS_LOGS the stacks of all its threads.
 stalled() {

@@ -5,7 +5,7 @@ GALERA=/usr/lib/galera/libgalera_smm.so
 [ -r "$GALERA" ] || die "no $GALERA (scripts/install-deps installs it)"
 
 library_of() { if [ "$1" = galera ]; then echo "$GALERA"; else echo "$LS_WORK/provider.so"; fi; }
-use_galera() { sed -i "s#^wsrep-provider=.*#wsrep-provider=$GALERA#" "$(node_dir "$1")/my.cnf"; }
+use_galera() { sed -i "s#^wsrep-provider=.*#wsrep-provider=$GALERA#; s#log.key_file=[^;]*;##" "$(node_dir "$1")/my.cnf"; }
 
 # migrate CODE STEP ARG...: a step that uses the state file, through node 1.
 migrate() { ctl_exits "$1" 1 migrate "${@:2}" --state="$LS_WORK/migrate.json"; }

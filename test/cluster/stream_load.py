@@ -8,6 +8,7 @@ its rows before the commit, and what its client was told afterwards.
 """
 import collections
 import itertools
+import os
 import random
 import signal
 import sys
@@ -23,7 +24,8 @@ UNITS = [("rows", 1), ("rows", 3), ("bytes", 1), ("bytes", 400), ("statements", 
 
 
 def connect(socket):
-    return pymysql.connect(unix_socket=socket, user="root", autocommit=True, connect_timeout=5)
+    return pymysql.connect(unix_socket=socket, user="root", password=os.getenv("MYSQL_PWD"),
+                           autocommit=True, connect_timeout=5)
 
 
 def transaction(cursor, name, draw, note):

@@ -8,7 +8,7 @@ bench() {
     local node=$1
     shift
     # A deadlock is part of the load and counted by sysbench itself; anything else ends it.
-    sysbench oltp_read_write --db-driver=mysql --mysql-socket="$(node_dir "$node")/sock" --mysql-user=root \
+    sysbench oltp_read_write --db-driver=mysql --mysql-socket="$(node_dir "$node")/sock" --mysql-user=root --mysql-password="${MYSQL_PWD:-}" \
         --mysql-db=t --tables=$BENCH_TABLES --table-size=$BENCH_ROWS --auto-inc=off --mysql-ignore-errors=1213 \
         --rand-type=pareto "$@" 9>&-
 }
