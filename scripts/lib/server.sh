@@ -106,7 +106,9 @@ work_begin() {
     trap 'exit 143' TERM
     chmod 755 "$LS_WORK"
     cp "$PROVIDER" "$LS_WORK/provider.so" && chmod 644 "$LS_WORK/provider.so"
-    mkdir "$LS_WORK/tmp"
+    mkdir "$LS_WORK/tmp" "$LS_WORK/machine"
+    # An rsync donor runs sync, which would save the unsynced files of all nodes and tests from a power cut.
+    printf '#!/bin/sh\nexec /bin/sync -f .\n' >"$LS_WORK/machine/sync" && chmod 755 "$LS_WORK/machine/sync"
     server_owns "$LS_WORK"
     ports_take && profile_begin && template_make
 }
@@ -272,6 +274,7 @@ node_launch() {
     : >"$dir/started"
     (
         cd "$dir/data" || exit 1
+        PATH=$LS_WORK/machine:$PATH
         ulimit -c unlimited
         unset MYSQL_PWD
         LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} as_server setsid "${program[@]}" --defaults-file="$dir/my.cnf" \
