@@ -27,7 +27,7 @@ back_up() {
 mkdir "$LS_WORK/bin"
 cat >"$LS_WORK/bin/mariabackup" <<SCRIPT
 #!/bin/sh -e
-run() { MYSQL_PWD= mariadb --no-defaults --user=root --socket="$(node_dir 1)/sock" -e "\$1"; }
+run() { mariadb --no-defaults --user=root --socket="$(node_dir 1)/sock" -e "\$1"; }
 [ "\$2" != --backup ] || run "\$FIRST"
 $(command -v mariabackup) "\$@"
 [ "\$2" != --backup ] || run "\$LAST"

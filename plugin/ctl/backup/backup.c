@@ -1,16 +1,15 @@
 /* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
 #include "plugin/ctl/backup/backup.h"
 
+#include "plugin/ctl/backup/mariabackup.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/frame/interrupt.h"
-#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/source.h"
 #include "sst/transport/data_size.h"
 #include "wsrep/os/file.h"
-#include "wsrep/service/child.h"
 #include "wsrep/service/date.h"
 #include "wsrep/service/folder.h"
 
@@ -79,32 +78,6 @@ static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
     return LS_OK;
 }
 
-static enum ls_rc run_tool(const struct job *j, const struct ls_child_plan *plan, bool copies,
-                           struct ls_error *err)
-{
-    bool succeeded = false;
-    int pid;
-    enum ls_rc rc = ls_child_start(plan, &pid, err);
-
-    while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
-        int64_t size = copies ? ls_backup_size(j->data) : 0;
-
-        ls_ctl_progress(size, copies && size <= j->expected_bytes ? j->expected_bytes : 0, "bytes",
-                        copies ? "Copying the database" : "Preparing the backup");
-        rc = ls_ctl_sleep(POLL_US) ? ls_store_check_space(j->backup.dir, 0, err)
-                                   : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-        if (rc != LS_OK) {
-            ls_child_kill(pid);
-        }
-    }
-    ls_ctl_progress_end();
-    if (rc == LS_OK && !succeeded) {
-        ls_store_show_output(j->output);
-        rc = ls_error_set(err, LS_E_IO, "mariabackup has failed");
-    }
-    return rc;
-}
-
 /* On a new connection: the first may have timed out. */
 static enum ls_rc read_position_after(struct job *j, struct ls_error *err)
 {
@@ -117,41 +90,6 @@ static enum ls_rc read_position_after(struct job *j, struct ls_error *err)
             : ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
                            n->mysql == NULL ? n->error : "it has left the cluster");
     ls_ctl_node_free(n);
-    return rc;
-}
-
-/* The password goes through the environment, which other users cannot read. */
-static enum ls_rc run_mariabackup(struct job *j, struct ls_error *err)
-{
-    const struct ls_ctl_file_choice *files = &ls_ctl_file_choice;
-    char *defaults = files->only != NULL ? ls_ctl_format("--defaults-file=%s", files->only)
-                     : files->extra != NULL
-                         ? ls_ctl_format("--defaults-extra-file=%s", files->extra)
-                         : ls_ctl_format(files->none ? "--no-defaults" : "--backup");
-    char *target = ls_ctl_format("--target-dir=%s", j->data);
-    char *datadir = ls_ctl_format("--datadir=%s", j->datadir);
-    char *address = ls_ctl_format("--socket=%s", j->node->address);
-    /* The connection does not record the login name that it has used by default. */
-    char *user =
-        ls_ctl_value(j->node, "SELECT CONCAT('--user=', REGEXP_REPLACE(USER(), '@[^@]*$', ''))");
-    char *password = ls_ctl_format("MYSQL_PWD=%s", j->node->mysql->passwd);
-    const char *copy[] = {"mariabackup", defaults, "--backup",         "--galera-info",
-                          target,        datadir,  "--host=localhost", address,
-                          user,          NULL};
-    const char *prepare[] = {"mariabackup", "--no-defaults", "--prepare", target, NULL};
-
-    enum ls_rc rc =
-        run_tool(j, &(struct ls_child_plan){copy, j->output, password, NULL}, true, err);
-    rc = rc != LS_OK ? rc : read_position_after(j, err);
-    if (rc == LS_OK) {
-        rc = run_tool(j, &(struct ls_child_plan){prepare, j->output, NULL, NULL}, false, err);
-    }
-    free(defaults);
-    free(target);
-    free(datadir);
-    free(address);
-    free(user);
-    free(password);
     return rc;
 }
 
@@ -263,6 +201,7 @@ static enum ls_rc record(struct job *j, struct ls_error *err)
                   ls_ctl_variable(n, "version"), "bytes", (json_int_t)bytes, "digest", digest.text,
                   "settings", settings_of(n));
     json_object_set(j->backup.record, "provider", json_object_get(n->variables, "wsrep_provider"));
+    json_object_set_new(j->backup.record, "whole", json_true()); /* see omissions.h */
     rc = rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
     return rc != LS_OK ? rc : ls_folder_give(j->backup.dir, j->datadir, err);
 }
@@ -276,7 +215,7 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
                             d.second);
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
     j->data = ls_ctl_format("%s/data", b->dir);
-    j->output = ls_ctl_format("%s/mariabackup.txt", b->dir);
+    j->output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
     j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
     enum ls_rc rc = ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
@@ -285,7 +224,9 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
     if (rc != LS_OK) {
         return rc;
     }
-    rc = run_mariabackup(j, err);
+    rc = ls_mariabackup_copy(b, j->node, j->expected_bytes, err);
+    rc = rc != LS_OK ? rc : read_position_after(j, err);
+    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(b, err);
     b->finished_s = ls_moment_now();
     rc = rc != LS_OK ? rc : read_position(j, err);
     rc = rc != LS_OK ? rc : find_in_log(j, err);
@@ -392,6 +333,9 @@ const struct ls_ctl_command ls_ctl_backup_command = {
         "Copies the local node with `mariabackup`, prepares the copy, and records its position in "
         "the log and a checksum. Run it as root on a `Synced` node. A backup that fails is "
         "removed. " LS_STORE_HELP "\n\n"
+        "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
+        "the options that only tune it, such as `parallel` and `use-memory`; one that would change "
+        "the copy is ignored with a warning.\n\n"
         "The JSON has `name`, `seqno` and `bytes`.",
     .flags = LS_CTL_CONNECTS,
     .run = run,

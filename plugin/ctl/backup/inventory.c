@@ -1,6 +1,7 @@
 /* lockstepctl backup list and backup prune: what an archive can restore, and what it can spare. */
 #include "plugin/ctl/backup/inventory.h"
 
+#include "plugin/ctl/backup/omissions.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/output.h"
@@ -133,18 +134,19 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
             return NULL;
         }
     }
-    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o}", "name", ls_ctl_json_text(b->name), "node",
-                     json_object_get(b->record, "node"), "bytes",
+    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b}", "name", ls_ctl_json_text(b->name),
+                     "node", json_object_get(b->record, "node"), "bytes",
                      json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
-                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches);
+                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
+                     ls_omissions_warn(b));
 }
 
-/* Returns whether an unbroken log continues the backup. */
+/* Returns whether the backup is whole, and an unbroken log continues it. */
 static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 {
     const json_t *reaches = json_object_get(backup, "reaches"), *reach;
     struct ls_ctl_buf to = {0};
-    bool sound = false;
+    bool sound = false, suspect = json_is_true(json_object_get(backup, "suspect"));
     size_t i;
 
     json_array_foreach(reaches, i, reach)
@@ -164,10 +166,11 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
                 ls_ctl_bytes(ls_ctl_json_number(backup, "bytes", 0)).text);
     ls_ctl_cell(table, LS_CTL_PLAIN, "%s (seqno %" PRId64 ")", ls_ctl_json_get(backup, "time"),
                 ls_ctl_json_number(backup, "seqno", 0));
-    ls_ctl_cell(table, sound ? LS_CTL_PLAIN : LS_CTL_BAD, "%s",
-                to.size > 0 ? to.text : "no archived log continues it");
+    ls_ctl_cell(table, sound && !suspect ? LS_CTL_PLAIN : LS_CTL_BAD, "%s%s",
+                to.size > 0 ? to.text : "no archived log continues it",
+                suspect ? "; it may have lost commits" : "");
     ls_ctl_buf_free(&to);
-    return sound;
+    return sound && !suspect;
 }
 
 static enum ls_ctl_exit list(struct inventory *v)
@@ -366,8 +369,10 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
     .description =
         "Lists each backup with the end of the archived log that continues it. It reads little; "
         "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
-        "The exit code is 1 unless an unbroken log continues the newest backup. The JSON has "
-        "`backups`, each with `name`, `node`, `bytes`, `seqno`, `time` and `reaches` (`timeline`, "
+        "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
+        "The JSON has "
+        "`backups`, each with `name`, `node`, `bytes`, `seqno`, `time`, `suspect` (it may have "
+        "lost commits) and `reaches` (`timeline`, "
         "`seqno`, `time`, `segment_missing`, `damaged`).",
     .options = list_options,
     .run = run_list,

@@ -2,6 +2,8 @@
 #include "plugin/ctl/backup/restore.h"
 
 #include "gcomm/log/names.h"
+#include "plugin/ctl/backup/omissions.h"
+#include "plugin/ctl/backup/readable.h"
 #include "plugin/ctl/backup/replay.h"
 #include "plugin/ctl/backup/route.h"
 #include "plugin/ctl/backup/scratch.h"
@@ -35,6 +37,8 @@ struct restore {
     char *datadir, *data;
     bool exists;         /* the data directory did before, and is empty */
     struct ls_uuid uuid; /* of the new cluster */
+    bool suspect;        /* the backup may have lost commits */
+    json_t *unreadable;  /* names of tables */
 };
 
 /* Prints what is wrong. */
@@ -191,6 +195,7 @@ static enum ls_rc run_server(struct restore *r, struct ls_error *err)
         .datadir = r->datadir, .backup = r->route.backup, .options = &opt.server_options};
     enum ls_rc rc = ls_scratch_start(&server, err);
 
+    rc = rc != LS_OK ? rc : ls_readable_check(server.node, r->unreadable, err);
     if (rc == LS_OK && r->route.count > 0) {
         rc = replay(r, server.node, err);
     }
@@ -240,17 +245,25 @@ static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
     return rc;
 }
 
-static void print_result(const struct restore *r, bool done)
+static enum ls_ctl_exit print_result(const struct restore *r, bool done)
 {
     ls_ctl_print_json(json_pack(
-        "{s:b, s:o, s:i, s:I, s:I, s:O?, s:O?, s:s?}", "restored", done, "backup",
+        "{s:b, s:o, s:i, s:I, s:I, s:O?, s:O?, s:s?, s:b, s:O}", "restored", done, "backup",
         ls_ctl_json_text(r->route.backup->name), "timeline", r->route.timeline, "seqno",
         (json_int_t)r->route.seqno, "transactions", (json_int_t)r->route.count, "last",
-        r->route.last, "next", r->route.next, "cluster_uuid", done ? LS_UUID_STR(&r->uuid) : NULL));
+        r->route.last, "next", r->route.next, "cluster_uuid", done ? LS_UUID_STR(&r->uuid) : NULL,
+        "suspect", r->suspect, "unreadable", r->unreadable));
+    const char *flaw =
+        r->suspect ? ", but from a backup that may have lost commits"
+        : json_array_size(r->unreadable) > 0
+            ? ", but some tables cannot be read. Install the plugins and keys that they need"
+            : "";
     if (done) {
-        ls_ctl_say(LS_CTL_GOOD, "Restored %s to seqno %" PRId64 ", as the new cluster %s.",
-                   r->datadir, r->route.seqno, LS_UUID_STR(&r->uuid));
+        ls_ctl_say(flaw[0] == '\0' ? LS_CTL_GOOD : LS_CTL_BAD,
+                   "Restored %s to seqno %" PRId64 ", as the new cluster %s%s.", r->datadir,
+                   r->route.seqno, LS_UUID_STR(&r->uuid), flaw);
     }
+    return flaw[0] == '\0' ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
 static enum ls_ctl_exit restore(struct restore *r)
@@ -269,6 +282,7 @@ static enum ls_ctl_exit restore(struct restore *r)
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
     }
     print_plan(r);
+    r->suspect = ls_omissions_warn(r->route.backup);
     if (r->route.next == NULL) {
         warn_if_stopped(r->goal.store);
     }
@@ -277,10 +291,7 @@ static enum ls_ctl_exit restore(struct restore *r)
         return ls_ctl_fail(LS_CTL_FAILED, "The restore has failed, and its files are removed: %s",
                            err.text);
     }
-    if (code == LS_CTL_OK) {
-        print_result(r, confirmed);
-    }
-    return code;
+    return code == LS_CTL_OK ? print_result(r, confirmed) : code;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -293,6 +304,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return LS_CTL_USAGE;
     }
     struct ls_source source = ls_source_find(NULL);
+    r.unreadable = json_array();
     r.goal.store = store;
     r.goal.key_file = source.key_file;
     r.datadir = ls_service_absolute(opt.datadir);
@@ -301,6 +313,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_route_free(&r.route);
     ls_backups_free(&r.backups);
     ls_source_free(&source);
+    json_decref(r.unreadable);
     free(r.datadir);
     free(r.data);
     free(store);
@@ -348,8 +361,10 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "a fork, corruption, a missing key, a point beyond the archive or DDL of unknown outcome "
         "gives the exit code 4. A "
         "statement that ends otherwise in the replay than the log says ends the restore with "
-        "3, and the files are removed.\n\n"
+        "3, and the files are removed. If the backup may have lost commits, or the server cannot "
+        "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
+        "`suspect`, `unreadable` (tables), "
         "and the transactions on both sides of the point as `last` and `next`.",
     .options = options,
     .flags = LS_CTL_CHANGES,

@@ -1,6 +1,7 @@
 /* See scratch.h. */
 #include "plugin/ctl/backup/scratch.h"
 
+#include "plugin/ctl/backup/argv.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "wsrep/os/clock.h"
@@ -19,22 +20,9 @@
 #define ACCOUNT LS_SCRATCH_USER "@localhost"
 #define PACKAGED_PROVIDER "/usr/lib/lockstep/liblockstep.so"
 
-struct arguments {
-    const char **items;
-    size_t count;
-};
-
-/* Takes the word. */
-static void add(struct arguments *a, char *word)
-{
-    a->items = ls_ctl_grow(a->items, a->count + 2, sizeof(*a->items));
-    a->items[a->count++] = word;
-    a->items[a->count] = NULL;
-}
-
 /* The machine's option files are not read: their paths may be those of a running server. For the
  * same reason a statement's DATA DIRECTORY is ignored. */
-static enum ls_rc launch(struct ls_scratch *s, struct arguments *purpose, struct ls_error *err)
+static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct ls_error *err)
 {
     static const char *const fixed[] = {"--user=root",
                                         "--skip-networking",
@@ -47,41 +35,35 @@ static enum ls_rc launch(struct ls_scratch *s, struct arguments *purpose, struct
                                         "--innodb-flush-log-at-trx-commit=0",
                                         "--innodb-doublewrite=0",
                                         "--skip-innodb-buffer-pool-load-at-startup",
-                                        "--loose-skip-strict-password-validation"};
-    struct arguments a = {0};
+                                        "--loose-skip-strict-password-validation",
+                                        NULL};
+    struct ls_argv a = {0};
     const char *name;
     json_t *value;
 
-    add(&a, ls_ctl_format("mariadbd"));
-    add(&a, ls_ctl_format("--defaults-file=%s/backup-my.cnf", s->datadir));
-    add(&a, ls_ctl_format("--datadir=%s", s->datadir));
-    add(&a, ls_ctl_format("--socket=%s/socket", s->dir));
-    add(&a, ls_ctl_format("--pid-file=%s/pid", s->dir));
-    add(&a, ls_ctl_format("--tmpdir=%s", s->dir));
-    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++) {
-        add(&a, ls_ctl_format("%s", fixed[i]));
-    }
+    ls_argv_add(&a, "mariadbd");
+    ls_argv_add(&a, "--defaults-file=%s/backup-my.cnf", s->datadir);
+    ls_argv_add(&a, "--datadir=%s", s->datadir);
+    ls_argv_add(&a, "--socket=%s/socket", s->dir);
+    ls_argv_add(&a, "--pid-file=%s/pid", s->dir);
+    ls_argv_add(&a, "--tmpdir=%s", s->dir);
+    ls_argv_add_all(&a, fixed);
     json_object_foreach(json_object_get(s->backup->record, "settings"), name, value)
     {
-        add(&a, ls_ctl_format("--loose-%s=%s", name,
-                              json_is_string(value) ? json_string_value(value) : ""));
+        ls_argv_add(&a, "--loose-%s=%s", name,
+                    json_is_string(value) ? json_string_value(value) : "");
     }
-    for (size_t i = 0; i < purpose->count; i++) {
-        add(&a, (char *)(uintptr_t)purpose->items[i]);
-    }
-    free(purpose->items);
+    ls_argv_add_all(&a, purpose->items);
+    ls_argv_free(purpose);
     for (size_t i = 0; i < s->options->count; i++) {
         const char *option = s->options->items[i];
 
-        add(&a, ls_ctl_format("--%s", option + strspn(option, "-")));
+        ls_argv_add(&a, "--%s", option + strspn(option, "-"));
     }
     enum ls_rc rc =
         ls_child_start(&(struct ls_child_plan){a.items, s->output, NULL, s->datadir}, &s->pid, err);
     s->pid = rc == LS_OK ? s->pid : 0;
-    while (a.count > 0) {
-        free((void *)(uintptr_t)a.items[--a.count]);
-    }
-    free(a.items);
+    ls_argv_free(&a);
     return rc;
 }
 
@@ -148,9 +130,9 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
     rc = ls_file_replace(init, sql, strlen(sql), err);
     rc = rc != LS_OK ? rc : ls_folder_give(s->dir, s->datadir, err);
     if (rc == LS_OK) {
-        struct arguments purpose = {0};
+        struct ls_argv purpose = {0};
 
-        add(&purpose, ls_ctl_format("--init-file=%s", init));
+        ls_argv_add(&purpose, "--init-file=%s", init);
         rc = launch(s, &purpose, err);
     }
     free(init);
@@ -186,9 +168,10 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                                         "--wsrep-cluster-address=gcomm://",
                                         "--wsrep-node-address=127.0.0.1",
                                         "--binlog-format=ROW",
-                                        "--innodb-autoinc-lock-mode=2"};
+                                        "--innodb-autoinc-lock-mode=2",
+                                        NULL};
     const char *provider = ls_ctl_json_get(s->backup->record, "provider");
-    struct arguments purpose = {0};
+    struct ls_argv purpose = {0};
     uint16_t port;
     int fd;
     enum ls_rc rc = ls_listen_open("127.0.0.1", 0, 1, &fd, &port, err); /* finds a free port */
@@ -197,16 +180,15 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
         return rc;
     }
     ls_listen_close(fd);
-    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++) {
-        add(&purpose, ls_ctl_format("%s", fixed[i]));
-    }
-    add(&purpose, ls_ctl_format("--wsrep-provider=%s",
-                                ls_file_exists(provider) ? provider : PACKAGED_PROVIDER));
-    add(&purpose, ls_ctl_format("--wsrep-data-home-dir=%s", s->dir));
-    add(&purpose, ls_ctl_format("--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random()));
-    add(&purpose, ls_ctl_format("--wsrep-provider-options=base_port=%u;gcache.size=8M;"
-                                "gmcast.listen_addr=tcp://127.0.0.1:%u",
-                                port, port));
+    ls_argv_add_all(&purpose, fixed);
+    ls_argv_add(&purpose, "--wsrep-provider=%s",
+                ls_file_exists(provider) ? provider : PACKAGED_PROVIDER);
+    ls_argv_add(&purpose, "--wsrep-data-home-dir=%s", s->dir);
+    ls_argv_add(&purpose, "--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random());
+    ls_argv_add(&purpose,
+                "--wsrep-provider-options=base_port=%u;gcache.size=8M;"
+                "gmcast.listen_addr=tcp://127.0.0.1:%u",
+                port, port);
     rc = launch(s, &purpose, err);
     while (rc == LS_OK && (rc = log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
         rc = ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");

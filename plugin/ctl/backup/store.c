@@ -301,7 +301,8 @@ void ls_store_show_output(const char *path)
 
     for (bool cut = strlen(text) == OUTPUT_BYTES_SHOWN; (line = ls_text_next_line(&cursor)) != NULL;
          cut = false) {
-        if (!cut && line[0] != '\0') {
+        /* mariabackup prints these parameters, and one may be the key file's password. */
+        if (!cut && line[0] != '\0' && strstr(line, "Encryption plugin parameter") == NULL) {
             ls_ctl_warn("| %s", line);
         }
     }

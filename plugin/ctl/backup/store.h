@@ -15,6 +15,7 @@
 #include "wsrep/base/error.h"
 
 #define LS_BACKUP_VERSION 1
+#define LS_BACKUP_OUTPUT "mariabackup.txt" /* beside backup.json */
 #define LS_STORE_HELP                                                                              \
     "DIR defaults to `archive-dir` in the `[lockstepctl]` group of the option files."
 

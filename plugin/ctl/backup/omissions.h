@@ -1,0 +1,15 @@
+/* Finds what mariabackup has left out of a backup although it exited with 0: filtered tables, and
+ * the redo log of a file that it could not open. Such a file is valid but lacks commits, so only
+ * the output of the prepare step shows the loss. */
+#ifndef LS_CTL_BACKUP_OMISSIONS_H
+#define LS_CTL_BACKUP_OMISSIONS_H
+
+#include "plugin/ctl/backup/store.h"
+
+/* An error unless the copy is known to be whole. Release 0.2.0 has kept backups without this check,
+ * and prepared them without the server's plugins. */
+enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err);
+/* The same for a finished backup, with a warning. True: it may lack data. */
+bool ls_omissions_warn(const struct ls_backup *b);
+
+#endif

@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# lockstepctl backup, archive and restore, with the archive in $LS_WORK/archive. Source it after ctl.sh.
+
+# on NODE ARG...: lockstepctl, or the program $CTL, with that node's option file.
+on() { PATH=$(server_path) "${CTL:-$(ctl_program)}" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
+connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
+
+# backs_up CODE NODE
+backs_up() { exits_with "$1" connected "$2" backup "$LS_WORK/archive"; }
+newest_backup() { find "$LS_WORK/archive/backups" -mindepth 1 -maxdepth 1 -type d | sort | tail -n 1; }
+
+archive_has() { on "$1" archive "$LS_WORK/archive" --once >/dev/null && exits_with 0 on "$1" log --from "$LS_WORK/archive" --seqno "$2"; }
+# archive_all NODE: until the archive has that node's last commit, and its outcome.
+archive_all() { eventually archive_has "$1" "$(status "$1" wsrep_last_committed)"; }
+
+# new_machine NODE: it has no data directory, and the option file of a cluster of its own.
+new_machine() {
+    node_kill "$1"
+    rm -rf "$(node_dir "$1")"
+    mkdir "$(node_dir "$1")"
+    CLUSTER=restored NODES=0 node_configure "$1"
+    touch "$(node_dir "$1")/started" # as under systemd, InnoDB is asked for its position
+    server_owns "$(node_dir "$1")"
+}
+# restores_to CODE NODE ARG...: restores on a new machine.
+restores_to() {
+    new_machine "$2" && exits_with "$1" on "$2" restore "$LS_WORK/archive" --datadir "$(node_dir "$2")/data" --yes "${@:3}"
+}
+
+# A page-compressed table t.packed, whose UPDATE is only in the redo log.
+packed_table() {
+    sql "$1" "CREATE TABLE t.packed (id INT PRIMARY KEY, n INT, v TEXT) PAGE_COMPRESSED=1;
+        INSERT INTO t.packed SELECT seq, 0, REPEAT('x', 2000) FROM t.seq_1_to_2000" &&
+        node_stop "$1" && node_start "$1" --wsrep-new-cluster && sql "$1" "UPDATE t.packed SET n = 1"
+}
