@@ -24,35 +24,52 @@ stale() {
 must sql 1 "SET GLOBAL wsrep_provider_options='ack.level=applied'"
 expect_same "read everywhere at once" 0 "$(stale 40 a)"
 session_open killer 1
-session_open waiter 1
-id=$(session waiter "SELECT CONNECTION_ID()")
-must session killer "SELECT 1"
-# Its applier has to wait for a lock. On a machine that is so busy that it takes too long, it is told.
-fresh_or_told() { [ "$(stale 3 b)" = 0 ] || log_says 1 "node3 has applied nothing"; }
-exec 7> >(client 3 --batch --skip-column-names --unbuffered >"$LS_WORK/locker")
-locked() { grep -q "^$1\$" "$LS_WORK/locker"; }
-echo "LOCK TABLES t.k READ; SELECT 'once'; SELECT SLEEP(0.7); UNLOCK TABLES;" >&7
-must wait_until 10 locked once
-expect "and when an applier has to wait" fresh_or_told
-# It does not move at all.
-echo "LOCK TABLES t.k READ; SELECT 'twice';" >&7
-must wait_until 10 locked twice
-# KILL, and who lists the connections, do not wait with the one that waits.
-log_mark 1
-began=$(now_ms)
-session_send waiter "INSERT INTO t.k VALUES ('killed while it waits')"
-arrived() { [ "$(sql 2 "SELECT COUNT(*) FROM t.k WHERE k='killed while it waits'")" = 1 ]; }
-must wait_until 10 arrived
-must session killer "DO (SELECT COUNT(*) FROM information_schema.PROCESSLIST); KILL $id"
-# After 1.5 s nobody waits for node 3 any more, and this tells nothing.
-[ $(($(now_ms) - began)) -gt 1000 ] ||
-    expect "KILL does not wait for node 3" eval "! log_adds 1 'node3 has applied nothing'"
+session_open reader 2
+session_open locker 3
+has_row() { [ "$(session "$1" "SELECT COUNT(*) FROM t.k WHERE k='$2'")" = 1 ]; }
+gave_up() { log_adds 1 "node3 has applied nothing"; }
+caught_up() { log_adds 1 "node3 has caught up: commits wait for it again"; }
+
+# while_awaited STEP: runs the step while a commit waits for node 3, whose applier waits for a lock. Node 1 gives up
+# after 1.5 s, which a busy machine can take. Such an attempt shows nothing and is repeated; one must be in time.
+while_awaited() {
+    local attempt
+    for attempt in {1..10}; do
+        waiter=$1$attempt
+        session_open "$waiter" 1
+        id=$(session "$waiter" "SELECT CONNECTION_ID()")
+        must session locker "LOCK TABLES t.k READ"
+        log_mark 1
+        session_send "$waiter" "INSERT INTO t.k VALUES ('$waiter')"
+        must wait_until 10 has_row reader "$waiter"
+        must "$1"
+        gave_up || return 0
+        say "    attempt $attempt: node 1 stopped waiting before $1 had ended"
+        must session locker "UNLOCK TABLES"
+        must wait_until 20 caught_up
+    done
+    return 1
+}
+unlock_and_read() {
+    sleep 0.3 # a commit that does not wait has returned by then
+    waiting=$(session killer "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID=$id AND INFO LIKE 'INSERT%'")
+    session locker "UNLOCK TABLES" && session_answer "$waiter" &&
+        found=$(session locker "SELECT COUNT(*) FROM t.k WHERE k='$waiter'")
+}
+list_and_kill() {
+    [ "$(session killer "DO (SELECT COUNT(*) FROM information_schema.PROCESSLIST); KILL $id; SELECT 'done'")" = done ]
+}
+
+must while_awaited unlock_and_read
+expect_same "a commit waits while an applier has to" 1 "$waiting"
+expect_same "and is read there when it returns" 1 "$found"
+expect "KILL does not wait for node 3" while_awaited list_and_kill
+# The table stays locked.
 must sql 1 "INSERT INTO t.k VALUES ('while node 3 stands still')"
-expect "the others do not wait for ever" log_says 1 "node3 has applied nothing"
+expect "the others do not wait for ever" gave_up
 expect_same "the second one has it" 1 "$(sql 2 "SELECT COUNT(*) FROM t.k WHERE k='while node 3 stands still'")"
-exec 7>&-
+must session locker "UNLOCK TABLES"
 must node_wait 3
-caught_up() { log_says 1 "node3 has caught up: commits wait for it again"; }
 must wait_until 20 caught_up
 expect_same "waited for again" 0 "$(stale 20 c)"
 must sql 1 "CREATE TABLE t.d (i INT PRIMARY KEY)"
