@@ -1,6 +1,7 @@
 /* A disk that is full, or refuses: the error is told, nothing more is taken, what was there stays.
  */
 #include "test/unit/log/fixture.h"
+#include "test/unit/namespace.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -93,8 +94,7 @@ static void test_file_limit_in_long_batch(void **state)
 
 static bool small_disk(struct fixture *f)
 {
-    if ((unshare(CLONE_NEWNS) != 0 && unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) ||
-        mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0 ||
+    if (!namespace_enter(CLONE_NEWNS) || mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0 ||
         mount("tmpfs", f->dir, "tmpfs", 0, "size=1m") != 0) {
         fprintf(stderr, "no right to mount a small file system here\n");
         return false;

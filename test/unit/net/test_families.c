@@ -2,14 +2,13 @@
  * resolved by the test (--wrap=getaddrinfo). */
 #include "fixture.h"
 
-#include <net/if.h>
+#include "test/unit/namespace.h"
+
 #include <netdb.h>
-#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -106,24 +105,6 @@ static void test_allow_list_with_mapped_address(void **state)
     assert_reached_and_stop(node_start(&opt), "127.0.0.1");
 }
 
-/* These nodes listen at all addresses, so they get a network that has only loopback. */
-static int enter_own_network(void **state)
-{
-    struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP};
-
-    if (unshare(CLONE_NEWNET) != 0 && unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) {
-        perror("a network namespace needs root or user namespaces");
-        return -1;
-    }
-    int fd = socket(AF_INET, SOCK_DGRAM, 0);
-    if (fd < 0) {
-        return -1;
-    }
-    int rc = ioctl(fd, SIOCSIFFLAGS, &loopback);
-    close(fd);
-    return rc;
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -133,5 +114,6 @@ int main(void)
         cmocka_unit_test(test_given_listen_addr_is_kept),
         cmocka_unit_test(test_allow_list_with_mapped_address),
     };
-    return cmocka_run_group_tests(tests, enter_own_network, NULL);
+    /* These nodes listen at all addresses, so they get a network that has only loopback. */
+    return cmocka_run_group_tests(tests, namespace_enter_network, NULL);
 }

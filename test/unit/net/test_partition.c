@@ -3,6 +3,7 @@
 #include "fixture.h"
 
 #include "gcomm/net/internal.h"
+#include "test/unit/namespace.h"
 
 #include <arpa/inet.h>
 #include <linux/filter.h>
@@ -206,5 +207,6 @@ int main(void)
         cmocka_unit_test(test_silent_member_gets_fresh_syns),
     };
     log_reset();
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    /* Some kernels let a user filter TCP sockets only in a network that the user owns. */
+    return cmocka_run_group_tests(tests, namespace_enter_network, NULL);
 }
