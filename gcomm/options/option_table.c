@@ -153,6 +153,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.encrypt", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},
     {"log.key_reload", LS_OPT_BOOL, TRIGGER, NULL, ANY},
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
+    {"recovery.vote_upto", LS_OPT_INT, QUIET, "0", AT_LEAST(0)},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},

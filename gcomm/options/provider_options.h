@@ -83,6 +83,7 @@ struct ls_provider_settings {
     int64_t max_ws_size;
     int64_t causal_read_timeout_us;
     uint32_t vote_policy;
+    int64_t vote_upto;
     bool cert_log_conflicts;
     bool cert_optimistic_pa;
     bool debug;

@@ -38,6 +38,11 @@ void ls_process_abort(void)
     abort();
 }
 
+void ls_process_exit(int status)
+{
+    _exit(status);
+}
+
 bool ls_process_term_pending(void)
 {
     sigset_t set;

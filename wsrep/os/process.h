@@ -9,6 +9,8 @@
 /* Aborts with SIGABRT and without a core file: for states in which the server cannot continue and
  * there is no bug to investigate. */
 _Noreturn void ls_process_abort(void);
+/* Exits at once, without the handlers of atexit(). */
+_Noreturn void ls_process_exit(int status);
 
 /* Whether a SIGTERM is pending. The server handles it only after its start is complete, so a long
  * wait during the start must check for it. */

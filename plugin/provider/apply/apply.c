@@ -5,7 +5,9 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/ctas.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/mariadb/apply_failure.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/change.h"
@@ -124,6 +126,12 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->incarnation = item->incarnation;
     r->statement = isolated;
     r->toi.seqno = item->seqno;
+    r->fragment = item->stream;
+    r->after_crash =
+        (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno);
+    if (r->after_crash) {
+        ls_apply_failure_reset();
+    }
     ls_mutex_lock(&p->lock);
     meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);

@@ -21,6 +21,8 @@ struct ls_remote {
     struct ls_uuid writer;
     uint64_t incarnation; /* of its process */
     bool statement;       /* a TOI statement, not rows */
+    bool fragment;
+    bool after_crash; /* rows that ls_reapply_covers() */
     struct ls_remote_toi toi;
     bool voted; /* the server has passed an error */
     bool left;  /* commit order was left */

@@ -164,3 +164,14 @@ bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us)
 {
     return now_us - s->asked_us > LS_VOTE_LATE_US && !s->unjudged && !s->unproven;
 }
+
+enum ls_after_crash ls_ballot_after_crash(const struct ls_crash_evidence *e)
+{
+    if (e->disputed) {
+        return LS_AFTER_CRASH_VOTE;
+    }
+    if (e->applied_elsewhere) {
+        return LS_AFTER_CRASH_SST;
+    }
+    return e->permitted ? LS_AFTER_CRASH_VOTE : LS_AFTER_CRASH_STOP;
+}

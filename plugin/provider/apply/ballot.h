@@ -69,4 +69,19 @@ struct ls_ballot_standing {
  * node must be one that stays. */
 bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us);
 
+/* Rows have failed on a node that catches up after a crash. */
+struct ls_crash_evidence {
+    bool disputed;          /* the log shows that they have also failed without a crash */
+    bool permitted;         /* recovery.vote_upto */
+    bool applied_elsewhere; /* a consistent member has them */
+};
+
+enum ls_after_crash {
+    LS_AFTER_CRASH_STOP, /* keep the position before them, for a start after the repair */
+    LS_AFTER_CRASH_SST,  /* leave without a vote, which other damaged nodes could win */
+    LS_AFTER_CRASH_VOTE,
+};
+
+enum ls_after_crash ls_ballot_after_crash(const struct ls_crash_evidence *e);
+
 #endif

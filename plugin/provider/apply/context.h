@@ -60,8 +60,11 @@ struct ls_apply_context {
     /* Write-sets up to it may have been applied before a crash. Written by the applier that holds
      * the barrier item. */
     int64_t reapply_upto;
-    /* The same for the table of a CREATE TABLE ... SELECT, which an SST may also bring (ctas.h).
-     * INT64_MAX from an SST until this node's report of its end is in the log. */
+    /* The view that admitted this node after a crash, unless it took an SST (reapply.h). Written
+     * likewise. */
+    int64_t crash_upto;
+    /* As reapply_upto, for the table of a CREATE TABLE ... SELECT, which an SST may also bring
+     * (ctas.h). INT64_MAX from an SST until this node's report of its end is in the log. */
     _Atomic int64_t tables_upto;
     _Atomic int exits_owed; /* appliers that the server has asked to exit */
 };

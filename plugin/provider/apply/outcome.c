@@ -205,7 +205,7 @@ void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
         ls_warn("Below cluster format %d this node cannot tell the other nodes that it has "
                 "recovered from interrupted DDL. A node that returns by IST may differ: rebuild it",
                 LS_FORMAT_OUTCOMES);
-        ls_node_settle_ddl(p);
+        ls_ddl_mark_settle(p);
         source = false;
     }
     if (source) {
@@ -234,7 +234,7 @@ void ls_outcome_recovered(struct ls_provider *p, const struct ls_item *item, int
         ls_fatal_diverge(p, "the cluster has recovered from interrupted DDL without this node, "
                             "which cannot prove that the statement has ended alike here");
     } else if (announces) {
-        ls_node_settle_ddl(p);
+        ls_ddl_mark_settle(p);
     }
     ls_mutex_lock(&p->lock);
     if (p->apply->votes.recovery_index <= item->index) {

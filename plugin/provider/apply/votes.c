@@ -387,6 +387,18 @@ bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
     return failed;
 }
 
+bool ls_votes_disputed(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    const struct ls_voting *v = find(p, seqno);
+    bool disputed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
+    for (uint32_t i = 0; v != NULL && !v->decided && i < v->ballot.count; i++) {
+        disputed = disputed || v->ballot.votes[i].value != LS_VOTE_SUCCESS;
+    }
+    ls_mutex_unlock(&p->lock);
+    return disputed;
+}
+
 void ls_votes_skip(struct ls_provider *p, int64_t seqno)
 {
     ls_mutex_lock(&p->lock);

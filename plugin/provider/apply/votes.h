@@ -37,7 +37,10 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
-/* Such a write-set is not applied, and counts as having failed here too. */
+/* Whether it has decided so, or the log has a node's error on it and no result yet. */
+bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
+/* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
+ */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
 /* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
  * it failed for the cluster too. Otherwise this node leaves. */

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
@@ -14,6 +15,7 @@
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_fence.h"
+#include "plugin/provider/mariadb/apply_failure.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
@@ -404,6 +406,9 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         ls_fatal_unreadable(p, r->seqno);
     }
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
+    if (r->after_crash && !r->left && ls_apply_failure_is_seen(r->fragment)) {
+        r->after_crash = !ls_reapply_failed(p, r->seqno, false);
+    }
     return WSREP_OK;
 }
 
@@ -433,7 +438,8 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
                                .statement = r->statement,
                                .again = r->toi.again};
         r->voted = true;
-        rc = ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
+        bool votes = !r->after_crash || ls_reapply_failed(p, r->seqno, true);
+        rc = votes && ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;
     ls_monitor_pass(&p->commit_order, r->seqno);

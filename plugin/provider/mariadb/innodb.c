@@ -176,28 +176,23 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
 }
 
 /* The server exports no function that does this. Its working directory is the data directory. */
-void ls_innodb_sync(const struct ls_innodb *innodb)
+enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
 {
-    struct ls_error err = {0};
     char path[PATH_MAX];
     int fd;
 
     if (innodb->log_dir == NULL ||
         (innodb->flush_at_commit != NULL && *innodb->flush_at_commit == AT_PREPARE)) {
-        return;
+        return LS_OK;
     }
     snprintf(path, sizeof(path), "%s/ib_logfile0",
              *innodb->log_dir != NULL ? *innodb->log_dir : ".");
-    enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, &err);
+    enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, err);
     if (rc == LS_OK) {
-        rc = ls_file_sync_data(fd, path, &err);
+        rc = ls_file_sync_data(fd, path, err);
         ls_file_close(fd);
     }
-    if (rc != LS_OK) {
-        ls_warn("Cannot sync InnoDB's position after a DDL statement: %s. A power cut within the "
-                "next second could have this node execute it twice. Check the disk",
-                err.text);
-    }
+    return rc;
 }
 
 void ls_innodb_recheck(const struct ls_innodb *innodb)

@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_INNODB_H
 #define LS_PROVIDER_MARIADB_INNODB_H
 
+#include "wsrep/base/error.h"
+
 #include <stdbool.h>
 
 struct ls_server_setting;
@@ -37,7 +39,7 @@ unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
 
 /* Syncs the redo log. After a TOI statement the server writes its position there, and syncs that
  * only with innodb_flush_log_at_trx_commit=1, although the statement's changes are on the disk. */
-void ls_innodb_sync(const struct ls_innodb *innodb);
+enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
 
 /* With a binary log, sets innodb_flush_log_at_trx_commit to 1 unless its value already keeps the
  * commit order over a crash. The storage engine must be up. */

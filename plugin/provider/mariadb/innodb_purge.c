@@ -1,7 +1,8 @@
 /* Hooks the server's error handler to notice a killed purge thread, and revives it. The
- * hook also serves replace.h. */
+ * hook also serves replace.h and apply_failure.h. */
 #include "plugin/provider/mariadb/innodb_purge.h"
 
+#include "plugin/provider/mariadb/apply_failure.h"
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
@@ -52,6 +53,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
 
     if (!is_background(connection)) {
         usual_handler(code, text, flags);
+        ls_apply_failure_note(code);
         ls_replace_note_error();
     } else if (!atomic_exchange(&reviving, true)) {
         if (ls_thread_start(&thread, "ls-revive", revive, connection)) {

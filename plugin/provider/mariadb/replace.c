@@ -1,6 +1,8 @@
-/* Takes the place of the server's callback for syncs, and does its job as well. */
+/* Takes the place of the server's callback for syncs, and does its job as well. The callback
+ * also serves data_files.h. */
 #include "plugin/provider/mariadb/replace.h"
 
+#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
@@ -147,6 +149,7 @@ void ls_replace_note_error(void)
 static void before_sync(void)
 {
     ls_symbols.wait_begin(NULL, THD_WAIT_SYNC);
+    ls_data_files_before_server_sync();
     if (ls_session_creates_table()) {
         notice(ls_server_connection());
     }

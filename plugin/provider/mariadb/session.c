@@ -1,4 +1,4 @@
-/* Reads the statement's command, whose name the server's Com_ counters have, and two variables. */
+/* Reads the statement's command, whose name the server's Com_ counters have, and some variables. */
 #include "plugin/provider/mariadb/session.h"
 
 #include "plugin/provider/mariadb/server.h"
@@ -14,8 +14,7 @@
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone, *wsrep_on;
-static uintptr_t create_table; /* its command; 0: not known */
+static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm;
 
 static const struct {
     const char *name;
@@ -47,6 +46,9 @@ static const struct {
     {"rename_user", LS_COMMAND_RENAME_USER},
 };
 
+#define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
+static uintptr_t numbers[COMMAND_COUNT]; /* this server's, for each of them */
+
 static const void *find_variable(const char *name)
 {
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
@@ -68,16 +70,10 @@ void ls_session_find(void)
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
     wsrep_on = find_variable("wsrep_on");
-    if (ls_symbols.counters != NULL && ls_symbols.command_kind != NULL) {
-        create_table = (counter_offset("create_table") - counter_offset("select")) / COUNTER_SIZE;
+    sync_frm = find_variable("sync_frm");
+    for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
+        numbers[i] = (counter_offset(commands[i].name) - counter_offset("select")) / COUNTER_SIZE;
     }
-}
-
-bool ls_session_creates_table(void)
-{
-    void *connection = create_table != 0 ? ls_server_connection() : NULL;
-
-    return connection != NULL && (uintptr_t)ls_symbols.command_kind(connection) == create_table;
 }
 
 enum ls_command ls_session_command(void)
@@ -88,14 +84,18 @@ enum ls_command ls_session_command(void)
         ls_symbols.status == NULL) {
         return LS_COMMAND_UNKNOWN;
     }
-    uintptr_t offset =
-        counter_offset("select") + (uintptr_t)ls_symbols.command_kind(connection) * COUNTER_SIZE;
-    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-        if (counter_offset(commands[i].name) == offset) {
+    uintptr_t number = (uintptr_t)ls_symbols.command_kind(connection);
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (numbers[i] == number) {
             return commands[i].command;
         }
     }
     return LS_COMMAND_OTHER;
+}
+
+bool ls_session_creates_table(void)
+{
+    return ls_session_command() == LS_COMMAND_CREATE_TABLE;
 }
 
 unsigned ls_session_error(void)
@@ -158,6 +158,11 @@ static const char *value_of(const void *variable, int scope)
 char *ls_session_replicates(void)
 {
     return (char *)value_of(wsrep_on, SCOPE_SESSION);
+}
+
+const volatile char *ls_session_sync_frm(void)
+{
+    return value_of(sync_frm, SCOPE_GLOBAL);
 }
 
 bool ls_session_limits_alter(void)

@@ -23,7 +23,7 @@ void ls_session_find(void);
 
 /* As the server has parsed it, whatever its text looks like. */
 enum ls_command ls_session_command(void);
-/* The same for CREATE TABLE, and cheap. False if it cannot be read from this server. */
+/* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
@@ -36,6 +36,8 @@ const void *ls_session_statement(void);
 bool ls_session_may_have_changed_rows(const void *statement);
 /* The address of the session's wsrep_on. NULL: it was not found. */
 char *ls_session_replicates(void);
+/* The same for the server's sync_frm. */
+const volatile char *ls_session_sync_frm(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
 /* The statement with DEFAULT in place of an ALGORITHM for this node only (statement.h), for free().

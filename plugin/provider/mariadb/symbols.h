@@ -100,8 +100,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const char *db, const char *table)                                                          \
     VAR(LS_FOR_REFUSED_DDL, alias_charset, "table_alias_charset", const void *const)               \
     /* CREATE OR REPLACE TABLE ... SELECT is noticed before it drops the old table */              \
-    FN(LS_FOR_REPLACE, watch_syncs, "thr_set_sync_wait_callback", void, void (*before)(void),      \
-       void (*after)(void))                                                                        \
+    FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
+       void (*before)(void), void (*after)(void))                                                  \
     FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
     FN(LS_FOR_REPLACE, client_charset, "thd_charset", const void *, void *thd)                     \
     VAR(LS_FOR_REPLACE, utf8mb3, "my_charset_utf8mb3_general_ci", const void)                      \
@@ -210,7 +210,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* a waiting client does not hold up other connections */                                      \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_begin, "thd_wait_begin", void, void *thd, int what)     \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
-    FN(LS_FOR_WAITS | LS_FOR_REPLACE | LS_FOR_ALTER, transaction_state,                            \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_RECOVERY, transaction_state,          \
        "wsrep_thd_transaction_state_str", const char *, const void *thd)                           \
     FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, lock, "wsrep_thd_LOCK", void,                 \
        const void *thd)                                                                            \

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/table_maps.h"
 #include "plugin/provider/node/change_guard.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -52,7 +53,7 @@ static void close_change(struct ls_provider *p)
     struct ls_open_change *c = &p->change;
 
     if (c->marked) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        ls_ddl_mark_end(p);
     }
     c->marked = false;
     c->state = (struct ls_change_state){LS_CHANGE_OUT, false};

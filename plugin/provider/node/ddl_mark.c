@@ -1,7 +1,9 @@
 /* Nests the marks of grastate.dat, and counts those that wait for the log. */
 #include "plugin/provider/node/ddl_mark.h"
 
+#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -15,10 +17,33 @@ void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprin
     ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, NULL);
 }
 
+static void end_when_durable(struct ls_provider *p, enum ls_unsynced_scope scope)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_data_files_sync(scope, &err);
+
+    if (rc == LS_OK && atomic_load(&p->state.storage_up)) { /* an SST may bring no redo log */
+        rc = ls_innodb_sync(&p->innodb, &err);
+    }
+    if (rc == LS_OK) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
+    } else {
+        ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
+        ls_fatal_unconfirmed(p, err.text);
+    }
+}
+
 void ls_ddl_mark_end(struct ls_provider *p)
 {
-    ls_innodb_sync(&p->innodb);
-    ls_saved_state_mark_safe(p->data.saved, NULL);
+    end_when_durable(p, LS_UNSYNCED_WRITTEN);
+}
+
+/* The process that crashed may have left files unsynced. */
+void ls_ddl_mark_settle(struct ls_provider *p)
+{
+    if (atomic_exchange(&p->data.ddl_interrupted, false)) {
+        end_when_durable(p, LS_UNSYNCED_ALL);
+    }
 }
 
 void ls_ddl_mark_hold(struct ls_provider *p, int64_t seqno)

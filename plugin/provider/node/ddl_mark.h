@@ -10,7 +10,8 @@
 struct ls_provider;
 
 /* Around the execution. fingerprint: of the definition files, see order/ddl_rules.h. The end syncs
- * the storage engine's position first, or a power cut could have the statement executed twice. */
+ * the statement's files and the storage engine's position first, or a power cut could undo it in
+ * part, or have it executed twice. If that fails, the line stays and the node leaves. */
 void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprint);
 void ls_ddl_mark_end(struct ls_provider *p);
 
@@ -24,6 +25,8 @@ void ls_ddl_mark_doubt(struct ls_provider *p);
 
 /* The last statement that an interrupted database may have executed; 0: none. */
 int64_t ls_ddl_mark_interrupted(struct ls_provider *p);
+/* The interrupted DDL has been completed, or an SST has replaced the database. */
+void ls_ddl_mark_settle(struct ls_provider *p);
 
 /* The connection has ended. Outcomes that are unconfirmed stay so: the statement then counts as
  * interrupted, as after a crash. */

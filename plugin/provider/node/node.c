@@ -2,6 +2,7 @@
  * need. */
 #include "plugin/provider/node/node.h"
 
+#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/innodb_purge.h"
 #include "plugin/provider/mariadb/replace.h"
@@ -33,14 +34,6 @@ void ls_node_drop_engine(struct ls_provider *p)
         ls_mutex_lock(&p->lock);
         ls_cond_broadcast(&p->changed);
         ls_mutex_unlock(&p->lock);
-    }
-}
-
-void ls_node_settle_ddl(struct ls_provider *p)
-{
-    if (atomic_exchange(&p->data.ddl_interrupted, false)) {
-        ls_innodb_sync(&p->innodb);
-        ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -84,6 +77,7 @@ void ls_node_storage_up(struct ls_provider *p)
     ls_innodb_purge_guard();
     ls_replace_guard();
     if (!atomic_exchange(&p->state.storage_up, true)) {
+        ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);
     }
 }

@@ -284,8 +284,6 @@ void ls_node_reset(struct ls_provider *p, int64_t position);
  * ls_node_drop_engine(). */
 struct ls_engine *ls_node_use_engine(struct ls_provider *p);
 void ls_node_drop_engine(struct ls_provider *p);
-/* The interrupted DDL has been completed, or an SST has replaced the database. */
-void ls_node_settle_ddl(struct ls_provider *p);
 /* "index.segment (name)" as Galera logs it. `lock` is held, or the delivery thread asks. */
 const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid *id,
                                 char out[LS_MEMBER_TEXT_SIZE]);

@@ -313,6 +313,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         int64_t had = p->data.given_upto > position ? p->data.given_upto : position;
         had = had < join->joined.seqno ? had : join->joined.seqno;
         p->apply->reapply_upto = p->data.ended_clean ? LS_SEQNO_UNDEFINED : had;
+        p->apply->crash_upto = p->data.ended_clean ? 0 : join->joined.seqno;
         atomic_store(&p->apply->tables_upto, p->data.ended_clean && join->from_log
                                                  ? LS_SEQNO_UNDEFINED
                                                  : join->joined.seqno);
@@ -341,9 +342,10 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
             return;
         }
         atomic_store(&p->apply->tables_upto, INT64_MAX);
+        p->apply->crash_upto = 0;
         set_position(p, position);
         ls_node_storage_up(p);
-        ls_node_settle_ddl(p);
+        ls_ddl_mark_settle(p);
         if (ls_replacements_take_abandoned(p)) {
             ls_ddl_mark_end(p);
         }

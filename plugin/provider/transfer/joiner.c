@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -231,7 +232,7 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
         sync_sst(p);
         take_over(p, join);
         ls_saved_state_mark_safe(p->data.saved, NULL);
-        ls_node_settle_ddl(p);
+        ls_ddl_mark_settle(p);
     }
 }
 
