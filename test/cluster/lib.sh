@@ -170,10 +170,11 @@ log_mark() {
 log_adds() { log_search "$1" "$2" "${LS_MARK[$1]:-}"; }
 
 # came_back_by_ist NODE...: since log_mark they have taken what they missed from logs, and asked for no copy.
+# Without the colon, "SST received" is the server's line, which also follows the bypass that brings a GTID domain.
 came_back_by_ist() {
     local i
     for i in "$@"; do
-        log_adds "$i" 'SST request|SST received|State transfer required' || continue
+        log_adds "$i" 'SST request|SST received:|State transfer required' || continue
         say "    node$i asked for a copy:"
         tail -n +$((${LS_MARK[$i]} + 1)) "$(node_log "$i")" | grep -iE 'WSREP' | grep -B 10 -m 1 'State transfer required' | sed 's/^/      /'
         return 1

@@ -90,7 +90,7 @@ kill_one() {
     node_launch "$victim"
     must node_wait "$victim" 120
     born[$victim]=$SECONDS
-    if log_since_start "$victim" | grep -E 'State transfer required|SST received|Not using the write-set log'; then
+    if log_since_start "$victim" | grep -E 'State transfer required|SST received:|Not using the write-set log'; then
         expect "node$victim comes back without a copy of the data" false
     else
         restarts_without_copy=$((restarts_without_copy + 1))

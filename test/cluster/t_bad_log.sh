@@ -90,7 +90,7 @@ rmdir "$data/lockstep-identity.sst"
 mv "$LS_WORK/identity" "$data/lockstep-identity.sst"
 log_forget 3
 must node_start 3
-expect "with the files as they were it comes back as itself" eval "! log_says 3 'as a new member|SST received'"
+expect "with the files as they were it comes back as itself" eval "! log_says 3 'as a new member|SST received:'"
 load_stop a
 expect "nothing acknowledged is lost" nothing_lost a 3 t.k
 expect "nor what the spoiled node had acknowledged" nothing_lost b 1 t.still

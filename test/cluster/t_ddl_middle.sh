@@ -104,8 +104,8 @@ dies() {
         expect "$what: node$i knows that it was in the middle of it" log_says $i "crashed during DDL"
     done
     if [ -n "$outside" ]; then
-        for i in $stopped; do expect "$what: node$i copies the data of who was not" log_says $i "SST received"; done
-        expect "$what: who copies nothing" eval "! log_says $outside 'SST received'"
+        for i in $stopped; do expect "$what: node$i copies the data of who was not" log_says $i "SST received:"; done
+        expect "$what: who copies nothing" eval "! log_says $outside 'SST received:'"
     else
         expect "$what: somebody says that he runs it again" any_log_says "recovery source: it completes the statement"
     fi

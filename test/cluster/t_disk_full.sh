@@ -33,7 +33,7 @@ must node_launch 2
 expect "started again it waits for room" wait_until 60 log_says 2 "waits for disk space before"
 must disk_clear "${LS_DISK[2]}"
 expect "with room it is back" node_wait 2
-expect "it takes the data of another one" log_says 2 "SST received"
+expect "it takes the data of another one" log_says 2 "SST received:"
 load_stop b
 expect "nothing is missing" nothing_lost a 2 t.b
 expect "nor of the other load" nothing_lost b 2 t.k

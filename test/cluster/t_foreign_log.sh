@@ -91,7 +91,7 @@ must node_start 3
 must sql 3 "INSERT INTO t.still VALUES ('after the copy')"
 must load_grows a
 comes_back "a recent copy of the database" "using the database's" near_engine
-expect "a recent copy of the database: the log has what it lacks" eval "! log_says 3 'SST received'"
+expect "a recent copy of the database: the log has what it lacks" eval "! log_says 3 'SST received:'"
 older_all() { rm -rf "$data" && cp -a "$early" "$data"; }
 comes_back "an older copy of everything" "started from an older copy of its files" older_all
 

@@ -17,7 +17,7 @@ for method in rsync mariabackup; do
     must cp -a "$donor/lockstep-9.sst" "$joiner/lockstep-8.sst"
     must ln -s lockstep-8.sst "$joiner/lockstep-8.log"
     must node_start 2 --wsrep-sst-method=$method
-    must log_says 2 "SST received"
+    must log_says 2 "SST received:"
     expect_same "$method keeps the joiner's files and brings none" "lockstep-8.log lockstep-8.sst" "$(cd "$joiner" && echo lockstep-?.*)"
     expect "  the node has restored none" eval "! log_says 2 'written again|created again'"
     must sql 2 "INSERT INTO t.k VALUES ('$method')"

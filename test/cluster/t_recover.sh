@@ -48,14 +48,14 @@ kill_with_rows e
 must start_bare
 expect "a bare start after a crash: the node asks where it stands" log_says 3 "The storage engine is at"
 expect "a bare start after a crash: the missing part is enough" log_says 3 "IST received"
-expect "a bare start after a crash: no copy is taken" eval "! log_says 3 'SST received'"
+expect "a bare start after a crash: no copy is taken" eval "! log_says 3 'SST received:'"
 expect "a bare start after a crash: nothing is lost" nothing_lost e 3 t.own
 
 kill_with_rows b
 must unasked start_bare
 expect "a bare start after a crash: what is missing" log_says 3 "was not shut down cleanly.*started without.*--wsrep_start_position"
 expect "a bare start after a crash: what it will do" log_says 3 "it will request an SST"
-expect "a bare start after a crash: it does" log_says 3 "SST received"
+expect "a bare start after a crash: it does" log_says 3 "SST received:"
 expect "a bare start after a crash: nothing is lost" nothing_lost b 3 t.own
 
 must node_stop 3
@@ -63,21 +63,21 @@ asked
 must load_grows a
 must start_bare
 expect "a bare start after a clean stop takes the missing part only" log_says 3 "IST received"
-expect "and no copy" eval "! log_says 3 'SST received'"
+expect "and no copy" eval "! log_says 3 'SST received:'"
 
 kill_with_rows c
 position=$(cd "$data" && as_server galera_recovery --defaults-file="$cnf" 2>"$LS_WORK/recovery")
 expect "the script of the unit file finds the position" grep -q 'wsrep.start.position=[0-9a-f-]*:[0-9]' <<<"$position"
 must start_bare "$position"
 expect "with it the missing part is enough" log_says 3 "IST received"
-expect "and no copy is taken" eval "! log_says 3 'SST received'"
+expect "and no copy is taken" eval "! log_says 3 'SST received:'"
 expect "nothing is lost" nothing_lost c 3 t.own
 same_rows "started with the position"
 
 must node_stop 3
 must start_bare --wsrep-start-position=11111111-2222-3333-4444-555555555555:7
 expect "the position of another cluster: it is told" log_says 3 "one of them is another cluster's"
-expect "the position of another cluster: not believed" log_says 3 "SST received"
+expect "the position of another cluster: not believed" log_says 3 "SST received:"
 must node_stop 3
 
 # A script that fails here ends the server that mariadbd-safe has started, too.
@@ -94,11 +94,11 @@ start_safe() {
     node_wait 3
 }
 must start_safe
-expect "by mariadbd-safe after a clean stop: no copy is taken" eval "! log_says 3 'SST received'"
+expect "by mariadbd-safe after a clean stop: no copy is taken" eval "! log_says 3 'SST received:'"
 kill_with_rows d
 must start_safe
 expect "by mariadbd-safe after a crash: the missing part is enough" log_says 3 "IST received"
-expect "by mariadbd-safe after a crash: no copy is taken" eval "! log_says 3 'SST received'"
+expect "by mariadbd-safe after a crash: no copy is taken" eval "! log_says 3 'SST received:'"
 expect "by mariadbd-safe after a crash: nothing is lost" nothing_lost d 1 t.own
 same_rows "by mariadbd-safe"
 load_stop a
@@ -122,7 +122,7 @@ outage node_launch
 for i in 1 2 3; do must node_wait "$i" 90; done
 expect "all bare: nothing is lost" nothing_lost a 3 t.k
 expect_same "all bare: the last row is there" last "$(sql 1 "SELECT k FROM t.own WHERE k = 'last'")"
-expect "all bare: nobody has copied anything" eval "! any_log_says 'SST received'"
+expect "all bare: nobody has copied anything" eval "! any_log_says 'SST received:'"
 
 # And where nobody knows a position nothing is guessed: each says what it waits for.
 outage unasked node_launch

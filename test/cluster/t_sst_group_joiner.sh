@@ -54,7 +54,7 @@ expect "the donor does not wait for sst.timeout" wait_until 60 log_adds 1 "SST f
 must wait_until 60 node_is_synced 1
 log_forget 3
 must node_start 3
-expect "the next start repeats the SST" log_says 3 "SST received"
+expect "the next start repeats the SST" log_says 3 "SST received:"
 expect "the same rows" tables_equal "1 3" t.big
 
 say "the joiner is removed from the allow list while it waits"
@@ -83,5 +83,5 @@ node_kill 3
 must disk_clear "${LS_DISK[3]}"
 log_forget 3
 must node_start 3
-expect "with space again, the SST is repeated" log_says 3 "SST received"
+expect "with space again, the SST is repeated" log_says 3 "SST received:"
 expect "the same rows" tables_equal "1 3" t.big

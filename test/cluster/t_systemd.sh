@@ -204,7 +204,7 @@ is_back() { ! is mariadb MainPID "$main" && is mariadb ActiveState active && nod
 killed alone
 expect "killed, it is started again" wait_until 60 is_back
 expect "a member again" cluster_wait_size 2 1 2
-expect "with its position: no copy is taken" eval "log_says 1 'IST received' && ! log_says 1 'SST received'"
+expect "with its position: no copy is taken" eval "log_says 1 'IST received' && ! log_says 1 'SST received:'"
 command_has() { inside cat "/proc/$(shows mariadb MainPID)/cmdline" | tr '\0' ' ' | grep -q "$1"; }
 was_told() { command_has "wsrep.start.position"; }
 expect "which it has asked for by itself, since galera_recovery may never end" eval "command_has mariadbd && ! was_told"
@@ -225,7 +225,7 @@ must inside systemctl daemon-reload
 log_forget 1
 expect "stopped, it is started by systemctl" inside systemctl start mariadb
 expect "a member again" cluster_wait_size 2 1 2
-expect "and no copy is taken" eval "! log_says 1 'SST received'"
+expect "and no copy is taken" eval "! log_says 1 'SST received:'"
 killed all
 inside systemctl stop mariadb # which was to start it in 5 s
 node_launch 2
@@ -241,7 +241,7 @@ must install -o mysql /dev/null "$data/sst_in_progress"
 must sed -i 's/^seqno:.*/seqno: -1/' "$data/grastate.dat"
 log_forget 1
 expect "with half a copy it starts, too" inside systemctl start mariadb
-expect "and takes a whole one" eval "log_says 1 'SST into the data directory was interrupted' && log_says 1 'SST received'"
+expect "and takes a whole one" eval "log_says 1 'SST into the data directory was interrupted' && log_says 1 'SST received:'"
 must inside systemctl stop mariadb
 configured "$LS_WORK/provider.so" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
 expect "another provider is started" inside systemctl start mariadb
