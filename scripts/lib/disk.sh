@@ -26,7 +26,7 @@ disk_make() {
     truncate -s "$2M" "$dir/disk.img" && mkfs.ext4 -q -F "$dir/disk.img" && mkdir "$dir/disk" &&
         disk_mount "$1" || return 1
     LS_DISK[$1]=$dir/disk
-    mv "$dir/data" "$dir/disk/data" && ln -s disk/data "$dir/data" && server_owns "$dir/disk"
+    mv "$dir/data" "$dir/disk/data" && ln -s disk/data "$dir/data" && server_owns "$dir/disk" && sync -f "$dir/disk"
 }
 
 disk_is_free() {

@@ -135,7 +135,7 @@ static void take(struct ls_unsynced *u, enum ls_unsynced_scope scope)
 
     ls_mutex_lock(&u->pending_lock);
     u->taken.count = 0;
-    u->taken.incomplete = u->pending.incomplete || u->blind || scope == LS_UNSYNCED_ALL;
+    u->taken.incomplete = u->pending.incomplete || u->blind;
     for (size_t i = 0; !u->taken.incomplete && i < u->pending.count; i++) {
         const struct change c = u->pending.list[i];
         if (c.closed || scope != LS_UNSYNCED_CLOSED) {
@@ -345,7 +345,7 @@ struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char 
     if (u->top_watch < 0) {
         go_blind(u, dir, errno);
     }
-    u->pending.incomplete = watch_subdirs(u, NULL) != LS_OK;
+    u->pending.incomplete = sync_file_systems(u, NULL) != LS_OK; /* then the next sync tries */
     return u;
 }
 

@@ -13,10 +13,10 @@ struct ls_unsynced;
 enum ls_unsynced_scope {
     LS_UNSYNCED_CLOSED,  /* the written files that were then closed or renamed */
     LS_UNSYNCED_WRITTEN, /* all written files, and the directories whose names have changed */
-    LS_UNSYNCED_ALL,     /* also what was written before ls_unsynced_watch() */
 };
 
-/* A file whose name `skips` accepts is never opened, so this process keeps its locks on it. */
+/* Begins with a sync of what was written before. A file whose name `skips` accepts is never opened,
+ * so this process keeps its locks on it. */
 struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char *name));
 void ls_unsynced_end(struct ls_unsynced *u);
 

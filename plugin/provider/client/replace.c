@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replacements.h"
@@ -61,6 +62,9 @@ static void notice(void *ctx, const struct ls_table_name *table, bool ordered)
 {
     struct ls_provider *p = ctx;
 
+    if (ordered || !local.noticed) {
+        ls_ddl_mark_sync_earlier(p);
+    }
     if (ordered && table != NULL) {
         ls_replacements_supersede(p, table);
     } else if (!ordered && !local.noticed) {

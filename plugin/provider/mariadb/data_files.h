@@ -6,7 +6,8 @@
 
 #include "wsrep/os/unsynced.h"
 
-/* Once no SST replaces the files any more. The watch lasts as long as the process; before it, and
+/* Once no SST replaces the files any more. It syncs what a crashed process or a restore has left
+ * unsynced. The watch lasts as long as the process; before it, and
  * in a process that is no server, the other calls do nothing. */
 void ls_data_files_watch(const char *data_dir);
 /* A few times a second. */

@@ -8,6 +8,7 @@
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/thread.h"
 
 #include <limits.h>
 #include <stdint.h>
@@ -30,6 +31,7 @@
 /* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
 #define AT_PREPARE 1
 #define AT_BOTH 3
+#define WRITTEN_ONLY 2 /* and the one with which a commit is written, but not synced */
 
 #define LOOK_AGAIN_SECONDS 2
 
@@ -175,12 +177,31 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
             now);
 }
 
-/* The server exports no function that does this. Its working directory is the data directory. */
+/* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so that is 2 for
+ * the moment. A SET GLOBAL to 1 in between stands. */
+static void write_redo(volatile unsigned long *flush_at_commit)
+{
+    static ls_mutex lock = LS_MUTEX_STATIC;
+
+    ls_mutex_lock(&lock);
+    bool raised = __sync_bool_compare_and_swap(flush_at_commit, 0, WRITTEN_ONLY);
+    (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
+    if (raised) {
+        __sync_bool_compare_and_swap(flush_at_commit, WRITTEN_ONLY, 0);
+    }
+    ls_mutex_unlock(&lock);
+}
+
+/* The server syncs only at innodb_flush_log_at_trx_commit=1. Its working directory is the data
+ * directory. */
 enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
 {
     char path[PATH_MAX];
     int fd;
 
+    if (ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL) {
+        write_redo(innodb->flush_at_commit);
+    }
     if (innodb->log_dir == NULL ||
         (innodb->flush_at_commit != NULL && *innodb->flush_at_commit == AT_PREPARE)) {
         return LS_OK;

@@ -37,8 +37,7 @@ bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on);
  * without a flush at commit. 1 s is assumed if the setting was not found. */
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
 
-/* Syncs the redo log. After a TOI statement the server writes its position there, and syncs that
- * only with innodb_flush_log_at_trx_commit=1, although the statement's changes are on the disk. */
+/* Puts all commits so far on the disk, and the position. The storage engine must be up. */
 enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
 
 /* With a binary log, sets innodb_flush_log_at_trx_commit to 1 unless its value already keeps the

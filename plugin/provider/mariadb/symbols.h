@@ -181,6 +181,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_PLUGINS, mandatory_plugins, "mysql_mandatory_plugins", const void *const)           \
     VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
     VAR(LS_FOR_DURABILITY, has_binlog, "opt_bin_log", const bool)                                  \
+    FN(LS_FOR_DURABILITY, flush_logs, "_Z13ha_flush_logsv", bool, void)                            \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
     VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \

@@ -9,40 +9,53 @@
 
 #include "wsrep/base/logger.h"
 
+/* False: this or an earlier sync has failed, and the node leaves. */
+static bool sync_database(struct ls_provider *p)
+{
+    int64_t applied = ls_monitor_position(&p->apply_order);
+    struct ls_error err = {0};
+
+    if (!atomic_load(&p->state.storage_up)) {
+        return true; /* the joiner has synced its SST */
+    }
+    enum ls_rc rc = ls_data_files_sync(LS_UNSYNCED_WRITTEN, &err);
+    rc = rc == LS_OK ? ls_innodb_sync(&p->innodb, &err) : rc;
+    if (rc != LS_OK) {
+        atomic_store(&p->data.sync_failed, true);
+        ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
+        ls_fatal_unconfirmed(p, err.text);
+    }
+    atomic_store(&p->data.synced_at, applied);
+    return !atomic_load(&p->data.sync_failed);
+}
+
+void ls_ddl_mark_sync_earlier(struct ls_provider *p)
+{
+    if (atomic_load(&p->data.synced_at) != ls_monitor_position(&p->commit_order)) {
+        (void)sync_database(p); /* after a failure the statement's mark stays */
+    }
+}
+
 void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprint)
 {
+    ls_ddl_mark_sync_earlier(p);
     ls_mutex_lock(&p->lock);
     struct ls_gtid ddl = {p->cluster.group, seqno};
     ls_mutex_unlock(&p->lock);
     ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, NULL);
 }
 
-static void end_when_durable(struct ls_provider *p, enum ls_unsynced_scope scope)
-{
-    struct ls_error err = {0};
-    enum ls_rc rc = ls_data_files_sync(scope, &err);
-
-    if (rc == LS_OK && atomic_load(&p->state.storage_up)) { /* an SST may bring no redo log */
-        rc = ls_innodb_sync(&p->innodb, &err);
-    }
-    if (rc == LS_OK) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
-    } else {
-        ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
-        ls_fatal_unconfirmed(p, err.text);
-    }
-}
-
 void ls_ddl_mark_end(struct ls_provider *p)
 {
-    end_when_durable(p, LS_UNSYNCED_WRITTEN);
+    if (sync_database(p)) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
+    }
 }
 
-/* The process that crashed may have left files unsynced. */
 void ls_ddl_mark_settle(struct ls_provider *p)
 {
     if (atomic_exchange(&p->data.ddl_interrupted, false)) {
-        end_when_durable(p, LS_UNSYNCED_ALL);
+        ls_ddl_mark_end(p);
     }
 }
 

@@ -15,6 +15,10 @@ struct ls_provider;
 void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprint);
 void ls_ddl_mark_end(struct ls_provider *p);
 
+/* Part of the begin. The server's recovery may complete an interrupted statement, and earlier
+ * commits could then not be re-applied to their tables. So they go to the disk first. */
+void ls_ddl_mark_sync_earlier(struct ls_provider *p);
+
 /* Between begin and end: the line also stays until the release, because the log has yet to confirm
  * the outcome. Any thread may release. `lock` is not held. */
 void ls_ddl_mark_hold(struct ls_provider *p, int64_t seqno);

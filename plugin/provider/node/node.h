@@ -165,6 +165,8 @@ struct ls_data {
      * Guarded by `lock`. */
     unsigned unconfirmed;
     int64_t unconfirmed_seqno;
+    _Atomic int64_t synced_at; /* the applied seqno at the last sync for DDL */
+    atomic_bool sync_failed;
     struct ls_replacement *replacements; /* replacements.h; guarded by `lock` */
     /* The database has commits that the cluster has not. grastate.dat shows no position until an
      * SST has replaced it. */

@@ -74,7 +74,9 @@ static int begin(void **state)
     if (mkdtemp(dir) == NULL || chdir(dir) != 0 || mkdir("d", 0700) != 0) {
         return -1;
     }
+    synced[0] = '\0';
     files = ls_unsynced_watch(dir, skips);
+    assert_string_equal(synced, "everything;");
     return 0;
 }
 
@@ -100,7 +102,6 @@ static void test_written_files(void **state)
     close(open_fd);
     assert_int_equal(unlink("d/t.ibd"), 0);
     expect_synced(LS_UNSYNCED_WRITTEN, "/d;");
-    expect_synced(LS_UNSYNCED_ALL, "everything;");
 }
 
 static void test_new_directories(void **state)
