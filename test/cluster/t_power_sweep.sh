@@ -42,7 +42,7 @@ prepare() {
         [[ "${SETUP[$2]} ${STATEMENT[$2]} " =~ [\ \(]${table}[\ ,\;\)] ]] || continue
         text+="CREATE TABLE $table (id INT PRIMARY KEY, v INT) ${kind[$table]}; INSERT INTO $table VALUES $rows;"
     done
-    sql "$1" "DROP USER IF EXISTS u, v; DROP ROLE IF EXISTS r; DROP SERVER IF EXISTS s; DROP DATABASE IF EXISTS e;
+    sql "$1" "SET foreign_key_checks = 0; DROP USER IF EXISTS u, v; DROP ROLE IF EXISTS r; DROP SERVER IF EXISTS s; DROP DATABASE IF EXISTS e;
         UNINSTALL SONAME IF EXISTS 'ha_blackhole'; CREATE OR REPLACE DATABASE d; CREATE OR REPLACE DATABASE t; USE d;
         DROP FUNCTION IF EXISTS answer; CREATE TABLE t.k (k VARCHAR(40) PRIMARY KEY);
         CREATE TABLE t.p (k VARCHAR(40) PRIMARY KEY)
