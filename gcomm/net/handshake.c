@@ -98,7 +98,8 @@ static bool secure(struct conn *c)
     return false;
 }
 
-/* For a dialled connection. Bulk and SST connections use TLS if the main connection does. */
+/* For a dialled connection. Bulk and SST connections use TLS if the main connection does, and an
+ * SST also if it has used TLS before. */
 static bool wants_tls(const struct conn *c)
 {
     if (c->net->tls == NULL || !c->net->tls_dynamic) {
@@ -108,7 +109,7 @@ static bool wants_tls(const struct conn *c)
         return c->peer->main != NULL && ls_tcp_is_secure(c->peer->main->tcp);
     }
     if (c->purpose == LS_HELLO_SST) {
-        return c->peer->main == NULL || ls_tcp_is_secure(c->peer->main->tcp);
+        return c->sst.encrypted || c->peer->main == NULL || ls_tcp_is_secure(c->peer->main->tcp);
     }
     return c->endpoint == NULL || !c->endpoint->plain;
 }

@@ -54,7 +54,7 @@ enum ls_rc ls_sst_check(struct conn *c, const struct ls_hello *h, struct ls_erro
     if (h->sst_incarnation != net->incarnation) {
         return ls_error_set(err, LS_E_INVAL, "the joiner has restarted since it requested the SST");
     }
-    c->sst = (struct ls_net_sst_id){h->id, h->incarnation, h->sst_index};
+    c->sst = (struct ls_net_sst_id){h->id, h->incarnation, h->sst_index, ls_tcp_is_secure(c->tcp)};
     return net->sst.expects(net->sst.ctx, &c->sst, err);
 }
 
@@ -64,6 +64,7 @@ void ls_sst_hand_over(struct conn *c)
     struct ls_net *net = c->net;
     struct ls_tcp_detached *tcp = NULL;
 
+    c->sst.encrypted = ls_tcp_is_secure(c->tcp);
     if (c->out.bytes == 0 && c->in_pos == c->in_len) {
         tcp = ls_tcp_detach(c->tcp);
     }

@@ -22,6 +22,7 @@ struct ls_net_sst_id {
     struct ls_uuid peer;
     uint64_t incarnation; /* the peer's */
     uint64_t index;       /* of the request in the log */
+    bool encrypted; /* the connection has TLS; to dial: it must, whatever socket.dynamic allows */
 };
 
 /* The callbacks must not block. */

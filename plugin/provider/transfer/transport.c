@@ -27,6 +27,12 @@ static bool is_same(const struct ls_net_sst_id *a, const struct ls_net_sst_id *b
            a->index == b->index;
 }
 
+/* `lock` is held. socket.dynamic admits such a connection, but an SST keeps its encryption. */
+static bool drops_tls(const struct ls_sst_transport *t, const struct ls_net_sst_id *id)
+{
+    return t->id.encrypted && !id->encrypted;
+}
+
 /* `lock` is held. The request was ordered while this node was out of the cluster, so it could not
  * compute the donor that the other nodes chose. That one makes itself known. */
 static void adopt_donor(struct ls_provider *p, const struct ls_net_sst_id *id)
@@ -55,12 +61,14 @@ static enum ls_rc expects(void *ctx, const struct ls_net_sst_id *id, struct ls_e
 
     ls_mutex_lock(&p->lock);
     adopt_donor(p, id);
-    struct ls_net_sst_id granted = {w->donor, w->donor_incarnation, w->granted_at};
+    struct ls_net_sst_id granted = {w->donor, w->donor_incarnation, w->granted_at, false};
     if (w->state == LS_SST_IDLE || w->failure[0] != '\0' ||
         (!ls_sst_state_needs_donor(w->state) && w->missed_at == 0 && !is_same(id, &granted))) {
         rc = ls_error_set(err, LS_E_INVAL, "it does not wait for this SST");
     } else if (t->tunnel == NULL || t->donor || !is_same(id, &granted)) {
         rc = ls_error_set(err, LS_E_BUSY, "it has not yet seen its SST request ordered");
+    } else if (drops_tls(t, id)) {
+        rc = ls_error_set(err, LS_E_INVAL, "its SST began with TLS, and does not resume without");
     } else {
         t->id = *id;
     }
@@ -74,7 +82,8 @@ static void connected(void *ctx, const struct ls_net_sst_id *id, struct ls_tcp_d
     struct ls_sst_transport *t = &p->transfer->transport;
 
     ls_mutex_lock(&p->lock);
-    if (t->tunnel != NULL && is_same(id, &t->id)) {
+    if (t->tunnel != NULL && is_same(id, &t->id) && !drops_tls(t, id)) {
+        t->id.encrypted = id->encrypted;
         ls_tunnel_connected(t->tunnel, tcp);
     } else {
         ls_tcp_detached_close(tcp);
@@ -259,7 +268,7 @@ bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item,
                               size_t *size)
 {
     const struct ls_donation *d = item->donation;
-    struct ls_net_sst_id id = {d->joiner, d->joiner_incarnation, item->index};
+    struct ls_net_sst_id id = {d->joiner, d->joiner_incarnation, item->index, false};
     struct ls_script_request parsed;
     struct ls_address listening;
     struct ls_error err = {0};
@@ -354,7 +363,9 @@ void ls_transport_begin_joiner(struct ls_provider *p, const void *request, size_
         }
         return;
     }
-    struct ls_net_sst_id id = {w->donor, w->donor_incarnation, w->granted_at};
+    /* The next donor continues with the same script, so it must encrypt if the last one did. */
+    bool encrypted = !p->transfer->transport.donor && p->transfer->transport.id.encrypted;
+    struct ls_net_sst_id id = {w->donor, w->donor_incarnation, w->granted_at, encrypted};
     struct ls_tunnel_options opt = begin(p, false, &id, &parsed);
     ls_mutex_unlock(&p->lock);
     if (start_tunnel(p, &opt, NULL, &err) != LS_OK) {

@@ -23,6 +23,7 @@ static atomic_int connections, failures;
 static char last_why[256];
 static bool last_refused;
 static atomic_bool writes_late, resets;
+static atomic_bool encrypted; /* the last connection, and so the next attempt */
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
 int __real_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written);
@@ -55,6 +56,7 @@ static enum ls_rc expects(void *ctx, const struct ls_net_sst_id *id, struct ls_e
 static void connected(void *ctx, const struct ls_net_sst_id *id, struct ls_tcp_detached *tcp)
 {
     ls_tcp_detached_close(tcp);
+    encrypted = id->encrypted;
     connections++;
 }
 
@@ -80,7 +82,7 @@ static bool connects(const struct node *to, uint64_t incarnation, uint64_t index
     int64_t deadline_us = ls_clock_us() + 30000000;
 
     connections = failures = 0;
-    node_call(donor, dial, &(struct ls_net_sst_id){to->id, incarnation, index});
+    node_call(donor, dial, &(struct ls_net_sst_id){to->id, incarnation, index, encrypted});
     while (connections < 2 && failures == 0) {
         assert_true(ls_clock_us() < deadline_us);
         ls_thread_sleep(1000);
@@ -141,6 +143,7 @@ static void test_a_bad_certificate_is_a_refusal_and_a_reset_is_not(void **state)
     assert_false(last_refused);
     resets = false;
     assert_true(connects(joiner, INCARNATION, GRANTED));
+    assert_true(encrypted);
 
     cert_make(dir, "donor", "foreign", -1, 30);
     assert_int_equal(ls_tls_reload(tls[0], &err), LS_OK);
@@ -157,6 +160,31 @@ static void test_a_bad_certificate_is_a_refusal_and_a_reset_is_not(void **state)
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
         cert_remove(dir, names[i]);
     }
+}
+
+static void test_an_encrypted_sst_does_not_follow_a_clear_main_connection(void **state)
+{
+    const char *dir = cert_dir();
+
+    cert_make_authority(dir, "ca", NULL);
+    cert_make(dir, "donor", "ca", -1, 30);
+    struct ls_tls *tls = cert_load(dir, "donor", "ca");
+    donor =
+        node_start(&(struct node_options){.id = 1, .tls = tls, .tls_dynamic = true, .sst = sst});
+    joiner = node_start(&(struct node_options){.id = 2, .incarnation = INCARNATION, .sst = sst});
+    node_know(donor, joiner);
+    assert_true(node_wait(donor, joiner, seen_up));
+
+    encrypted = false;
+    assert_true(connects(joiner, INCARNATION, GRANTED));
+    assert_false(encrypted);
+    encrypted = true;
+    assert_false(connects(joiner, INCARNATION, GRANTED));
+    node_stop(joiner);
+    node_stop(donor);
+    ls_tls_destroy(tls);
+    cert_remove(dir, "ca");
+    cert_remove(dir, "donor");
     assert_int_equal(rmdir(dir), 0);
 }
 
@@ -165,6 +193,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_the_ordered_request_is_accepted),
         cmocka_unit_test(test_a_bad_certificate_is_a_refusal_and_a_reset_is_not),
+        cmocka_unit_test(test_an_encrypted_sst_does_not_follow_a_clear_main_connection),
     };
 
     log_reset();

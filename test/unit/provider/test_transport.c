@@ -16,7 +16,7 @@ static struct ls_net_sst hooks;
 
 static enum ls_rc dials(uint8_t donor, uint64_t incarnation, uint64_t index)
 {
-    struct ls_net_sst_id id = {{.b = {donor}}, incarnation, index};
+    struct ls_net_sst_id id = {{.b = {donor}}, incarnation, index, false};
 
     return hooks.expects(hooks.ctx, &id, NULL);
 }
@@ -60,6 +60,22 @@ static void test_only_the_granted_donor_is_accepted(void **state)
     assert_int_equal(dials(1, 7, 40), LS_E_INVAL);
 }
 
+static void test_an_encrypted_sst_does_not_resume_in_clear(void **state)
+{
+    struct ls_sst_wait *w = &p.transfer->sst;
+    struct ls_net_sst_id with_tls = {{.b = {1}}, 7, 40, true};
+
+    *w = (struct ls_sst_wait){.state = LS_SST_GRANTED, .donor = {.b = {1}}, .donor_incarnation = 7};
+    for (w->granted_at = 40; w->granted_at <= 41; w->granted_at++) { /* it asks again */
+        ls_transport_begin_joiner(&p, request, sizeof(request));
+        assert_int_equal(dials(1, 7, w->granted_at), w->granted_at == 40 ? LS_OK : LS_E_INVAL);
+        with_tls.index = w->granted_at;
+        assert_int_equal(hooks.expects(hooks.ctx, &with_tls, NULL), LS_OK);
+        assert_int_equal(dials(1, 7, w->granted_at), LS_E_INVAL);
+        ls_transport_end_joiner(&p);
+    }
+}
+
 static void test_a_member_may_claim_a_request_that_the_joiner_missed(void **state)
 {
     struct ls_sst_wait *w = &p.transfer->sst;
@@ -77,6 +93,8 @@ static void test_a_member_may_claim_a_request_that_the_joiner_missed(void **stat
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_an_encrypted_sst_does_not_resume_in_clear, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(test_only_the_granted_donor_is_accepted, setup, teardown),
         cmocka_unit_test_setup_teardown(test_a_member_may_claim_a_request_that_the_joiner_missed,
                                         setup, teardown),
