@@ -124,7 +124,15 @@ struct ls_rejoin_choice ls_rejoin_choose(const struct ls_rejoin_facts *f)
     if (why == NULL && f->sst_forced) {
         out.sst = true;
         why = "rejoin.method is sst";
-    } else if (why == NULL && (why = find_objection(f, &others)) == NULL) {
+    } else if (why == NULL) {
+        why = find_objection(f, &others);
+    }
+    if (why == NULL && f->local_data[0] != '\0') {
+        snprintf(out.line, sizeof(out.line),
+                 "Rejoining by IST: an SST could lose what only this node has: %s", f->local_data);
+        return out;
+    }
+    if (why == NULL) {
         bool faster = out.sst_seconds * LS_REJOIN_MARGIN < out.ist_seconds;
         out.compared = true;
         out.sst = faster && out.fits;

@@ -34,6 +34,7 @@ struct ls_rejoin_facts {
     bool blocks_donor;
     bool replicates;      /* it has a binary log, or is an asynchronous replica */
     const char *not_kept; /* why its files cannot be kept during an SST; NULL: none is known */
+    char local_data[300]; /* why it may have data that no donor has; empty: none is known */
 
     struct ls_rejoin_gap gap;
     uint64_t data_bytes; /* of the database; 0 until it is measured, which favours the SST */

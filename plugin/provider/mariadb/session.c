@@ -9,12 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define VARIABLE_WORDS_MAX 32               /* of a sys_var */
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
 #define SCOPE_SESSION 1
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm;
+static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *osu_method;
 
 static const struct {
     const char *name;
@@ -69,6 +70,7 @@ void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
+    osu_method = find_variable("wsrep_osu_method");
     wsrep_on = find_variable("wsrep_on");
     sync_frm = find_variable("sync_frm");
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
@@ -163,6 +165,44 @@ char *ls_session_replicates(void)
 const volatile char *ls_session_sync_frm(void)
 {
     return value_of(sync_frm, SCOPE_GLOBAL);
+}
+
+static void (*on_wsrep_off)(void);
+
+static bool wsrep_on_changed(void *variable, void *connection, int scope)
+{
+    bool failed = ls_symbols.wsrep_on_changed(variable, connection, scope);
+
+    if (!ls_symbols.replicates(connection)) {
+        on_wsrep_off();
+    }
+    return failed;
+}
+
+/* The variable's layout is not assumed: its callback is found by its address. */
+bool ls_session_watch_wsrep_off(void (*notify)(void))
+{
+    bool (**words)(void *, void *, int) = (void *)wsrep_on;
+
+    if (words == NULL || osu_method == NULL || ls_symbols.variable_value == NULL ||
+        ls_symbols.wsrep_on_changed == NULL || ls_symbols.replicates == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < VARIABLE_WORDS_MAX; i++) {
+        if (words[i] == ls_symbols.wsrep_on_changed) {
+            on_wsrep_off = notify;
+            words[i] = wsrep_on_changed;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_session_uses_rsu(void)
+{
+    const char *value = value_of(osu_method, SCOPE_SESSION);
+
+    return value != NULL && strcmp(value, "RSU") == 0;
 }
 
 bool ls_session_limits_alter(void)

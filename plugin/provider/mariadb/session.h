@@ -46,4 +46,10 @@ char *ls_session_shared_text(void);
 /* The session's, or else the server's default. NULL: it cannot be read from this server. */
 const char *ls_session_time_zone(bool own);
 
+/* Has `notify` called whenever a statement turns wsrep_on off, before that statement returns. Call
+ * it before there are sessions. False: this server does not allow that, or does not show RSU. */
+bool ls_session_watch_wsrep_off(void (*notify)(void));
+/* wsrep_OSU_method is RSU. */
+bool ls_session_uses_rsu(void);
+
 #endif

@@ -14,6 +14,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replacements.h"
+#include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
@@ -321,6 +322,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
         ls_change_bootstrapped(p);
+        if (join->joined.seqno <= 1) { /* a new cluster: every other node copies this database */
+            ls_replicated_begin();
+        }
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
         if (!ls_joiner_greet(p, join, &position)) {

@@ -7,15 +7,18 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replicated.h"
 #include "plugin/provider/transfer/context.h"
 
 #include "sst/donor/donor.h"
 #include "sst/donor/rejoin.h"
 #include "sst/state/kept.h"
+#include "sst/state/local_data.h"
 #include "sst/state/recovery_marks.h"
 #include "sst/transport/data_size.h"
 #include "sst/transport/script.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -53,6 +56,7 @@ enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct
                             "another SST",
                             rc == LS_E_BUSY ? "its script is still running" : why.text);
     }
+    ls_replicated_init(dirs.data);
     p->data.choice_failed = action != LS_KEPT_NOTHING;
     if (action == LS_KEPT_PUT_BACK) {
         ls_info("The SST that the last start chose was not completed. The data from before it are "
@@ -106,6 +110,22 @@ static bool is_subdirectory(const char *dir, const char *of)
     return ls_file_is_below(dir, of) && !ls_file_is_same(dir, of);
 }
 
+static void find_local_data(const char *dir, const char *options, struct ls_rejoin_facts *f)
+{
+    struct ls_error found = {0};
+    const char *why = "";
+
+    if (ls_local_data_check_files(dir, &found) != LS_OK) {
+        why = found.text;
+    } else if (options == NULL || strstr(options, "binlog-do") != NULL ||
+               strstr(options, "binlog-ig") != NULL || strstr(options, "master-info") != NULL) {
+        why = "the server may filter what it replicates, or be an asynchronous replica";
+    } else if (!ls_replicated_holds()) {
+        why = "it may have been changed with wsrep_on=OFF, by RSU, or without this provider";
+    }
+    ls_text_copy(f->local_data, sizeof(f->local_data), why);
+}
+
 /* The facts that take time to find. */
 static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
 {
@@ -129,6 +149,7 @@ static void collect_costly(struct ls_provider *p, struct ls_rejoin_facts *f)
     } else if (ls_server_has_binlog()) {
         f->not_kept = "the script deletes the binary log";
     }
+    find_local_data(dir, options, f);
     free(options);
 }
 
@@ -215,7 +236,8 @@ bool ls_rejoin_prefers_sst(struct ls_provider *p, const struct ls_join *join)
                                     : "If it fails, this node needs another one: ",
                 p->transfer->linked ? "" : f.not_kept);
         ls_timeline_add(&p->timeline, "transfer", LS_TIMELINE_INFO, "%s", c.line);
-    } else if (f.sst_forced || f.failed_before || f.gap.seqnos >= LOGGED_SEQNOS) {
+    } else if (f.sst_forced || f.failed_before || f.local_data[0] != '\0' ||
+               f.gap.seqnos >= LOGGED_SEQNOS) {
         ls_info("%s", c.line);
     }
     return c.sst;
@@ -244,6 +266,7 @@ void ls_rejoin_begin(struct ls_provider *p)
 
 void ls_rejoin_end(struct ls_provider *p)
 {
+    ls_replicated_begin();
     if (p->transfer->linked) {
         p->transfer->linked = p->data.kept = false;
         ls_kept_drop(p->server.data_dir, p->transfer->kept_lock_fd);
