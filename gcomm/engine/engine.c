@@ -507,6 +507,8 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     e->submit.queue_tail = &e->submit.queue;
     e->applied_fed = -1;
     atomic_store(&e->applied, -1);
+    atomic_store(&e->purge.stored_applied, INT64_MAX);
+    atomic_store(&e->purge.stored_recorded, -1);
     engine_stream_init(e);
     engine_flow_init(e);
     engine_batching_init(e);

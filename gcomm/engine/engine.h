@@ -316,8 +316,18 @@ enum ls_rc ls_engine_drop_aside(struct ls_engine *e, struct ls_error *err);
 int64_t ls_engine_given_upto(const struct ls_engine *e);
 
 /* What was delivered in the last so many seconds stays in the log, even when disk space is low,
- * because the database may not have it on disk. 10 s at least, up to 27,000 s; any thread. */
+ * unless ls_engine_stored() shows that the database has it on disk. 10 s at least, up to 27,000 s;
+ * any thread. */
 void ls_engine_keep(struct ls_engine *e, unsigned seconds);
+/* What the database is known to have on disk; -1: nothing. */
+struct ls_stored {
+    int64_t applied;  /* every write-set up to here */
+    int64_t recorded; /* a position of at least this. It does not record seqnos that it skips */
+};
+/* From the first call on, the log keeps what the database lacks, however old. Any thread. */
+void ls_engine_stored(struct ls_engine *e, const struct ls_stored *stored);
+/* The log's disk is nearly full, but the database's flushes keep freeing it. Any thread. */
+bool ls_engine_log_drains(struct ls_engine *e);
 void ls_engine_set_retention(struct ls_engine *e, const struct ls_retention *retention);
 /* Reads the key file of the log again; see ls_log_set_keys(). */
 enum ls_rc ls_engine_set_keys(struct ls_engine *e, const char *key_file, bool decrypt_only,

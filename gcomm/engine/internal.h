@@ -76,6 +76,7 @@ struct mark {
 struct taken {
     uint64_t cursor; /* next entry to take; 0: before the first CONNECTED */
     int64_t cut;     /* commit cut in force before it */
+    int64_t cut_at;  /* the last seqno before that cut was ordered */
     int64_t applied; /* by the database; -1: unknown. Only in the samples of purge.c */
 };
 
@@ -250,11 +251,17 @@ struct flow {
     atomic_bool requested;
 };
 
+#define UNSTORED_MAX 64
+
 /* purge.c; loop thread, but for the atomics */
 struct purge {
     struct taken samples[KEEP_MAX_SECONDS + 1]; /* of the stream, one a second */
     size_t next_sample;
-    uint64_t sample_count;
+    struct taken unstored[UNSTORED_MAX]; /* at each new cut, until the database has it on disk */
+    size_t unstored_count;
+    struct taken stored; /* the last of them that it has; cursor 0: none */
+    _Atomic int64_t stored_applied, stored_recorded; /* see ls_engine_stored() */
+    _Atomic int64_t drains_until_us;                 /* see ls_engine_log_drains() */
     int64_t warned_us;         /* last warning that the log outgrows its disk; 0: none */
     bool more;                 /* the last purge left something to the next */
     bool low_on_disk;          /* the log has to shrink, */

@@ -1,8 +1,8 @@
-/* Purges the write-set log (rule 20). An entry may go once no node needs it, and it was delivered
- * so long ago that the storage engine has it on disk. That is 60 s, or 10 s when a burst fills the
- * disk. Neither is less than what the provider asks for: ten times the storage engine's flush
- * interval (ls_engine_keep(); innodb_flush_log_at_timeout, 1 s by default). If disk space is still
- * low, new write-sets wait (flow.c) until a purge frees some.
+/* Purges the write-set log (rule 20). An entry may go once no node needs it, and the storage engine
+ * has it on disk (ls_engine_stored()). It also stays for 60 s, or 10 s when a burst fills the disk,
+ * and for what the provider asks (ls_engine_keep()). That time alone protects a server that does
+ * not show what it has on disk. On a nearly full disk it gives way to what is known. If space is
+ * still low, new write-sets wait (flow.c) until a purge frees some.
  *
  * They wait only for what a purge can free. A log at its minimum size continues until the disk
  * refuses a write. Other files are filling the disk then, and the log needs hardly any more space:
@@ -18,6 +18,9 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
+#include <string.h>
+
+#define DRAIN_US 5000000 /* several flushes of the storage engine */
 #define KEEP_SECONDS 60
 #define KEEP_LEAST_SECONDS 10
 #define SPACE_LEAST 2 /* free space, in multiples of what one node may have in flight */
@@ -46,6 +49,17 @@ void ls_engine_keep(struct ls_engine *e, unsigned seconds)
     atomic_store(&e->purge.keep_s, seconds < KEEP_MAX_SECONDS ? seconds : KEEP_MAX_SECONDS);
 }
 
+void ls_engine_stored(struct ls_engine *e, const struct ls_stored *stored)
+{
+    atomic_store(&e->purge.stored_applied, stored->applied);
+    atomic_store(&e->purge.stored_recorded, stored->recorded);
+}
+
+bool ls_engine_log_drains(struct ls_engine *e)
+{
+    return ls_clock_us() < atomic_load(&e->purge.drains_until_us);
+}
+
 void ls_engine_set_low_on_memory(struct ls_engine *e, bool on)
 {
     atomic_store(&e->purge.low_on_memory, on);
@@ -59,6 +73,20 @@ static size_t seconds_to_keep(const struct ls_engine *e, bool is_low)
     return least > usual ? least : usual;
 }
 
+static void warn_of_short_log(struct ls_engine *e, uint64_t free_bytes)
+{
+    if (e->now_us >= e->purge.warned_us + WARN_AGAIN_US || e->purge.warned_us == 0) {
+        e->purge.warned_us = e->now_us;
+        ls_warn(
+            "The write-set log has grown to %llu MiB and its disk has %llu MiB free. It now "
+            "keeps only the last %zu s (or as little as %llu MiB), so a node that falls behind "
+            "may need an SST. Free disk space",
+            (unsigned long long)mebibytes(e->retention.limit_bytes + engine_purge_excess_bytes(e)),
+            (unsigned long long)mebibytes(free_bytes), seconds_to_keep(e, true),
+            (unsigned long long)mebibytes(e->retention.limit_bytes));
+    }
+}
+
 /* Disk space is low when the part of the log that is kept only for its age exceeds the free
  * space. */
 static bool is_low_on_disk(struct ls_engine *e, uint64_t free_bytes)
@@ -68,15 +96,7 @@ static bool is_low_on_disk(struct ls_engine *e, uint64_t free_bytes)
     if (extra <= free_bytes && !atomic_load(&e->purge.log_full)) {
         return false;
     }
-    if (e->now_us >= e->purge.warned_us + WARN_AGAIN_US || e->purge.warned_us == 0) {
-        e->purge.warned_us = e->now_us;
-        ls_warn("The write-set log has grown to %llu MiB and its disk has %llu MiB free. It now "
-                "keeps only the last %zu s (or %llu MiB), so a node that falls behind "
-                "may need an SST. Free disk space",
-                (unsigned long long)mebibytes(e->retention.limit_bytes + extra),
-                (unsigned long long)mebibytes(free_bytes), seconds_to_keep(e, true),
-                (unsigned long long)mebibytes(e->retention.limit_bytes));
-    }
+    warn_of_short_log(e, free_bytes);
     return true;
 }
 
@@ -98,41 +118,89 @@ static void purge_arbitrator(struct ls_engine *e)
     }
 }
 
-/* The commit cut, capped at what the database had applied then and so has on disk now (nothing,
+/* The commit cut, capped at what the database had applied then and has on disk now (nothing,
  * during an SST). A node that is far behind does not hold the cut back (see lag_limit), and its log
  * is its only copy of the write-sets below the cut. */
-static int64_t own_cut(const struct taken *oldest)
+static int64_t own_cut(const struct ls_engine *e, const struct taken *at)
 {
-    return oldest->applied < oldest->cut ? oldest->applied : oldest->cut;
+    int64_t stored = atomic_load(&e->purge.stored_applied);
+    int64_t cut = at->applied < at->cut ? at->applied : at->cut;
+
+    return stored < cut ? stored : cut;
 }
 
-/* Removes what is not needed by other nodes, by a restart of this node, or for the last `seconds`.
+/* Removes what is needed neither by other nodes nor by a restart of this node from `at`.
  * A restart re-certifies the entries whose results were not stored, so it needs everything above
  * the cut in force there; the core's cut may be far ahead of what a lagging node has taken.
- * `ignore_laggards`: nodes that need older entries than that no longer hold the log. */
-static void purge(struct ls_engine *e, size_t seconds, bool ignore_laggards)
+ * Nodes that need entries before `laggards_below` no longer hold the log. */
+static void purge(struct ls_engine *e, const struct taken *at, uint64_t laggards_below)
 {
-    const struct taken *oldest =
-        &e->purge
-             .samples[(e->purge.next_sample + KEEP_MAX_SECONDS - seconds) % (KEEP_MAX_SECONDS + 1)];
-    uint64_t keep = ls_core_needed_index(e->core, ignore_laggards ? oldest->cursor : 0);
+    uint64_t keep = ls_core_needed_index(e->core, laggards_below);
     struct ls_log_pos cut;
 
-    if (e->purge.sample_count <= seconds) {
-        return; /* nothing is old enough yet */
+    if (at->cursor == 0) {
+        return;
     }
-    if (oldest->cursor < keep) {
-        keep = oldest->cursor;
+    if (at->cursor < keep) {
+        keep = at->cursor;
     }
-    if (!ls_log_find_segment(e->log, own_cut(oldest), &cut) ||
+    if (!ls_log_find_segment(e->log, own_cut(e, at), &cut) ||
         cut.index < ls_log_recent_base(e->log).index) {
         return; /* the log starts after the cut: all of it is needed */
     }
     if (cut.index + 1 < keep) {
         keep = cut.index + 1;
     }
-    if (engine_actions_flush_log(e)) {
-        e->purge.more = ls_log_purge(e->log, keep);
+    if (engine_actions_flush_log(e) && ls_log_purge(e->log, keep)) {
+        e->purge.more = true;
+    }
+}
+
+/* The newest sample that is old enough. Its cursor is 0 if none is. */
+static const struct taken *aged(const struct ls_engine *e, bool is_low)
+{
+    size_t back = KEEP_MAX_SECONDS - seconds_to_keep(e, is_low);
+
+    return &e->purge.samples[(e->purge.next_sample + back) % (KEEP_MAX_SECONDS + 1)];
+}
+
+/* After a power cut the database would start behind this sample's cut entry, and the log would
+ * still have that entry. */
+static bool is_stored(struct ls_engine *e, const struct taken *at)
+{
+    return at->cut_at <= atomic_load(&e->purge.stored_recorded) &&
+           (!e->sync_on || at->cursor <= ls_log_durable(e->log) + 1);
+}
+
+static void follow_stored(struct ls_engine *e)
+{
+    struct purge *p = &e->purge;
+    struct taken now = engine_stream_taken(e);
+    const struct taken *last =
+        p->unstored_count > 0 ? &p->unstored[p->unstored_count - 1] : &p->stored;
+
+    if (now.cursor < last->cursor) { /* the log was dropped */
+        p->unstored_count = 0;
+        p->stored = (struct taken){0};
+    } else if (now.cut != last->cut) {
+        p->unstored_count -= p->unstored_count == UNSTORED_MAX;
+        p->unstored[p->unstored_count++] = now;
+    }
+    while (p->unstored_count > 0 && is_stored(e, &p->unstored[0])) {
+        p->stored = p->unstored[0];
+        memmove(p->unstored, p->unstored + 1, --p->unstored_count * sizeof(p->unstored[0]));
+    }
+    p->stored.applied = atomic_load_explicit(&e->applied, memory_order_relaxed);
+}
+
+/* Removes what the database has on disk, however young. */
+static void purge_stored(struct ls_engine *e, uint64_t laggards_below)
+{
+    uint64_t base = ls_log_recent_base(e->log).index;
+
+    purge(e, &e->purge.stored, laggards_below);
+    if (ls_log_recent_base(e->log).index > base) {
+        atomic_store(&e->purge.drains_until_us, e->now_us + DRAIN_US);
     }
 }
 
@@ -161,11 +229,10 @@ void engine_purge_log(struct ls_engine *e)
     e->purge.samples[e->purge.next_sample].applied =
         atomic_load_explicit(&e->applied, memory_order_relaxed);
     e->purge.next_sample = (e->purge.next_sample + 1) % (KEEP_MAX_SECONDS + 1);
-    e->purge.sample_count++;
     free_space(e, &free_bytes);
     is_low = is_low_on_disk(e, free_bytes);
     report_low_space(e, is_low || atomic_load(&e->purge.low_on_memory));
-    purge(e, seconds_to_keep(e, is_low), false);
+    purge(e, aged(e, is_low), 0);
 }
 
 /* Thousands of files may become purgeable when a node has caught up. Each tick removes only a few,
@@ -179,7 +246,7 @@ void engine_purge_continue(struct ls_engine *e)
     if (e->opt.no_data) {
         purge_arbitrator(e);
     } else {
-        purge(e, seconds_to_keep(e, e->purge.low_on_disk), false);
+        purge(e, aged(e, e->purge.low_on_disk), 0);
     }
 }
 
@@ -189,7 +256,10 @@ static void purge_most(struct ls_engine *e)
     if (e->opt.no_data) {
         purge_arbitrator(e);
     } else {
-        purge(e, seconds_to_keep(e, true), true);
+        const struct taken *old = aged(e, true);
+
+        purge(e, old, old->cursor);
+        purge_stored(e, old->cursor);
     }
 }
 
@@ -208,11 +278,17 @@ void engine_purge_check_space(struct ls_engine *e)
 {
     bool full = atomic_load(&e->purge.log_full);
     uint64_t needed_bytes = e->opt.max_pending_bytes * (full ? SPACE_RESUME : SPACE_LEAST);
-    uint64_t free_bytes;
+    uint64_t free_bytes = UINT64_MAX;
     bool wait;
 
-    if (!free_space(e, &free_bytes)) {
+    follow_stored(e);
+    /* A log at its minimum size has nothing to give, so the free space does not matter. */
+    if (engine_purge_excess_bytes(e) > 0 && !free_space(e, &free_bytes)) {
         return;
+    }
+    if (free_bytes < e->opt.max_pending_bytes * SPACE_RESUME && e->purge.stored.cursor != 0) {
+        warn_of_short_log(e, free_bytes);
+        purge_stored(e, 0);
     }
     wait = free_bytes < needed_bytes && engine_purge_excess_bytes(e) > 0;
     if (wait) {

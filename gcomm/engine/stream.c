@@ -115,6 +115,7 @@ static void move_cursor(struct stream *s, const struct ls_stream_event *ev)
     if (!ev->from_log || s->at.cursor == 0) {
         s->at.cursor = ev->base.index + 1;
         s->at.cut = ev->base_cut;
+        s->at.cut_at = ev->base.seqno;
     }
 }
 
@@ -155,6 +156,7 @@ static void note_cut(struct stream *s, const struct ls_entry *e)
     ls_mutex_lock(&s->mutex);
     if (s->at.cursor == e->index + 1) { /* else the log was dropped meanwhile */
         (void)ls_cut_decode(e->payload, e->size, &s->at.cut, NULL);
+        s->at.cut_at = e->seqno;
     }
     ls_mutex_unlock(&s->mutex);
 }

@@ -14,6 +14,7 @@
 #include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
+#include "plugin/provider/node/stored.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/views.h"
 #include "plugin/provider/set_option.h"
@@ -73,10 +74,12 @@ static void init_parts(struct ls_provider *p, int64_t position)
     p->client = ls_client_context_create();
     p->root = ls_root_context_create();
     ls_stall_start(p);
+    ls_stored_start(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_stored_stop(p);
     ls_stall_stop(p);
     ls_root_context_destroy(p->root);
     ls_client_context_destroy(p->client);

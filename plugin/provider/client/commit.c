@@ -421,6 +421,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
+    if (meta != NULL && (error == NULL || error->len == 0)) {
+        atomic_store_explicit(&p->stored.committing, meta->gtid.seqno, memory_order_relaxed);
+    }
     if (*kind == LS_HANDLE_LOCAL) {
         return leave_local(p, handle->opaque, error);
     }

@@ -23,6 +23,11 @@
 #define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
 #define FLAGS_OF_SWITCH 0x101     /* one for each connection, bool */
 #define FLAGS_STRING 0x05         /* global */
+#define SHOWN_NUMBER 4            /* unsigned long long */
+#define SHOWN_LIST 7
+#define SHOWN_FUNCTION 8
+#define SHOWN_BUFFER_BYTES 2048
+#define SCOPE_GLOBAL 2
 #define PLUGINS_MAX 100
 #define VARIABLES_MAX 1000
 
@@ -61,6 +66,18 @@ struct ls_server_switch {
     char *(*of)(void *connection, int offset);
 };
 
+/* A status variable. A list ends with one that has no name. */
+struct ls_server_shown {
+    const char *name;
+    union {
+        const volatile unsigned long long *number;
+        const struct ls_server_shown *list;
+        int (*function)(void *connection, struct ls_server_shown *out, void *buffer, void *counters,
+                        int scope);
+    } value;
+    int type;
+};
+
 struct server_plugin {
     int type;
     void *info;
@@ -70,7 +87,7 @@ struct server_plugin {
     int license;
     void *init, *deinit;
     unsigned version;
-    void *status_variables;
+    const struct ls_server_shown *status_variables;
     struct server_variable **variables;
     const char *version_text;
     unsigned maturity;
@@ -129,6 +146,38 @@ static const struct server_plugin *find_engine(const void *const *list)
     return NULL;
 }
 
+static const struct ls_server_shown *find_shown(const struct ls_server_shown *list,
+                                                const char *name, int type)
+{
+    for (size_t i = 0; list != NULL && i < VARIABLES_MAX && list[i].name != NULL; i++) {
+        if (list[i].type == type && strcmp(list[i].name, name) == 0) {
+            return &list[i];
+        }
+    }
+    return NULL;
+}
+
+/* Does what SHOW GLOBAL STATUS does. InnoDB's function refreshes the values, and uses no
+ * connection. */
+bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
+{
+    uint64_t buffer[SHOWN_BUFFER_BYTES / sizeof(uint64_t)];
+    struct ls_server_shown all = {0};
+
+    if (innodb->status == NULL ||
+        innodb->status->value.function(NULL, &all, buffer, NULL, SCOPE_GLOBAL) != 0 ||
+        all.type != SHOWN_LIST) {
+        return false;
+    }
+    const struct ls_server_shown *current = find_shown(all.value.list, "lsn_current", SHOWN_NUMBER);
+    const struct ls_server_shown *flushed = find_shown(all.value.list, "lsn_flushed", SHOWN_NUMBER);
+    if (current == NULL || flushed == NULL) {
+        return false;
+    }
+    *out = (struct ls_redo){*current->value.number, *flushed->value.number};
+    return out->current != 0;
+}
+
 void ls_innodb_find(struct ls_innodb *innodb)
 {
     const struct server_plugin *engine = NULL;
@@ -147,6 +196,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
             find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
         innodb->log_dir = find_global(engine, "log_group_home_dir", FLAGS_STRING);
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
+        innodb->status = find_shown(engine->status_variables, "Innodb", SHOWN_FUNCTION);
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
     }
 }

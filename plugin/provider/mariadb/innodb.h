@@ -5,8 +5,10 @@
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct ls_server_setting;
+struct ls_server_shown;
 struct ls_server_switch;
 
 /* Where the server keeps these settings; NULL: not found. */
@@ -16,6 +18,7 @@ struct ls_innodb {
     const struct ls_server_setting *lock_wait_timeout;
     const struct ls_server_switch *strict_mode;
     const char *const volatile *log_dir;
+    const struct ls_server_shown *status;
     unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
@@ -39,6 +42,14 @@ unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
 
 /* Puts all commits so far on the disk, and the position. The storage engine must be up. */
 enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
+
+/* Innodb_lsn_current and Innodb_lsn_flushed. */
+struct ls_redo {
+    uint64_t current, flushed;
+};
+/* False: this server does not show them. The storage engine must be up. It can wait for the disk.
+ */
+bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out);
 
 /* With a binary log, sets innodb_flush_log_at_trx_commit to 1 unless its value already keeps the
  * commit order over a crash. The storage engine must be up. */

@@ -96,7 +96,8 @@ void ls_lag_watch(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     struct ls_lag_others others = count_others(p, e, applied);
     bool stuck = ls_lag_is_stuck(&p->state.lag, triggers, applied, &others);
-    bool leave = stuck && takes_part(p) && p->settings.fc_time_limit_us > 0;
+    bool leave =
+        stuck && !ls_engine_log_drains(e) && takes_part(p) && p->settings.fc_time_limit_us > 0;
     ls_mutex_unlock(&p->lock);
     ls_node_drop_engine(p);
     atomic_store(&p->stall.triggers, triggers);
@@ -123,6 +124,9 @@ void ls_lag_check(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     int index = ls_config_index_of(&p->cluster.config, &p->cluster.self);
     struct ls_lag_others others = count_others(p, e, applied);
+    if (ls_engine_log_drains(e)) { /* without flow control its disk would be full at once */
+        ls_lag_forget(&p->state.lag);
+    }
     bool slow = ls_lag_is_slow(&p->state.lag, stats.fc_asked_ns, p->settings.fc_time_limit_us,
                                index > 0 ? (uint32_t)index : 0);
     bool leave = slow && takes_part(p) && ls_lag_may_leave(&others, stats.log_full);

@@ -4,7 +4,8 @@
  * recv, one thread each for start and stop, and the threads of the SST scripts. Ours: one delivery
  * thread per connection to the cluster, which takes the ordered stream, certifies, and alone owns
  * what is marked [D]. The replication engine's thread calls back when it sends or refuses a
- * submission, and for the timers. One more thread reports stalls (stall.h).
+ * submission, and for the timers. Two more threads report stalls (stall.h) and what the database
+ * has on disk (stored.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
  * own state; it is taken inside no other lock, and only the SST tunnel's, the log's and the
@@ -186,6 +187,14 @@ struct ls_gate {
 
 #define LS_APPLY_WAIT_SIZE 320
 
+/* See stored.h. */
+struct ls_stored_watch {
+    ls_thread thread;
+    ls_cond stop;
+    bool watching;              /* guarded by `lock` */
+    _Atomic int64_t committing; /* the last seqno that the server took through the commit order */
+};
+
 /* See stall.h. Guarded by `lock`, except the atomics. */
 struct ls_stall {
     ls_thread thread;
@@ -262,6 +271,7 @@ struct ls_provider {
     struct ls_data data;
     struct ls_gate gate;
     struct ls_stall stall;
+    struct ls_stored_watch stored;
     struct ls_long_ddl long_ddl;
     struct ls_open_change change;
 
