@@ -3,12 +3,14 @@
 #
 # profile_has INGREDIENT              it is in effect
 # profile_without INGREDIENT REASON   leaves it out; before work_begin
+# CREATE USER name$IDENTIFIED         an account with the password that all clients send, which is in MYSQL_PWD
 #
 # PROFILE_WITHOUT="INGREDIENT..." leaves some out of one run, which shows the one that a failure depends on.
 
 : "${PROFILE:=default}"
 LS_INGREDIENTS="binlog encryption log_key compression time_zone events password mariabackup tls slow_syncs schema"
 LS_BACKUP_PASSWORD=backup-Secret.2
+IDENTIFIED=
 
 profile_knows() { [[ " $LS_INGREDIENTS " = *" $1 "* ]] || die "the profile has no ingredient '$1', only: $LS_INGREDIENTS"; }
 profile_has() { profile_knows "$1" && [ "$PROFILE" = production ] && [[ " ${PROFILE_WITHOUT:-} " != *" $1 "* ]]; }
@@ -51,7 +53,11 @@ profile_begin() {
     fi
     # Newfoundland has daylight saving time and is not a whole number of hours from UTC.
     ! profile_has time_zone || export TZ=NST3:30NDT,M3.2.0,M11.1.0
-    ! profile_has password || export MYSQL_PWD=root-Secret.1
+    if profile_has password; then
+        export MYSQL_PWD=root-Secret.1
+        # shellcheck disable=SC2034 # for the tests
+        IDENTIFIED=" IDENTIFIED BY '$MYSQL_PWD'"
+    fi
     server_owns "$dir"
 }
 

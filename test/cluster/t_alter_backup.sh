@@ -13,12 +13,11 @@ must rows_table a 10
 data=$(node_dir 2)/data
 
 restore_backup() {
-    rm -rf "$data" && mariabackup --no-defaults --backup --galera-info --target-dir="$data" --user=root \
-        --socket="$(node_dir 1)/sock" --datadir="$(node_dir 1)/data" && mariabackup --no-defaults --prepare --target-dir="$data" &&
+    rm -rf "$data" && node_backup 1 "$data" --galera-info &&
         IFS=': ' read -r uuid seqno _ < <(cat "$data"/*_galera_info) &&
         printf '# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %s\nsafe_to_bootstrap: 0\n' "$uuid" "$seqno" >"$data/grastate.dat" &&
         server_owns "$data"
-} >"$LS_WORK/mariabackup" 2>&1
+}
 waits_or_is_synced() { log_adds 2 "no other node can confirm|Shifting JOINED -> SYNCED"; }
 was_never_synced() { ! log_says 2 "Shifting JOINED -> SYNCED"; }
 

@@ -186,7 +186,7 @@ expect "the next run finds the change made" ctl_exits 0 2 alter t.a "MODIFY n SM
 expect "and does not make it again" ctl_json 'j["changed"] and j["copied_rows"] == 0 and not j["unfinished"]'
 expect "nothing is left" nothing_left
 
-must run 1 "CREATE USER owner@'%'; GRANT ALL ON t.* TO owner@'%'; CREATE USER writer@'%'; GRANT INSERT ON t.a TO writer@'%';
+must run 1 "CREATE USER owner@'%'$IDENTIFIED; GRANT ALL ON t.* TO owner@'%'; CREATE USER writer@'%'$IDENTIFIED; GRANT INSERT ON t.a TO writer@'%';
     DROP USER IF EXISTS ''@localhost"
 ALTER_USER=owner alter_launch 1 t.a "MODIFY n BIGINT"
 expect "an account that may not create triggers is refused" alter_ends 4

@@ -77,7 +77,7 @@ expect "a statement that fails on another node is no success" ctl_exits 1 1 alte
 expect "and that node is named" ctl_said "another definition on node2"
 
 must rows_table a 3
-must sql 1 "CREATE USER here@localhost; GRANT ALL ON *.* TO here@localhost"
+must sql 1 "CREATE USER here@localhost$IDENTIFIED; GRANT ALL ON *.* TO here@localhost"
 expect "a node that refuses the account is no obstacle" ctl_exits 0 1 alter t.a "ADD c INT" --user=here --json
 expect "but is reported" ctl_json "len(j['not_compared']) == 1"
 

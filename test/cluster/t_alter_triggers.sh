@@ -27,7 +27,7 @@ for i in 1 2 3; do
     expect "which can write" sql "$i" "INSERT INTO t.a VALUES (100 + $i, 0, '')"
 done
 
-must sql 1 "CREATE USER local@localhost; GRANT ALL ON *.* TO local@localhost"
+must sql 1 "CREATE USER local@localhost$IDENTIFIED; GRANT ALL ON *.* TO local@localhost"
 ALTER_USER=local alter_launch 1 t.a "$change"
 expect "an account that reaches only one node is refused" alter_ends 4
 expect "with the reason" ctl_said "every node must be asked.*--node"

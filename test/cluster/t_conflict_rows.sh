@@ -12,7 +12,7 @@ must health_start 1
 must client 1 <"$LS_ROOT/plugin/status/views.sql"
 must keys_table 1 t.k
 must sql 1 "CREATE TABLE t.c (id INT PRIMARY KEY, n INT); INSERT INTO t.c VALUES (1, 0), (7654321, 0);
-    CREATE USER plain@localhost; GRANT SELECT ON lockstep.* TO plain@localhost"
+    CREATE USER plain@localhost$IDENTIFIED; GRANT SELECT ON lockstep.* TO plain@localhost"
 must sql 2 "SET GLOBAL wsrep_provider_options='cert.log_conflicts=yes'"
 must session_open winner 1
 must session_open loser 2

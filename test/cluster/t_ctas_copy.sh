@@ -25,15 +25,14 @@ must sql 1 "CREATE TABLE IF NOT EXISTS t.unless_there SELECT 1 AS id"
 backup=$LS_WORK/backup data=$(node_dir 2)/data
 seed() {
     local uuid seqno
-    mariabackup --no-defaults --backup --galera-info --target-dir="$backup" --user=root --socket="$(node_dir 1)/sock" \
-        --datadir="$(node_dir 1)/data" && mariabackup --no-defaults --prepare --target-dir="$backup" || return 1
+    node_backup 1 "$backup" --galera-info || return 1
     IFS=': ' read -r uuid seqno _ < <(cat "$backup"/*_galera_info)
     rm -rf "$data"
     mariabackup --no-defaults --datadir="$data" --move-back --target-dir="$backup" &&
         printf 'version: 2.1\nuuid: %s\nseqno: %s\nsafe_to_bootstrap: 0\n' "$uuid" "$seqno" >"$data/grastate.dat" &&
         server_owns "$data"
-} >"$LS_WORK/backup.log" 2>&1
-seed || must eval "tail -n 20 '$LS_WORK/backup.log'; false"
+} >"$LS_WORK/seed.log" 2>&1
+seed || must eval "tail -n 20 '$LS_WORK/seed.log'; false"
 log_mark 2
 expect "a node that is seeded from a plain backup is synced" node_start 2
 expect "without an SST" came_back_by_ist 2

@@ -22,7 +22,7 @@ at_terminal() {
 }
 expect "on a terminal" eventually exits_with 0 at_terminal "" 1 status
 expect "with colours" ctl_said $'\033\\[32mhealthy'
-must sql 1 "CREATE USER local_only@localhost; CREATE USER plain@'%'; CREATE DATABASE t;
+must sql 1 "CREATE USER local_only@localhost$IDENTIFIED; CREATE USER plain@'%'$IDENTIFIED; CREATE DATABASE t;
     CREATE TABLE t.\`a'b\` (id INT PRIMARY KEY, v INT); INSERT INTO t.\`a'b\` VALUES (42, 0)"
 expect "an account that only the local node accepts sees all members" eventually shows 0 1 \
     '[(n["state"], n["sql"]) for n in j["nodes"]] == [("Synced", True), ("Synced", False), ("Synced", False)] and

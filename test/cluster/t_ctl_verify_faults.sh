@@ -8,8 +8,8 @@ must cluster_start 3
 must busy_tables
 must sql 1 "USE busy; CREATE TABLE a (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_200;
     CREATE TABLE b (id INT PRIMARY KEY) SELECT seq * 2 AS id FROM seq_1_to_100;
-    CREATE USER reader@'%'; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.* TO reader@'%';
-    CREATE USER blind@'%'; GRANT SELECT ON busy.a TO blind@'%'"
+    CREATE USER reader@'%'$IDENTIFIED; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.* TO reader@'%';
+    CREATE USER blind@'%'$IDENTIFIED; GRANT SELECT ON busy.a TO blind@'%'"
 
 expect "an account that only reads is enough on a quiet cluster" ctl_exits 0 1 verify --user reader
 expect "one that sees only a part gets no success" ctl_exits 3 1 verify --user blind

@@ -7,7 +7,7 @@ test_begin
 must with_plugin
 must cluster_start 3
 must streams_table
-must sql 1 "CREATE DATABASE ids; CREATE SEQUENCE ids.s INCREMENT BY 0; CREATE USER u@localhost; CREATE ROLE boss;
+must sql 1 "CREATE DATABASE ids; CREATE SEQUENCE ids.s INCREMENT BY 0; CREATE USER u@localhost$IDENTIFIED; CREATE ROLE boss;
     GRANT ALL ON t.* TO u@localhost; CREATE TABLE t.t (id INT PRIMARY KEY); INSERT INTO t.t VALUES (1), (2), (3);
     CREATE TABLE t.numbered (id INT PRIMARY KEY DEFAULT NEXTVAL(ids.s))"
 

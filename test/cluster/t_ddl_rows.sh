@@ -4,7 +4,7 @@
 test_begin
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA"
 must cluster_start 3
-must sql 1 "CREATE DATABASE d; CREATE USER u@localhost; CREATE TABLE d.secret (i INT PRIMARY KEY)"
+must sql 1 "CREATE DATABASE d; CREATE USER u@localhost$IDENTIFIED; CREATE TABLE d.secret (i INT PRIMARY KEY)"
 
 sums() { for node in 1 2 3; do sql $node "SET wsrep_sync_wait = 15; SELECT SUM(n + s) FROM d.$1"; done | paste -sd ' '; }
 denied() { grep -q "^ERROR $1 " <<<"$(client 1 --user=u -e "$2" d 2>&1)"; }

@@ -1,6 +1,7 @@
 # The way from Galera 4 and back, as docs/operating/migrate.md describes it: the same data directories and options, all nodes
 # change together, the last one that was stopped is bootstrapped.
 . "$(dirname "$0")/lib.sh"
+profile_without log_key "both providers get the same options, and Galera refuses this one"
 test_begin
 galera=/usr/lib/galera/libgalera_smm.so
 [ -r "$galera" ] || die "no $galera (scripts/install-deps installs it)"

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 must with_plugin
 pairs() { "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir "$1")/sock" "$(node_dir "$2")/sock" "${@:3}"; }

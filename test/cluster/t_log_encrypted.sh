@@ -3,6 +3,7 @@
 # rotation, and a start with a missing or wrong key is refused without loss.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without log_key "it begins with a log in clear"
 test_begin
 must with_plugin
 keys=$LS_WORK/keys

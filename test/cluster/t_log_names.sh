@@ -3,6 +3,7 @@
 # The released one still starts on them until the cluster format is raised, and refuses to afterwards.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 need logrotate
 rows=0

@@ -3,6 +3,7 @@
 # log without changing it.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 must "$LS_ROOT/scripts/build-release" 4fc6e78
 must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"

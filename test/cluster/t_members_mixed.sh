@@ -2,6 +2,7 @@
 # Members beside a node of the last release and an arbitrator, and on a node that was voted out.
 # shellcheck source=test/cluster/rows.sh
 . "$(dirname "$0")/rows.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 must "$LS_ROOT/scripts/build-release" 4fc6e78
 must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"

@@ -16,13 +16,14 @@ position() { python3 -c 'import json, sys; print(json.load(sys.stdin)["position"
 write_rows() { sql "$1" "$(for i in $(seq 20); do echo "INSERT INTO t.k VALUES ('$2 $i');"; done)"; }
 has_settled() { node_is_dead "$1" || sql "$1" "SELECT 1" >/dev/null 2>&1; }
 
+flush=$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")
 must migrate 0 fence --to galera --yes
 expect "status fails on a fenced cluster" ctl_exits 1 1 status
 expect "and says who has fenced it" ctl_said "node1.* is fenced by .*@.* for a migration to Galera"
 expect "doctor fails too" ctl_exits 1 1 doctor
 expect "and says the same" ctl_said "The node is fenced"
 must migrate 0 unfence --yes
-expect_same "the fence has restored the flush setting" 0 "$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")"
+expect_same "the fence has restored the flush setting" "$flush" "$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")"
 must node_stop 3
 expect "a fence that was called off is gone after a restart" node_start 3
 

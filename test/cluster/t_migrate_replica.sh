@@ -29,7 +29,7 @@ admin() { client "$1" --user=app -e "$2"; }
 # follow REPLICA SOURCE POSITION
 follow() {
     admin "$1" "SET GLOBAL gtid_slave_pos='$3'; CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT=$(node_port "$2"),
-        MASTER_USER='app', MASTER_USE_GTID=slave_pos; START SLAVE"
+        MASTER_USER='app', MASTER_PASSWORD='${MYSQL_PWD:-}', MASTER_USE_GTID=slave_pos; START SLAVE"
 }
 # has_caught_up REPLICA SOURCE
 has_caught_up() {

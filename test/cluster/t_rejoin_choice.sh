@@ -4,6 +4,7 @@
 SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without binlog "a node with a binary log never chooses an SST"
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT); INSERT INTO t.n SELECT seq, 0 FROM t.seq_1_to_10"
@@ -29,7 +30,7 @@ is_back_by_ist() {
 
 is_back_by_sst() {
     expect "it says why" log_adds 3 "Rejoining by SST: $1"
-    expect "it has received one" log_adds 3 "SST received"
+    expect "it has received one" log_adds 3 "SST received:"
     expect "it has the same rows" tables_equal "1 2 3" t.n
     expect "its former files are gone" test ! -e "$data/.lockstep-kept.sst"
 }

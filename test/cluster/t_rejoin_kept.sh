@@ -6,6 +6,7 @@ SST=mariabackup
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
+profile_without binlog "a node with a binary log never chooses an SST"
 test_begin
 must with_plugin
 must cluster_start 3

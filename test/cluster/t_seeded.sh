@@ -16,11 +16,6 @@ must load_grows a
 data_of() { echo "$(node_dir "$1")/data"; }
 backup=$LS_WORK/backup
 
-take_backup() {
-    mariabackup --no-defaults --backup --galera-info --target-dir="$backup" --user=root --socket="$(node_dir 2)/sock" \
-        --datadir="$(data_of 2)" && mariabackup --no-defaults --prepare --target-dir="$backup"
-} >"$LS_WORK/mariabackup" 2>&1
-
 # put NODE DIRECTORY: its data is a copy of that. The next start has no --wsrep-start-position, as in a container.
 put() {
     rm -rf "$(data_of "$1")" "$(node_dir "$1")/started" && cp -a "$2" "$(data_of "$1")" && server_owns "$(data_of "$1")"
@@ -31,7 +26,7 @@ write_grastate() {
         >"$(data_of "$1")/grastate.dat" && server_owns "$(data_of "$1")"
 }
 
-must take_backup
+must node_backup 2 "$backup" --galera-info
 IFS=': ' read -r uuid seqno _ < <(cat "$backup"/*_galera_info)
 must load_grows a
 load_stop a
@@ -79,6 +74,6 @@ discard=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log 4)" | tail -n 1)
 must sed -i "s#gcache.size=#$discard;&#" "$(node_dir 4)/my.cnf"
 must node_start 4
 expect "once they are named, it says why it needs an SST" log_adds 4 "IST is not possible from this node's position.*it has diverged"
-expect "and receives one" log_adds 4 "SST received"
+expect "and receives one" log_adds 4 "SST received:"
 expect "the same rows at last" tables_equal "1 2 3 4" t.k t.later
 for name in a b; do expect "nothing of load $name is lost" nothing_lost "$name" 3 t.k; done

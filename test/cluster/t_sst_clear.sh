@@ -2,6 +2,7 @@
 # With TLS between the nodes, no SST travels in clear text unless sst.transport=script permits it. Port 4444 is closed
 # between the nodes, so an SST that arrives has used the replication port. Also: key files that are named pipes.
 . "$(dirname "$0")/doctor.sh"
+profile_without tls "it needs SST scripts that find no certificate of the server"
 test_begin
 . "$(dirname "$0")/sst.sh"
 must with_plugin
@@ -51,7 +52,7 @@ must sql 1 "SET GLOBAL wsrep_sst_method = mariabackup"
 expect "doctor runs without a key" doctor_on_1
 expect "and predicts that too" finding sst-encryption warning node1 "no key and certificate"
 
-NODE_CNF+=$'\nwsrep-sst-auth=app:'
+NODE_CNF+=$'\nwsrep-sst-auth=app:'${MYSQL_PWD:-}
 sst_group
 dump=(--wsrep-sst-method=mysqldump "--wsrep-sst-receive-address=$(node_host 2):3306")
 node_launch 2 "${dump[@]}"

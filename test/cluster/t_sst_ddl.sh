@@ -81,11 +81,7 @@ expect "and every acknowledged row" nothing_lost a 3 t.k
 must node_stop 3
 ddl_start 2 500
 backup=$LS_WORK/backup
-back_up() {
-    mariabackup --no-defaults --backup --galera-info --target-dir="$backup" --user=root --socket="$(node_dir 1)/sock" \
-        --datadir="$(node_dir 1)/data" && mariabackup --no-defaults --prepare --target-dir="$backup"
-} >"$LS_WORK/backup.log" 2>&1
-back_up || must eval "tail -n 20 '$LS_WORK/backup.log'; false"
+must node_backup 1 "$backup" --galera-info
 ddl_stop
 IFS=': ' read -r uuid seqno _ < <(cat "$backup"/*_galera_info)
 data=$(node_dir 3)/data

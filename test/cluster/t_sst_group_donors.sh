@@ -38,7 +38,7 @@ node_launch 4 --wsrep-sst-method=mariabackup --wsrep-sst-donor=node2,
 expect "the joiner goes on" node_wait 4 120
 expect "with another donor" log_says 4 "SST failed: The donor .*node2.* could not send the SST.* Asking another donor"
 expect "and has the same rows" tables_equal "1 4" t.big
-must sql 2 "SET GLOBAL wsrep_sst_auth='root:'"
+must sql 2 "SET GLOBAL wsrep_sst_auth='$(profile_sst_auth)'"
 
 say "the donor's certificate is of another CA"
 must empty_joiner

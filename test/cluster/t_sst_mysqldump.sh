@@ -2,6 +2,7 @@
 # and ends, the donor serves on.
 . "$(dirname "$0")/lib.sh"
 SST=mysqldump
+profile_without tls "a donor with TLS refuses this method"
 test_begin
 must cluster_start 1
 must keys_table 1 t.k
@@ -17,7 +18,7 @@ expect "and takes writes" sql 1 "INSERT INTO t.k VALUES ('here')"
 # With an account it succeeds, while the donor's own clients write: what they commit is in the copy or comes after it.
 for n in 1 2; do
     node_kill $n
-    NODE_CNF="wsrep-sst-auth=app:
+    NODE_CNF="wsrep-sst-auth=app:${MYSQL_PWD:-}
 wsrep-sst-receive-address=127.0.0.1:$(node_port $n)" must node_wipe $n
 done
 must node_start 1 --wsrep-new-cluster

@@ -1,6 +1,7 @@
 # An SST by the scripts' own connection, and then an IST, show their progress in both nodes' logs and in the status.
 SST=rsync
 . "$(dirname "$0")/lib.sh"
+profile_without tls "with TLS an SST does not take the scripts' own connection"
 test_begin
 . "$(dirname "$0")/sst.sh"
 must with_plugin

@@ -2,6 +2,8 @@
 # Which transport an SST takes: by sst.transport, by the scripts' own TLS, and beside a node of the last release.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without tls "it compares clusters with and without TLS"
+profile_without log_key "the old release has no such option"
 test_begin
 # shellcheck source=test/cluster/sst.sh
 . "$(dirname "$0")/sst.sh"

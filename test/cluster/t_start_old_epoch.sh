@@ -3,6 +3,7 @@
 # of the old members, and must hear of the new epoch although they cannot join.
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 must "$LS_ROOT/scripts/build-release" 4fc6e78
 must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"

@@ -3,6 +3,7 @@
 # write-set log has, so that log must not be applied to this database.
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
+profile_without log_key "both providers get the same options, and Galera refuses this one"
 test_begin
 galera=--wsrep-provider=/usr/lib/galera/libgalera_smm.so
 must cluster_start 2

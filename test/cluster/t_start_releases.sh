@@ -3,6 +3,7 @@
 # operator and without an SST.
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 for release in 4fc6e78 0a71a58; do
     must "$LS_ROOT/scripts/build-release" $release

@@ -3,6 +3,7 @@
 # from Galera by hand, and with a write-set log.
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
+profile_without log_key "both providers get the same options, and Galera refuses this one"
 test_begin
 galera=--wsrep-provider=/usr/lib/galera/libgalera_smm.so
 must cluster_prepare 2

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 . "$(dirname "$0")/ctl.sh"
+profile_without log_key "the old release has no such option"
 test_begin
 must "$LS_ROOT/scripts/build-release" 4fc6e78
 must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"
