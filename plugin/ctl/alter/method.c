@@ -214,7 +214,7 @@ static bool check_values(struct ls_alter_run *r, const struct ls_alter_plan *p)
             !ls_alter_has_primary_key(&p->original)) {
             return REFUSE(r,
                           "without a primary key, each node would number the rows of %s in its own "
-                          "order",
+                          "order. 'lockstepctl doctor --key-sql' prints a safe way",
                           c->name);
         }
     }

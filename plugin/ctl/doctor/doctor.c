@@ -1,6 +1,7 @@
 /* lockstepctl doctor: runs all checks, and prints the measurements and the findings. */
 #include "plugin/ctl/doctor/doctor.h"
 
+#include "plugin/ctl/doctor/add_key.h"
 #include "plugin/ctl/doctor/nodes.h"
 #include "plugin/ctl/doctor/safety.h"
 #include "plugin/ctl/doctor/security.h"
@@ -16,10 +17,15 @@
 #define LINE_BYTES 92
 
 static struct ls_ctl_list ignored;
+static const char *key_table;
 static int64_t timeout_us = 60000000;
 
 static const struct ls_ctl_option options[] = {
     {"ignore", "CHECK", "Leave out this check. May be repeated.", .list = &ignored},
+    {"key-sql", "DB.TABLE",
+     "In place of the checks, print the statements that give this table a numbered primary key, "
+     "with the same numbers on all nodes.",
+     .text = &key_table},
     {"timeout", "TIME", "Limit for a query that reads all table definitions. Default: 60s.",
      .duration_us = &timeout_us},
     {0}};
@@ -176,6 +182,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         if (check_name(ignored.items[i]) != LS_CTL_OK) {
             return LS_CTL_USAGE;
         }
+    }
+    if (key_table != NULL) {
+        struct ls_ctl_node *n = ls_ctl_node_new(NULL);
+
+        code = ls_doctor_print_key_sql(n, key_table);
+        ls_ctl_node_free(n);
+        return code;
     }
     if (ls_ctl_cluster_open(&c)) {
         struct ls_doctor d = {.cluster = &c, .timeout_us = timeout_us, .findings = json_array()};

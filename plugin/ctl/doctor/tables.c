@@ -81,8 +81,9 @@ static void check_primary_keys(struct ls_doctor *d)
                               " FROM information_schema.COLUMNS WHERE " USER_DATABASES
                               " AND COLUMN_KEY = 'PRI'",
                   LS_DOCTOR_WARNING,
-                  "ALTER TABLE ... ADD COLUMN row_id BIGINT UNSIGNED INVISIBLE AUTO_INCREMENT "
-                  "PRIMARY KEY, or make existing columns the key.",
+                  "Make existing columns the key, or run the statements that `lockstepctl doctor "
+                  "--key-sql DB.TABLE` prints. Never just add an AUTO_INCREMENT column: each node "
+                  "would number the rows in its own order.",
                   "without a primary key",
                   "Appliers scan such a table for each changed row, which can stall the cluster.");
 }

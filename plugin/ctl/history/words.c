@@ -7,8 +7,6 @@
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 256
-
 /* A digit may come before a word, as the version of an executable comment. */
 static bool is_word_at(const struct ls_sql_text *s, size_t at, const char *word, size_t size)
 {
@@ -146,7 +144,8 @@ void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, siz
     ls_words_add_masked(b, &statement, most);
 }
 
-static void split(const char *pattern, char db[NAME_SIZE], char table[NAME_SIZE])
+void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
+                     char table[LS_TABLE_NAME_SIZE])
 {
     bool quoted = false;
     size_t size = 0;
@@ -158,7 +157,7 @@ static void split(const char *pattern, char db[NAME_SIZE], char table[NAME_SIZE]
         } else if (*c == '.' && !quoted && db[0] == '\0') {
             memcpy(db, table, size + 1);
             table[size = 0] = '\0';
-        } else if (size + 1 < NAME_SIZE) {
+        } else if (size + 1 < LS_TABLE_NAME_SIZE) {
             table[size++] = *c;
             table[size] = '\0';
             c += *c == '`';
@@ -168,10 +167,10 @@ static void split(const char *pattern, char db[NAME_SIZE], char table[NAME_SIZE]
 
 bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table)
 {
-    char wanted_db[NAME_SIZE], wanted[NAME_SIZE];
+    char wanted_db[LS_TABLE_NAME_SIZE], wanted[LS_TABLE_NAME_SIZE];
 
     for (size_t i = 0; i < patterns->count; i++) {
-        split(patterns->items[i], wanted_db, wanted);
+        ls_tables_split(patterns->items[i], wanted_db, wanted);
         if ((wanted_db[0] == '\0' || strcmp(wanted_db, db) == 0) &&
             (strcmp(wanted, "*") == 0 || strcmp(wanted, table) == 0)) {
             return true;
@@ -182,10 +181,10 @@ bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const c
 
 bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql_text *s)
 {
-    char db[NAME_SIZE] = "", table[NAME_SIZE] = "";
+    char db[LS_TABLE_NAME_SIZE] = "", table[LS_TABLE_NAME_SIZE] = "";
 
     for (size_t i = 0; i < patterns->count; i++) {
-        split(patterns->items[i], db, table);
+        ls_tables_split(patterns->items[i], db, table);
         if (may_name_table(s, db, table)) {
             return true;
         }

@@ -31,6 +31,10 @@ void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size
 /* The same for a short quote in a message: without a leading SET STATEMENT ... FOR. */
 void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most);
 
+#define LS_TABLE_NAME_SIZE 256
+/* Removes the backticks. db is "" if the text names none. */
+void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
+                     char table[LS_TABLE_NAME_SIZE]);
 /* A pattern is TABLE, DB.TABLE or DB.*, with or without backticks. No patterns match all. */
 bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table);
 bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql_text *s);

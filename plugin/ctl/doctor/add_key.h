@@ -1,0 +1,18 @@
+/* Statements that give a table a numbered primary key, with the same numbers on all nodes.
+ *
+ * InnoDB keeps the rows of a table without a key in the order in which that node inserted them, and
+ * ALTER TABLE numbers them in that order. So the statement that numbers the rows also sorts them,
+ * and no write can come in between. It sorts by a digest of their bytes, because a sort by the
+ * columns takes texts for equal that differ in case, or beyond max_sort_length. Rows with one
+ * digest are duplicates, whose order does not matter. The server ignores ORDER BY in a statement
+ * that adds a primary key, so the numbers become the key afterwards. */
+#ifndef LS_CTL_DOCTOR_ADD_KEY_H
+#define LS_CTL_DOCTOR_ADD_KEY_H
+
+#include "plugin/ctl/frame/command.h"
+#include "plugin/ctl/frame/node.h"
+
+/* Prints those that are still to be run for DB.TABLE, or why there are none. */
+enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table);
+
+#endif
