@@ -253,8 +253,9 @@ struct ls_saved_state {
     char path[PATH_MAX];
     struct ls_grastate state;   /* the last one set */
     struct ls_grastate written; /* what the file shows */
-    unsigned unsafe;            /* depth of nested marks */
-    struct ls_gtid ddl;         /* the DDL that is marked; zero UUID: none, or an SST */
+    bool write_failed;  /* the file may show either state, so the next write is not skipped */
+    unsigned unsafe;    /* depth of nested marks */
+    struct ls_gtid ddl; /* the DDL that is marked; zero UUID: none, or an SST */
     struct ls_ddl_files ddl_files;
     bool corrupt;
     char never_path[PATH_MAX + sizeof(LS_FIRST_START_FILE)];
@@ -314,6 +315,7 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
     if (rc != LS_OK && g->position.seqno < 0 && overwrite(s->path, text, (size_t)len) == LS_OK) {
         rc = LS_OK;
     }
+    s->write_failed = rc != LS_OK;
     if (rc != LS_OK) {
         ls_error_wrap(err, rc, "Cannot save this node's position");
         ls_error_log("%s. The next start may need an SST. Free disk space and check the "
@@ -323,7 +325,8 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
     }
     s->written = *g;
     if (g->position.seqno >= 0) {
-        ls_recovery_mark_clear(s->dir, LS_MARK_REPORTED);
+        /* A mark that stays only makes the next start ask the storage engine. */
+        (void)ls_recovery_mark_clear(s->dir, LS_MARK_REPORTED, NULL);
     }
     if (s->never) {
         s->never = ls_file_unlink(s->never_path, NULL) != LS_OK;
@@ -352,7 +355,7 @@ static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
         g.ddl_files = s->ddl_files;
         g.safe_to_bootstrap = g.safe_to_bootstrap && !ls_uuid_is_zero(&g.ddl.uuid);
     }
-    return same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
+    return !s->write_failed && same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
 }
 
 /* Damage that a crash or a disk causes, and an editor does not: no text at all, or NUL bytes. */
@@ -503,18 +506,19 @@ enum ls_rc ls_saved_state_mark_never(struct ls_saved_state *s, struct ls_error *
     return rc;
 }
 
-void ls_saved_state_restore(struct ls_saved_state *s)
+enum ls_rc ls_saved_state_restore(struct ls_saved_state *s, struct ls_error *err)
 {
+    enum ls_rc rc = LS_OK;
+
     ls_mutex_lock(&s->lock);
     if (s->unsafe == 0 && !s->corrupt && !same_state(&s->written, &s->found)) {
-        enum ls_rc rc = s->found_text != NULL
-                            ? ls_file_replace(s->path, s->found_text, s->found_size, NULL)
-                            : ls_file_unlink(s->path, NULL);
-        if (rc == LS_OK) {
-            s->written = s->found;
-        }
+        rc = s->found_text != NULL ? ls_file_replace(s->path, s->found_text, s->found_size, err)
+                                   : ls_file_unlink(s->path, err);
+        s->written = s->found;
+        s->write_failed = rc != LS_OK;
     }
     ls_mutex_unlock(&s->lock);
+    return rc;
 }
 
 enum ls_rc ls_saved_state_mark_unsafe(struct ls_saved_state *s, struct ls_error *err)
@@ -586,6 +590,9 @@ enum ls_rc ls_saved_state_mark_corrupt(struct ls_saved_state *s, struct ls_error
     s->state.position = no_position;
     s->state.safe_to_bootstrap = false;
     rc = write_current(s, err);
+    if (rc != LS_OK && ls_file_unlink(s->path, NULL) == LS_OK) {
+        rc = ls_file_sync_dir(s->dir, err); /* without the file, the node has no position either */
+    }
     ls_mutex_unlock(&s->lock);
     return rc;
 }

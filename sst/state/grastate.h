@@ -73,7 +73,8 @@ const char *ls_saved_state_dir(const struct ls_saved_state *s);
 void ls_saved_state_get(struct ls_saved_state *s, struct ls_grastate *out);
 
 /* Writes the position. While the state is marked unsafe it is only remembered; while it is marked
- * corrupt it is ignored. An error is also logged, so callers on the hot path may ignore it. */
+ * corrupt it is ignored. An error is also logged. A caller may ignore it only if the file then
+ * claims less than is true, which costs at most an SST. */
 enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate *state,
                               struct ls_error *err);
 
@@ -84,7 +85,7 @@ void ls_saved_state_assume(struct ls_saved_state *s, const struct ls_uuid *uuid)
 enum ls_rc ls_saved_state_mark_never(struct ls_saved_state *s, struct ls_error *err);
 /* After a start that failed before it changed data: puts the file back as it was found, byte for
  * byte. A mark (below) stays. */
-void ls_saved_state_restore(struct ls_saved_state *s);
+enum ls_rc ls_saved_state_restore(struct ls_saved_state *s, struct ls_error *err);
 
 /* Marks an SST in flight, until ls_saved_state_mark_safe(); marks nest. Meanwhile the file shows no
  * position and safe_to_bootstrap: 0, because a crash leaves a database that no cluster may start
@@ -98,6 +99,7 @@ enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct 
                                          uint64_t hash, struct ls_error *err);
 /* What the file had at start. */
 struct ls_ddl_files ls_saved_state_ddl_files(const struct ls_saved_state *s);
+/* After an error, which is logged, the mark may stay in the file. That costs at most an SST. */
 enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *err);
 
 /* This node has diverged: no position, and not safe to bootstrap, until its data are replaced. */

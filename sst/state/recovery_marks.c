@@ -33,13 +33,12 @@ enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,
     return ls_file_replace(path_of(dir, mark, path), text, (size_t)size, err);
 }
 
-void ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark)
+enum ls_rc ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark, struct ls_error *err)
 {
     char path[PATH_MAX];
+    enum ls_rc rc = ls_file_unlink(path_of(dir, mark, path), err);
 
-    if (ls_file_unlink(path_of(dir, mark, path), NULL) == LS_OK) {
-        (void)ls_file_sync_dir(dir, NULL);
-    }
+    return rc == LS_OK ? ls_file_sync_dir(dir, err) : rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
 bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark)

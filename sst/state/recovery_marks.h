@@ -39,7 +39,8 @@ enum ls_recovery_mark {
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
 enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,
                                 const struct ls_gtid *position, struct ls_error *err);
-void ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark);
+enum ls_rc ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark,
+                                  struct ls_error *err);
 /* True also if the mark cannot be read. */
 bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark);
 /* LS_E_NOTFOUND if the mark is not set. After any other error it may hold any position. */

@@ -94,9 +94,12 @@ static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *save
     json_t *now = ls_ctl_position_read(b->datadir, &err);
 
     if (now != NULL && !ls_ctl_member_is(now, "running") &&
-        json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate")) &&
-        ls_service_act_as_owner(ls_saved_state_dir(saved), NULL) == LS_OK) {
-        ls_saved_state_restore(saved);
+        json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate"))) {
+        if (ls_service_act_as_owner(ls_saved_state_dir(saved), &err) != LS_OK ||
+            ls_saved_state_restore(saved, &err) != LS_OK) {
+            ls_ctl_warn("grastate.dat still has safe_to_bootstrap: 1. Set it to 0. Cause: %s",
+                        err.text);
+        }
         ls_service_act_as_self();
     }
     json_decref(now);

@@ -209,12 +209,23 @@ static void start_index(struct ls_provider *p, const struct ls_stream_event *ev,
         !continues && ev->from_log ? ls_monitor_position(&p->apply_order) : -1;
 }
 
+/* Marks that stayed would hide this component's commits in the next outage. */
+static void clear_outage_marks(struct ls_provider *p)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_error err = {0};
+
+    if (ls_recovery_mark_clear(dir, LS_MARK_NO_QUORUM, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node has quorum", &err);
+    }
+}
+
 void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
 {
     struct ls_join *join = malloc(sizeof(*join));
 
     LS_ASSERT(join != NULL && ev->config != NULL);
-    ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_NO_QUORUM);
+    clear_outage_marks(p);
     join->bootstrap = ev->bootstrap;
     join->from_log = ev->from_log;
     join->proven = ev->proven;
@@ -246,14 +257,19 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
 }
 
 /* Every commit that this node has acknowledged was delivered before it lost quorum. Without the
- * mark, the end of its log counts. */
+ * mark, the end of its log counts. Stopping would not help then, but rejoining does. */
 static void mark_no_quorum(struct ls_provider *p)
 {
     const char *dir = ls_saved_state_dir(p->data.saved);
     struct ls_gtid committed = {p->cluster.group, atomic_load(&p->delivered_seqno)};
+    struct ls_error err = {0};
 
-    if (p->delivery->cert != NULL && !ls_recovery_mark_is_set(dir, LS_MARK_NO_QUORUM)) {
-        (void)ls_recovery_mark_set(dir, LS_MARK_NO_QUORUM, &committed, NULL);
+    if (p->delivery->cert != NULL && !ls_recovery_mark_is_set(dir, LS_MARK_NO_QUORUM) &&
+        ls_recovery_mark_set(dir, LS_MARK_NO_QUORUM, &committed, &err) != LS_OK) {
+        ls_error_log("Cannot record the loss of quorum at seqno %lld: %s. Until this node has "
+                     "rejoined, do not let a "
+                     "cluster manager bootstrap it: the other nodes' later commits could be lost",
+                     (long long)committed.seqno, err.text);
     }
 }
 

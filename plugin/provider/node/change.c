@@ -35,6 +35,7 @@ void ls_change_init(struct ls_provider *p)
     if (p->data.ddl_seqno == LS_CHANGE_MARK) {
         p->change.state = LS_CHANGE_HEIR;
         p->change.marked = true; /* the mark of rule 22 may go before the change has ended */
+        /* The file has this mark already, so a failure loses nothing. */
         (void)ls_saved_state_mark_ddl(p->data.saved,
                                       &(struct ls_gtid){p->data.history, LS_CHANGE_MARK}, NULL);
         publish(&p->change);
@@ -63,7 +64,8 @@ static void close_change(struct ls_provider *p)
 
 static void set_checked(struct ls_provider *p)
 {
-    ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_UNCHECKED);
+    /* A mark that stays only makes the next start check again. */
+    (void)ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_UNCHECKED, NULL);
     atomic_store(&p->change.unchecked, 0);
 }
 
@@ -73,7 +75,10 @@ void ls_change_forget(struct ls_provider *p)
     ls_mutex_lock(&p->change.lock);
     close_change(p);
     atomic_store(&p->change.delivering, false);
-    ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED);
+    struct ls_error err = {0};
+    if (ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED, &err) != LS_OK) {
+        ls_fatal_unrecorded("that an SST has replaced the tables", &err);
+    }
     ls_mutex_unlock(&p->change.lock);
 }
 
@@ -87,9 +92,17 @@ void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign)
     if (ls_node_format(p) < LS_FORMAT_CHANGES || position <= 0 || atomic_load(&p->change.open)) {
         return;
     }
-    if (foreign) {
-        (void)ls_recovery_mark_set(dir, LS_MARK_UNCHECKED,
-                                   &(struct ls_gtid){p->data.history, position}, NULL);
+    struct ls_error err = {0};
+    if (foreign &&
+        ls_recovery_mark_set(dir, LS_MARK_UNCHECKED, &(struct ls_gtid){p->data.history, position},
+                             &err) != LS_OK) {
+        /* The node has a log by now, so a restart would trust the database. It loses its position.
+         */
+        char why[sizeof(err.text) + 96];
+        snprintf(why, sizeof(why),
+                 "Cannot record that this database may be from the middle of a schema change: %s",
+                 err.text);
+        ls_fatal_abort(p, why);
     }
     if (foreign || ls_recovery_mark_is_set(dir, LS_MARK_UNCHECKED)) {
         atomic_store(&p->change.unchecked, position);

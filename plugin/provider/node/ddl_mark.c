@@ -42,7 +42,10 @@ void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprin
     ls_mutex_lock(&p->lock);
     struct ls_gtid ddl = {p->cluster.group, seqno};
     ls_mutex_unlock(&p->lock);
-    ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, NULL);
+    struct ls_error err = {0};
+    if (ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, &err) != LS_OK) {
+        ls_fatal_unrecorded("that a DDL statement begins", &err);
+    }
 }
 
 void ls_ddl_mark_end(struct ls_provider *p)
@@ -83,7 +86,10 @@ void ls_ddl_mark_doubt(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     struct ls_gtid none = {p->cluster.group, 0};
     ls_mutex_unlock(&p->lock);
-    ls_saved_state_mark_ddl(p->data.saved, &none, NULL);
+    struct ls_error err = {0};
+    if (ls_saved_state_mark_ddl(p->data.saved, &none, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node's tables are in doubt", &err);
+    }
 }
 
 int64_t ls_ddl_mark_interrupted(struct ls_provider *p)

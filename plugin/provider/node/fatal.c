@@ -32,11 +32,22 @@ static void leave(struct ls_provider *p)
     }
 }
 
+static void mark_corrupt(struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (ls_saved_state_mark_corrupt(p->data.saved, &err) != LS_OK) {
+        ls_error_log("grastate.dat does not show that this node's data is invalid, so a restart "
+                     "may trust it. "
+                     "Remove that file before the server starts again. Cause: %s",
+                     err.text);
+    }
+}
+
 /* text: what operators and MariaDB's suites search for. */
 static void leave_different(struct ls_provider *p, const char *text)
 {
-    ls_saved_state_mark_corrupt(p->data.saved,
-                                NULL); /* before anything else can go wrong (trap 40) */
+    mark_corrupt(p); /* before anything else can go wrong (trap 40) */
     ls_exit_position_forget();
     ls_timeline_add(
         &p->timeline, "vote", LS_TIMELINE_WARNING,
@@ -56,7 +67,7 @@ static void leave_different(struct ls_provider *p, const char *text)
 static void leave_or_abort(struct ls_provider *p, const char *text)
 {
     if (!atomic_load(&p->state.storage_up)) {
-        ls_saved_state_mark_corrupt(p->data.saved, NULL);
+        mark_corrupt(p);
         ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
     }
     leave_different(p, text);
@@ -140,7 +151,7 @@ void ls_fatal_refused(struct ls_provider *p, const char *what)
 void ls_fatal_abort(struct ls_provider *p, const char *why)
 {
     if (!p->data.intact) {
-        ls_saved_state_mark_corrupt(p->data.saved, NULL);
+        mark_corrupt(p);
     }
     /* Operators and MariaDB's suites search for these words. */
     ls_logger_write(
@@ -158,6 +169,17 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
            ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
     ls_mutex_unlock(&p->lock);
+    ls_process_abort();
+}
+
+void ls_fatal_unrecorded(const char *what, const struct ls_error *err)
+{
+    ls_exit_position_forget();
+    ls_logger_write(
+        LS_LOGGER_FATAL,
+        "Cannot record %s: %s. The server aborts, because a later start would be misled. "
+        "Free disk space, check the permissions of the data directory, and start the server again",
+        what, err->text);
     ls_process_abort();
 }
 

@@ -4,6 +4,7 @@
 
 #include <stdint.h>
 
+struct ls_error;
 struct ls_provider;
 
 /* This node is inconsistent: marks grastate.dat and leaves the cluster. */
@@ -18,6 +19,9 @@ void ls_fatal_unconfirmed(struct ls_provider *p, const char *why);
 void ls_fatal_refused(struct ls_provider *p, const char *what);
 /* The SST cannot succeed and the database cannot be used: aborts the process. */
 _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
+/* A mark cannot be written or removed, and must be before the next step. Aborts at once, which is
+ * the same as a crash before that step. Any lock may be held. */
+_Noreturn void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
 _Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);

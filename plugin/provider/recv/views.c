@@ -89,7 +89,10 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
     ls_exit_position_forget();
     ls_saved_state_get(p->data.saved, &s);
     s.position.seqno = seqno;
-    ls_saved_state_set(p->data.saved, &s, NULL);
+    struct ls_error err = {0};
+    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
+        ls_fatal_unrecorded("that the database is in use", &err);
+    }
 }
 
 /* The server has not taken up this connection, so nothing of it is applied. */
@@ -97,7 +100,8 @@ static void cancel_start(struct ls_provider *p, const char *what)
 {
     p->recv->no_state = true;
     if (p->recv->bootstraps && !atomic_load(&p->state.storage_up)) {
-        ls_saved_state_restore(p->data.saved);
+        /* After a failure the file keeps what this start wrote, which is true as well. */
+        (void)ls_saved_state_restore(p->data.saved, NULL);
     }
     ls_fatal_refused(p, what);
 }
@@ -163,7 +167,9 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
     };
     struct ls_error err = {0};
 
-    ls_saved_state_set(p->data.saved, &s, &err);
+    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
+        ls_fatal_unrecorded("whether this node is safe to bootstrap", &err);
+    }
     if (ls_gvwstate_write(p->server.data_dir, c, &p->cluster.self, &err) != LS_OK) {
         ls_warn("Cannot write gvwstate.dat: %s. Only tools read it; check the disk", err.text);
     }

@@ -207,9 +207,7 @@ static void sync_sst(const struct ls_provider *p)
     struct ls_error err = {0};
 
     if (ls_file_sync_all(p->server.data_dir, &err) != LS_OK) {
-        ls_warn("Cannot sync the SST to disk: %s. If the power fails within the next minute, "
-                "remove grastate.dat to force another SST",
-                err.text);
+        ls_fatal_unrecorded("the SST on disk", &err);
     }
 }
 
@@ -367,7 +365,10 @@ bool ls_joiner_discard_data(struct ls_provider *p)
     if (atomic_exchange(&p->data.diverged, true)) {
         return false;
     }
-    ls_saved_state_mark_unsafe(p->data.saved, NULL);
+    struct ls_error err = {0};
+    if (ls_saved_state_mark_unsafe(p->data.saved, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node needs an SST", &err);
+    }
     return true;
 }
 
@@ -573,10 +574,18 @@ static void end_wait(struct ls_provider *p)
 static void refuse_old_cluster(struct ls_provider *p, const struct ls_uuid *group)
 {
     struct ls_gtid from;
+    struct ls_error err = {0};
+    enum ls_rc rc =
+        ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_RESTORED, &from, &err);
 
-    if (ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_RESTORED, &from, NULL) ==
-            LS_OK &&
-        ls_uuid_equal(&from.uuid, group)) {
+    if (rc != LS_OK && rc != LS_E_NOTFOUND) {
+        p->data.intact = true;
+        ls_error_wrap(&err, rc,
+                      "An SST would replace a restored database. To permit that, delete "
+                      "lockstep-restored.dat");
+        ls_fatal_abort(p, err.text);
+    }
+    if (rc == LS_OK && ls_uuid_equal(&from.uuid, group)) {
         p->data.intact = true;
         ls_fatal_abort(p, "This database was restored from the cluster that it is about to join, "
                           "and an SST would replace it. "

@@ -250,7 +250,9 @@ void ls_rejoin_begin(struct ls_provider *p)
     char why[sizeof(err.text) + 64];
 
     if (!p->transfer->linked) {
-        ls_saved_state_mark_unsafe(p->data.saved, NULL);
+        if (ls_saved_state_mark_unsafe(p->data.saved, &err) != LS_OK) {
+            ls_fatal_unrecorded("that an SST begins", &err);
+        }
         return;
     }
     if (ls_kept_stamp(&dirs, &err) != LS_OK ||

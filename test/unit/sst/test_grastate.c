@@ -177,7 +177,7 @@ static void test_edited_file_is_read(void **state)
         assert_true(found.state.safe_to_bootstrap);
         assert_file("grastate.dat", edited[i]);
         assert_int_equal(ls_saved_state_set(s, &(struct ls_grastate){0}, NULL), LS_OK);
-        ls_saved_state_restore(s);
+        assert_int_equal(ls_saved_state_restore(s, NULL), LS_OK);
         assert_file("grastate.dat", edited[i]);
         ls_saved_state_close(s);
     }
