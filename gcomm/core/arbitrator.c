@@ -25,8 +25,22 @@ void core_arbitrator_start_fetch(struct ls_core *c, const struct ls_uuid *arbitr
     core_epoch_force(c);
 }
 
+void core_arbitrator_await(struct ls_core *c)
+{
+    c->epoch.awaited = ls_uuid_zero;
+    for (uint32_t i = 0; i < c->latest.count; i++) {
+        const struct ls_member *m = &c->latest.members[i];
+        if (m->no_data && m->role == LS_MEMBER_VOTER && is_heard(c, core_peers_find(c, &m->id))) {
+            c->epoch.awaited = m->id;
+        }
+    }
+}
+
 void core_arbitrator_tick(struct ls_core *c)
 {
+    if (c->epoch.force_until_us == 0) {
+        c->epoch.awaited = ls_uuid_zero;
+    }
     if (ls_uuid_is_zero(&c->epoch.fetch_from)) {
         return;
     }
@@ -34,16 +48,18 @@ void core_arbitrator_tick(struct ls_core *c)
         c->epoch.fetch_from = ls_uuid_zero;
     } else if (c->epoch.force_until_us == 0) {
         core_members_failed(c, "not bootstrapping: the arbitrator's newer commits could not be "
-                               "fetched, see above. If you stop the arbitrator and bootstrap "
-                               "again, they will be lost");
+                               "fetched, see above. If you stop the arbitrator and run "
+                               "'lockstepctl recover --without-arbitrator', they will be lost");
     }
 }
 
 bool core_arbitrator_is_awaited(const struct ls_core *c)
 {
-    const struct peer *p = core_peers_find(c, &c->epoch.fetch_from);
+    const struct ls_uuid *id =
+        ls_uuid_is_zero(&c->epoch.fetch_from) ? &c->epoch.awaited : &c->epoch.fetch_from;
+    const struct peer *p = core_peers_find(c, id);
 
-    return !ls_uuid_is_zero(&c->epoch.fetch_from) && (!is_heard(c, p) || !p->vote.answered);
+    return !ls_uuid_is_zero(id) && (!is_heard(c, p) || !p->vote.answered);
 }
 
 bool core_arbitrator_is_all_that_is_left(const struct ls_core *c)

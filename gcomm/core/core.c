@@ -377,6 +377,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
             core_log(c, LS_LOGGER_INFO,
                      "pc.bootstrap has no effect: this node is in a primary component already");
         } else {
+            core_arbitrator_await(c);
             core_epoch_force(c);
         }
         break;
@@ -421,6 +422,8 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->unbacked_us =
         core->now_us -
         (core_quorum_votes(core, &core->me.id) ? core->lease.backed_us : core->quorum_seen_us);
+    out->forcing = core->epoch.force_until_us != 0;
+    out->force_failed = core->epoch.force_failed;
     out->cut = core->cut;
     out->pending = 0;
     for (int i = 0; i < 2; i++) {

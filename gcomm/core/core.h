@@ -360,6 +360,8 @@ struct ls_core_status {
     struct ls_log_pos last;
     uint64_t commit;
     bool primary;                   /* as last reported to the server */
+    bool forcing;                   /* an attempt to force a primary component is running */
+    bool force_failed;              /* the last one was refused or has timed out, as logged */
     bool majority;                  /* a quorum was heard within quiet_us, or the leader was */
     int64_t unbacked_us;            /* time since a quorum was known to follow our leader */
     int64_t cut;                    /* in the log up to last */

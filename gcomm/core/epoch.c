@@ -408,7 +408,8 @@ void core_epoch_force(struct ls_core *c)
         return;
     }
     override_later_epoch(c);
-    if (!may_force(c, &why)) {
+    c->epoch.force_failed = !may_force(c, &why);
+    if (c->epoch.force_failed) {
         c->epoch.highest = highest;
         c->epoch.overridden = overridden;
         core_log(c, LS_LOGGER_WARN, "This node cannot form a primary component: %s", why);
@@ -434,6 +435,7 @@ void core_epoch_force_tick(struct ls_core *c)
                  "Failed to force a primary component: the attempt timed out, or another node was "
                  "bootstrapped meanwhile. This node is non-primary. Check wsrep_cluster_status on "
                  "all nodes before you set pc.bootstrap again");
+        c->epoch.force_failed = true;
         c->epoch.force_until_us = 0;
         if (core_is_primary(c)) {
             core_members_nonprimary(c);
@@ -540,6 +542,7 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
             "here, the transactions that only it has will be lost",
             LS_UUID_STR(&better->id), (long long)better->vote.pos.seqno, (long long)best.seqno);
     }
+    c->epoch.force_failed = true;
     c->epoch.force_until_us = 0;
     c->epoch.force_hold_us = c->now_us + 2 * FORCE_WAIT_US;
     if (core_is_primary(c)) {

@@ -422,6 +422,8 @@ struct epoch_state {
 
     bool forcing;              /* the current campaign forces a primary component, */
     struct ls_uuid fetch_from; /* and needs this arbitrator's log; zero: none */
+    struct ls_uuid awaited;    /* the arbitrator that was heard at pc.bootstrap; zero: none */
+    bool force_failed;         /* the last attempt was refused, or has timed out */
     int64_t answers_due_us;
     int64_t force_until_us; /* forced campaigns are repeated until then; 0: none is wanted */
 

@@ -5,8 +5,11 @@
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "wsrep/os/clock.h"
 
 #include <string.h>
+
+#define FORCE_RESULT_US 15000000 /* the core ends an attempt earlier, unless it is fetching */
 
 static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct ls_error *err)
 {
@@ -27,7 +30,31 @@ static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct
 
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err)
 {
-    return put(e, &(struct admin_request){.event = LS_EV_FORCE_PRIMARY}, err);
+    int64_t due_us = ls_clock_us() + FORCE_RESULT_US;
+
+    ls_mutex_lock(&e->mutex);
+    e->admin.force_ended = false;
+    ls_mutex_unlock(&e->mutex);
+    enum ls_rc rc = put(e, &(struct admin_request){.event = LS_EV_FORCE_PRIMARY}, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    ls_mutex_lock(&e->mutex);
+    while (!e->admin.force_ended && !e->closed &&
+           ls_cond_wait_until(&e->state, &e->mutex, due_us)) {
+    }
+    if (e->closed) {
+        rc = ls_error_set(err, LS_E_CLOSED, "pc.bootstrap: this node has left the cluster");
+    } else if (!e->admin.force_ended) {
+        rc = ls_error_set(err, LS_E_TIMEOUT,
+                          "pc.bootstrap: this node is still fetching another member's commits. "
+                          "Watch wsrep_cluster_status");
+    } else if (e->admin.force_failed) {
+        rc = ls_error_set(err, LS_E_NOT_PRIMARY,
+                          "pc.bootstrap has formed no primary component. The error log says why");
+    }
+    ls_mutex_unlock(&e->mutex);
+    return rc;
 }
 
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err)
@@ -81,7 +108,25 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
     } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {
         ev.u.id = w->id;
     }
+    e->admin.forcing |= w->event == LS_EV_FORCE_PRIMARY;
     engine_step(e, &ev);
+}
+
+/* A node that is primary already has what was asked for; deployment tools rely on that. */
+static void report_force(struct ls_engine *e)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    if (st.forcing) {
+        return;
+    }
+    e->admin.forcing = false;
+    ls_mutex_lock(&e->mutex);
+    e->admin.force_ended = true;
+    e->admin.force_failed = st.force_failed && !st.primary;
+    ls_cond_broadcast(&e->state);
+    ls_mutex_unlock(&e->mutex);
 }
 
 void engine_admin_take(struct ls_engine *e)
@@ -98,5 +143,8 @@ void engine_admin_take(struct ls_engine *e)
     ls_mutex_unlock(&e->mutex);
     for (size_t i = 0; i < count; i++) {
         perform(e, &taken[i]);
+    }
+    if (e->admin.forcing) {
+        report_force(e);
     }
 }

@@ -9,7 +9,11 @@
  * refuses if one of them is in a primary component of this cluster: after an outage the nodes
  * form one automatically, and a bootstrap by a runbook or a Kubernetes operator may come a
  * second later. It also refuses if a waiting node has newer data or a later epoch, because what
- * that node acknowledged would be lost. */
+ * that node acknowledged would be lost.
+ *
+ * An arbitrator may have the only copy of some commits, and its address is often unknown, so this
+ * node must wait to be dialled. Silence therefore proves nothing: the bootstrap fails unless the
+ * arbitrator answers, or an operator has said that it is gone (rule 36). */
 #include "gcomm/engine/bootstrap.h"
 
 #include "gcomm/engine/internal.h"
@@ -22,7 +26,8 @@
 /* Limit of the probe. An unanswered connection attempt takes 3 s, but the name servers of a site
  * that has just come up may take longer. */
 #define PROBE_LIMIT_US 30000000
-#define QUIET_US 300000 /* an answer follows a connection at once */
+#define QUIET_US 300000              /* an answer follows a connection at once */
+#define ARBITRATOR_LIMIT_US 15000000 /* then the bootstrap fails */
 
 void engine_bootstrap_now(struct ls_engine *e)
 {
@@ -56,6 +61,87 @@ void engine_bootstrap_start(struct ls_engine *e)
             BOOTSTRAP_LISTEN_US / 1e6);
 }
 
+static bool is_heard(const struct ls_engine *e, const struct ls_uuid *id)
+{
+    for (size_t i = 0; i < e->bootstrap.heard_count; i++) {
+        if (ls_uuid_equal(&e->bootstrap.heard[i], id)) {
+            return true;
+        }
+    }
+    return ls_uuid_equal(id, &e->identity.id);
+}
+
+static void note_heard(struct ls_engine *e, const struct ls_uuid *id)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    if (!is_heard(e, id) &&
+        (ls_config_find(st.config, id) != NULL || ls_config_find(st.old, id) != NULL)) {
+        e->bootstrap.heard[e->bootstrap.heard_count++] = *id;
+    }
+}
+
+/* An arbitrator never leads, so it matters only while a member with data is silent too. */
+static const struct ls_member *silent_arbitrator(const struct ls_engine *e,
+                                                 const struct ls_config *c)
+{
+    const struct ls_member *arbitrator = NULL;
+    bool data_is_silent = false;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        const struct ls_member *m = &c->members[i];
+        if (!is_heard(e, &m->id)) {
+            arbitrator = m->no_data ? m : arbitrator;
+            data_is_silent |= !m->no_data;
+        }
+    }
+    return data_is_silent && ls_uuid_equal(&c->group, &e->position.uuid) ? arbitrator : NULL;
+}
+
+/* The arbitrator in the log of a copy belongs to the original's cluster (rule 34). */
+static bool may_ignore_arbitrator(const struct ls_engine *e)
+{
+    const struct ls_gtid *gone_at = &e->opt.arbitrator_gone_at;
+
+    return e->opt.ignore_arbitrator || !e->plan.remembers ||
+           (ls_uuid_equal(&gone_at->uuid, &e->position.uuid) &&
+            gone_at->seqno == ls_log_last(e->log).seqno);
+}
+
+/* No peer has objected. Bootstraps, goes on waiting for an arbitrator, or fails. */
+static void conclude(struct ls_engine *e)
+{
+    int64_t waited_us = e->now_us - (e->bootstrap.probe_until_us - PROBE_LIMIT_US);
+    long long seqno = ls_log_last(e->log).seqno;
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    const struct ls_member *m = silent_arbitrator(e, st.config);
+    m = m != NULL ? m : silent_arbitrator(e, st.old);
+    if (m == NULL) {
+        engine_bootstrap_now(e);
+    } else if (may_ignore_arbitrator(e) && waited_us >= BOOTSTRAP_LISTEN_US) {
+        ls_warn("Bootstrapping without the arbitrator %s. Any commits after seqno %lld that only "
+                "it has are lost",
+                m->name, seqno);
+        engine_bootstrap_now(e);
+    } else if (waited_us >= ARBITRATOR_LIMIT_US) {
+        e->bootstrap.probe_until_us = 0;
+        ls_error_log("Not bootstrapping the cluster: the arbitrator %s has not answered, and may "
+                     "have commits after seqno %lld. "
+                     "Start it, with this node in its address list, and bootstrap again. If it is "
+                     "gone for good, run "
+                     "'lockstepctl recover --without-arbitrator': those commits will be lost",
+                     m->name, seqno);
+        engine_finish(e, "the arbitrator has not answered, see above");
+    } else if (!e->bootstrap.wait_logged) {
+        e->bootstrap.wait_logged = true;
+        ls_info("Waiting for the arbitrator %s, which may have commits after seqno %lld", m->name,
+                seqno);
+    }
+}
+
 void engine_bootstrap_tick(struct ls_engine *e)
 {
     if (e->bootstrap.probe_until_us == 0 || e->left) {
@@ -66,7 +152,7 @@ void engine_bootstrap_tick(struct ls_engine *e)
     }
     if (e->now_us >= e->bootstrap.probe_until_us ||
         e->now_us >= e->bootstrap.probe_quiet_us + QUIET_US) {
-        engine_bootstrap_now(e);
+        conclude(e);
     }
 }
 
@@ -102,7 +188,8 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool 
         snprintf(text, sizeof(text),
                  "the arbitrator %.26s has followed a later bootstrap, and this node cannot fetch "
                  "its commits. Start a node of that cluster. If you stop the arbitrator and "
-                 "bootstrap here, the transactions after seqno %lld will be lost",
+                 "run 'lockstepctl recover --without-arbitrator', the commits after seqno %lld "
+                 "will be lost",
                  p != NULL ? p->name : "?", (long long)e->position.seqno);
         ls_error_log("Not bootstrapping the cluster: %s", text);
         engine_finish(e, text);
@@ -114,7 +201,8 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool 
                 p != NULL ? p->name : "The arbitrator",
                 fetch ? "This node fetches them, and then forms the primary component"
                       : "Not bootstrapping: this node joins as usual, and waits for a quorum. If "
-                        "you stop the arbitrator and bootstrap again, they will be lost");
+                        "you stop the arbitrator and run 'lockstepctl recover "
+                        "--without-arbitrator', they will be lost");
         e->bootstrap.announce = false;
         engine_join(e, fetch ? peer : &ls_uuid_zero);
         return;
@@ -147,9 +235,15 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
             refuse_behind(e, peer, false);
         } else if (msg->u.epoch.epoch >= e->identity.epoch) {
             ask_position(e, peer);
+        } else {
+            note_heard(e, peer);
         }
     } else if (msg->type == LS_MSG_VOTE_RESP && has_newer_data(e, &msg->u.vote.pos)) {
         refuse_behind(e, peer, true);
+    } else if (msg->type == LS_MSG_VOTE_RESP ||
+               (msg->type == LS_MSG_EPOCH &&
+                !ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid))) {
+        note_heard(e, peer);
     }
 }
 

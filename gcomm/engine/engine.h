@@ -60,6 +60,8 @@ struct ls_engine_options {
     uint32_t recv_queue_limit; /* gcs.fc_limit in delivered but not applied write-sets */
     double fc_factor;          /* gcs.fc_factor */
     int64_t time_wait_us;      /* peers: reconnect and handshake limits */
+    bool ignore_arbitrator;    /* a bootstrap needs no answer from an arbitrator (rule 36) */
+    struct ls_gtid arbitrator_gone_at; /* the same, if the log ends here */
     int64_t idle_port_us; /* an empty node that finds no cluster closes its port then; 0: never */
     /* Called before a connection is accepted or used, and before a new node is admitted. The
      * address has no port. Not called on the loop thread. */
@@ -339,7 +341,8 @@ void ls_engine_set_low_on_memory(struct ls_engine *e, bool on);
 /* ---- admin requests; the loop performs them soon ----
  *
  * LS_E_BUSY: too many are pending. */
-/* On a non-primary node: forces a primary component of the reachable members (rule 17). */
+/* On a non-primary node: forces a primary component of the reachable members (rule 17). Unlike the
+ * other requests it waits for the result, so one thread at a time may call it. */
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err);
 /* The quorum weight of this node from now on. */
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err);

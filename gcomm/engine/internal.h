@@ -195,6 +195,9 @@ struct bootstrap {
     bool bare;              /* of a new cluster without data: no node discards its data for that */
     int64_t probe_until_us; /* 0: not probing */
     int64_t probe_quiet_us; /* when a peer was last being dialled or waited for */
+    struct ls_uuid heard[2 * LS_MAX_MEMBERS]; /* last members that have shown no newer data */
+    size_t heard_count;
+    bool wait_logged;
 };
 
 /* forming.c; loop thread */
@@ -322,6 +325,8 @@ struct batching {
 struct admin {
     struct admin_request requests[ADMIN_REQUESTS_MAX];
     size_t count;
+    bool forcing; /* the core has a request to force a primary component; loop thread */
+    bool force_ended, force_failed; /* its result; `state` signals it */
 };
 
 /* reports.c */

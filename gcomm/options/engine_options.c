@@ -71,6 +71,9 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->max_pending_bytes = MAX_PENDING_BYTES;
     o->fc_factor = s->fc_factor;
     o->time_wait_us = s->peer_timeout_us;
+    /* Pacemaker's agent compares all nodes with data first, and its arbitrator starts only after
+     * the bootstrap. */
+    o->ignore_arbitrator = !s->wait_arbitrator || ls_process_started_by("pacemaker");
     o->idle_port_us = at_least(s->wait_prim_timeout_us, WAIT_PRIM_MIN_US);
     o->want_applied = s->ack_applied;
     o->tls = s->tls;

@@ -158,6 +158,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},
     {"cluster.bootstrap_expect", LS_OPT_INT, QUIET, "0", RANGE(0, LS_MAX_MEMBERS)},
+    {"cluster.wait_arbitrator", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 4)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},

@@ -660,6 +660,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->inactive_us = ls_options_get_period_us(o, "evs.inactive_timeout");
     out->keepalive_us = ls_options_get_period_us(o, "evs.keepalive_period");
     out->peer_timeout_us = ls_options_get_period_us(o, "gmcast.peer_timeout");
+    out->wait_arbitrator = ls_options_get_bool(o, "cluster.wait_arbitrator");
     out->wait_prim = ls_options_get_bool(o, "pc.wait_prim");
     out->wait_prim_timeout_us = ls_options_get_period_us(o, "pc.wait_prim_timeout");
     out->wait_prim_timeout_given = ls_options_is_set(o, "pc.wait_prim_timeout");

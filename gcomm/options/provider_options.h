@@ -74,6 +74,7 @@ struct ls_provider_settings {
     int64_t inactive_us;
     int64_t keepalive_us;
     int64_t peer_timeout_us;
+    bool wait_arbitrator;
     bool wait_prim;
     int64_t wait_prim_timeout_us;
     bool wait_prim_timeout_given; /* by the user */

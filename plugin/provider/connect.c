@@ -30,6 +30,7 @@
 #include "gcomm/log/identity.h"
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -80,6 +81,10 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
                     o->data_dir);
             o->data_dir = p->server.data_dir;
         }
+    }
+    if (ls_recovery_mark_read(s->base_dir, LS_MARK_NO_ARBITRATOR, &o->arbitrator_gone_at, NULL) !=
+        LS_OK) {
+        o->arbitrator_gone_at.uuid = ls_uuid_zero; /* an unreadable mark permits nothing */
     }
     o->params.unwilling = p->root->unwilling;
     o->database_dir = p->server.data_dir;

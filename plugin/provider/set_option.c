@@ -69,7 +69,12 @@ static enum ls_rc bootstrap(struct ls_engine *e, const char *value, struct ls_er
 {
     bool on = false;
 
-    return ls_option_parse_bool(value, &on) && on ? ls_engine_force_primary(e, err) : LS_OK;
+    if (!ls_option_parse_bool(value, &on) || !on) {
+        return LS_OK;
+    }
+    return e != NULL ? ls_engine_force_primary(e, err)
+                     : ls_error_set(err, LS_E_CLOSED,
+                                    "pc.bootstrap: this node is not connected to a cluster");
 }
 
 /* FLUSH SSL sends it, too, to every node that shows the option. */
@@ -209,6 +214,8 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
     if (e != NULL) {
         rc = pass_to_engine(p, e, name, value, err);
         ls_node_drop_engine(p);
+    } else if (strcmp(name, "pc.bootstrap") == 0) {
+        rc = bootstrap(NULL, value, err);
     }
     return rc;
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Two nodes and an arbitrator. One node is stopped; the other one is bootstrapped again, commits, and is lost. The survivor cannot
-# fetch across that bootstrap: its own one ends and says so, and succeeds once the arbitrator is stopped.
+# fetch across that bootstrap: its own one ends and says so, and succeeds once the arbitrator is declared gone.
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
 test_begin
@@ -31,6 +31,6 @@ expect "the survivor's bootstrap ends" ends_within 90 2
 expect "and says why" log_adds 2 "Not bootstrapping the cluster: the arbitrator arbitrator3 has followed a later bootstrap"
 node_kill 2
 node_kill 3
-must mark_safe 2
+must ctl 2 recover --yes --datadir="$(node_dir 2)/data" --start-command= --without-arbitrator
 expect "without the arbitrator it goes on" node_start 2 --wsrep-new-cluster
 expect_same "with its own rows" 3 "$(rows 2)"

@@ -8,10 +8,12 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "sst/state/grastate.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/service/admin.h"
 
+#include <mysqld_error.h>
 #include <stdlib.h>
 
 #define POLL_US 200000
@@ -19,7 +21,28 @@
 #define FORCE_AGAIN_US 6000000
 #define SILENCE_US 120000000 /* a server recovers InnoDB before it opens its status socket */
 
-enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n)
+size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n);
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *m = json_array_get(members, i);
+
+        count += ls_ctl_member_is_arbitrator(m) && ls_ctl_member_is(m, "reachable");
+    }
+    json_decref(members);
+    return count;
+}
+
+/* The provider's refusal may pass, so it is no failure yet. */
+static bool request_force(struct ls_ctl_node *n)
+{
+    return ls_ctl_set_provider_option(n, "pc.bootstrap", "1") ||
+           n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
+}
+
+enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators)
 {
     int64_t deadline = ls_clock_us() + FORCE_US, again = 0;
     bool set = false;
@@ -28,7 +51,13 @@ enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n)
      * So may a node that it reaches be, which makes Lockstep refuse. */
     while (ls_ctl_refresh(n) && !ls_ctl_has_quorum(n)) {
         if (ls_clock_us() >= again && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary")) {
-            if (!ls_ctl_set_provider_option(n, "pc.bootstrap", "1")) {
+            if (ls_ctl_reached_arbitrators(n) < arbitrators) {
+                return ls_ctl_fail(LS_CTL_REFUSED,
+                                   "%s no longer reaches the arbitrator, whose later commits would "
+                                   "be lost. Start that, and repeat the command",
+                                   n->name);
+            }
+            if (!request_force(n)) {
                 break;
             }
             deadline = set ? deadline : ls_clock_us() + FORCE_US;
@@ -64,6 +93,15 @@ static enum ls_rc mark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *
         rc = ls_saved_state_mark_ddl(saved, &found->ddl, err);
     }
     return rc != LS_OK ? rc : ls_saved_state_set(saved, &state, err);
+}
+
+static enum ls_rc mark_arbitrator(const json_t *log, const char *dir, struct ls_error *err)
+{
+    struct ls_gtid end = {.seqno = ls_ctl_json_number(log, "seqno", 0)};
+
+    return ls_uuid_parse(ls_ctl_json_get(log, "uuid"), &end.uuid)
+               ? ls_recovery_mark_set(dir, LS_MARK_NO_ARBITRATOR, &end, err)
+               : ls_recovery_mark_clear(dir, LS_MARK_NO_ARBITRATOR, err);
 }
 
 static enum ls_ctl_exit await_primary(struct ls_ctl_node *n)
@@ -140,6 +178,7 @@ enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ct
 
     ls_logger_set_sink(drop_line); /* its advice is for a server, and err has the cause */
     rc = rc != LS_OK ? rc : ls_saved_state_open(dir, &saved, &found, &err);
+    rc = rc != LS_OK ? rc : mark_arbitrator(b->arbitrator_gone_at, dir, &err);
     rc = rc != LS_OK ? rc : mark(b, saved, &found.state, &err);
     ls_service_act_as_self();
     if (rc != LS_OK) {

@@ -20,7 +20,7 @@
 #define MAX_POSITION_BYTES (1 << 20)
 
 static const char *datadir, *start_command = "galera_new_cluster";
-static bool force, keep_commits;
+static bool force, keep_commits, without_arbitrator;
 
 static const struct ls_ctl_option options[] = {
     {"datadir", "DIR", "The data directory of a stopped node. Default: from the option files.",
@@ -34,6 +34,10 @@ static const struct ls_ctl_option options[] = {
      "write-set log, and apply the commits that only the log has. Not for a node that was "
      "inconsistent or restored from a backup.",
      .flag = &keep_commits},
+    {"without-arbitrator", NULL,
+     "The arbitrator is gone for good: go on although it does not answer. The commits that only it "
+     "has are lost.",
+     .flag = &without_arbitrator},
     {"force", NULL,
      "Go on although another survivor has newer data, the survivors have a quorum, or this node "
      "has "
@@ -266,10 +270,15 @@ static void print_losses(const struct recovery *r)
     }
     json_array_foreach(json_object_get(r->plan, "arbitrators"), i, item)
     {
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "If the arbitrator %s is running, its later commits are fetched first. If not, "
-                   "start it now, or they would be lost.",
-                   json_string_value(item));
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            without_arbitrator
+                ? "Unless the arbitrator %s answers at once, any later commits that only it has "
+                  "would be lost."
+                : "If the arbitrator %s is running, its later commits are fetched first. If not, "
+                  "start it now: the recovery fails without its answer. If it is gone for good, "
+                  "add --without-arbitrator.",
+            json_string_value(item));
     }
     if (json_array_size(missing) == 0) {
         return;
@@ -321,6 +330,16 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
             "These survivors have a quorum. Start them normally and let them reach each "
             "other, which loses nothing. If they still do not recover, add --force");
     }
+    if (r->node == NULL && !without_arbitrator && !keep_commits &&
+        !ls_ctl_member_is(r->source, "can_vote") &&
+        json_array_size(json_object_get(r->plan, "arbitrators")) > 0) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s has no write-set log that continues its database, so it cannot fetch the "
+            "arbitrator's commits. "
+            "Recover another node, or stop the arbitrator and add --without-arbitrator",
+            name);
+    }
     if (r->node == NULL && ls_ctl_member_is(r->source, "running") && !ls_ctl_common.dry_run) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "The server of %s is running but takes no SQL. Stop it (systemctl stop "
@@ -370,7 +389,8 @@ static void print_advice(const struct recovery *r)
 static enum ls_ctl_exit carry_out(struct recovery *r)
 {
     const char *name = ls_ctl_json_get(r->source, "node");
-    struct ls_ctl_bootstrap b = {datadir, NULL, start_command};
+    struct ls_ctl_bootstrap b = {datadir, NULL, start_command,
+                                 without_arbitrator ? json_object_get(r->source, "log") : NULL};
     bool only_mark = r->node == NULL && start_command[0] == '\0';
     enum ls_ctl_exit code;
 
@@ -385,7 +405,8 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
     }
     b.cluster_uuid = keep_commits ? ls_ctl_json_get(r->source, "cluster_uuid") : NULL;
     if (r->node != NULL) {
-        code = ls_ctl_force_primary(r->node);
+        code = ls_ctl_force_primary(r->node,
+                                    without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node));
     } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
         code = ls_ctl_bootstrap(&b, r->cluster.nodes[0]);
     }
@@ -441,7 +462,8 @@ const struct ls_ctl_command ls_ctl_recover_command = {
         "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
         "starts "
         "the server. Either way the node first fetches the commits that only a running arbitrator "
-        "has. It refuses if a primary component exists, if another survivor has newer data, "
+        "has, and a stopped node fails to start if its arbitrator does not answer. It refuses if a "
+        "primary component exists, if another survivor has newer data, "
         "if "
         "this node's data may be incomplete, or if the survivors have a quorum.\n\n"
         "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "

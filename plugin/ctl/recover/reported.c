@@ -161,8 +161,11 @@ const struct ls_ctl_command ls_ctl_recovery_position_command = {
     .summary = "Print the position that a cluster manager should compare",
     .description =
         "Takes the position that `mariadbd --wsrep-recover` has logged, and prints the one that a "
-        "bootstrap of this node would reach with its write-set log. The node with the highest has "
-        "every acknowledged commit. A log that does not continue the database does not count. "
+        "bootstrap of this node would reach with its write-set log. If all nodes went down "
+        "together, the one with the highest has "
+        "every acknowledged commit. If they went down one after another, a former leader may "
+        "report the highest and still lack commits; `recover` compares terms too. A log that does "
+        "not continue the database does not count. "
         "It is an error if a node that crashed has no log. "
         "`lockstep-mariadbd-safe` calls this; so can a recovery script of your own.\n\n"
         "A higher position is recorded in `lockstep-reported.dat`. The next start then asks the "
