@@ -347,6 +347,19 @@ bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id)
     return true;
 }
 
+uint32_t ls_config_databases(const struct ls_config *c)
+{
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        count += !c->members[i].no_data;
+    }
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        count += !c->missing[i].no_data;
+    }
+    return count;
+}
+
 uint32_t ls_config_weight(const struct ls_config *c)
 {
     uint32_t sum = 0;

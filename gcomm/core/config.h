@@ -165,6 +165,8 @@ int ls_config_index_of(const struct ls_config *c, const struct ls_uuid *id);
 bool ls_config_add(struct ls_config *c, const struct ls_member *m);
 bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id);
 
+/* The members and missing nodes that are no arbitrators. */
+uint32_t ls_config_databases(const struct ls_config *c);
 /* Sum of the voters' weights. */
 uint32_t ls_config_weight(const struct ls_config *c);
 /* The votes that count for a quorum: the weights, or one for each voter if all weights are zero. A

@@ -92,6 +92,7 @@ struct ls_core_params {
     uint8_t ignore_quorum; /* pc.ignore_quorum: continue with the reachable nodes */
     uint8_t ignore_sb;     /* pc.ignore_sb: continue with exactly half of the weight */
     uint8_t low_on_space;  /* this node is low on memory, or on disk space for the log */
+    uint8_t may_differ;    /* a DDL mismatch puts its database in doubt (rules 22 and 33) */
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual

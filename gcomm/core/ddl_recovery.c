@@ -5,11 +5,15 @@
  * did not. If there is none, the connected node with the lowest id continues from its data
  * and is the donor for the rest. It waits for all members, or for a quorum once the wait has
  * timed out. The wait for a clean node, or one with a lower id, times out too: that node's log
- * may have lost the entry that made it a voter, and then it never campaigns. */
+ * may have lost the entry that made it a voter, and then it never campaigns.
+ *
+ * A node that may differ is no recovery source, however long it waits, unless the cluster has no
+ * other database. Its JOIN says what that of an empty node does, so no node waits for it. */
 #include "gcomm/core/ddl_recovery.h"
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/election.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
@@ -21,6 +25,13 @@ void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
     c->ddl.interrupted = interrupted_ddl;
     c->ddl.chosen = false;
     c->ddl.since_us = c->now_us;
+    if (interrupted_ddl && c->params.may_differ) {
+        core_log(c, LS_LOGGER_INFO,
+                 "This node may differ from the other nodes after a DDL mismatch, so it leaves the "
+                 "recovery to them. "
+                 "If all nodes log this, stop them and run 'lockstepctl recover --force' on the "
+                 "one whose tables are right");
+    }
 }
 
 /* Notes what a JOIN says. Every node does, since there may be no leader. */
@@ -41,9 +52,31 @@ void core_ddl_recovery_yield(struct ls_core *c)
     }
 }
 
+static bool is_barred(const struct ls_core *c)
+{
+    return c->params.may_differ && ls_config_databases(&c->latest) > 1;
+}
+
 bool core_ddl_recovery_is_eligible(const struct ls_core *c)
 {
-    return c->ddl.interrupted && core_quorum_votes(c, &c->me.id);
+    return c->ddl.interrupted && core_quorum_votes(c, &c->me.id) && !is_barred(c);
+}
+
+bool core_ddl_recovery_defers(const struct ls_core *c)
+{
+    if (c->ddl.chosen && core_is_joining(c) && is_barred(c)) {
+        return true; /* the log that it has just adopted names other databases */
+    }
+    for (uint32_t i = 0; c->params.may_differ && i < c->latest.count; i++) {
+        const struct ls_member *m = &c->latest.members[i];
+        const struct peer *p = core_peers_find(c, &m->id);
+        if (p != NULL && p->up && p->join.heard && p->join.heard_ddl_interrupted &&
+            m->role == LS_MEMBER_VOTER && p->incarnation != m->incarnation &&
+            c->now_us - p->heard_us <= c->params.suspect_us && !core_epoch_is_past(c, p)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool has_asked_to_join(struct ls_core *c, const struct ls_uuid *id)

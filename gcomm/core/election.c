@@ -11,6 +11,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
+#include "gcomm/core/ddl_recovery.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
@@ -113,7 +114,7 @@ bool core_election_may_campaign(const struct ls_core *c)
     if (c->me.no_data || core_needs_sst(c) || c->awaits_data || core_epoch_is_superseded(c)) {
         return false;
     }
-    return core_quorum_votes(c, &c->me.id);
+    return core_quorum_votes(c, &c->me.id) && !core_ddl_recovery_defers(c);
 }
 
 static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
@@ -424,6 +425,10 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     if (leader_alive && !granted && p != NULL && !core_peers_is_member(c, from)) {
         /* The leader may have been elected after its removal, which no other node would report. */
         core_members_refuse(c, p, LS_REFUSE_REMOVED, "this node is not a member of the cluster");
+    }
+    if (granted && core_needs_sst(c) && core_ddl_recovery_is_eligible(c) &&
+        c->role != LS_ROLE_LEADER) {
+        core_members_send_join(c); /* before the vote, so that a candidate that may differ defers */
     }
     r = core_send(c, from, LS_MSG_VOTE_RESP);
     r->term = granted && m->u.vote.pre ? m->term : c->term;

@@ -675,7 +675,7 @@ void core_members_nonprimary(struct ls_core *c)
     core_act(c, LS_ACT_NONPRIMARY)->u.nonprimary.config = seen;
 }
 
-static void send_join(struct ls_core *c)
+void core_members_send_join(struct ls_core *c)
 {
     struct ls_log_pos pos;
 
@@ -741,7 +741,7 @@ void core_members_tick(struct ls_core *c)
     }
     if (core_is_joining(c) && c->role != LS_ROLE_LEADER && c->role != LS_ROLE_LEFT &&
         c->now_us - c->asked_us >= JOIN_INTERVAL_US) {
-        send_join(c);
+        core_members_send_join(c);
     }
     if (core_is_primary(c) && core_reconfigure_is_quorum_lost(c, c->params.suspect_us) &&
         core_reconfigure_is_quorum_lost(c,

@@ -87,6 +87,9 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
         o->arbitrator_gone_at.uuid = ls_uuid_zero; /* an unreadable mark permits nothing */
     }
     o->params.unwilling = p->root->unwilling;
+    ls_mutex_lock(&p->lock);
+    o->params.may_differ = p->root->may_differ = ls_outcome_mismatches(p)->doubt_upto > 0;
+    ls_mutex_unlock(&p->lock);
     o->database_dir = p->server.data_dir;
     o->cluster_name = cluster_name;
     o->node_name = p->server.node_name;
@@ -185,6 +188,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     if (rc != LS_OK) {
         return rc;
     }
+    ls_outcome_load(p);
     fill_engine_options(p, s, cluster_name, &o);
     rc = ls_engine_create(&o, state, &e, err);
     if (rc != LS_OK) {

@@ -9,6 +9,7 @@
 
 struct ls_root_context {
     bool was_primary; /* at some time since the start */
+    bool may_differ;  /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;   /* to lead: the server is read-only or drained. Written under `lock`. */
     bool disabled;    /* the disabled file exists; the replication engine's thread only */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */

@@ -105,6 +105,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
 {
     ls_settings_fill_params(&p->settings, params);
     params->unwilling = p->root->unwilling;
+    params->may_differ = p->root->may_differ;
 }
 
 static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
@@ -167,15 +168,18 @@ void ls_set_option_watch_willing(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
+    bool may_differ = ls_outcome_mismatches(p)->doubt_upto > 0;
+    bool changed = may_differ != p->root->may_differ;
     ls_mutex_unlock(&p->lock);
     p->root->disabled = file[0] != '\0' && ls_file_exists(file);
     now = ls_server_is_read_only() || p->root->disabled;
-    if (now == p->root->unwilling) {
+    if (now == p->root->unwilling && !changed) {
         return;
     }
     e = ls_node_use_engine(p);
     ls_mutex_lock(&p->lock);
     p->root->unwilling = now;
+    p->root->may_differ = may_differ;
     if (e != NULL) {
         ls_set_option_fill_params(p, &params);
         ls_engine_set_params(e, &params);

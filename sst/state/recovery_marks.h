@@ -19,6 +19,8 @@
  * lockstep-no-arbitrator.dat holds the end of the log at which an operator has said that the
  * arbitrator is gone (rule 36).
  *
+ * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
+ *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
@@ -36,6 +38,7 @@ enum ls_recovery_mark {
     LS_MARK_GTID_DOMAIN,
     LS_MARK_CHANGED,
     LS_MARK_NO_ARBITRATOR,
+    LS_MARK_DIFFERS,
     LS_MARK_RESTORED,
     LS_MARK_UNCHECKED
 };

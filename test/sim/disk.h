@@ -48,6 +48,7 @@ struct ls_disk {
     struct ls_uuid vote;
     struct ls_database db; /* what a restart finds */
     bool half;             /* and that it died in the middle of a statement in total order */
+    int64_t differs_until; /* it has a DDL mismatch, which an operator dismisses at this time */
     bool full;             /* nothing can be appended; the identity file's place is reserved */
     bool marked;           /* the identity file says that what was acknowledged is durable */
     uint64_t mark_from;    /* it will, once the log is durable up to here; UINT64_MAX: never */

@@ -124,6 +124,9 @@ static void crash_all(struct ls_world *w, bool power)
     ls_world_trace(w, NULL, "--- everybody %s", power ? "loses power" : "crashes");
     for (int i = 0; i < w->count; i++) {
         w->nodes[i].disk.half |= half && ls_world_chance(w, 0.8);
+        if (half && (w->seed / 16 >> i & 1) != 0) {
+            w->nodes[i].disk.differs_until = w->now + 40000000; /* outlasts the wait of rule 22 */
+        }
         if (w->nodes[i].running) {
             w->stats.crashes++;
             w->stats.power_cuts += power;

@@ -153,6 +153,7 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
                    ls_disk_last(&n->disk).index, n->disk.db.valid ? "valid" : "none",
                    n->disk.db.seqno);
     n->params = n->options;
+    n->params.may_differ = w->now < n->disk.differs_until && w->plant != LS_PLANT_TRUST_DIFFERING;
     ls_background_start(n);
     ls_disk_start(&n->disk, n->params.sync_majority);
     n->core = make_core(n);
@@ -363,6 +364,19 @@ int64_t ls_node_clock_us(const struct ls_node *n)
     return (int64_t)((double)n->world->now * n->clock_rate) + n->clock_offset_us;
 }
 
+/* The only database of a cluster differs from none. */
+static void dismiss_if_alone(struct ls_node *n)
+{
+    struct ls_core_status st;
+
+    if (n->running && n->world->now < n->disk.differs_until) {
+        ls_core_get_status(n->core, &st);
+        if (ls_config_databases(st.config) <= 1) {
+            n->disk.differs_until = 0;
+        }
+    }
+}
+
 void ls_host_step(struct ls_node *n, struct ls_event *ev)
 {
     struct ls_world *w = n->world;
@@ -373,6 +387,7 @@ void ls_host_step(struct ls_node *n, struct ls_event *ev)
     }
     ev->now_us = ls_node_clock_us(n);
     w->stats.steps++;
+    dismiss_if_alone(n);
     if (w->verbose && ev->type != LS_EV_TICK && ev->type != LS_EV_FLUSH) {
         ls_text_event(line, sizeof(line), ev, name_of, w);
         ls_world_trace(w, n, "> %s", line);
@@ -585,7 +600,11 @@ void ls_host_turn(struct ls_node *n)
     w->stats.turns++;
     n->busy_until =
         w->now + 20; /* before the work: what arrives meanwhile waits for the next turn */
-    if (n->next_tick <= w->now) {
+    if (n->params.may_differ && w->now >= n->disk.differs_until) {
+        n->params.may_differ = false;
+        ls_host_set_params(n, &n->params);
+    }
+    if (n->running && n->next_tick <= w->now) {
         struct ls_event ev = {.type = LS_EV_TICK};
         n->next_tick = w->now + TICK_US;
         tell_resent(n);

@@ -30,6 +30,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_ACK_UNWRITTEN] = "ack-unwritten",
     [LS_PLANT_MUTE_JOINER] = "mute-joiner",
     [LS_PLANT_READ_UNPREPARED] = "read-unprepared",
+    [LS_PLANT_TRUST_DIFFERING] = "trust-differing",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -32,6 +32,7 @@ enum ls_plant {
     LS_PLANT_ACK_UNWRITTEN,     /* the core is not told that large entries are written later */
     LS_PLANT_MUTE_JOINER,       /* a joiner does not offer its vote during its SST */
     LS_PLANT_READ_UNPREPARED,   /* every entry counts as at hand */
+    LS_PLANT_TRUST_DIFFERING,   /* the core is not told that its database may differ */
     LS_PLANT__COUNT
 };
 

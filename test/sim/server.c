@@ -116,12 +116,26 @@ static void start_index(struct ls_node *n, const struct ls_action *a)
     s->preload_to = s->joined.index;
 }
 
+/* A database that crashed in DDL and is continued from its log is the recovery source (rule 22). */
+static void check_source(struct ls_node *n, const struct ls_action *a)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(n->core, &st);
+    if (n->disk.half && !n->arbiter && a->u.welcome.from_log &&
+        n->world->now < n->disk.differs_until && st.role == LS_ROLE_LEADER) {
+        ls_oracle_fail(&n->world->oracle, "source: node %d may differ, and is the recovery source",
+                       n->slot);
+    }
+}
+
 void ls_server_welcome(struct ls_node *n, const struct ls_action *a)
 {
     struct ls_server *s = &n->srv;
 
     s->connected = true;
     s->joined = a->u.welcome.joined;
+    check_source(n, a);
     n->disk.half = false;
     if (a->u.welcome.from_log && !s->data && s->cert == NULL) {
         ls_oracle_fail(&n->world->oracle,

@@ -1,4 +1,4 @@
-/* Asks every node, because one that was restarted may have forgotten. */
+/* Asks every node, because one of an older release forgets them when it restarts. */
 #include "plugin/ctl/frame/mismatches.h"
 
 #include <inttypes.h>

@@ -38,8 +38,12 @@ size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 /* The provider's refusal may pass, so it is no failure yet. */
 static bool request_force(struct ls_ctl_node *n)
 {
-    return ls_ctl_set_provider_option(n, "pc.bootstrap", "1") ||
-           n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
+    int64_t timeout_us = n->timeout_us;
+
+    n->timeout_us += FORCE_US; /* the statement waits for the result */
+    bool ok = ls_ctl_set_provider_option(n, "pc.bootstrap", "1");
+    n->timeout_us = timeout_us;
+    return ok || n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
 }
 
 enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators)

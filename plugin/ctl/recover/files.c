@@ -13,6 +13,7 @@
 #include "plugin/ctl/frame/text.h"
 #include "sst/state/grastate.h"
 #include "sst/state/kept.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -26,7 +27,7 @@ struct files {
     struct ls_saved_state_found saved;
     struct ls_identity identity;
     struct ls_start_evidence ev;
-    bool has_log, set_aside, running, kept;
+    bool has_log, set_aside, running, kept, may_differ;
     struct ls_config config; /* the last in the log */
     char name[LS_NAME_SIZE]; /* of this node, in the last configuration that has it */
     json_t *problems, *notes;
@@ -195,6 +196,7 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
         f->ev.data.interrupted_sst = ls_grastate_sst_interrupted(datadir);
         f->ev.data.stored_asked = f->ev.data.view_asked = true; /* and not answered */
         f->kept = ls_kept_is_pending(&(struct ls_kept_dirs){datadir, state});
+        f->may_differ = ls_recovery_mark_is_set(state, LS_MARK_DIFFERS);
         f->set_aside = ls_aside_exists(dir);
         rc = read_log(f, dir, datadir, identity, err);
     }
@@ -265,6 +267,9 @@ static void judge(struct files *f)
     } else if (!f->has_log && f->saved.state.position.seqno < 0) {
         add_line(f->notes, "it has no log and was not shut down cleanly: only galera_recovery can "
                            "tell its seqno");
+    }
+    if (f->may_differ) {
+        add_line(f->notes, "it may differ from the other nodes after a DDL mismatch");
     }
     if (!ls_uuid_is_zero(&f->saved.state.ddl.uuid) && !f->running) {
         add_line(f->notes, "it crashed during DDL, which a bootstrap runs again");
@@ -352,6 +357,7 @@ static json_t *position_json(const struct files *f, const char *datadir)
         "former_data_kept", f->kept, "grastate", grastate_json(&f->saved), "log", log_json(f),
         "members", members_json(&f->config));
 
+    json_object_set_new(o, "may_differ", json_boolean(f->may_differ));
     free(configured);
     return o;
 }

@@ -41,7 +41,7 @@ static const struct ls_ctl_option options[] = {
     {"force", NULL,
      "Go on although another survivor has newer data, the survivors have a quorum, or this node "
      "has "
-     "no position.",
+     "no position or a DDL mismatch.",
      .flag = &force},
     {0}};
 
@@ -312,6 +312,14 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
                            "An SST into %s has not finished, and a bootstrap would copy its "
                            "incomplete data to all nodes. Recover another node",
                            name);
+    }
+    if (!force && ls_ctl_member_is(r->source, "may_differ")) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s may differ from the other nodes after a DDL mismatch, and an SST would copy its "
+            "tables over theirs. "
+            "Recover another node. If there is none, or its tables are right, add --force",
+            name);
     }
     if (!force && better[0] != '\0') {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has %s. Run 'lockstepctl recover' there", better,

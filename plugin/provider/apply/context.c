@@ -12,6 +12,7 @@ struct ls_apply_context *ls_apply_context_create(void)
 
     LS_ASSERT(c != NULL);
     atomic_store(&c->votes.next, INT64_MAX);
+    ls_mutex_init(&c->mismatch_files);
     return c;
 }
 
@@ -20,5 +21,6 @@ void ls_apply_context_destroy(struct ls_apply_context *c)
     free(c->votes.held);
     ls_clearances_clear(&c->clearances);
     ls_outcomes_clear(&c->outcomes);
+    ls_mutex_destroy(&c->mismatch_files);
     free(c);
 }

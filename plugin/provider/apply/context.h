@@ -6,6 +6,8 @@
 #include "plugin/provider/order/clearances.h"
 #include "plugin/provider/order/outcomes.h"
 
+#include "wsrep/os/thread.h"
+
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -54,6 +56,8 @@ struct ls_apply_context {
     struct ls_votes votes;
     struct ls_clearances clearances; /* guarded by the provider's `lock`, like the next */
     struct ls_outcomes outcomes;
+    struct ls_uuid mismatch_group;  /* the cluster that the mismatches belong to; under `lock` */
+    ls_mutex mismatch_files;        /* held while they are written; taken before `lock` */
     _Atomic int64_t unlogged_error; /* ls_outcomes_first_unlogged(), for threads without the lock */
     /* Shows the server a non-primary view ahead of its place in the queue (clearance.h). */
     void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);

@@ -2,12 +2,14 @@
 #include "plugin/provider/apply/outcome.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/mismatch_files.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replacements.h"
 
+#include "gcomm/core/expected.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -16,10 +18,110 @@
 #define ER_BAD_TABLE_ERROR 1051
 #define ER_UNKNOWN_ERROR 1105
 
+void ls_outcome_load(struct ls_provider *p)
+{
+    const struct ls_gtid position = {p->data.history, ls_monitor_position(&p->apply_order)};
+    struct ls_mismatches saved;
+    struct ls_uuid group =
+        ls_mismatch_files_read(ls_saved_state_dir(p->data.saved), &position, &saved);
+
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_clear(&p->apply->outcomes);
+    p->apply->outcomes.mismatches = saved;
+    p->apply->mismatch_group = group;
+    ls_mutex_unlock(&p->lock);
+}
+
+const struct ls_mismatches *ls_outcome_mismatches(const struct ls_provider *p)
+{
+    return &p->apply->outcomes.mismatches;
+}
+
+static enum ls_rc write_mismatches(struct ls_provider *p, struct ls_error *err)
+{
+    ls_mutex_lock(&p->apply->mismatch_files);
+    ls_mutex_lock(&p->lock);
+    const struct ls_mismatches all = p->apply->outcomes.mismatches;
+    const struct ls_uuid group = p->apply->mismatch_group;
+    ls_mutex_unlock(&p->lock);
+    enum ls_rc rc = ls_mismatch_files_write(ls_saved_state_dir(p->data.saved), &group, &all, err);
+    ls_mutex_unlock(&p->apply->mismatch_files);
+    return rc;
+}
+
+/* A full disk fails both the statement and the mark, but grastate.dat can be written in place. An
+ * SST's script may delete the files meanwhile; they are written again at its end. */
+static void save_mismatches(struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (write_mismatches(p, &err) != LS_OK && atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
+        ls_error_wrap(&err, err.code, "this node may differ after DDL, and cannot record that");
+        ls_fatal_diverge(p, err.text);
+    }
+}
+
+void ls_outcome_connected(struct ls_provider *p)
+{
+    struct ls_outcomes *all = &p->apply->outcomes;
+    struct ls_mismatches *m = &all->mismatches;
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    const struct ls_mismatches was = *m;
+    ls_text_copy(all->self, sizeof(all->self), me != NULL ? me->name : p->server.node_name);
+    ls_mismatches_truncate(m, ls_uuid_equal(&p->apply->mismatch_group, &p->cluster.group) &&
+                                      p->cluster.config.format >= LS_FORMAT_OUTCOMES
+                                  ? p->cluster.joined_seqno
+                                  : 0);
+    p->apply->mismatch_group = p->cluster.group;
+    bool changed = m->count != was.count || m->dismissed_upto != was.dismissed_upto ||
+                   m->doubt_upto != was.doubt_upto;
+    ls_outcomes_repeat(all);
+    ls_mutex_unlock(&p->lock);
+    if (changed) {
+        save_mismatches(p);
+    }
+}
+
+void ls_outcome_view(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool any = p->apply->outcomes.mismatches.count > 0;
+    ls_outcomes_repeat(&p->apply->outcomes);
+    ls_mutex_unlock(&p->lock);
+    if (any) {
+        ls_outcome_send_due(p); /* a joiner is about to choose its donor */
+    }
+}
+
+void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor)
+{
+    struct ls_error err = {0};
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *member = ls_config_find(&p->cluster.config, donor);
+    const struct ls_missing *missing = ls_expected_find(&p->cluster.config, donor);
+    if (member != NULL || missing != NULL) {
+        ls_outcomes_copied(&p->apply->outcomes, member != NULL ? member->name : missing->name,
+                           atomic_load(&p->delivered_seqno), &p->cluster.config);
+    }
+    ls_mutex_unlock(&p->lock);
+    if (write_mismatches(p, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node may differ after DDL", &err);
+    }
+}
+
+void ls_outcome_acknowledged(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_acknowledge(&p->apply->outcomes, seqno);
+    ls_mutex_unlock(&p->lock);
+}
+
 void ls_outcome_start(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    ls_outcomes_clear(&p->apply->outcomes);
     ls_outcomes_inherit(&p->apply->outcomes, ls_monitor_position(&p->apply_order));
     ls_mutex_unlock(&p->lock);
 }
@@ -97,9 +199,12 @@ bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e)
         return false;
     }
     ls_mutex_lock(&p->lock);
-    bool news = ls_outcomes_take(&p->apply->outcomes, &o, e->seqno);
+    bool news = ls_outcomes_take(&p->apply->outcomes, &o, e->seqno, &p->cluster.config);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
+    if (o.kind == LS_OUTCOME_DISMISSED || (news && o.kind == LS_OUTCOME_MISMATCH)) {
+        save_mismatches(p);
+    }
     if (news && o.kind == LS_OUTCOME_MISMATCH) {
         log_mismatch(p, &o);
     } else if (news) {
@@ -158,10 +263,10 @@ enum ls_rc ls_outcome_dismiss(struct ls_provider *p, const char *value, struct l
     }
     say(p, LS_OUTCOME_DISMISSED, seqno);
     ls_mutex_lock(&p->lock);
-    while (p->apply->outcomes.dismissed_upto < seqno &&
+    while (p->apply->outcomes.mismatches.dismissed_upto < seqno &&
            ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
-    bool done = p->apply->outcomes.dismissed_upto >= seqno;
+    bool done = p->apply->outcomes.mismatches.dismissed_upto >= seqno;
     ls_mutex_unlock(&p->lock);
     return done ? LS_OK
                 : ls_error_set(err, LS_E_TIMEOUT,

@@ -362,6 +362,7 @@ static void compare_outcome(struct ls_provider *p, int64_t seqno, unsigned code,
     } else if (ls_held_may_have_cleared_error(p, &local)) {
         ls_outcome_unknown(p, seqno);
     } else if (!passed) {
+        ls_outcome_acknowledged(p, seqno);
         ls_streams_statement_succeeded(&p->streams, seqno);
     }
     if (passed || own) {

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
@@ -86,6 +87,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     }
     if (!past) {
         ls_engine_log_view(ev->config, &p->cluster.self, true);
+        ls_outcome_view(p);
     }
     ls_cert_view(p->delivery->cert, e->seqno);
     end_streams(p, e, ev->config);
@@ -252,6 +254,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     ls_state_shift(p, LS_PHASE_ON_ADMITTED);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
+    ls_outcome_connected(p);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
                                               .seqno = atomic_load(&p->delivered_seqno),
                                               .join = join});

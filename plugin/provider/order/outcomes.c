@@ -2,6 +2,7 @@
 #include "plugin/provider/order/outcomes.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -121,10 +122,12 @@ int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all)
     return first;
 }
 
-static bool is_shown(const struct ls_outcomes *all, const struct ls_outcome *o)
+static struct ls_mismatch mismatch_of(const struct ls_outcome *o)
 {
-    return o->seqno <= all->dismissed_upto ||
-           find(all->mismatches, all->mismatch_count, o) < all->mismatch_count;
+    struct ls_mismatch m = {.seqno = o->seqno, .error = o->error};
+
+    memcpy(m.node, o->node, sizeof(m.node));
+    return m;
 }
 
 static void check_applied(struct ls_outcomes *all, int64_t applied)
@@ -138,8 +141,9 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
             continue;
         }
         o.kind = LS_OUTCOME_MISMATCH;
+        const struct ls_mismatch m = mismatch_of(&o);
         if (o.seqno > all->known_above && ls_outcomes_error(all, o.seqno) == 0 &&
-            !is_shown(all, &o)) {
+            !ls_mismatches_is_known(&all->mismatches, &m)) {
             ls_outcomes_say(all, &o);
         }
     }
@@ -172,20 +176,71 @@ static void stop_sending(struct ls_outcomes *all, const struct ls_outcome *o)
     }
 }
 
-static void dismiss(struct ls_outcomes *all, int64_t upto)
+void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno)
 {
-    size_t kept = 0;
-
-    all->dismissed_upto = upto > all->dismissed_upto ? upto : all->dismissed_upto;
-    for (size_t i = 0; i < all->mismatch_count; i++) {
-        if (all->mismatches[i].seqno > upto) {
-            all->mismatches[kept++] = all->mismatches[i];
-        }
-    }
-    all->mismatch_count = kept;
+    all->acknowledged[all->acknowledged_count++ % LS_ACKNOWLEDGED_KEPT] = seqno;
 }
 
-bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at)
+static void say_mismatch(struct ls_outcomes *all, const struct ls_mismatch *m)
+{
+    struct ls_outcome o = {.kind = LS_OUTCOME_MISMATCH, .seqno = m->seqno, .error = m->error};
+
+    memcpy(o.node, m->node, sizeof(o.node));
+    ls_outcomes_say(all, &o);
+}
+
+void ls_outcomes_repeat(struct ls_outcomes *all)
+{
+    for (size_t i = 0; i < all->mismatches.count; i++) {
+        say_mismatch(all, &all->mismatches.at[i]);
+    }
+}
+
+/* What a listed mismatch means for this node. A copy of its node is listed too. */
+static void assess(struct ls_outcomes *all, struct ls_mismatch m, const struct ls_config *config)
+{
+    bool acknowledged = false;
+
+    if (m.seqno <= all->copied_upto && strcmp(m.node, all->donor) == 0) {
+        memcpy(m.node, all->self, sizeof(m.node));
+        if (ls_mismatches_add(&all->mismatches, &m)) {
+            say_mismatch(all, &m);
+        }
+    }
+    for (size_t i = 0; i < LS_ACKNOWLEDGED_KEPT; i++) {
+        acknowledged |= all->acknowledged[i] == m.seqno;
+    }
+    ls_mismatches_assess(&all->mismatches, &m, all->self, config, acknowledged);
+}
+
+void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto,
+                        const struct ls_config *config)
+{
+    ls_text_copy(all->donor, sizeof(all->donor), donor);
+    all->copied_upto = upto;
+    for (size_t i = 0; i < all->mismatches.count; i++) {
+        assess(all, all->mismatches.at[i], config);
+    }
+}
+
+static bool take_mismatch(struct ls_outcomes *all, const struct ls_outcome *o,
+                          const struct ls_config *config)
+{
+    const struct ls_mismatch m = mismatch_of(o);
+    const struct ls_outcome dismissal = {.kind = LS_OUTCOME_DISMISSED,
+                                         .seqno = all->mismatches.dismissed_upto};
+    bool news = ls_mismatches_add(&all->mismatches, &m);
+
+    if (news) {
+        assess(all, m, config);
+    } else if (m.seqno <= dismissal.seqno) {
+        ls_outcomes_say(all, &dismissal); /* an SST may have taken the sender past that entry */
+    }
+    return news;
+}
+
+bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at,
+                      const struct ls_config *config)
 {
     stop_sending(all, o);
     if (o->seqno > at) {
@@ -196,15 +251,9 @@ bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64
         append(&all->unchecked, o);
         return false;
     case LS_OUTCOME_MISMATCH:
-        if (is_shown(all, o)) {
-            return false;
-        }
-        if (all->mismatch_count < LS_MISMATCHES_SHOWN) {
-            all->mismatches[all->mismatch_count++] = *o;
-        }
-        return true;
+        return take_mismatch(all, o, config);
     case LS_OUTCOME_DISMISSED:
-        dismiss(all, o->seqno);
+        ls_mismatches_dismiss(&all->mismatches, o->seqno);
         return false;
     default:
         if (o->seqno <= all->recovered_at) {

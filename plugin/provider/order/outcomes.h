@@ -12,17 +12,18 @@
 #define LS_PROVIDER_ORDER_OUTCOMES_H
 
 #include "gcomm/core/config.h"
+#include "plugin/provider/order/mismatches.h"
 #include "wsrep/base/cursor.h"
 
 #define LS_OUTCOME_VERSION 3
 #define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 #define LS_OUTCOME_REPEAT_US 1000000 /* an entry can be lost with its leader */
 #define LS_OUTCOMES_KEPT 1024        /* this node's own errors */
-#define LS_MISMATCHES_SHOWN 8        /* the first ones; a status variable holds no more */
+#define LS_ACKNOWLEDGED_KEPT 64      /* its clients' last successful statements */
 
 enum ls_outcome_kind {
     LS_OUTCOME_FAILED,    /* seqno failed on `node` with `error` */
-    LS_OUTCOME_MISMATCH,  /* the same, and it succeeded on the entry's origin */
+    LS_OUTCOME_MISMATCH,  /* the same, and it succeeded on another node; may be repeated */
     LS_OUTCOME_DISMISSED, /* the mismatches up to seqno are settled */
     LS_OUTCOME_RECOVERED, /* its origin was admitted by the view with this seqno */
     LS_OUTCOME_KINDS,
@@ -59,9 +60,12 @@ struct ls_outcomes {
     struct ls_outcome_list unsent;    /* until the log has them */
     size_t sent;                      /* of those, since the last repetition */
     int64_t repeat_us;
-    struct ls_outcome mismatches[LS_MISMATCHES_SHOWN];
-    size_t mismatch_count;
-    int64_t dismissed_upto;
+    int64_t acknowledged[LS_ACKNOWLEDGED_KEPT]; /* a ring */
+    uint64_t acknowledged_count;
+    struct ls_mismatches mismatches;
+    char self[LS_NAME_SIZE]; /* this node's name; set before the first entry is taken */
+    char donor[LS_NAME_SIZE];
+    int64_t copied_upto;  /* the database may have the donor's statements up to here */
     int64_t recovered_at; /* the last seqno before the last RECOVERED that counted; 0: none */
 };
 
@@ -71,6 +75,13 @@ void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno);
 
 /* The statement did not succeed on this node; before its seqno counts as applied. */
 void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error);
+/* A statement of this node's client has succeeded here. */
+void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno);
+/* After an SST: the donor's mismatches up to this seqno are this node's too. */
+void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto,
+                        const struct ls_config *config);
+/* At each view: sends the mismatches again, for a member whose log begins after them. */
+void ls_outcomes_repeat(struct ls_outcomes *all);
 /* Its error; 0: it has none, or that is not known. */
 uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno);
 /* Sends o until the log has it. */
@@ -83,7 +94,8 @@ bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_
 /* Takes the log's next one, which follows the seqno `at`. Returns whether it is news: a mismatch
  * that is now shown, or a recovery that counts. Of two recovery sources only the first counts,
  * unless the second was admitted after it. */
-bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at);
+bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at,
+                      const struct ls_config *config);
 
 /* The state of a database when a RECOVERED entry that counts has its turn. */
 struct ls_recovery_witness {

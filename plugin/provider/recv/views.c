@@ -248,6 +248,15 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
             (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
 }
 
+/* The donor might differ then, so no SST is taken merely for speed. */
+static bool has_mismatches(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool any = ls_outcome_mismatches(p)->count > 0;
+    ls_mutex_unlock(&p->lock);
+    return any;
+}
+
 /* Takes c, which may be NULL. */
 static void keep_view(struct ls_provider *p, struct ls_config *c)
 {
@@ -310,7 +319,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         return;
     }
     check_epoch(p, join);
-    bool known = stream_suffices(p, join) && !ls_rejoin_prefers_sst(p, join);
+    bool known = stream_suffices(p, join) && (has_mismatches(p) || !ls_rejoin_prefers_sst(p, join));
     /* A server that bootstraps erases its storage engine's position for a moment: until that is
      * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
     if ((join->bootstrap && (known || p->data.ended_clean)) || atomic_load(&p->state.storage_up)) {

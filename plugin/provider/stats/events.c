@@ -48,16 +48,16 @@ json_t *ls_event_long_ddl(struct ls_provider *p)
 
 json_t *ls_event_ddl_mismatches(struct ls_provider *p)
 {
-    const struct ls_outcomes *all = &p->apply->outcomes;
+    const struct ls_mismatches *all = &p->apply->outcomes.mismatches;
     json_t *list = json_array();
 
     ls_mutex_lock(&p->lock);
-    for (size_t i = 0; i < all->mismatch_count; i++) {
+    for (size_t i = 0; i < all->count && i < LS_MISMATCHES_SHOWN; i++) {
         json_t *o = json_object();
 
-        ls_rows_set_number(o, "seqno", all->mismatches[i].seqno);
-        ls_rows_set_text(o, "node", all->mismatches[i].node);
-        ls_rows_set_number(o, "error", all->mismatches[i].error);
+        ls_rows_set_number(o, "seqno", all->at[i].seqno);
+        ls_rows_set_text(o, "node", all->at[i].node);
+        ls_rows_set_number(o, "error", all->at[i].error);
         json_array_append_new(list, o);
     }
     ls_mutex_unlock(&p->lock);

@@ -3,6 +3,7 @@
  * donor; the scripts spare names that end in .log. */
 #include "plugin/provider/transfer/failed_donors.h"
 
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 
@@ -69,29 +70,65 @@ void ls_failed_donors_clear(struct ls_provider *p)
     ls_file_unlink(path_of(p, path), NULL);
 }
 
-enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t size)
+/* The member that wsrep_sst_donor leads to, without those that have failed or have a mismatch;
+ * either list may be NULL. LS_E_BUSY: it is not ready yet. */
+static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_donors *failed,
+                         const struct ls_mismatches *mismatches, const char **name)
 {
-    const struct ls_failed_donors *f = &p->transfer->failed;
     struct ls_sst_request r = {.joiner = p->cluster.self};
     struct ls_config c = p->cluster.config;
     struct ls_donor_choice choice;
+    enum ls_rc rc = LS_OK;
+
+    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
+    for (uint32_t i = 0; i < c.count; i++) {
+        struct ls_member *m = &c.members[i];
+        m->no_data |= (failed != NULL && has_failed(failed, &m->id)) ||
+                      (mismatches != NULL && ls_mismatches_lists(mismatches, m->name));
+    }
+    if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) != LS_OK) {
+        for (uint32_t i = 0; i < c.count; i++) {
+            bool later =
+                c.members[i].state == LS_NODE_DONOR || c.members[i].state == LS_NODE_JOINED;
+            c.members[i].state = later ? LS_NODE_SYNCED : c.members[i].state;
+        }
+        rc = ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK ? LS_E_BUSY
+                                                                            : LS_E_NOTFOUND;
+    }
+    *name = p->cluster.config.members[choice.index].name;
+    return rc;
+}
+
+enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t size)
+{
+    const struct ls_failed_donors *f = &p->transfer->failed;
+    const char *name;
 
     snprintf(out, size, "%s", p->transfer->donor_list);
     if (f->count == 0) {
         return LS_OK;
     }
-    snprintf(r.donors, sizeof(r.donors), "%s", p->transfer->donor_list);
-    for (uint32_t i = 0; i < c.count; i++) {
-        c.members[i].no_data |= has_failed(f, &c.members[i].id);
+    enum ls_rc rc = choose(p, f, NULL, &name);
+    if (rc == LS_OK) {
+        snprintf(out, size, "%s,%s", name, p->transfer->donor_list);
     }
-    if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK) {
-        snprintf(out, size, "%s,%s", c.members[choice.index].name, p->transfer->donor_list);
+    return rc;
+}
+
+enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *list, size_t size)
+{
+    const struct ls_mismatches *mismatches = ls_outcome_mismatches(p);
+    const char *name;
+
+    if (mismatches->count == 0) {
         return LS_OK;
     }
-    for (uint32_t i = 0; i < c.count; i++) {
-        bool later = c.members[i].state == LS_NODE_DONOR || c.members[i].state == LS_NODE_JOINED;
-        c.members[i].state = later ? LS_NODE_SYNCED : c.members[i].state;
+    enum ls_rc rc = choose(p, &p->transfer->failed, mismatches, &name);
+    rc = rc != LS_E_NOTFOUND ? rc : choose(p, NULL, mismatches, &name);
+    if (rc != LS_E_NOTFOUND) {
+        snprintf(list, size, "%s", name);
+        return rc;
     }
-    return ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK ? LS_E_BUSY
-                                                                          : LS_E_NOTFOUND;
+    return atomic_load(&p->data.ddl_interrupted) && mismatches->doubt_upto == 0 ? LS_E_NOTFOUND
+                                                                                : LS_OK;
 }

@@ -1,4 +1,5 @@
-/* Steers a joiner away from donors whose SST has failed. For the applier that runs the SST. */
+/* Steers a joiner away from donors whose SST has failed, or on which DDL has. For the applier that
+ * runs the SST. */
 #ifndef LS_PROVIDER_TRANSFER_FAILED_DONORS_H
 #define LS_PROVIDER_TRANSFER_FAILED_DONORS_H
 
@@ -21,5 +22,9 @@ void ls_failed_donors_clear(struct ls_provider *p);
  * that has not failed. LS_E_BUSY: no such member is ready yet; LS_E_NOTFOUND: there is none. In
  * both cases the list is wsrep_sst_donor. `lock` is held. */
 enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t size);
+/* While there are DDL mismatches, narrows that list to one member that has none (rule 33).
+ * LS_E_BUSY: it is not ready yet. Without such a member the list stays; LS_E_NOTFOUND then means
+ * that this node must wait, because its own tables may be the last good ones. `lock` is held. */
+enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *list, size_t size);
 
 #endif

@@ -2,6 +2,7 @@
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
 
+#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
@@ -32,6 +33,9 @@
 #define FORMER_DONOR_US 125000000
 #define SCRIPT_POLL_US 50000
 #define DISCONNECT_US 2000000 /* from the interrupted sst_received to the disconnect */
+#define ONLY_MISMATCHED                                                                            \
+    "every available donor has a DDL mismatch. Start another node, or repair a donor and set "     \
+    "ddl.dismiss there"
 
 /* What the joiner asks with. */
 struct ask {
@@ -58,7 +62,13 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     }
     ls_mutex_lock(&p->lock);
     ls_failed_donors_list(p, r.donors, sizeof(r.donors));
+    bool waits = !r.ist_wanted &&
+                 ls_failed_donors_avoid_mismatches(p, r.donors, sizeof(r.donors)) == LS_E_NOTFOUND;
     ls_mutex_unlock(&p->lock);
+    if (waits) {
+        ls_node_drop_engine(p);
+        return LS_E_NOTFOUND;
+    }
     size_t size;
     void *buf = ls_sst_request_make(&r, &size);
     enum ls_rc rc =
@@ -114,7 +124,8 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
         if (!granted && !over(p)) {
             if (n % PROGRESS_EVERY == 0) {
                 ls_info("Waiting for a donor: %s. Trying again every second.",
-                        rc != LS_OK ? "this node is not in a primary component"
+                        rc == LS_E_NOTFOUND ? ONLY_MISMATCHED
+                        : rc != LS_OK       ? "this node is not in a primary component"
                         : p->transfer->sst.state == LS_SST_REFUSED
                             ? p->transfer->sst.why
                             : "quorum was lost during the request");
@@ -228,6 +239,10 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
     if (!ask->saved) {
         ask->saved = true;
         sync_sst(p);
+        ls_mutex_lock(&p->lock);
+        const struct ls_uuid donor = p->transfer->sst.donor;
+        ls_mutex_unlock(&p->lock);
+        ls_outcome_copied(p, &donor);
         take_over(p, join);
         ls_saved_state_mark_safe(p->data.saved, NULL);
         ls_ddl_mark_settle(p);
@@ -546,6 +561,20 @@ static void wait_for_former_donor(struct ls_provider *p)
     }
 }
 
+static bool has_sound_donor(struct ls_provider *p, struct ls_donor_choice *choice)
+{
+    char donors[LS_DONOR_LIST_SIZE];
+
+    if (predict_donor(p, choice) != LS_OK) {
+        return false;
+    }
+    snprintf(choice->line, sizeof(choice->line), "%s", ONLY_MISMATCHED);
+    ls_mutex_lock(&p->lock);
+    enum ls_rc rc = ls_failed_donors_avoid_mismatches(p, donors, sizeof(donors));
+    ls_mutex_unlock(&p->lock);
+    return rc == LS_OK;
+}
+
 /* The joiner's script waits only minutes for a donor, so it is started once a donor is
  * available. */
 static void wait_for_donor(struct ls_provider *p)
@@ -553,7 +582,7 @@ static void wait_for_donor(struct ls_provider *p)
     struct ls_donor_choice choice;
     bool go_on = true;
 
-    for (unsigned n = 0; go_on && predict_donor(p, &choice) != LS_OK; n++) {
+    for (unsigned n = 0; go_on && !has_sound_donor(p, &choice); n++) {
         if (n % PROGRESS_EVERY == 1) {
             ls_info("Waiting for a donor: %s. Trying again every second.", choice.line);
         }

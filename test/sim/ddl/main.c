@@ -23,6 +23,7 @@ static const struct {
     [PLANT_NO_REPORT] = {"no-report", "mismatch"},
     [PLANT_UNMARKED_DROP] = {"unmarked-drop", "table"},
     [PLANT_LOCAL_DROP] = {"local-drop", "table"},
+    [PLANT_FORGET_MISMATCH] = {"forget-mismatch", "source"},
 };
 
 static struct world world;

@@ -17,18 +17,19 @@
 
 enum plant {
     PLANT_NONE,
-    PLANT_GUESS,         /* an applier without quorum executes */
-    PLANT_TRUST_ERROR,   /* a refusal counts as proof that nothing has changed */
-    PLANT_TRUST_SEQNO,   /* a position at the statement counts as proof that it has ended well */
-    PLANT_REPEAT,        /* the recovery source executes anything again */
-    PLANT_UNSYNCED,      /* the mark goes before the position is synced */
-    PLANT_SILENT_SOURCE, /* RECOVERED is ignored */
-    PLANT_KEEP_STREAM,   /* a stream survives a statement that was skipped on its node */
-    PLANT_IMPATIENT,     /* a wait ends by executing, in spite of claims */
-    PLANT_NO_VOTE,       /* the origin's error is hidden like any other */
-    PLANT_NO_REPORT,     /* a hidden error is not ordered */
-    PLANT_UNMARKED_DROP, /* a replacement drops its table without the mark */
-    PLANT_LOCAL_DROP,    /* a failed replacement orders nothing */
+    PLANT_GUESS,           /* an applier without quorum executes */
+    PLANT_TRUST_ERROR,     /* a refusal counts as proof that nothing has changed */
+    PLANT_TRUST_SEQNO,     /* a position at the statement counts as proof that it has ended well */
+    PLANT_REPEAT,          /* the recovery source executes anything again */
+    PLANT_UNSYNCED,        /* the mark goes before the position is synced */
+    PLANT_SILENT_SOURCE,   /* RECOVERED is ignored */
+    PLANT_KEEP_STREAM,     /* a stream survives a statement that was skipped on its node */
+    PLANT_IMPATIENT,       /* a wait ends by executing, in spite of claims */
+    PLANT_NO_VOTE,         /* the origin's error is hidden like any other */
+    PLANT_NO_REPORT,       /* a hidden error is not ordered */
+    PLANT_UNMARKED_DROP,   /* a replacement drops its table without the mark */
+    PLANT_LOCAL_DROP,      /* a failed replacement orders nothing */
+    PLANT_FORGET_MISMATCH, /* a restart forgets the mismatches */
     PLANTS,
 };
 
@@ -131,6 +132,8 @@ struct node {
     uint64_t incarnation;
     bool cut, admitted;
     int64_t stalled_until_us, away_since_us;
+    struct ls_mismatches saved; /* on its disk, but no SST copies them */
+    int64_t reported; /* for the oracle: the last mismatch of its own that it has delivered */
     struct disk disk;
     struct process p;
 };

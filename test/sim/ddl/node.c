@@ -71,12 +71,17 @@ void node_start(struct world *w, struct node *n)
     n->p.interrupted = d->marks > 0 && !d->corrupt;
     n->p.needs_sst = d->marks > 0 || d->corrupt;
     n->p.excused = n->p.interrupted ? d->marked : 0;
+    snprintf(n->p.outcomes.self, sizeof(n->p.outcomes.self), "n%d", n->index);
+    if (w->plant != PLANT_FORGET_MISMATCH) {
+        n->p.outcomes.mismatches = n->saved;
+    }
     begin_at(n, n->index, d->known);
 }
 
 void node_crash(struct node *n, bool power)
 {
     if (n->p.up) {
+        n->saved = n->p.outcomes.mismatches;
         ls_clearances_clear(&n->p.clearances);
         ls_outcomes_clear(&n->p.outcomes);
         ls_streams_destroy(&n->p.streams);
@@ -100,6 +105,7 @@ void node_take_sst(struct world *w, struct node *n, const struct node *donor)
     n->p.needs_sst = n->p.interrupted = false;
     n->p.excused = 0;
     begin_at(n, donor->index, n->disk.known);
+    ls_outcomes_copied(&n->p.outcomes, donor->p.outcomes.self, n->disk.position, &w->members);
 }
 
 /* ---- streams: a statement's table is named by its seqno ---- */
@@ -166,12 +172,17 @@ static void deliver(struct world *w, struct node *n, int64_t seqno)
         if (effect != LS_EFFECT_NONE) {
             release(n);
         }
-    } else if (e->type == E_OUTCOME && ls_outcomes_take(&p->outcomes, &e->outcome, seqno) &&
+    } else if (e->type == E_OUTCOME &&
+               ls_outcomes_take(&p->outcomes, &e->outcome, seqno, &w->members) &&
                e->outcome.kind == LS_OUTCOME_RECOVERED) {
         p->recovery[seqno] = true;
         if (seqno > p->known) {
             mark(n, seqno);
         }
+    }
+    if (e->type == E_OUTCOME && e->outcome.kind == LS_OUTCOME_MISMATCH &&
+        strcmp(e->outcome.node, p->outcomes.self) == 0) {
+        n->reported = e->outcome.seqno;
     }
     n->disk.known = seqno > n->disk.known ? seqno : n->disk.known;
 }

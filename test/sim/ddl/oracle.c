@@ -83,8 +83,8 @@ void oracle_step(struct world *w)
 
 static bool shows(const struct node *n, int64_t seqno)
 {
-    for (size_t i = 0; i < n->p.outcomes.mismatch_count; i++) {
-        if (n->p.outcomes.mismatches[i].seqno == seqno) {
+    for (size_t i = 0; i < n->p.outcomes.mismatches.count; i++) {
+        if (n->p.outcomes.mismatches.at[i].seqno == seqno) {
             return true;
         }
     }

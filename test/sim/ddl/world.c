@@ -140,17 +140,28 @@ static const struct node *find_donor(const struct world *w)
     return NULL;
 }
 
+static bool is_in_doubt(const struct node *n)
+{
+    return n->p.outcomes.mismatches.doubt_upto > 0;
+}
+
+/* After the faults an operator may pick a node in doubt. */
+static bool is_eligible(const struct world *w, const struct node *n)
+{
+    return n->p.interrupted && (!is_in_doubt(n) || w->now_us >= FAULTS_US);
+}
+
 /* Rule 22. A node that is only away has not finished its wait. */
 static bool is_source(const struct world *w, const struct node *n)
 {
     for (int i = 0; i < w->count; i++) {
         const struct node *other = &w->nodes[i];
         if (other != n && is_reachable(other) && member_of(w, other) != NULL && !other->p.left &&
-            (!other->p.needs_sst || (other->p.interrupted && i < n->index))) {
+            (!other->p.needs_sst || (is_eligible(w, other) && i < n->index))) {
             return false;
         }
     }
-    return n->p.interrupted && w->now_us - n->p.started_us > SOURCE_US;
+    return is_eligible(w, n) && w->now_us - n->p.started_us > SOURCE_US;
 }
 
 static void admit(struct world *w, struct node *n)
@@ -162,6 +173,9 @@ static void admit(struct world *w, struct node *n)
     } else if (n->p.needs_sst && is_source(w, n)) {
         n->p.needs_sst = false;
         w->recovered = true;
+        if (n->reported != 0 && w->now_us < FAULTS_US) {
+            oracle_fail(w, "source", "a node with a mismatch is the recovery source", n->reported);
+        }
     }
     if (n->p.needs_sst) {
         return;
