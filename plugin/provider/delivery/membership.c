@@ -70,6 +70,18 @@ static void end_streams(struct ls_provider *p, const struct ls_entry *e, const s
     ls_stream_views_note_view(p, e, c);
 }
 
+/* Marks that stayed would hide this component's commits in the next outage. */
+static void clear_outage_marks(struct ls_provider *p)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_error err = {0};
+
+    if (ls_recovery_mark_clear(dir, LS_MARK_NO_QUORUM, &err) != LS_OK ||
+        ls_recovery_mark_clear(dir, LS_MARK_NO_ARBITRATOR, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node has quorum", &err);
+    }
+}
+
 void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
@@ -91,7 +103,11 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     }
     ls_cert_view(p->delivery->cert, e->seqno);
     end_streams(p, e, ev->config);
-    bool in = ls_config_find(ev->config, &p->cluster.self) != NULL;
+    const struct ls_member *me = ls_config_find(ev->config, &p->cluster.self);
+    bool in = me != NULL;
+    if (!past && in && me->joined_index == e->index) {
+        clear_outage_marks(p); /* a member that was only non-primary gets no CONNECTED */
+    }
     struct ls_item item = {
         .type = LS_ITEM_VIEW,
         .mine = !past && in,
@@ -209,18 +225,6 @@ static void start_index(struct ls_provider *p, const struct ls_stream_event *ev,
     /* Right after a start nothing is in flight: the database position is the apply order's. */
     p->delivery->unneeded_upto =
         !continues && ev->from_log ? ls_monitor_position(&p->apply_order) : -1;
-}
-
-/* Marks that stayed would hide this component's commits in the next outage. */
-static void clear_outage_marks(struct ls_provider *p)
-{
-    const char *dir = ls_saved_state_dir(p->data.saved);
-    struct ls_error err = {0};
-
-    if (ls_recovery_mark_clear(dir, LS_MARK_NO_QUORUM, &err) != LS_OK ||
-        ls_recovery_mark_clear(dir, LS_MARK_NO_ARBITRATOR, &err) != LS_OK) {
-        ls_fatal_unrecorded("that this node has quorum", &err);
-    }
 }
 
 void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)

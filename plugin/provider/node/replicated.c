@@ -36,8 +36,8 @@ static void renew_at_exit(void)
 static void remove_mark(void)
 {
     mark.holds = false;
-    ls_recovery_mark_clear(mark.dir, LS_MARK_REPLICATED);
-    if (ls_local_data_is_vouched(mark.dir)) {
+    if (ls_recovery_mark_clear(mark.dir, LS_MARK_REPLICATED, NULL) != LS_OK &&
+        ls_local_data_is_vouched(mark.dir)) {
         ls_warn("Cannot remove lockstep-replicated.dat from %s. After a crash this node could "
                 "choose an SST, and its unreplicated changes would be lost. Remove the file",
                 mark.dir);
