@@ -440,6 +440,9 @@ void core_epoch_force_tick(struct ls_core *c)
         if (core_is_primary(c)) {
             core_members_nonprimary(c);
         }
+        if (c->epoch.forcing) {
+            core_follower_become(c, &ls_uuid_zero); /* or its campaign could still be won */
+        }
     } else if (!c->epoch.forcing && (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_CANDIDATE) &&
                ls_uuid_is_zero(&c->leader_id) && core_epoch_may_force(c)) {
         core_election_campaign_forced(c);
