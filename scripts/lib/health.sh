@@ -30,6 +30,7 @@ health_start() {
     [ -e "$LS_WORK/health" ] || cp "$HEALTH" "$LS_WORK/health"
     (LS_IN_SPACE=${LS_SPACE[$i]:-} as_server setsid "$LS_WORK/health" --port "$(node_health_port "$i")" \
         --agent-port "$(node_agent_port "$i")" --socket "$(node_dir "$i")/sock" --user app \
+        ${IDENTIFIED:+--password-file "$LS_WORK/profile/password"} \
         --disabled-file "$LS_WORK/disabled$i" "$@" 9>&- >>"$LS_WORK/health$i.log" 2>&1) &
     LS_PID[health$i]=$!
     disown $!

@@ -55,6 +55,7 @@ profile_begin() {
     ! profile_has time_zone || export TZ=NST3:30NDT,M3.2.0,M11.1.0
     if profile_has password; then
         export MYSQL_PWD=root-Secret.1
+        (umask 077 && echo "$MYSQL_PWD" >"$dir/password") || return 1
         # shellcheck disable=SC2034 # for the tests
         IDENTIFIED=" IDENTIFIED BY '$MYSQL_PWD'"
     fi
