@@ -216,6 +216,7 @@ static bool is_provider_file(const char *name)
 {
     static const char *const others[] = {
         "lockstep-empty.log",       "lockstep-recovery.log",  "lockstep-failed-donor.log",
+        "lockstep-mismatches.dat",  "lockstep-differs.dat",   "lockstep-no-arbitrator.dat",
         "lockstep-replicated.dat",  "lockstep-no-quorum.dat", "lockstep-reported.dat",
         "lockstep-gtid-domain.dat", "lockstep-changed.dat",   "lockstep-recovery.sock",
         "lockstep-recovery.pid",    "lockstep-view.err",      "lockstep-view.sql",
