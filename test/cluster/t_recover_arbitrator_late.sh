@@ -26,7 +26,7 @@ must node_kill 1
 must wait_until 60 log_adds 3 "primary = no"
 
 must kill -STOP "$(node_pid 3)"
-must recover --without-arbitrator
+expect "the operator can say that it is gone" recover --without-arbitrator
 must recover # withdraws that
 must bootstrap
 must wait_until 90 node_is_up_or_dead 2
