@@ -390,6 +390,9 @@ void ls_core_get_seen(struct ls_core *core, struct ls_config *out);
 /* Whether the node is connected, and was heard within suspect_us. */
 bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id);
 
+/* Whether this peer's answer is about to be late. Only then is LS_EV_RETRANSMITTED urgent. */
+bool ls_core_awaits_answer(struct ls_core *core, const struct ls_uuid *id);
+
 /* Whether this node and the connected peers that the host reaches are no quorum, and no option lets
  * them continue without one. */
 bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),

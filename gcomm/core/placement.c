@@ -82,6 +82,14 @@ void core_placement_asked(struct ls_core *c, struct peer *p, uint64_t round)
     }
 }
 
+bool ls_core_awaits_answer(struct ls_core *core, const struct ls_uuid *id)
+{
+    const struct peer *p = core_peers_find(core, id);
+
+    return core->role == LS_ROLE_LEADER && p != NULL && p->placement.asked_us != 0 &&
+           core->now_us - p->placement.asked_us > LATE_US / 2;
+}
+
 void core_placement_retransmitted(struct ls_core *c, const struct ls_uuid *id)
 {
     struct peer *p = core_peers_find(c, id);

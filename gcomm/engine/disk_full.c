@@ -17,7 +17,9 @@
 /* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
 #define LEAST_BYTES (64 * MEBIBYTE)
 #define REJOIN_BYTES (96 * MEBIBYTE)
-#define HUGE_BYTES (16 * MEBIBYTE) /* more than the log has preallocated */
+#define HUGE_BYTES (16 * MEBIBYTE)    /* more than the log has preallocated */
+#define AMPLE_BYTES (2048 * MEBIBYTE) /* more than a disk writes */
+#define AMPLE_US 100000               /* in this time */
 #define RECHECK_US 500000
 /* Delay between two nodes that may share a disk: the second must see that the first has left. */
 #define TURN_US 150000
@@ -185,10 +187,11 @@ void engine_disk_full_tick(struct ls_engine *e)
 
     if (e->disk.full != NULL) {
         check_reconnect(e);
-    } else if (!e->open) {
+    } else if (!e->open || e->now_us < e->disk.ample_until_us) {
         return;
     } else if (has_space(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
         e->disk.low_since_us = 0;
+        e->disk.ample_until_us = free_bytes >= AMPLE_BYTES ? e->now_us + AMPLE_US : 0;
     } else if (is_own_turn(e) && !log_makes_space(e, &free_bytes)) {
         disconnect(e, "database", free_bytes);
     }

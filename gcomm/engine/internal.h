@@ -230,10 +230,11 @@ struct joining {
 
 /* disk_full.c; loop thread */
 struct disk {
-    const char *full;      /* disconnected because the disk of this is full; else NULL */
-    uint64_t needed_bytes; /* an entry of this size did not fit on the log's disk */
-    int64_t recheck_us;    /* when to check the free space again */
-    int64_t low_since_us;  /* the database's disk is full; 0: it is not */
+    const char *full;       /* disconnected because the disk of this is full; else NULL */
+    uint64_t needed_bytes;  /* an entry of this size did not fit on the log's disk */
+    int64_t recheck_us;     /* when to check the free space again */
+    int64_t ample_until_us; /* writes cannot fill the database's disk before then */
+    int64_t low_since_us;   /* the database's disk is full; 0: it is not */
 };
 
 /* flow.c */
@@ -393,6 +394,7 @@ struct ls_engine {
     int64_t left_us;
     int64_t leave_due_us; /* 0: not leaving */
     int64_t housekeeping_us, watch_us;
+    int64_t resent_check_us;
     int64_t tls_check_us;   /* next check whether a certificate expires soon */
     int64_t progress_us;    /* next check of what this node waits for */
     int64_t wait_logged_us; /* when that was logged last */

@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define RESENT_CHECK_US 200000
 #define LOG_AGAIN_US 60000000
 
 struct engine_peer *engine_peers_find(struct ls_engine *e, const struct ls_uuid *id)
@@ -148,11 +149,18 @@ static void on_arriving(void *ctx, const struct ls_uuid *peer, uint8_t type)
     engine_step(ctx, &ev);
 }
 
+/* Each check is a system call. The regular one keeps an old loss from being taken for a new one. */
 void engine_peers_report_resent(struct ls_engine *e)
 {
+    bool due = e->now_us >= e->resent_check_us;
+
+    if (due) {
+        e->resent_check_us = e->now_us + RESENT_CHECK_US;
+    }
     for (size_t i = 0; i < e->peer_count; i++) {
         struct ls_event ev = {.type = LS_EV_RETRANSMITTED, .u.id = e->peers[i].id};
-        if (e->peers[i].up && ls_net_has_resent(e->net, &ev.u.id)) {
+        if (e->peers[i].up && (due || ls_core_awaits_answer(e->core, &ev.u.id)) &&
+            ls_net_has_resent(e->net, &ev.u.id)) {
             engine_step(e, &ev);
         }
     }
