@@ -5,6 +5,7 @@ SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 profile_without binlog "a node with a binary log never chooses an SST"
+profile_without schema "nor does one with an event"
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT); INSERT INTO t.n SELECT seq, 0 FROM t.seq_1_to_10"

@@ -7,6 +7,7 @@ SST=mariabackup
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
 profile_without binlog "a node with a binary log never chooses an SST"
+profile_without schema "nor does one with an event"
 test_begin
 must with_plugin
 must cluster_start 3

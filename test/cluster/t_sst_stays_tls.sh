@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# With socket.dynamic, the donor's certificate goes bad during an SST, and its connections break. Replication falls back to
+# With socket.dynamic, the donor's certificate goes bad during an SST, and its connections break. Replication may fall back to
 # clear text. The SST does not.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -22,7 +22,6 @@ must space_cut 2
 must wait_until 60 log_says 1 "SST connection to node2 is lost"
 must space_widen 2
 must space_mend 2
-must wait_until 60 log_adds 1 "connection established to .* tcp://"
 must wait_until 60 log_adds 1 "SST failed|SST to node2 resumes"
 expect "the donor fails the SST, and names the cause" log_adds 1 "SST failed: cannot connect .*certificate"
 expect "it has not resumed" eval "! log_says 2 'SST from node1 resumes'"

@@ -3,6 +3,7 @@
 # Synced. It keeps what InnoDB has not flushed.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without binlog "the binary log alone would fill the disk"
 test_begin
 must cluster_prepare 3
 must sed -i 's/gcache.size=64M;//' "$(node_dir 3)/my.cnf"
