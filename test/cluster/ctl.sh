@@ -34,3 +34,12 @@ ctl_json() {
 
 # eventually COMMAND...: for what a busy machine may delay. Shows the output of the last attempt only.
 eventually() { wait_until 60 "$@" >/dev/null 2>&1 || "$@"; }
+
+# replay_on NODE: runs the output of mariadb-binlog there, as the help of `log export` says.
+replay_on() {
+    local filter=cat
+    if [ "$(sql "$1" "SELECT @@wsrep_gtid_mode")" = 1 ]; then
+        filter=$("$(ctl_program)" --no-defaults log export --help | tr -s ' \n' ' ' | grep -o "grep -[a-zE]* '[^']*'") || return 1
+    fi
+    eval "$filter" | client "$1" --binary-mode
+}

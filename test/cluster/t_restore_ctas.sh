@@ -82,6 +82,6 @@ must ctl_exits 0 1 log --table t.a --seqno "$dropped"
 expect "log lists the drop of a failed replacement" ctl_said "DROP TABLE IF EXISTS .t...a."
 expect "undo points to restore" ctl_exits 4 1 undo "$dropped" --yes
 must ctl_exits 0 1 log export "$LS_WORK/binlog" --seqno "$((before + 1))-$seqno"
-expect "an export crosses it, and the temporary table" eval "mariadb-binlog --no-defaults --verify-binlog-checksum '$LS_WORK/binlog' | client 2 --binary-mode >/dev/null"
+expect "an export crosses it, and the temporary table" eval "mariadb-binlog --no-defaults --verify-binlog-checksum '$LS_WORK/binlog' | replay_on 2 >/dev/null"
 expect "to the same tables" diff "$LS_WORK/state.$seqno" <(state 2)
 expect "so does a restore" restored_equals "$seqno" --to latest

@@ -123,7 +123,7 @@ must node_start 3 --wsrep-new-cluster
 expect_same "with the column that it drops" s7 "$(ask 3 "SELECT s FROM t.a WHERE id = 7")"
 for i in 1 2; do must ctl_exits 0 "$i" log export "$LS_WORK/binlog$i" --seqno "$fenced-$(position "$i")"; done
 expect "both nodes export a change alike" cmp "$LS_WORK/binlog1" "$LS_WORK/binlog2"
-mariadb-binlog --no-defaults --verify-binlog-checksum "$LS_WORK/binlog2" | client 3 --binary-mode
+mariadb-binlog --no-defaults --verify-binlog-checksum "$LS_WORK/binlog2" | replay_on 3
 expect "and mariadb-binlog replays it" diff <(state 1) <(state 3)
 
 say "  a replay that ends otherwise"

@@ -191,6 +191,9 @@ const struct ls_ctl_command ls_ctl_log_export_command = {
         "errors that nodes ignore "
         "(`wsrep_ignore_apply_errors`). Such a statement is exported, and fails again in a "
         "replay.\n\n"
+        "A node with `wsrep_gtid_mode=ON` refuses to set the GTIDs of any binary log, with error "
+        "1231 for `server_id`. To replay the file there, pass the output of mariadb-binlog through "
+        "`grep -aEv '^/.M?!100001 SET @@session'`.\n\n"
         "The JSON has `transactions`, `first_seqno`, `last_seqno` and `bytes`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
