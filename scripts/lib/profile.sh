@@ -24,9 +24,9 @@ profile_without() {
 }
 
 profile_certificates() {
-    local request=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365)
-    "${request[@]}" -subj /CN=profile-ca -keyout "$1/ca.key" -out "$1/ca.pem" &&
-        "${request[@]}" -subj /CN=profile-node -keyout "$1/server.key" -out "$1/server.pem" -CA "$1/ca.pem" -CAkey "$1/ca.key" \
+    local new_certificate=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365)
+    "${new_certificate[@]}" -subj /CN=profile-ca -keyout "$1/ca.key" -out "$1/ca.pem" &&
+        "${new_certificate[@]}" -subj /CN=profile-node -keyout "$1/server.key" -out "$1/server.pem" -CA "$1/ca.pem" -CAkey "$1/ca.key" \
             -addext basicConstraints=CA:FALSE
 } 2>/dev/null
 

@@ -62,7 +62,7 @@ production_trades() {
 # Every Synced node takes a write, unless it is read-only. Then its schema is sound, and equal within its component.
 production_holds() {
     local i component contents
-    local -A first=()
+    local -A of_component=()
     for i in "${!LS_PID[@]}"; do
         [[ $i != production_* ]] || production_load_stop "${i#production_}"
     done
@@ -74,7 +74,7 @@ production_holds() {
         contents=$(production_contents "$i")
         component=$(production_component "$i") || continue
         say "    node$i: $contents"
-        [[ $contents = sound* && $contents = "${first[$component]:=$contents}" ]] || return 1
+        [[ $contents = sound* && $contents = "${of_component[$component]:=$contents}" ]] || return 1
     done
-    [ "${#first[@]}" -gt 0 ] || say "    no node is Synced, so the profile's schema is not compared"
+    [ "${#of_component[@]}" -gt 0 ] || say "    no node is Synced, so the profile's schema is not compared"
 }
