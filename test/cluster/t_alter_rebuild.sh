@@ -6,6 +6,7 @@
 . "$(dirname "$0")/ctl.sh"
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
+profile_without compression "a page-compressed table cannot have the row format COMPACT"
 test_begin
 must cluster_start 2
 store=$LS_WORK/archive

@@ -1,6 +1,7 @@
 # `lockstepctl log` shows what was committed and nothing else, and `log export` writes it as a binary log.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
+profile_without log_key "it compares a log in clear with an encrypted one"
 test_begin
 must cluster_prepare 2
 echo "1;$(openssl rand -hex 32)" >"$LS_WORK/keys"
@@ -44,7 +45,7 @@ expect "entirely" lacks "sec.*ret"
 expect "what was rolled back or refused is left out" lacks "rolled back|refused"
 must ctl_exits 0 1 log --table t.hot --json
 expect "so is what failed certification" lines "sum(t['tables'][0]['updated'] for t in j if t['tables']) == $(synced 1 "SELECT n FROM t.hot")"
-must ctl_exits 0 1 log --min-rows 101 --json
+must ctl_exits 0 1 log --min-rows 101 --seqno "$first-" --json
 expect "--min-rows filters" lines "[t['seqno'] for t in j] == [$streamed]"
 must ctl_exits 0 2 log --seqno "$streamed" --json
 expect "a stream is found from its commit, segments later" lines "j[0]['rows'] == 4000"
@@ -68,7 +69,7 @@ before=$(sums)
 must sql 1 "DROP DATABASE t; DROP USER u"
 mariadb-binlog --no-defaults --verify-binlog-checksum "$LS_WORK/binlog2" >"$LS_WORK/replay.sql"
 expect "mariadb-binlog reads the export" test $? = 0
-expect "and it replays" eval "client 1 --binary-mode <'$LS_WORK/replay.sql'"
+expect "and it replays" eval "replay_on 1 <'$LS_WORK/replay.sql'"
 expect_same "to the same rows" "$before" "$(sums)"
 
 # The replay has overfilled the log, so only the newest transactions are sure to be in it.
