@@ -51,6 +51,15 @@ expect "and its div_precision_increment" differs precise
 must add_third usual "SET div_precision_increment=DEFAULT"
 expect "the server's own value avoids that" is_equal usual
 
+# old_versions PARTITIONING: how many node2 keeps after a DELETE HISTORY on node1.
+old_versions() {
+    run 1 "CREATE OR REPLACE TABLE past (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME $1 PARTITIONS 4;
+        INSERT INTO past VALUES (1, 0), (2, 0), (3, 0); UPDATE past SET n = 1; UPDATE past SET n = 2; DELETE HISTORY FROM past" &&
+        sql 2 "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.past FOR SYSTEM_TIME ALL WHERE n < 2"
+}
+expect_different "DELETE HISTORY misses partitions with a LIMIT on the other nodes" 0 "$(old_versions "LIMIT 2")"
+expect_same "INTERVAL avoids that" 0 "$(old_versions "INTERVAL 1 HOUR")"
+
 has_sent_more() { [ "$(status 2 wsrep_replicated)" -gt "$1" ]; }
 # race FIRST SECOND TABLE...: node2 orders its statement before it has applied that of node1. It must not commit.
 race() {
