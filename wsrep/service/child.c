@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Ours with the setting in front, which the first lookup finds; for free(). */
+/* Ours with the setting in place of any of that name; for free(). */
 static char **environment_with(const char *setting)
 {
     size_t count = 0;
@@ -24,9 +24,14 @@ static char **environment_with(const char *setting)
         count++;
     }
     char **all = calloc(count + 2, sizeof(*all));
+    size_t name = setting != NULL ? strcspn(setting, "=") + 1 : 0, kept = 0;
+    for (size_t i = 0; all != NULL && i < count; i++) {
+        if (setting == NULL || strncmp(environ[i], setting, name) != 0) {
+            all[kept++] = environ[i];
+        }
+    }
     if (all != NULL) {
-        all[0] = (char *)(uintptr_t)setting;
-        memcpy(all + (setting != NULL), environ, count * sizeof(*all));
+        all[kept] = (char *)(uintptr_t)setting;
     }
     return all;
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
+#include <pwd.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,6 +12,11 @@
 #include <unistd.h>
 
 typedef enum ls_rc step_fn(void *ctx, const FTSENT *e, struct ls_error *err);
+
+static bool is_lost_and_found(const FTSENT *e)
+{
+    return e->fts_level == 1 && strcmp(e->fts_name, LS_FOLDER_LOST) == 0;
+}
 
 /* A directory comes twice: as FTS_D before its content, and as FTS_DP after it. */
 static enum ls_rc traverse(const char *dir, step_fn *step, void *ctx, struct ls_error *err)
@@ -23,6 +29,9 @@ static enum ls_rc traverse(const char *dir, step_fn *step, void *ctx, struct ls_
     while (rc == LS_OK && (e = fts_read(tree)) != NULL) {
         bool failed = e->fts_info == FTS_DNR || e->fts_info == FTS_ERR || e->fts_info == FTS_NS;
 
+        if (e->fts_info == FTS_DNR && is_lost_and_found(e)) {
+            continue;
+        }
         rc = failed ? ls_error_errno(err, e->fts_errno, "cannot read %s", e->fts_path)
                     : step(ctx, e, err);
     }
@@ -70,7 +79,8 @@ enum ls_rc ls_folder_make(const char *dir, struct ls_error *err)
 
 static enum ls_rc remove_one(void *keep, const FTSENT *e, struct ls_error *err)
 {
-    if (e->fts_info == FTS_D || (e->fts_level == 0 && *(bool *)keep) || remove(e->fts_path) == 0) {
+    if (e->fts_info == FTS_D || ((e->fts_level == 0 || is_lost_and_found(e)) && *(bool *)keep) ||
+        remove(e->fts_path) == 0) {
         return LS_OK;
     }
     return ls_error_errno(err, errno, "cannot remove %s", e->fts_path);
@@ -102,6 +112,25 @@ enum ls_rc ls_folder_give(const char *dir, const char *model, struct ls_error *e
     }
     return stat(model, &st) == 0 ? traverse(dir, give_one, &st, err)
                                  : ls_error_errno(err, errno, "cannot read %s", model);
+}
+
+enum ls_rc ls_folder_give_to(const char *dir, const char *user, struct ls_error *err)
+{
+    const struct passwd *entry = getpwnam(user);
+
+    if (entry == NULL) {
+        return ls_error_set(err, LS_E_NOTFOUND, "there is no user '%s'", user);
+    }
+    struct stat st = {.st_uid = entry->pw_uid, .st_gid = entry->pw_gid};
+    return geteuid() == 0 ? traverse(dir, give_one, &st, err) : LS_OK;
+}
+
+char *ls_folder_owner(const char *dir)
+{
+    struct stat st;
+    const struct passwd *entry = stat(dir, &st) == 0 ? getpwuid(st.st_uid) : NULL;
+
+    return entry != NULL ? strdup(entry->pw_name) : NULL;
 }
 
 enum ls_rc ls_folder_create_file(const char *path, int *fd, struct ls_error *err)

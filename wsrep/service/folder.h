@@ -7,6 +7,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* A file system's own directory, at the top of a tree. It counts as empty if it cannot be read. */
+#define LS_FOLDER_LOST "lost+found"
+
 struct ls_folder_entry {
     const char *path;
     const char *relative; /* to the top of the tree */
@@ -20,10 +23,14 @@ enum ls_rc ls_folder_walk(const char *dir, ls_folder_fn *fn, void *ctx, struct l
 
 /* For its owner alone. LS_E_EXISTS if it is there. */
 enum ls_rc ls_folder_make(const char *dir, struct ls_error *err);
-/* Removes the content, and dir too unless `keep`. */
+/* Removes the content, and unless `keep` also dir and its LS_FOLDER_LOST. */
 enum ls_rc ls_folder_remove(const char *dir, bool keep, struct ls_error *err);
 /* As root: gives dir and its content to the owner of `model`. For another user it does nothing. */
 enum ls_rc ls_folder_give(const char *dir, const char *model, struct ls_error *err);
+/* The same for the user of this name, and that user's group. LS_E_NOTFOUND: there is none. */
+enum ls_rc ls_folder_give_to(const char *dir, const char *user, struct ls_error *err);
+/* The name of its owner, for free(); NULL if that is unknown. */
+char *ls_folder_owner(const char *dir);
 
 /* A new file for its owner alone. LS_E_EXISTS if it is there. */
 enum ls_rc ls_folder_create_file(const char *path, int *fd, struct ls_error *err);
