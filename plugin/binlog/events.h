@@ -21,6 +21,9 @@ enum {
 
 enum ls_binlog_event_type {
     LS_EVENT_QUERY = 2,
+    LS_EVENT_INTVAR = 5,
+    LS_EVENT_RAND = 13,
+    LS_EVENT_USER_VAR = 14,
     LS_EVENT_FORMAT = 15,
     LS_EVENT_XID = 16,
     LS_EVENT_TABLE_MAP = 19,

@@ -40,6 +40,15 @@ static unsigned decimal_bytes(unsigned digits)
     return digits / 9 * 4 + (digits % 9 + 1) / 2;
 }
 
+bool ls_column_read_decimal(struct ls_reader *meta, struct ls_column *c)
+{
+    c->type = LS_TYPE_DECIMAL;
+    c->digits = ls_get_u8(meta);
+    c->scale = ls_get_u8(meta);
+    c->size = (uint16_t)(decimal_bytes(c->digits - c->scale) + decimal_bytes(c->scale));
+    return c->digits >= 1 && c->digits <= DECIMAL_DIGITS_MAX && c->scale <= c->digits;
+}
+
 /* CHAR, ENUM and SET share one type. Its metadata has the real one, in which two bits that are
  * otherwise set extend the size. */
 static bool read_char_metadata(struct ls_reader *meta, struct ls_column *c)
@@ -74,10 +83,7 @@ static bool read_column(uint8_t type, struct ls_reader *meta, struct ls_column *
         c->size += (c->scale + 1) / 2;
         return c->scale <= FRACTION_DIGITS_MAX;
     case LS_TYPE_DECIMAL:
-        c->digits = ls_get_u8(meta);
-        c->scale = ls_get_u8(meta);
-        c->size = (uint16_t)(decimal_bytes(c->digits - c->scale) + decimal_bytes(c->scale));
-        return c->digits >= 1 && c->digits <= DECIMAL_DIGITS_MAX && c->scale <= c->digits;
+        return ls_column_read_decimal(meta, c);
     case LS_TYPE_BIT:
         c->size = ls_get_u8(meta) > 0;
         c->size += ls_get_u8(meta);

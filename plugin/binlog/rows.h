@@ -42,6 +42,9 @@ struct ls_column {
     uint8_t digits, scale; /* of DECIMAL; scale also of the temporal types */
 };
 
+/* Reads a DECIMAL's digits and scale. False: they are invalid. */
+bool ls_column_read_decimal(struct ls_reader *meta, struct ls_column *c);
+
 struct ls_table_map {
     uint64_t id;
     bool has_triggers;

@@ -86,6 +86,11 @@ uint16_t ls_ctl_login_port(void)
     return port > 0 && port <= UINT16_MAX ? (uint16_t)port : MARIADB_PORT;
 }
 
+bool ls_ctl_login_is_scratch(const char *address)
+{
+    return L.scratch_socket != NULL && strcmp(address, L.scratch_socket) == 0;
+}
+
 void ls_ctl_login_address(char *out, size_t size)
 {
     const char *host = L.host != NULL && L.host[0] != '\0' ? L.host : "localhost";
@@ -258,9 +263,11 @@ static void try_login(struct attempt *a)
         ls_text_copy(a->error, sizeof(a->error), err.text);
         return;
     }
-    size_t count = list_accounts(by_socket, &admin, accounts);
+    bool scratch = ls_ctl_login_is_scratch(a->address);
+    accounts[0] = (struct ls_ctl_account){.user = L.scratch_user, .password = L.scratch_password};
+    size_t count = scratch ? 1 : list_accounts(by_socket, &admin, accounts);
     for (size_t i = 0; i < count; i++) {
-        unsigned number = connect_as(a, by_socket ? NULL : &to, &accounts[i], true, error);
+        unsigned number = connect_as(a, by_socket ? NULL : &to, &accounts[i], !scratch, error);
 
         if (number == CR_SSL_CONNECTION_ERROR && by_socket) { /* TLS protects nothing there */
             number = connect_as(a, NULL, &accounts[i], false, error);

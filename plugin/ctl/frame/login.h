@@ -22,6 +22,9 @@ struct ls_ctl_login {
     const char *ssl_ca, *ssl_capath, *ssl_cert, *ssl_key, *ssl_cipher, *ssl_crl, *ssl_crlpath;
     const char *ssl_fp, *ssl_fplist, *tls_version, *plugin_dir, *default_auth;
     struct ls_ctl_list nodes;
+    /* A server that this process has started, with the one account for it; NULL if there is none.
+     */
+    const char *scratch_socket, *scratch_user, *scratch_password;
 };
 extern struct ls_ctl_login ls_ctl_login;
 extern const struct ls_ctl_option ls_ctl_login_options[];
@@ -31,6 +34,7 @@ enum ls_ctl_exit ls_ctl_login_prepare(void);
 
 /* The address of the server that the options name. */
 void ls_ctl_login_address(char *out, size_t size);
+bool ls_ctl_login_is_scratch(const char *address);
 /* The port for an address that has none. */
 uint16_t ls_ctl_login_port(void);
 

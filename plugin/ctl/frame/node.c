@@ -291,7 +291,7 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
         }
         return false;
     }
-    if (ls_ctl_is_local(n)) {
+    if (ls_ctl_is_local(n) && !ls_ctl_login_is_scratch(n->address)) {
         ls_ctl_admin_set_datadir(ls_ctl_variable(n, "datadir"));
     }
     if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {

@@ -87,7 +87,7 @@ bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
 
 bool ls_verify_goes_on(const struct ls_verify *v)
 {
-    return v->count >= 2 && !ls_ctl_interrupted();
+    return v->count >= (v->alone ? 1U : 2U) && !ls_ctl_interrupted();
 }
 
 struct job {
@@ -252,8 +252,16 @@ void ls_verify_open(struct ls_verify *v)
     v->differences = json_array();
     v->not_compared = json_array();
     v->left_out = json_array();
-    ls_ctl_cluster_open(&v->cluster);
-    leave_out_missing(v);
+    if (v->alone) {
+        struct ls_ctl_node *first = ls_ctl_first_node();
+
+        ls_ctl_cluster_open_at(&v->cluster,
+                               &(struct ls_ctl_list){(const char *[]){first->address}, 1});
+        ls_ctl_node_free(first);
+    } else {
+        ls_ctl_cluster_open(&v->cluster);
+        leave_out_missing(v);
+    }
     v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
     for (size_t i = 0; i < v->cluster.count; i++) {
         struct ls_ctl_node *n = v->cluster.nodes[i];

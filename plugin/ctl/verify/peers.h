@@ -20,6 +20,7 @@ struct ls_verify_peer {
 
 struct ls_verify {
     int64_t chunk_rows, max_pause_us, timeout_us;
+    bool alone; /* only the first node takes part, to be compared with a backup */
 
     struct ls_ctl_cluster cluster;
     struct ls_verify_peer *peers; /* those that still take part */
@@ -42,7 +43,7 @@ struct ls_verify {
 /* Connects to the cluster. Nodes that cannot take part are reported and left out. */
 void ls_verify_open(struct ls_verify *v);
 void ls_verify_close(struct ls_verify *v);
-/* At least two nodes are left, and the user has not interrupted. */
+/* Enough nodes are left to compare, and the user has not interrupted. */
 bool ls_verify_goes_on(const struct ls_verify *v);
 
 /* Runs the step for every peer, each on a thread of its own. False: it failed on some; see

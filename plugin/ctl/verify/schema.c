@@ -159,8 +159,7 @@ static json_t *missing_or_failed(const struct ls_ctl_node *n)
                                                                                      : NULL;
 }
 
-/* JSON null if the object is missing; NULL after an error. */
-static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
+json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
 {
     const struct program_kind *k = NULL;
     struct ls_ctl_buf text = {0};
@@ -214,7 +213,7 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
     for (size_t i = 0; i < json_array_size(objects); i++) {
         struct ls_verify_object o = object_of(json_array_get(objects, i));
         json_t *definition = is_changed_by(change, &o) ? json_pack("{s:s}", "error", BEING_ALTERED)
-                                                       : read_definition(p->reader, &o);
+                                                       : ls_verify_definition(p->reader, &o);
         unsigned error = p->reader->error_number;
         if (definition == NULL &&
             (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
@@ -478,8 +477,8 @@ static bool all_have(const struct ls_verify *v, const char *db)
     bool all = true;
 
     for (size_t i = 0; i < v->count && all; i++) {
-        json_t *definition =
-            read_definition(v->peers[i].reader, &(struct ls_verify_object){"database", db, ""});
+        json_t *definition = ls_verify_definition(v->peers[i].reader,
+                                                  &(struct ls_verify_object){"database", db, ""});
         all = !json_is_null(definition);
         json_decref(definition);
     }

@@ -2,7 +2,7 @@
 #ifndef LS_CTL_VERIFY_SCHEMA_H
 #define LS_CTL_VERIFY_SCHEMA_H
 
-#include "plugin/ctl/verify/peers.h"
+#include "plugin/ctl/verify/report.h"
 
 /* An argument of the command: a database, or one table of it. */
 struct ls_verify_target {
@@ -15,6 +15,9 @@ struct ls_verify_target {
  * on all nodes, for json_decref(): objects with "db", "name", "engine" and an estimate of "rows".
  */
 json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count);
+
+/* The text that is compared. JSON null if the object is missing; NULL after an error. */
+json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o);
 
 /* A step that fails if the table (a struct ls_verify_object) is being altered on that node. */
 bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table);
