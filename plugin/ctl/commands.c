@@ -5,6 +5,7 @@
 #include "plugin/ctl/backup/backup.h"
 #include "plugin/ctl/backup/inventory.h"
 #include "plugin/ctl/backup/restore.h"
+#include "plugin/ctl/backup/trial.h"
 #include "plugin/ctl/doctor/doctor.h"
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/history/export.h"
@@ -62,6 +63,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_undo_command,
     &ls_ctl_backup_command,
     &ls_ctl_backup_list_command,
+    &ls_ctl_backup_test_command,
     &ls_ctl_backup_prune_command,
     &ls_ctl_archive_command,
     &ls_ctl_restore_command,

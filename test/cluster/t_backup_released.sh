@@ -28,7 +28,7 @@ expect "its restore is a problem" restores_to 1 2 --to latest --backup "${harmed
 expect "with a warning" ctl_said "may have lost commits.*packed.ibd"
 must node_start 2 --wsrep-new-cluster
 expect_different "which is true" 2000 "$(updated_rows)"
-expect "the sound one restores" restores_to 0 2 --to latest --backup "${sound##*/}"
+expect "by itself a restore takes the sound one" restores_to 0 2 --to latest
 must node_start 2 --wsrep-new-cluster
 expect_same "with the commit" 2000 "$(updated_rows)"
 node_kill 2

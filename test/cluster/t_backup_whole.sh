@@ -13,14 +13,15 @@ must cluster_start 1
 must sql 1 "CREATE DATABASE t; CREATE DATABASE old; CREATE TABLE old.a (id INT PRIMARY KEY); INSERT INTO old.a VALUES (7)"
 must packed_table 1
 
-# The real mariabackup, on a machine where its prepare step does not find the plugin.
+# The real mariabackup, on a machine where its prepare step does not load the plugin.
 mkdir "$LS_WORK/bin"
 cat >"$LS_WORK/bin/mariabackup" <<SCRIPT
 #!/bin/sh
-case "\$*" in *--prepare*) sed -i 's/=provider_lz4\(;\|\$\)/=missing\1/' "$LS_WORK"/archive/backups/*/data/backup-my.cnf ;; esac
+case "\$*" in *--prepare*) sed -i 's/provider_lz4=provider_lz4;*//' "$LS_WORK"/archive/backups/*/data/backup-my.cnf ;; esac
 exec $(command -v mariabackup) "\$@"
 SCRIPT
 chmod 755 "$LS_WORK/bin/mariabackup"
+# shellcheck disable=SC2031 # only for this command
 PATH=$LS_WORK/bin:$PATH expect "a backup whose redo log is skipped fails" backs_up 3 1
 expect "and says why" ctl_said "has not applied all of the redo log"
 expect_silent "it is not kept" newest_backup
@@ -31,6 +32,7 @@ must backs_up 0 1
 expect "an option that would omit data is named" ctl_said "databases-exclude"
 expect "one that tunes is used" grep -q "Using 50331648 bytes" "$(newest_backup)/mariabackup.txt"
 must restores_to 0 2 --to latest
+expect "the compressed table stays small" test "$(du -k "$(node_dir 2)/data/t/packed.ibd" | cut -f 1)" -lt 4000
 must node_start 2 --wsrep-new-cluster
 expect_same "the restore has all rows" "2000 5 7" "$(sql 2 "SELECT SUM(n) FROM t.packed; SELECT * FROM t.secret; SELECT * FROM old.a" | xargs)"
 

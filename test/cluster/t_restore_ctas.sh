@@ -22,6 +22,7 @@ note() {
 on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
 # back_up [FIRST [LAST]]: the statements run within the backup, before and after the copying.
 back_up() {
+    # shellcheck disable=SC2031 # only for this command
     PATH=$LS_WORK/bin:$PATH FIRST=${1:-DO 0} LAST=${2:-DO 0} must exits_with 0 on --user=app --socket="$(node_dir 1)/sock" backup "$store"
 }
 mkdir "$LS_WORK/bin"

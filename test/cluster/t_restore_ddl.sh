@@ -2,6 +2,7 @@
 # prove how that was.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/backup.sh"
 . "$(dirname "$0")/alter.sh"
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
@@ -23,7 +24,6 @@ state() {
         ask "$1" "SET time_zone='+00:00'; SHOW CREATE TABLE t.$table; SELECT * FROM t.$table ORDER BY 1"
     done
 }
-on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
 back_up() { exits_with "$1" on 1 --user=app --socket="$(node_dir 1)/sock" backup "$store"; }
 # After an SST, only the donor's log continues the archive.
 archived() {
@@ -31,12 +31,7 @@ archived() {
     exits_with 0 on 1 log --from "$store" --seqno "$1"
 }
 restores() {
-    node_kill 3
-    rm -rf "$(node_dir 3)"
-    mkdir "$(node_dir 3)"
-    CLUSTER=restored NODES=0 node_configure 3
-    touch "$(node_dir 3)/started"
-    server_owns "$(node_dir 3)"
+    new_machine 3
     local last
     last=$(position) && eventually archived "$last" &&
         exits_with "$1" on 1 restore "$store" --datadir "$(node_dir 3)/data" --yes --before $((last + 1)) "${@:2}"
@@ -48,7 +43,7 @@ must rows_table a 50
 must sql 1 "CREATE TABLE t.b LIKE t.a; CREATE TABLE t.c LIKE t.a; CREATE TABLE t.d LIKE t.a; INSERT INTO t.d VALUES (1, 1, ''), (2, 1, '')"
 must sql 1 "CREATE TABLE t.plain (id INT PRIMARY KEY, d DATE); INSERT INTO t.plain VALUES (1, '2021-01-01');
     CREATE TABLE t.fenced (PRIMARY KEY (id)) SELECT * FROM t.plain"
-must sql 1 "CREATE TABLE t.versioned (id INT PRIMARY KEY, n INT, j JSON) WITH SYSTEM VERSIONING; CREATE TABLE t.lax (id INT PRIMARY KEY)"
+must sql 1 "CREATE TABLE t.versioned (id INT PRIMARY KEY, n INT, j JSON) WITH SYSTEM VERSIONING; CREATE TABLE t.lax (id INT PRIMARY KEY) PAGE_COMPRESSED=0"
 must back_up 0
 # The small log then keeps ten times this (rule 20), and not one minute. mariabackup would fail with it.
 must everywhere "SET GLOBAL innodb_flush_log_at_timeout=180"

@@ -2,6 +2,7 @@
 # RESTORE_SEED=N repeats the choices.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/backup.sh"
 test_begin
 RANDOM=${RESTORE_SEED:=$$}
 say "  seed $RESTORE_SEED"
@@ -12,9 +13,6 @@ server_owns "$LS_WORK/keys"
 NODE_OPTIONS="gcache.size=8M;log.key_file=$LS_WORK/keys"
 must cluster_start 3
 printf '[lockstepctl]\narchive-dir=%s\n' "$store" | tee -a "$LS_WORK"/n[123]/my.cnf >/dev/null
-# on NODE ARG...: lockstepctl with that node's option file.
-on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
-connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
 
 # Everything that the load can change.
 state() {
@@ -77,12 +75,7 @@ alter_slow() {
 back_up() { must exits_with 0 connected "$1" backup; }
 # restored_equals SEQNO ARG...: a restore with these arguments, started as node 4, has the state taken at the seqno.
 restored_equals() {
-    node_kill 4
-    rm -rf "$(node_dir 4)"
-    mkdir "$(node_dir 4)"
-    CLUSTER=restored NODES=0 node_configure 4
-    touch "$(node_dir 4)/started" # as under systemd, InnoDB is asked for its position
-    server_owns "$(node_dir 4)"
+    new_machine 4
     exits_with 0 on 1 restore --datadir "$(node_dir 4)/data" --yes "${@:2}" && node_start 4 --wsrep-new-cluster &&
         state 4 | diff "$LS_WORK/state.$1" -
 }

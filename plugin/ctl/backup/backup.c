@@ -1,8 +1,12 @@
 /* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
 #include "plugin/ctl/backup/backup.h"
 
+#include "plugin/ctl/backup/digest.h"
 #include "plugin/ctl/backup/mariabackup.h"
+#include "plugin/ctl/backup/scheduled.h"
+#include "plugin/ctl/backup/settings.h"
 #include "plugin/ctl/backup/store.h"
+#include "plugin/ctl/backup/zone.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/changes.h"
@@ -18,6 +22,7 @@
 #include <string.h>
 
 #define POLL_US 250000
+#define DESCRIBE_US 60000000
 #define POLLS_FOR_LOG 40
 #define OUTPUT_BYTES (1 << 20)
 #define ALTERING "an online or fenced 'lockstepctl alter' is in flight. Take the backup after it"
@@ -26,41 +31,11 @@ struct job {
     struct ls_ctl_node *node;
     const char *store, *datadir;
     struct ls_backup backup;
-    char *data, *output;
+    char *output;
     int64_t expected_bytes;
     int64_t before, after; /* the node's positions around the copying */
+    bool keeps_owner;      /* the archive's file system has refused chown */
 };
-
-/* The server's settings that can decide what a statement does, and that its event lacks. */
-static json_t *settings_of(const struct ls_ctl_node *n)
-{
-    static const char *const names[] = {"character_set_collations",
-                                        "character_set_server",
-                                        "collation_server",
-                                        "default_regex_flags",
-                                        "default_storage_engine",
-                                        "default_week_format",
-                                        "div_precision_increment",
-                                        "explicit_defaults_for_timestamp",
-                                        "innodb_compression_default",
-                                        "innodb_default_row_format",
-                                        "innodb_encrypt_tables",
-                                        "innodb_file_per_table",
-                                        "innodb_strict_mode",
-                                        "lc_time_names",
-                                        "lower_case_table_names",
-                                        "mysql56_temporal_format",
-                                        "old_mode",
-                                        "slave_type_conversions",
-                                        "system_versioning_alter_history"};
-    json_t *settings = json_object();
-
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        json_object_set(settings, names[i], json_object_get(n->variables, names[i]));
-    }
-    json_object_set(settings, "default_time_zone", json_object_get(n->variables, "time_zone"));
-    return settings;
-}
 
 /* A stream that is open at the backup's position is in the table by now, or begins later. */
 static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
@@ -79,7 +54,7 @@ static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
 }
 
 /* On a new connection: the first may have timed out. */
-static enum ls_rc read_position_after(struct job *j, struct ls_error *err)
+static enum ls_rc read_state_after(struct job *j, struct ls_error *err)
 {
     struct ls_ctl_node *n = ls_ctl_node_new(j->node->address);
 
@@ -89,6 +64,7 @@ static enum ls_rc read_position_after(struct job *j, struct ls_error *err)
             ? LS_OK
             : ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
                            n->mysql == NULL ? n->error : "it has left the cluster");
+    rc = rc != LS_OK ? rc : ls_scheduled_record(n, j->backup.record, err);
     ls_ctl_node_free(n);
     return rc;
 }
@@ -188,22 +164,44 @@ static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
     return rc;
 }
 
-static enum ls_rc record(struct job *j, struct ls_error *err)
+/* What a backup creates belongs to the server's user, as whom the archiver runs. NFS may forbid
+ * that, and decide the owner by itself. */
+static void give(struct job *j, const char *path)
 {
-    const struct ls_ctl_node *n = j->node;
-    int64_t bytes = ls_backup_size(j->data);
-    struct ls_ctl_short digest;
-    enum ls_rc rc = ls_backup_digest(j->data, NULL, bytes, &digest, err);
+    struct ls_error why;
 
-    j->backup.record =
-        json_pack("{s:o, s:s, s:s, s:I, s:s, s:o}", "node", ls_ctl_json_text(n->name),
-                  "cluster_uuid", ls_ctl_status(n, "wsrep_cluster_state_uuid"), "server_version",
-                  ls_ctl_variable(n, "version"), "bytes", (json_int_t)bytes, "digest", digest.text,
-                  "settings", settings_of(n));
-    json_object_set(j->backup.record, "provider", json_object_get(n->variables, "wsrep_provider"));
+    if (!j->keeps_owner && ls_folder_give(path, j->datadir, &why) != LS_OK) {
+        j->keeps_owner = true;
+        ls_ctl_warn("The files keep their owner, since lockstepctl %s. The archiver must run as a "
+                    "user who can read and write them",
+                    why.text);
+    }
+}
+
+/* What a restore must know of the server. */
+static enum ls_rc describe_server(struct job *j, struct ls_error *err)
+{
+    struct ls_ctl_node *n = j->node;
+    char *owner = ls_folder_owner(j->datadir);
+    json_t *record = j->backup.record =
+        json_pack("{s:o, s:s, s:s, s:s, s:o}", "node", ls_ctl_json_text(n->name), "cluster_uuid",
+                  ls_ctl_status(n, "wsrep_cluster_state_uuid"), "server_version",
+                  ls_ctl_variable(n, "version"), "provider", ls_ctl_variable(n, "wsrep_provider"),
+                  "owner", ls_ctl_json_text(owner));
+
+    free(owner);
+    n->timeout_us += DESCRIBE_US;
+    enum ls_rc rc = ls_settings_record(n, record, err);
+    return rc != LS_OK ? rc : ls_zone_record(n, record, err);
+}
+
+static enum ls_rc finish(struct job *j, struct ls_error *err)
+{
+    enum ls_rc rc = ls_digest_record(&j->backup, err);
+
     json_object_set_new(j->backup.record, "whole", json_true()); /* see omissions.h */
-    rc = rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
-    return rc != LS_OK ? rc : ls_folder_give(j->backup.dir, j->datadir, err);
+    give(j, j->backup.dir);
+    return rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
 }
 
 static enum ls_rc take(struct job *j, struct ls_error *err)
@@ -214,41 +212,42 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
     b->name = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
                             d.second);
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
-    j->data = ls_ctl_format("%s/data", b->dir);
     j->output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
     j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
     enum ls_rc rc = ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
     rc = rc != LS_OK ? rc : find_log_start(j, err);
+    rc = rc != LS_OK ? rc : describe_server(j, err);
     rc = rc != LS_OK ? rc : ls_folder_make(b->dir, err);
     if (rc != LS_OK) {
         return rc;
     }
     rc = ls_mariabackup_copy(b, j->node, j->expected_bytes, err);
-    rc = rc != LS_OK ? rc : read_position_after(j, err);
+    rc = rc != LS_OK ? rc : read_state_after(j, err);
     rc = rc != LS_OK ? rc : ls_mariabackup_prepare(b, err);
     b->finished_s = ls_moment_now();
     rc = rc != LS_OK ? rc : read_position(j, err);
     rc = rc != LS_OK ? rc : find_in_log(j, err);
-    rc = rc != LS_OK ? rc : record(j, err);
+    rc = rc != LS_OK ? rc : finish(j, err);
     if (rc != LS_OK) {
         (void)ls_folder_remove(b->dir, false, NULL);
     }
     return rc;
 }
 
-/* What it creates belongs to the server's user, as whom the archiver runs. */
-static enum ls_rc make_folder(const struct job *j, const char *name, struct ls_error *err)
+static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
 {
     char *path = ls_ctl_format("%s%s", j->store, name);
     enum ls_rc rc = ls_folder_make(path, err);
 
-    rc = rc == LS_OK ? ls_folder_give(path, j->datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
+    if (rc == LS_OK) {
+        give(j, path);
+    }
     free(path);
-    return rc;
+    return rc == LS_E_EXISTS ? LS_OK : rc;
 }
 
-static enum ls_rc lock_store(const struct job *j, int *lock, struct ls_error *err)
+static enum ls_rc lock_store(struct job *j, int *lock, struct ls_error *err)
 {
     char *backups = ls_ctl_format("%s/backups", j->store);
     bool begins = !ls_file_exists(backups);
@@ -256,9 +255,7 @@ static enum ls_rc lock_store(const struct job *j, int *lock, struct ls_error *er
 
     free(backups);
     if (rc == LS_OK && begins) {
-        ls_ctl_warn("This begins a new archive in %s. If there should be one, its disk is not "
-                    "mounted",
-                    j->store);
+        ls_ctl_warn("This begins a new archive in %s", j->store);
     }
     rc = rc != LS_OK ? rc : make_folder(j, "/log", err);
     rc = rc != LS_OK ? rc : make_folder(j, "/backups", err);
@@ -317,7 +314,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     json_decref(j.backup.record);
     free(j.backup.name);
     free(j.backup.dir);
-    free(j.data);
     free(j.output);
     ls_ctl_node_free(j.node);
     free(store);
@@ -331,7 +327,8 @@ const struct ls_ctl_command ls_ctl_backup_command = {
     .summary = "Take a backup that restore can continue from",
     .description =
         "Copies the local node with `mariabackup`, prepares the copy, and records its position in "
-        "the log and a checksum. Run it as root on a `Synced` node. A backup that fails is "
+        "the log, checksums, and the server's settings and time zone. Run it as root on a `Synced` "
+        "node. A backup that fails is "
         "removed. " LS_STORE_HELP "\n\n"
         "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
         "the options that only tune it, such as `parallel` and `use-memory`; one that would change "

@@ -27,6 +27,7 @@ struct inventory {
     struct ls_backups backups;
     struct timeline *timelines;
     size_t count;
+    bool newest_is_damaged;
 };
 
 /* A damaged place must not hide the rest of the archive, or keep it from being pruned. */
@@ -38,12 +39,13 @@ static enum ls_rc pass_damage(const struct timeline *t, enum ls_rc rc, const str
     return rc == LS_E_CORRUPT ? LS_OK : rc;
 }
 
-static enum ls_rc open_inventory(struct inventory *v, bool unfinished_too, struct ls_error *err)
+static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
 {
     struct ls_source source = ls_source_find(NULL);
-    enum ls_rc rc = ls_backups_list(v->store, unfinished_too, &v->backups, err);
+    enum ls_rc rc = ls_backups_list(v->store, true, &v->backups, err);
     int newest = ls_timeline_newest(v->store);
 
+    v->newest_is_damaged = ls_backups_warn(&v->backups);
     v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
     for (int number = 1; rc == LS_OK && number <= newest; number++) {
         struct timeline *t = &v->timelines[v->count];
@@ -177,12 +179,15 @@ static enum ls_ctl_exit list(struct inventory *v)
 {
     json_t *all = json_array();
     struct ls_error err = {0};
-    enum ls_rc rc = open_inventory(v, false, &err);
+    enum ls_rc rc = open_inventory(v, &err);
     bool sound = false;
 
     for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
-        rc = json_array_append_new(all, describe(v, &v->backups.items[i], &err)) == 0 ? LS_OK
-                                                                                      : err.code;
+        const struct ls_backup *b = &v->backups.items[i];
+
+        if (b->record != NULL && json_array_append_new(all, describe(v, b, &err)) != 0) {
+            rc = err.code;
+        }
     }
     if (rc != LS_OK) {
         json_decref(all);
@@ -194,7 +199,7 @@ static enum ls_ctl_exit list(struct inventory *v)
     }
     ls_ctl_table_print(table);
     ls_ctl_print_json(json_pack("{s:o}", "backups", all));
-    return sound ? LS_CTL_OK : LS_CTL_PROBLEM;
+    return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
 /* ---- prune ---- */
@@ -243,7 +248,9 @@ static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, str
             uses = !is_continued_later(v, t, b);
             rc = pass_damage(t, rc, err);
         }
-        if (uses && first_part_for(files, b) < t->first_needed) {
+        if (b->damage != NULL) { /* its position is unknown, and it may yet be repaired */
+            t->first_needed = 0;
+        } else if (uses && first_part_for(files, b) < t->first_needed) {
             t->first_needed = first_part_for(files, b);
         }
     }
@@ -278,7 +285,9 @@ static enum ls_rc remove_parts(const struct timeline *t, struct ls_error *err)
 
 static bool goes(const struct inventory *v, size_t i)
 {
-    return i < first_kept(&v->backups) || v->backups.items[i].record == NULL;
+    const struct ls_backup *b = &v->backups.items[i];
+
+    return i < first_kept(&v->backups) || (b->record == NULL && b->damage == NULL);
 }
 
 /* What would be removed, as the command's JSON; NULL on an error. */
@@ -301,7 +310,10 @@ static json_t *plan_prune(struct inventory *v, struct ls_error *err)
 
         if (goes(v, i)) {
             ls_ctl_say(LS_CTL_PLAIN, "Remove the %sbackup %s.",
-                       b->record == NULL ? "unfinished " : "", b->name);
+                       b->damage != NULL   ? "damaged "
+                       : b->record == NULL ? "unfinished "
+                                           : "",
+                       b->name);
             json_array_append_new(names, ls_ctl_json_text(b->name));
         }
     }
@@ -318,7 +330,7 @@ static enum ls_ctl_exit prune(struct inventory *v)
     int lock = -1;
     enum ls_rc rc = ls_store_lock(v->store, "backups", &lock, &err);
 
-    rc = rc != LS_OK ? rc : open_inventory(v, true, &err);
+    rc = rc != LS_OK ? rc : open_inventory(v, &err);
     if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
         rc = err.code;
     }
@@ -390,8 +402,9 @@ const struct ls_ctl_command ls_ctl_backup_prune_command = {
     .max_arguments = 1,
     .summary = "Remove old backups, and the log that only they need",
     .description =
-        "Unfinished backups are removed too. The archiver can keep running. " LS_STORE_HELP
-        "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+        "Unfinished backups are removed too. One whose `backup.json` is damaged does not count, "
+        "and stays with the whole log until it is older than those that are kept. The archiver can "
+        "keep running. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
     .options = prune_options,
     .flags = LS_CTL_CHANGES,
     .run = run_prune,

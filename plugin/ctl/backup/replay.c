@@ -2,7 +2,9 @@
  * transaction in pieces: nothing reads the database before the replay has ended. */
 #include "plugin/ctl/backup/replay.h"
 
+#include "plugin/ctl/backup/expiry.h"
 #include "plugin/ctl/backup/scratch.h"
+#include "plugin/ctl/backup/variables.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/send.h"
@@ -20,9 +22,11 @@ struct replay {
     int64_t exact_from;
     const struct ls_transaction *transaction;
     struct ls_ctl_buf batch;
-    int64_t first;          /* seqno in the batch */
-    struct ls_ctl_buf maps; /* the table map events of the statement at hand */
-    bool has_temporary;     /* the session has a temporary table for the next statement */
+    int64_t first, last;         /* seqnos in the batch */
+    struct ls_ctl_buf maps;      /* the table map events of the statement at hand */
+    struct ls_ctl_buf variables; /* for the next statement; see variables.h */
+    struct ls_expiry expiry;
+    bool has_temporary; /* the session has a temporary table for the next statement */
 };
 
 static enum ls_rc flush(struct replay *r, struct ls_error *err)
@@ -31,10 +35,10 @@ static enum ls_rc flush(struct replay *r, struct ls_error *err)
 
     if (r->batch.size > 0 && (!ls_ctl_exec(n, "START TRANSACTION") ||
                               !ls_send_events(n, &r->batch) || !ls_ctl_exec(n, "COMMIT"))) {
-        return ls_error_set(
-            err, LS_E_IO,
-            "the rows of seqnos %" PRId64 " to %" PRId64 " do not fit the backup: %.300s", r->first,
-            r->transaction->seqno > 0 ? r->transaction->seqno : r->first, n->error);
+        return ls_error_set(err, LS_E_IO,
+                            "the rows of seqnos %" PRId64 " to %" PRId64
+                            " do not fit the backup: %.300s",
+                            r->first, r->last, n->error);
     }
     return LS_OK;
 }
@@ -47,6 +51,7 @@ static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct l
     size_t start = r->batch.size;
 
     ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    r->last = r->transaction->seqno;
     bool full = r->batch.size >= BATCH_BYTES;
     flags |= full ? LS_ROWS_STATEMENT_END : 0;
     memcpy(r->batch.text + start + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
@@ -132,6 +137,17 @@ static bool set_up_session(struct ls_ctl_node *n, uint32_t flags, const struct l
                        s->connection, s->server);
 }
 
+static bool set_variables(struct replay *r)
+{
+    bool set = true;
+
+    for (size_t at = 0; set && at < r->variables.size; at += strlen(r->variables.text + at) + 1) {
+        set = ls_ctl_exec(r->node, "%s", r->variables.text + at);
+    }
+    r->variables.size = 0;
+    return set;
+}
+
 static void add_statement(struct replay *r, const struct ls_binlog_event *e)
 {
     const struct ls_transaction *t = r->transaction;
@@ -158,7 +174,7 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
         return rc;
     }
     ls_events_session(&c->event, &session);
-    if ((!continues && !renew_session(r->node)) ||
+    if ((!continues && !renew_session(r->node)) || !set_variables(r) ||
         !set_up_session(r->node, r->transaction->flags, &session)) {
         return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
                             r->transaction->seqno, r->node->error);
@@ -185,14 +201,37 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
                : rc;
 }
 
+/* The new session has the settings that our quoting needs. */
+static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
+{
+    enum ls_rc rc = flush(r, err);
+
+    r->expiry = (struct ls_expiry){.active = true};
+    return rc != LS_OK || renew_session(r->node)
+               ? rc
+               : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+}
+
 static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct replay *r = ctx;
 
+    if (ls_expiry_begins(c)) {
+        return begin_expiry(r, err);
+    }
+    if (r->expiry.active) {
+        enum ls_rc rc = ls_expiry_take(&r->expiry, c, r->node, err);
+
+        if (rc != LS_OK || r->expiry.active || c->map != NULL) {
+            return rc;
+        }
+    }
     r->first = r->batch.size == 0 ? r->transaction->seqno : r->first;
     if (c->event.type == LS_EVENT_TABLE_MAP) {
         ls_ctl_buf_bytes(&r->maps, c->event.bytes, c->event.size);
         ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    } else if (c->map == NULL && c->text == NULL && !ls_variables_add(&r->variables, &c->event)) {
+        return ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
     }
     return c->map != NULL                    ? add_rows(r, c, err)
            : c->event.type == LS_EVENT_QUERY ? execute(r, c, err)
@@ -223,5 +262,6 @@ enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct l
     }
     ls_ctl_buf_free(&r.batch);
     ls_ctl_buf_free(&r.maps);
+    ls_ctl_buf_free(&r.variables);
     return rc;
 }

@@ -2,6 +2,7 @@
 #include "plugin/ctl/backup/route.h"
 
 #include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/backup/variables.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
@@ -23,16 +24,19 @@ static bool is_latest(const struct ls_restore_goal *goal)
 
 static bool is_before_goal(const struct ls_restore_goal *goal, const struct ls_backup *b)
 {
-    return b->exact_from <= goal->seqno && b->finished_s < goal->time_s &&
+    return b->record != NULL && b->exact_from <= goal->seqno && b->finished_s < goal->time_s &&
            (goal->backup == NULL || strcmp(goal->backup, b->name) == 0);
 }
 
-/* Variables of statement-based replication are the only other events that a write-set can have. */
 static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     const struct ls_transaction *t = ctx;
+    struct ls_ctl_buf sql = {0};
+    bool known = c->map != NULL || c->text != NULL || c->event.type == LS_EVENT_TABLE_MAP ||
+                 ls_variables_add(&sql, &c->event);
 
-    if (c->map == NULL && c->text == NULL && c->event.type != LS_EVENT_TABLE_MAP) {
+    ls_ctl_buf_free(&sql);
+    if (!known) {
         return ls_error_set(err, LS_E_PROTO,
                             "seqno %" PRId64 " has an event of type %u, which cannot be replayed",
                             t->seqno, c->event.type);

@@ -2,8 +2,12 @@
 #include "plugin/ctl/backup/scratch.h"
 
 #include "plugin/ctl/backup/argv.h"
+#include "plugin/ctl/backup/scheduled.h"
+#include "plugin/ctl/backup/settings.h"
+#include "plugin/ctl/backup/zone.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
@@ -30,7 +34,7 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
                                         "--skip-symbolic-links",
                                         "--event-scheduler=OFF",
                                         "--max-allowed-packet=1G",
-                                        "--innodb-undo-directory=.",
+                                        "--ignore-db-dirs=lost+found",
                                         "--innodb-buffer-pool-size=512M",
                                         "--innodb-flush-log-at-trx-commit=0",
                                         "--innodb-doublewrite=0",
@@ -38,8 +42,7 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
                                         "--loose-skip-strict-password-validation",
                                         NULL};
     struct ls_argv a = {0};
-    const char *name;
-    json_t *value;
+    char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
 
     ls_argv_add(&a, "mariadbd");
     ls_argv_add(&a, "--defaults-file=%s/backup-my.cnf", s->datadir);
@@ -48,11 +51,8 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
     ls_argv_add(&a, "--pid-file=%s/pid", s->dir);
     ls_argv_add(&a, "--tmpdir=%s", s->dir);
     ls_argv_add_all(&a, fixed);
-    json_object_foreach(json_object_get(s->backup->record, "settings"), name, value)
-    {
-        ls_argv_add(&a, "--loose-%s=%s", name,
-                    json_is_string(value) ? json_string_value(value) : "");
-    }
+    ls_argv_add(&a, "--server-id=%s", server_id != NULL ? server_id : "1");
+    free(server_id);
     ls_argv_add_all(&a, purpose->items);
     ls_argv_free(purpose);
     for (size_t i = 0; i < s->options->count; i++) {
@@ -60,8 +60,8 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
 
         ls_argv_add(&a, "--%s", option + strspn(option, "-"));
     }
-    enum ls_rc rc =
-        ls_child_start(&(struct ls_child_plan){a.items, s->output, NULL, s->datadir}, &s->pid, err);
+    enum ls_rc rc = ls_child_start(&(struct ls_child_plan){a.items, s->output, s->zone, s->datadir},
+                                   &s->pid, err);
     s->pid = rc == LS_OK ? s->pid : 0;
     ls_argv_free(&a);
     return rc;
@@ -73,7 +73,7 @@ static enum ls_rc report_exit(struct ls_scratch *s, struct ls_error *err)
     return ls_error_set(err, LS_E_IO, "mariadbd has failed on the restored files");
 }
 
-static enum ls_rc log_in(struct ls_scratch *s, struct ls_error *err)
+enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err)
 {
     bool succeeded;
 
@@ -111,7 +111,7 @@ static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err
 /* The password suits the plugins that check its strength. */
 enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
 {
-    static char password[64];
+    static char password[64], socket[sizeof(s->node->address)]; /* a login may outlive s */
     enum ls_rc rc = ls_service_temp_dir(&s->dir, err);
 
     if (rc != LS_OK) {
@@ -121,13 +121,19 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
              ls_os_random());
     char *init = ls_ctl_format("%s/init.sql", s->dir),
          *address = ls_ctl_format("%s/socket", s->dir);
-    char *sql = ls_ctl_format("CREATE OR REPLACE USER " ACCOUNT " IDENTIFIED BY '%s';\n"
+    char *sql = ls_ctl_format("SET old_passwords = 0;\nCREATE OR REPLACE USER " ACCOUNT
+                              " IDENTIFIED BY '%s';\n"
                               "GRANT ALL ON *.* TO " ACCOUNT " WITH GRANT OPTION;\n",
                               password);
     s->output = ls_ctl_format("%s/output", s->dir);
     s->node = ls_ctl_node_new(address);
-    ls_ctl_login = (struct ls_ctl_login){.user = LS_SCRATCH_USER, .password = password};
+    memcpy(socket, s->node->address, sizeof(socket));
+    ls_ctl_login.scratch_socket = socket;
+    ls_ctl_login.scratch_user = LS_SCRATCH_USER;
+    ls_ctl_login.scratch_password = password;
     rc = ls_file_replace(init, sql, strlen(sql), err);
+    rc = rc != LS_OK ? rc : ls_zone_write(s->backup->record, s->dir, &s->zone, err);
+    rc = rc != LS_OK ? rc : ls_settings_write(s->backup->record, s->options, s->datadir, err);
     rc = rc != LS_OK ? rc : ls_folder_give(s->dir, s->datadir, err);
     if (rc == LS_OK) {
         struct ls_argv purpose = {0};
@@ -138,11 +144,12 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
     free(init);
     free(address);
     free(sql);
-    if (rc == LS_OK && ls_ctl_login_prepare() != LS_CTL_OK) {
-        rc = ls_error_set(err, LS_E_IO, "the client library cannot be started");
-    }
-    rc = rc != LS_OK ? rc : log_in(s, err);
-    return rc != LS_OK ? rc : check_version(s, err);
+    rc = rc != LS_OK ? rc : ls_scratch_log_in(s, err);
+    rc = rc != LS_OK ? rc : check_version(s, err);
+    rc = rc != LS_OK ? rc : ls_zone_check(s->backup->record, s->node, err);
+    rc = rc != LS_OK ? rc : ls_settings_apply(s->backup->record, s->options, s->node, err);
+    rc = rc != LS_OK ? rc : ls_scheduled_apply(s->backup->record, s->node, err);
+    return rc != LS_OK ? rc : ls_scratch_log_in(s, err);
 }
 
 static enum ls_rc await_exit(struct ls_scratch *s, struct ls_error *err)
@@ -190,7 +197,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                 "gmcast.listen_addr=tcp://127.0.0.1:%u",
                 port, port);
     rc = launch(s, &purpose, err);
-    while (rc == LS_OK && (rc = log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
+    while (rc == LS_OK && (rc = ls_scratch_log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
         rc = ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
     }
     return rc;
@@ -224,14 +231,13 @@ static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err
     return rc;
 }
 
-/* On a new connection, since replayed statements have changed the session's settings. */
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
 {
     static const char *const forget[] = {"DELETE FROM mysql.wsrep_streaming_log",
                                          "DELETE FROM mysql.wsrep_cluster_members",
                                          "DELETE FROM mysql.wsrep_cluster", NULL};
     static const char *const leave[] = {"DROP USER " ACCOUNT, NULL};
-    enum ls_rc rc = log_in(s, err);
+    enum ls_rc rc = ls_scheduled_adopt(s->node, err);
 
     rc = rc != LS_OK ? rc : stop_after(s, forget, err);
     rc = rc != LS_OK ? rc : bootstrap(s, err);
@@ -260,4 +266,6 @@ void ls_scratch_close(struct ls_scratch *s)
     }
     free(s->dir);
     free(s->output);
+    free(s->zone);
+    *s = (struct ls_scratch){0};
 }

@@ -15,13 +15,17 @@ struct ls_scratch {
     struct ls_ctl_node *node;
 
     char *dir, *output; /* temporary */
+    char *zone;         /* for its environment */
     int pid;            /* 0: it does not run */
 };
 
+/* With the settings and the time zone that the backup has recorded. */
 enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err);
+/* Gives s->node a new session. */
+enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err);
 /* Makes the database the only node of a new cluster, whose state UUID it returns, and stops it. */
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err);
-/* Kills the server if it still runs. */
+/* Kills the server if it still runs. May be repeated. */
 void ls_scratch_close(struct ls_scratch *s);
 
 #endif

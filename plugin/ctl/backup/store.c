@@ -1,7 +1,6 @@
 /* See store.h. */
 #include "plugin/ctl/backup/store.h"
 
-#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
@@ -10,13 +9,11 @@
 #include "wsrep/service/service.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define RECORD "backup.json"
-#define JSON_BYTES_MAX (1 << 20)
-#define BLOCK_BYTES ((size_t)1 << 20)
+#define JSON_BYTES_MAX (1 << 28)
 #define RESERVE_BYTES ((uint64_t)1 << 30)
 #define OUTPUT_BYTES_SHOWN 1500
 
@@ -130,10 +127,11 @@ static void free_backup(struct ls_backup *b)
 {
     free(b->name);
     free(b->dir);
+    free(b->damage);
     json_decref(b->record);
 }
 
-enum ls_rc ls_backups_list(const char *store, bool unfinished_too, struct ls_backups *out,
+enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
                            struct ls_error *err)
 {
     char *dir = ls_ctl_format("%s/backups", store);
@@ -147,11 +145,16 @@ enum ls_rc ls_backups_list(const char *store, bool unfinished_too, struct ls_bac
     }
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
         struct ls_backup *b = &out->items[out->count];
+        struct ls_error why;
 
         *b = (struct ls_backup){.name = ls_ctl_format("%s", list.names[i]),
                                 .dir = ls_ctl_format("%s/%s", dir, list.names[i])};
-        rc = read_record(b, err);
-        if (b->record != NULL || unfinished_too) {
+        if (read_record(b, &why) != LS_OK) {
+            json_decref(b->record);
+            b->record = NULL;
+            b->damage = ls_ctl_format("%s", why.text);
+        }
+        if (b->record != NULL || unusable_too) {
             out->count++;
         } else {
             free_backup(b);
@@ -162,6 +165,21 @@ enum ls_rc ls_backups_list(const char *store, bool unfinished_too, struct ls_bac
     return rc;
 }
 
+bool ls_backups_warn(const struct ls_backups *list)
+{
+    bool newest = false;
+
+    for (size_t i = 0; i < list->count; i++) {
+        const struct ls_backup *b = &list->items[i];
+
+        if (b->damage != NULL) {
+            ls_ctl_warn("Backup %s cannot be used: %s", b->name, b->damage);
+        }
+        newest = b->damage != NULL || (newest && b->record == NULL);
+    }
+    return newest;
+}
+
 void ls_backups_free(struct ls_backups *list)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -169,70 +187,6 @@ void ls_backups_free(struct ls_backups *list)
     }
     free(list->items);
     *list = (struct ls_backups){0};
-}
-
-struct digest {
-    const char *copy;
-    uint8_t *block;
-    uint64_t sum; /* of each entry's hash, so that the order of the walk does not matter */
-    int64_t done, total;
-};
-
-/* to is -1 without a copy. */
-static enum ls_rc digest_bytes(struct digest *d, const struct ls_folder_entry *e, int from, int to,
-                               uint64_t *hash, struct ls_error *err)
-{
-    enum ls_rc rc = LS_OK;
-    size_t got = BLOCK_BYTES;
-
-    for (uint64_t at = 0; rc == LS_OK && got == BLOCK_BYTES; at += got) {
-        if (ls_ctl_interrupted()) {
-            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-        }
-        rc = ls_file_read_at(from, d->block, BLOCK_BYTES, at, &got, e->path, err);
-        if (rc == LS_OK && to >= 0) {
-            rc = ls_file_write_at(to, d->block, got, at, d->copy, err);
-        }
-        *hash = ls_hash64_seeded(d->block, rc == LS_OK ? got : 0, *hash);
-        d->done += (int64_t)got;
-        ls_ctl_progress(d->done, d->total, "bytes", "%s the backup",
-                        to >= 0 ? "Copying" : "Checking");
-    }
-    return rc;
-}
-
-static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
-{
-    struct digest *d = ctx;
-    char *copy = d->copy != NULL ? ls_ctl_format("%s/%s", d->copy, e->relative) : NULL;
-    uint64_t hash = ls_hash64(e->relative, strlen(e->relative));
-    enum ls_rc rc = LS_OK;
-    int from = -1, to = -1;
-
-    if (copy != NULL) {
-        rc = e->is_dir ? ls_folder_make(copy, err) : ls_folder_create_file(copy, &to, err);
-    }
-    if (rc == LS_OK && !e->is_dir &&
-        (rc = ls_file_open(e->path, LS_FILE_READ, &from, err)) == LS_OK) {
-        rc = digest_bytes(d, e, from, to, &hash, err);
-    }
-    d->sum += hash;
-    ls_file_close(from);
-    ls_file_close(to);
-    free(copy);
-    return rc;
-}
-
-enum ls_rc ls_backup_digest(const char *dir, const char *copy, int64_t total,
-                            struct ls_ctl_short *out, struct ls_error *err)
-{
-    struct digest d = {.copy = copy, .block = ls_ctl_alloc(BLOCK_BYTES), .total = total};
-    enum ls_rc rc = ls_folder_walk(dir, digest_entry, &d, err);
-
-    ls_ctl_progress_end();
-    snprintf(out->text, sizeof(out->text), "%016" PRIx64, d.sum);
-    free(d.block);
-    return rc;
 }
 
 static enum ls_rc add_size(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)

@@ -1,6 +1,7 @@
 /* The directory that backups and the log are kept in:
  *
  *     backups/TIME/data/        a prepared mariabackup
+ *     backups/TIME/files.json   its checksums (digest.h)
  *     backups/TIME/backup.json  written last; without it, the backup is unfinished
  *     backups/lock              held while a backup is taken or pruned
  *     log/NUMBER/               the timelines (timelines.h)
@@ -26,7 +27,8 @@ char *ls_store_choose(const struct ls_ctl_list *arguments);
 
 struct ls_backup {
     char *name, *dir;
-    json_t *record;        /* backup.json; NULL: it is unfinished */
+    json_t *record;        /* backup.json; NULL: it is unfinished or damaged */
+    char *damage;          /* not NULL: why backup.json cannot be read */
     struct ls_log_pos pos; /* of its database in the log. The chain hash proves its history */
     int64_t log_after;     /* streaming transactions that were open need the log after this seqno */
     /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it
@@ -40,17 +42,15 @@ struct ls_backups {
     size_t count;
 };
 
-/* A record that cannot be read is an error. Free the list in any case. */
-enum ls_rc ls_backups_list(const char *store, bool unfinished_too, struct ls_backups *out,
+/* unusable_too: also those without a record. Free the list in any case. */
+enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
                            struct ls_error *err);
+/* Warns of each damaged record. True: that of the newest finished backup is one. */
+bool ls_backups_warn(const struct ls_backups *list);
 void ls_backups_free(struct ls_backups *list);
 /* Adds the position to the record, and writes it. */
 enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err);
 
-/* Covers the names and contents of all files below the directory. With `copy`, which must exist,
- * they are also copied there. */
-enum ls_rc ls_backup_digest(const char *dir, const char *copy, int64_t total,
-                            struct ls_ctl_short *out, struct ls_error *err);
 int64_t ls_backup_size(const char *dir);
 
 /* Waits a second at most. LS_E_BUSY: another process has it. part: "backups" or "log". */

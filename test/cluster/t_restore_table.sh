@@ -1,0 +1,77 @@
+# restore --table brings dropped and ruined tables into a running cluster, with exact values, foreign keys and triggers.
+# shellcheck disable=SC2016 # backticks quote names
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/backup.sh"
+test_begin
+must cluster_start 2
+restores() { exits_with "$1" connected 1 restore "$LS_WORK/archive" --before "$mistake" --yes --json "${@:2}"; }
+on_second() { sql 2 "SET wsrep_sync_wait = 15, NAMES utf8mb4; USE shop; $1"; }
+state() {
+    local table
+    for table in orders items '`odd ``.name`'; do
+        on_second "SHOW CREATE TABLE $table; CHECKSUM TABLE $table" | sed 's/ AUTO_INCREMENT=[0-9]*//'
+    done
+    on_second "SHOW TABLES; SELECT trigger_name, event_object_table, action_order, action_statement, definer, sql_mode
+        FROM information_schema.triggers WHERE trigger_schema = 'shop' ORDER BY 1"
+}
+must backs_up 0 1
+must client 1 --default-character-set=utf8mb4 <<'SQL'
+CREATE DATABASE shop;
+USE shop;
+CREATE TABLE customers (id INT PRIMARY KEY);
+CREATE TABLE audit (id INT AUTO_INCREMENT PRIMARY KEY);
+CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, customer INT, follows INT, price INT COMMENT ', CONSTRAINT `x` FOREIGN KEY',
+    FOREIGN KEY (customer) REFERENCES customers (id), CONSTRAINT chain FOREIGN KEY (follows) REFERENCES orders (id) ON DELETE SET NULL,
+    CHECK (price >= 0));
+CREATE TABLE items (id INT PRIMARY KEY, `order` INT, FOREIGN KEY (`order`) REFERENCES orders (id) ON DELETE CASCADE);
+CREATE TABLE `odd ``.name` (id INT PRIMARY KEY, f FLOAT, d DOUBLE, b BIT(64), e ENUM('2', '1'), s SET('a', 'b'), y YEAR, at TIMESTAMP(6) NULL,
+    day DATE, l VARCHAR(9) CHARSET latin1, w TEXT CHARSET utf16, raw LONGBLOB, g POINT, ip INET6, u UUID, j JSON, hidden INT INVISIBLE DEFAULT 1,
+    twice INT AS (id * 2) STORED);
+CREATE TABLE versions (id INT PRIMARY KEY) WITH SYSTEM VERSIONING;
+SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ANSI_QUOTES';
+INSERT INTO customers VALUES (1);
+INSERT INTO orders SELECT seq, 1, NULL, seq FROM seq_0_to_2499;
+INSERT INTO items SELECT seq, seq FROM seq_1_to_10;
+INSERT INTO `odd ``.name` VALUES (1, 1.0000001, 1e0 / 3, ~0, '1', 'a,b', 0, '2026-11-01 01:30:00.5', '0000-00-00', 'é''\\', '😀',
+    REPEAT(X'00FFE25C27', 200000), POINT(1, 2), '::1', UUID(), '{"a": "é"}', DEFAULT);
+INSERT INTO `odd ``.name` (id, hidden, e) VALUES (2, 7, 'invalid');
+CREATE DEFINER = app@'%' TRIGGER shop.adds BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW."price" = NEW.price + CHAR_LENGTH('é');
+CREATE TRIGGER doubles BEFORE INSERT ON orders FOR EACH ROW PRECEDES adds SET NEW.price = NEW.price * 2;
+CREATE TRIGGER audits AFTER INSERT ON orders FOR EACH ROW INSERT INTO audit VALUES ();
+SQL
+before=$(state)
+mistake=$(($(status 1 wsrep_last_committed) + 1))
+must sql 1 'USE shop; DELETE FROM orders WHERE id < 5; UPDATE orders SET price = 0; DROP TABLE `odd ``.name`; INSERT INTO orders VALUES (9000, 1, NULL, 1)'
+must archive_all 1
+ruined=$(on_second "CHECKSUM TABLE orders; SHOW TABLES")
+
+expect "a name needs its database" restores 2 --table orders
+expect "--yes alone overwrites nothing" restores 4 --table shop.orders
+expect "nor does a dry run" restores 0 --table shop.orders --replace --dry-run
+expect "a table that did not exist is refused" restores 4 --table shop.orders --table shop.item --replace
+expect "by name" ctl_said "there was no table"
+expect "so is one whose history would be lost" restores 4 --table shop.versions --replace
+must sql 1 "USE shop; ALTER TABLE orders ADD code INT UNIQUE; CREATE TABLE newer (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES orders (code))"
+expect "and one that a newer foreign key would not fit" restores 4 --table shop.orders --replace
+expect "which is named" ctl_said "does not fit the restored"
+must sql 1 "USE shop; DROP TABLE newer; ALTER TABLE orders DROP code"
+expect_same "nothing has changed" "$ruined" "$(on_second "CHECKSUM TABLE orders; SHOW TABLES")"
+
+must restores 0 --table shop.orders --table shop.items --table 'shop.`odd ``.name`' --replace
+expect_same "the other node has the tables as they were, with the rows that a cascade deleted" "$before" "$(state)"
+expect_same "the copying has fired no trigger" 1 "$(on_second "SELECT COUNT(*) FROM audit")"
+expect_same "triggers fire in their order, and no id is used again" 11 \
+    "$(on_second "INSERT INTO orders (price) VALUES (5); SELECT price FROM orders WHERE id > 9000")"
+
+must sql 2 "USE shop; INSERT INTO items SELECT 99, MAX(id) FROM orders; SET foreign_key_checks = 0; DROP TABLE orders"
+expect "a later row without its parent is a problem" restores 1 --table shop.orders
+expect_same "which the printed query lists" 99 "$(on_second "$(sed -n 's/.*To list them: //p' "$LS_WORK/ctl.err")" | cut -f 1)"
+expect_same "a child that stayed follows the restored table" 0 "$(on_second "DELETE FROM orders WHERE id = 7; SELECT COUNT(*) FROM items WHERE id = 7")"
+
+must restores 0 --table shop.orders --as shop.old
+expect_same "under another name it has keys and triggers of its own" "2500 old_chain old old_ibfk_1 customers old_adds old_audits old_doubles" \
+    "$(on_second "SELECT COUNT(*) FROM old; SELECT constraint_name, referenced_table_name FROM information_schema.referential_constraints
+        WHERE table_name = 'old' ORDER BY 1; SELECT trigger_name FROM information_schema.triggers WHERE event_object_table = 'old' ORDER BY 1" | xargs)"
+must restores 0 --table shop.customers --as rescued.customers
+expect "the nodes are equal" tables_equal "1 2" shop.orders shop.items shop.old rescued.customers
