@@ -101,4 +101,4 @@ head -c 24576 /dev/zero >"$(node_dir 2)/data/tc.log"
 server_owns "$(node_dir 2)/data/tc.log"
 log_mark 2
 launch_bare 2
-expect "damaged files after a crash: an SST follows" wait_until 60 log_adds 2 "SST received:"
+expect "damaged files after a crash: an SST follows" wait_until 60 log_adds 2 "SST received"
