@@ -28,6 +28,7 @@ LC_ALL=C sed 's/error_handler_hook/error_handler_hoo_/' "$(command -v mariadbd)"
 chmod -R 755 "$LS_WORK/bin"
 must node_start 1 --wsrep-new-cluster
 NODE_PRELOAD=$LS_WORK/lag_sync.so must node_start 2
+# shellcheck disable=SC2031 # node_launch extends PATH for its server only
 PATH=$LS_WORK/bin:$PATH must node_start 3
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (id INT AUTO_INCREMENT PRIMARY KEY, b LONGBLOB)"
 for i in $(seq 12); do must sql 1 "INSERT INTO d.t (b) VALUES (REPEAT('x', 1 << 20))"; done
