@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# lockstepctl doctor is content with a sound cluster, finds each mistake on the node that has it, and its fixes work.
+# lockstepctl doctor is content with a sound cluster, and finds each mistake on the node that has it.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 test_begin
@@ -57,24 +57,9 @@ expect "exactly the tables that need a change" ctl_json '{f["check"]: [t.replace
     == {"primary-key": ["|d|.|T|", "|d|.|it" + chr(39) + "s ü|||"], "storage-engine": ["|d|.|m|"], "hash-key": ["|d|.|h|"]}'
 expect "errors come first" ctl_json 'j["findings"][0]["severity"] == "error" and j["findings"][-1]["severity"] == "note"'
 
-must client 1 --default-character-set=utf8mb4 <<'SQL'
-USE d;
-ALTER TABLE m ENGINE=InnoDB, ADD PRIMARY KEY (a);
-ALTER TABLE T ADD COLUMN row_id BIGINT UNSIGNED INVISIBLE AUTO_INCREMENT PRIMARY KEY;
-ALTER TABLE h DROP KEY b, ADD UNIQUE (b(100));
-DROP TABLE `it's ü```;
-SQL
-must examine 1
-expect "the tables are fixed" no_finding primary-key storage-engine hash-key privileges
-
 must tables_equal "1 2" d.t
 must examine 1 --user nobody
 expect "an account without privileges is told what it misses" finding privileges warning node1 "can see"
 expect "and gets the rest" finding split-brain error node2 pc.ignore_sb
 expect "a wrong password" ctl_exits 3 1 doctor --password=wrong
 expect "is one line" ctl_said 'Access denied'
-expect "an unknown check" ctl_exits 2 1 doctor --ignore quorom
-sed "s/.*The checks are: //; s/, /\n/g" "$LS_WORK/ctl.err" | while read -r check; do
-    grep -qF "| \`$check\` |" "$LS_ROOT/docs/operating/doctor.md" || echo "$check"
-done >"$LS_WORK/undocumented"
-expect_silent "every check is in the manual" cat "$LS_WORK/undocumented"

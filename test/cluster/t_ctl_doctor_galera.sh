@@ -25,6 +25,21 @@ expect "nothing of Lockstep's own is asked for" no_finding status-plugin double-
 
 expect "tls status" ctl_exits 1 1 tls status
 expect "sees TLS" ctl_said '^node1 +on +(19|20) '
+
+as_printed durability "" 1
+must ctl_exits 0 1 doctor --key-sql d.t
+must cp "$LS_WORK/ctl.out" "$LS_WORK/key.sql"
+follow primary-key "" --key-sql client 1 -e "source $LS_WORK/key.sql"
+consult() { examine_files 1; }
+advised sst-encryption "clear text" "Set ssl-mode=VERIFY_CA, tkey, tcert and tca in [sst]"
+must sql 1 "SET GLOBAL wsrep_sst_method=mariabackup"
+printf '%s\n' "[sst]" ssl-mode=VERIFY_CA "tkey=$LS_WORK/ca/all/key.pem" "tcert=$LS_WORK/ca/all/cert.pem" "tca=$LS_WORK/ca/all/ca.pem" \
+    >>"$(node_dir 1)/my.cnf"
+cured
+advised certificate "cannot be read" "Run doctor on that node, through its socket"
+consult() { examine 2 --node "$(node_dir 2)/sock"; }
+cured
+
 expect "verify" ctl_exits 0 1 verify
 must sql 2 "SET wsrep_on=OFF; UPDATE d.t SET a = 2"
 expect "finds a row" ctl_exits 1 1 verify

@@ -204,7 +204,8 @@ static const struct shared {
     enum source source;
     enum ls_doctor_severity severity;
     const char *name;
-    const char *unset; /* the value of an option that Lockstep shows only once it is set */
+    const char *unset; /* the value of an option that Lockstep shows only once it is set, or the one
+                          that a server without the variable acts on */
     const char *effect;
 } shared[] = {
     {STATUS, LS_DOCTOR_ERROR, "wsrep_cluster_state_uuid", NULL, "These are separate clusters"},
@@ -213,6 +214,7 @@ static const struct shared {
      "The nodes can disagree about which of them is inconsistent"},
     {VARIABLE, LS_DOCTOR_WARNING, "character_set_server", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "collation_server", NULL, DDL_DIFFERS},
+    {VARIABLE, LS_DOCTOR_WARNING, "character_set_collations", "", DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_strict_mode", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_default_row_format", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "explicit_defaults_for_timestamp", NULL, DDL_DIFFERS},
@@ -256,6 +258,7 @@ static char *shared_value(const struct ls_ctl_node *n, const struct shared *s)
     }
     const char *value =
         json_string_value(json_object_get(s->source == STATUS ? n->status : n->variables, s->name));
+    value = value != NULL ? value : s->unset;
     if (value == NULL ||
         (s->source == STATUS && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary"))) {
         return NULL;
@@ -300,6 +303,29 @@ static size_t list_groups(const struct ls_doctor *d, const struct shared *s, cha
     return groups;
 }
 
+static const char *fix_of(const struct shared *s)
+{
+    if (strstr(s->name, "version") != NULL) {
+        return "Finish the upgrade.";
+    }
+    if (s->source == STATUS) {
+        return "Check --node, and each node's wsrep_cluster_address.";
+    }
+    if (strcmp(s->name, "character_set_collations") == 0) {
+        return "Set character_set_collations='' in the option file of each node of MariaDB 11, and "
+               "restart it. `lockstepctl verify` finds the tables that differ already.";
+    }
+    if (strcmp(s->name, "lower_case_table_names") == 0 ||
+        strcmp(s->name, "innodb_page_size") == 0) {
+        return "Use one value on all nodes. The data files depend on it, so rebuild each node that "
+               "you change, from an empty data directory.";
+    }
+    /* Appliers keep the values that they began with. */
+    return strcmp(s->effect, DDL_DIFFERS) == 0 ? "Use one value in the option files of all nodes, "
+                                                 "and restart those that you change."
+                                               : "Use one value on all nodes.";
+}
+
 static void check_differences(struct ls_doctor *d)
 {
     char **values = ls_ctl_alloc((d->cluster->count + 1) * sizeof(*values));
@@ -310,11 +336,7 @@ static void check_differences(struct ls_doctor *d)
             values[i] = shared_value(d->cluster->nodes[i], s);
         }
         if (list_groups(d, s, values, &text) > 1) {
-            const char *fix = strstr(s->name, "version") != NULL ? "Finish the upgrade."
-                              : s->source == STATUS
-                                  ? "Check --node, and each node's wsrep_cluster_address."
-                                  : "Use one value on all nodes.";
-            ls_doctor_report(d, NULL, s->severity, fix, "%s is %s. %s.", s->name, text.text,
+            ls_doctor_report(d, NULL, s->severity, fix_of(s), "%s is %s. %s.", s->name, text.text,
                              s->effect);
         }
         ls_ctl_buf_free(&text);

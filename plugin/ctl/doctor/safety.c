@@ -85,19 +85,26 @@ static void check_bootstrap(struct ls_doctor *d, const struct ls_ctl_node *n)
     free(configured);
 }
 
+/* Appliers and open sessions keep the values that they began with. */
+#define RESTART ", and restart"
+#define COMPARE ", reconnect the clients, and compare the nodes with `lockstepctl verify`"
+
 static const struct required {
     const char *name, *value;
     enum ls_doctor_severity severity;
     const char *otherwise;
+    const char *then; /* what else the fix takes */
 } required[] = {
-    {"wsrep_on", "ON", LS_DOCTOR_ERROR, "Writes on this node are not replicated"},
-    {"binlog_format", "ROW", LS_DOCTOR_ERROR, "Statements can have another result on each node"},
+    {"wsrep_on", "ON", LS_DOCTOR_ERROR, "Writes on this node are not replicated", COMPARE},
+    {"binlog_format", "ROW", LS_DOCTOR_ERROR, "Statements can have another result on each node",
+     COMPARE},
     {"default_storage_engine", "InnoDB", LS_DOCTOR_WARNING,
-     "The rows of new tables are not replicated"},
+     "The rows of new tables are not replicated", RESTART},
     {"innodb_autoinc_lock_mode", "2", LS_DOCTOR_WARNING,
-     "Inserts can deadlock with appliers on the AUTO_INCREMENT lock"},
-    {"wsrep_osu_method", "TOI", LS_DOCTOR_WARNING, "DDL changes only this node"},
-    {"wsrep_certify_nonpk", "ON", LS_DOCTOR_WARNING, "Writes to tables without a primary key fail"},
+     "Inserts can deadlock with appliers on the AUTO_INCREMENT lock", RESTART},
+    {"wsrep_osu_method", "TOI", LS_DOCTOR_WARNING, "DDL changes only this node", COMPARE},
+    {"wsrep_certify_nonpk", "ON", LS_DOCTOR_WARNING, "Writes to tables without a primary key fail",
+     ""},
 };
 
 static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_node *n)
@@ -105,7 +112,7 @@ static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_
     for (size_t i = 0; i < sizeof(required) / sizeof(required[0]); i++) {
         const struct required *r = &required[i];
         if (ls_doctor_variable_is_not(n, r->name, r->value)) {
-            char *fix = ls_ctl_format("Set %s=%s.", r->name, r->value);
+            char *fix = ls_ctl_format("Set %s=%s%s.", r->name, r->value, r->then);
             ls_doctor_report(d, n, r->severity, fix, "%s is %s. %s.", r->name,
                              ls_ctl_variable(n, r->name), r->otherwise);
             free(fix);
@@ -145,14 +152,16 @@ static void check_applier_timeouts(struct ls_doctor *d, const struct ls_ctl_node
 
     if (statement_s > 0) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         "Set it to 0, and limit accounts: ALTER USER ... WITH MAX_STATEMENT_TIME.",
+                         "Set it to 0 and restart, since running appliers keep their value. Limit "
+                         "accounts instead: ALTER USER ... WITH MAX_STATEMENT_TIME.",
                          "The global max_statement_time is %g s. It also aborts an applier that "
                          "waits for a lock; the node then leaves and needs an SST.",
                          statement_s);
     }
     if (lock_s < SHORT_LOCK_WAIT_S) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         "Set it to its default, 86400, and lower it in sessions.",
+                         "Set it to its default, 86400, and restart, since running appliers keep "
+                         "their value. Lower it in sessions instead.",
                          "The global lock_wait_timeout is %g s. It also aborts an applier that "
                          "waits for a lock; the node then leaves and needs an SST.",
                          lock_s);
@@ -202,10 +211,13 @@ static void check_archive(struct ls_doctor *d)
     {
         bool warning = json_is_true(json_object_get(finding, "warning"));
 
-        ls_doctor_report(d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
-                         warning ? "See the journal of lockstep-archive.service on each node."
-                                 : "'lockstepctl restore --dry-run' checks the archive.",
-                         "%s.", ls_ctl_json_get(finding, "text"));
+        ls_doctor_report(
+            d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
+            warning ? "Take a backup with `lockstepctl backup` if there is none or the archive has "
+                      "a gap. Start lockstep-archive.service on each node, and see its journal."
+                    : "'lockstepctl restore --to latest --datadir NEW_DIR --dry-run' checks the "
+                      "archive.",
+            "%s.", ls_ctl_json_get(finding, "text"));
     }
     json_decref(findings);
 }

@@ -15,6 +15,7 @@
 #define MIN_LATENCIES 100
 #define SHORT_WINDOW_S 3600
 #define LOW_DISK_BYTES (1024.0 * 1024 * 1024)
+#define DEFAULT_GCACHE_BYTES (128.0 * 1024 * 1024)
 #define SMALL_LOG_BYTES (1024.0 * 1024 * 1024)
 
 static double status_number(const struct ls_ctl_node *n, const char *name)
@@ -70,11 +71,14 @@ static void check_slow_settings(struct ls_doctor *d, const struct ls_ctl_node *n
                          "Debug logging is on. It slows commits and fills the error log.");
     }
     if (ls_doctor_flag_is(n, "cert.optimistic_pa", false) && n->provider == LS_CTL_LOCKSTEP) {
-        ls_doctor_report(d, n, LS_DOCTOR_NOTE, "Remove it from wsrep_provider_options.",
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
+                         "Remove it from wsrep_provider_options and restart, unless a table has a "
+                         "unique key USING HASH.",
                          "cert.optimistic_pa is off, so fewer write-sets are applied in parallel.");
     }
     if (ls_doctor_option_number(n, "fc.time_limit", 1) == 0) {
-        ls_doctor_report(d, n, LS_DOCTOR_NOTE, "Remove it from wsrep_provider_options.",
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
+                         "Remove it from wsrep_provider_options, and restart.",
                          "fc.time_limit is 0, so this node can throttle the cluster indefinitely.");
     }
 }
@@ -100,13 +104,13 @@ static void check_conflicts(struct ls_doctor *d, const struct ls_ctl_node *n)
     double share = lost / (lost + status_number(n, "wsrep_local_commits") + 1);
 
     if (lost >= MIN_CONFLICTS && share >= CONFLICT_SHARE) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         n->has_plugin ? "Find the rows with `lockstepctl conflicts`, and write "
-                                         "them on one node only."
-                                       : "Find the rows with wsrep_log_conflicts=ON, and write "
-                                         "them on one node only.",
-                         "%.0f%% of the transactions conflicted with other nodes (error 1213).",
-                         share * 100);
+        ls_doctor_report(
+            d, n, LS_DOCTOR_WARNING,
+            n->has_plugin ? "Find the rows with `lockstepctl conflicts`, and write "
+                            "them on one node only. The count starts again at a restart."
+                          : "Find the rows with wsrep_log_conflicts=ON, and write "
+                            "them on one node only. The count starts again at a restart.",
+            "%.0f%% of the transactions conflicted with other nodes (error 1213).", share * 100);
     }
 }
 
@@ -185,7 +189,9 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
     free(fix);
 }
 
-#define SYNC_FIX "Put its log (gcache.dir) on a faster disk, or on one of its own."
+#define SYNC_FIX                                                                                   \
+    "Stop the node, move its lockstep-* files to a faster disk or to one of their own, set "       \
+    "gcache.dir to that directory, and start it."
 
 static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
@@ -202,7 +208,8 @@ static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
         const json_t *m = json_array_get(members, i);
         if (strcmp(ls_ctl_json_get(m, "role"), "arbitrator") == 0 &&
             ls_doctor_number(m, "sync_ms", 0) >= SLOW_SYNC_MS) {
-            ls_doctor_report(d, NULL, LS_DOCTOR_WARNING, "Put its directory on a faster disk.",
+            ls_doctor_report(d, NULL, LS_DOCTOR_WARNING,
+                             "Stop it, move its directory to a faster disk, and start it.",
                              "A sync takes %.0f ms on the arbitrator %s. Commits wait for that "
                              "while a node is down.",
                              ls_doctor_number(m, "sync_ms", 0), ls_ctl_json_get(m, "name"));
@@ -241,14 +248,20 @@ static void check_log_retention(struct ls_doctor *d, const struct ls_ctl_node *n
     double window_s = ls_doctor_ist_window_s(n);
     double limit = log_limit_bytes(n);
     bool adapts = json_object_get(n->status, "lockstep_log_limit_bytes") != NULL;
-    bool fixed = limit == ls_doctor_option_number(n, "gcache.size", -1);
-    const char *unset = "Remove gcache.size from wsrep_provider_options. The log then keeps a day "
-                        "of writes, within a fifth of the free disk.";
+    /* An unset gcache.size shows its default, which is also the least limit on a small disk.
+     * Release 0.2.0 does not say which it is. */
+    bool fixed = limit == ls_doctor_option_number(n, "gcache.size", -1) &&
+                 (limit != DEFAULT_GCACHE_BYTES ||
+                  ls_ctl_status_is(n, "lockstep_log_sized_by", "gcache.size"));
+    const char *unset = "Remove gcache.size from wsrep_provider_options, and restart. The log then "
+                        "keeps a day of writes, within a fifth of the free disk.";
 
     if (window_s >= 0 && window_s < SHORT_WINDOW_S) {
         char *raise =
-            ls_ctl_format("%s, and restart. An hour takes %s.",
-                          adapts ? "Raise log.disk_share or enlarge the disk" : "Raise gcache.size",
+            ls_ctl_format("%s. An hour takes %s.",
+                          adapts ? "Free space on its disk or enlarge that, leave gcache.size "
+                                   "unset, and raise log.disk_share if need be"
+                                 : "Raise gcache.size, and restart",
                           ls_ctl_bytes((int64_t)(limit / (window_s + 1) * SHORT_WINDOW_S)).text);
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, adapts && fixed ? unset : raise,
                          "The write-set log (%s) holds about %s of writes. A node that is away "

@@ -92,8 +92,9 @@ static void check_storage_engines(struct ls_doctor *d)
 {
     const struct ls_ctl_node *n = ls_doctor_first_synced(d);
     const char *mode = n != NULL ? ls_ctl_variable(n, "wsrep_mode") : "";
-    const char *fix = "ALTER TABLE ... ENGINE=InnoDB. If the nodes have different rows, reload "
-                      "the table afterwards.";
+    const char *fix = "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. Each node "
+                      "still has its own rows: save them with mariadb-dump on each node, and load "
+                      "the right dump on one, which replaces the table on all.";
     char *replicated =
         ls_ctl_format("ENGINE IN ('%s', '%s')", strstr(mode, "REPLICATE_MYISAM") ? "MyISAM" : "-",
                       strstr(mode, "REPLICATE_ARIA") ? "Aria" : "-");
@@ -119,9 +120,11 @@ static void check_hash_keys(struct ls_doctor *d)
                               " FROM information_schema.STATISTICS WHERE " USER_DATABASES
                               " AND NON_UNIQUE = 0 AND INDEX_TYPE = 'HASH'",
                   LS_DOCTOR_WARNING,
-                  "Index a prefix of the column instead, or write the table on one node only.",
+                  "Make a prefix of the column unique instead. Or, to compare whole values byte "
+                  "for byte, a new column: BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE.",
                   "with a unique key USING HASH",
-                  "Two nodes can accept the same value; then a row is lost or a node leaves.");
+                  "Two nodes can accept the same value, or apply its changes out of order; then a "
+                  "row is lost or a node leaves.");
 }
 
 const struct ls_doctor_check ls_doctor_tables_checks[] = {

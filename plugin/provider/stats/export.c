@@ -442,6 +442,8 @@ static void add_retention(struct ls_provider *p, struct text *t)
     more(t, "%u", stats->log_seconds);
     begin(t, "log_limit_bytes");
     more(t, "%llu", (unsigned long long)stats->log_limit_bytes);
+    begin(t, "log_sized_by");
+    more(t, "%s", p->settings.gcache_size_given ? "gcache.size" : "log.disk_share");
     begin(t, "log_encrypted");
     more(t, "%s", log.encrypted ? "ON" : "OFF");
     begin(t, "log_keys");

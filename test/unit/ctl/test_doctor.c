@@ -1,10 +1,12 @@
 /* The thresholds of doctor's checks on counters, which take too long to reach on a real server. */
+#include "plugin/ctl/doctor/nodes.h"
 #include "plugin/ctl/doctor/speed.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -88,6 +90,44 @@ static void missing_and_odd_values_find_nothing(void **state)
     expect_findings("{\"wsrep_evs_repl_latency\": \"0.01/0.22/0.43/0.2/2\"}", "");
 }
 
+static void an_unset_gcache_size_is_not_blamed(void **state)
+{
+    expect_findings("{\"lockstep_log_limit_bytes\": \"134217728\"}", "");
+    expect_findings(
+        "{\"lockstep_log_limit_bytes\": \"134217728\", \"lockstep_log_sized_by\": \"gcache.size\"}",
+        "log-retention");
+}
+
+/* Between a node of 10.11, which lacks the variable, and one of 11.8. */
+static size_t count_differences(const char *collations)
+{
+    struct ls_ctl_node *nodes[] = {ls_ctl_node_new("db1:3306"), ls_ctl_node_new("db2:3306")};
+    struct ls_ctl_cluster c = {.nodes = nodes, .count = 2};
+    struct ls_doctor d = {.cluster = &c, .findings = json_array()};
+    size_t count = 0;
+
+    for (size_t i = 0; i < c.count; i++) {
+        nodes[i]->mysql = mysql_init(NULL);
+        nodes[i]->provider = LS_CTL_GALERA;
+    }
+    nodes[1]->variables = json_pack("{s:s}", "character_set_collations", collations);
+    ls_doctor_run(&d, ls_doctor_nodes_checks, &(struct ls_ctl_list){0});
+    for (size_t i = 0; i < json_array_size(d.findings); i++) {
+        count += strstr(ls_ctl_json_get(json_array_get(d.findings, i), "fix"),
+                        "character_set_collations=''") != NULL;
+    }
+    json_decref(d.findings);
+    ls_ctl_node_free(nodes[0]);
+    ls_ctl_node_free(nodes[1]);
+    return count;
+}
+
+static void two_series_need_the_same_default_collations(void **state)
+{
+    assert_int_equal(count_differences("utf8mb4=utf8mb4_uca1400_ai_ci"), 1);
+    assert_int_equal(count_differences(""), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -95,6 +135,8 @@ int main(void)
         cmocka_unit_test(flow_control_names_only_the_node_that_triggered_it),
         cmocka_unit_test(more_appliers_help_only_with_independent_write_sets),
         cmocka_unit_test(the_log_is_judged_by_the_write_rate),
+        cmocka_unit_test(an_unset_gcache_size_is_not_blamed),
+        cmocka_unit_test(two_series_need_the_same_default_collations),
         cmocka_unit_test(a_nearly_full_disk_is_found),
         cmocka_unit_test(missing_and_odd_values_find_nothing),
     };

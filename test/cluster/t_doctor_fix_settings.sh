@@ -1,0 +1,123 @@
+# shellcheck shell=bash disable=SC2016 # backticks are in the fixes
+# Follows doctor's fixes for settings and tables: each finding goes, and the nodes are equal afterwards.
+# shellcheck source=test/cluster/doctor.sh
+. "$(dirname "$0")/doctor.sh"
+test_begin
+must with_plugin
+must cluster_prepare 2
+configure 2 log-bin log-slave-updates=OFF sync-binlog=0 innodb-autoinc-lock-mode=1 default-storage-engine=Aria lock-wait-timeout=60 \
+    max-statement-time=600 character-set-server=latin2 collation-server=latin2_bin loose-character-set-collations=utf8mb4=utf8mb4_bin
+configure 1 skip-log-bin character-set-server=utf8mb4 collation-server=utf8mb4_general_ci "loose-character-set-collations=''"
+add_options 1 log.sync=none
+add_options 2 "cert.optimistic_pa=no;fc.time_limit=PT0S;pc.ignore_sb=yes;pc.ignore_quorum=yes"
+remove_option 1 gcache.size
+must cluster_launch
+must keys_table 1 t.k
+set_on() { ctl_exits 0 "$1" set "$2"; }
+
+follow durability "" "set innodb_flush_log_at_trx_commit=1" sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=0"
+must client 2 -e "SET wsrep_sync_wait=1; $(yes 'SELECT 1;' | head -n 2000)" >/dev/null
+
+# ---- with a restart ----
+advised durability "" "Remove log.sync=none"
+remove_option 1 log.sync
+advised split-brain pc.ignore_sb "Turn it off in wsrep_provider_options"
+advised split-brain pc.ignore_quorum "Turn it off in wsrep_provider_options"
+advised slow-settings cert.optimistic_pa "Remove it from wsrep_provider_options and restart"
+advised slow-settings fc.time_limit "Remove it from wsrep_provider_options, and restart"
+advised log-retention "limited to gcache.size" "Remove gcache.size from wsrep_provider_options, and restart"
+for option in pc.ignore_sb pc.ignore_quorum cert.optimistic_pa fc.time_limit gcache.size; do remove_option 2 $option; done
+advised causal-reads "" "Add read.mode=lease to wsrep_provider_options and restart"
+add_options 2 read.mode=lease
+as_printed binary-log log_slave_updates 2
+as_printed binary-log sync_binlog 2
+as_printed replication-settings innodb_autoinc_lock_mode 2
+as_printed replication-settings default_storage_engine 2
+advised applier-timeouts max_statement_time "Set it to 0 and restart"
+advised applier-timeouts lock_wait_timeout "Set it to its default, 86400, and restart"
+configure 2 max_statement_time=0 lock_wait_timeout=86400
+advised differences _server "Use one value in the option files of all nodes, and restart"
+configure 2 character-set-server=utf8mb4 collation-server=utf8mb4_general_ci
+if [ -n "$(sql 2 "SHOW VARIABLES LIKE 'character_set_collations'")" ]; then
+    advised differences character_set_collations "Set character_set_collations='' in the option file"
+    configure 2 "character_set_collations=''"
+fi
+must restart_node 2
+must restart_node 1
+must client 2 -e "SET wsrep_sync_wait=1; $(yes 'SELECT 1;' | head -n 2000)" >/dev/null
+cured
+must sql 1 "CREATE DATABASE d; CREATE TABLE d.defaults (v CHAR(1) PRIMARY KEY) CHARSET utf8mb4"
+expect "DDL then has one result" stay_equal 1 2
+
+# ---- without one ----
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
+as_printed double-sync "" 1
+as_printed apply-errors "" 1 2
+must sql 2 "SET GLOBAL innodb_snapshot_isolation=OFF"
+as_printed isolation "" 1 2
+for setting in wsrep_osu_method=RSU wsrep_certify_nonpk=OFF wsrep_forced_binlog_format=STATEMENT wsrep_on=OFF; do
+    must sql 2 "SET GLOBAL $setting"
+    as_printed replication-settings "${setting%=*} is" 2
+done
+cured
+for setting in skip mysqldump "mysqldump, GLOBAL wsrep_sync_wait=1" rsync; do
+    must sql 2 "SET GLOBAL wsrep_sst_method=$setting"
+    as_printed sst-method "is ${setting%,*}" 1 2
+    cured
+done
+follow differences wsrep_sync_wait "Use one value on all nodes" sql 2 "SET GLOBAL wsrep_sync_wait=0"
+must sql 2 "SET GLOBAL unique_checks=OFF, foreign_key_checks=OFF, wsrep_trx_fragment_size=1000, wsrep_slave_threads=1, wsrep_debug=SERVER"
+follow slow-settings Debug "Set wsrep_debug=NONE" sql 2 "SET GLOBAL wsrep_debug=NONE"
+must set_on 2 debug=yes
+follow slow-settings Debug "debug=no in wsrep_provider_options" set_on 2 debug=no
+follow replication-settings unique_checks "Turn them off only in sessions" sql 2 "SET GLOBAL unique_checks=ON, foreign_key_checks=ON"
+follow slow-settings wsrep_trx_fragment_size "Set it to 0" sql 2 "SET GLOBAL wsrep_trx_fragment_size=0"
+follow appliers "" "Raise wsrep_slave_threads" sql 2 "SET GLOBAL wsrep_slave_threads=4"
+must set_on 2 log.retention=PT10M
+follow log-retention log.retention "Raise log.retention" set_on 2 log.retention=PT8H
+
+# ---- tables ----
+convert() {
+    sql 1 "ALTER TABLE d.$1 ENGINE=InnoDB" && sql 2 "SET wsrep_sync_wait=1; SELECT 1" >/dev/null &&
+        mariadb-dump --no-defaults --user=app --socket="$(node_dir 2)/sock" d "$1" >"$LS_WORK/dump" && client 1 d <"$LS_WORK/dump"
+}
+must sql 1 "CREATE TABLE d.m (a INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.m VALUES (1)"
+must sql 2 "SET wsrep_sync_wait=15; INSERT INTO d.m VALUES (2), (3)"
+follow storage-engine "not in InnoDB" "save them with mariadb-dump on each node, and load the right dump on one" convert m
+expect_same "the other node has the rows of the dump" 5 "$(sql 1 "SELECT SUM(a) FROM d.m")"
+for i in 1 2; do must sql $i "SET GLOBAL wsrep_mode=REPLICATE_MYISAM"; done
+must sql 1 "CREATE TABLE d.r (a CHAR(36) PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.r VALUES (UUID())"
+follow storage-engine wsrep_mode "run ALTER TABLE ... ENGINE=InnoDB" convert r
+must sql 1 "CREATE TABLE d.h (a INT PRIMARY KEY, col TEXT UNIQUE); INSERT INTO d.h VALUES (1, 'x')"
+follow hash-key "" "Make a prefix of the column unique" sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col(100))"
+must sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col)"
+digest="BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE"
+follow hash-key "" "$digest" sql 1 "ALTER TABLE d.h DROP KEY col, ADD digest $digest"
+must session_open a 2
+must is_silent session a "SET wsrep_sync_wait=15; BEGIN; INSERT INTO d.h (a, col) VALUES (2, 'y')"
+must sql 1 "INSERT INTO d.h (a, col) VALUES (3, 'y')"
+expect "two nodes then cannot accept one value" grep -q "ERROR 1213" <<<"$(session a COMMIT)"
+
+arguments=(--timeout 1ms)
+consult() { examine 1 "${arguments[@]}"; }
+advised primary-key "not looked for" "raise --timeout"
+arguments=(--timeout 5m)
+cured
+must sql 1 "CREATE USER nobody@'%'"
+arguments=(--user nobody)
+follow privileges "can see" "Grant it REFERENCES ON *.*" sql 1 "GRANT REFERENCES ON *.* TO nobody@'%'"
+
+# ---- option files ----
+consult() { examine_files 1; }
+configure 1 wsrep_cluster_address=gcomm://
+follow bootstrap "" "List all nodes in wsrep_cluster_address" configure 1 "wsrep_cluster_address=$(cluster_address)"
+printf '[lockstepctl]\narchive-dir=%s\n' "$LS_WORK/archive" >>"$(node_dir 1)/my.cnf"
+with_files() { exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@"; }
+advised archive "is unknown" 'Take a backup with `lockstepctl backup`'
+must with_files --user app --socket "$(node_dir 1)/sock" backup
+must with_files archive --once
+cured
+expect "a sound archive can be checked" is_advised archive "is at seqno" "lockstepctl restore --to latest --datadir NEW_DIR --dry-run"
+expect "as printed" with_files restore --to latest --datadir "$LS_WORK/new" --dry-run
+expect "the nodes are equal" stay_equal 1 2
