@@ -210,6 +210,12 @@ bool ls_rows_have_column(const struct ls_rows *rows, uint32_t column)
     return has_bit(rows->present[0], column) && has_bit(rows->present[1], column);
 }
 
+bool ls_values_equal(const struct ls_value *a, const struct ls_value *b)
+{
+    return a->state == b->state && a->size == b->size &&
+           (a->size == 0 || memcmp(a->bytes, b->bytes, a->size) == 0);
+}
+
 bool ls_rows_next_image(struct ls_rows *rows, const struct ls_table_map *map, unsigned which,
                         struct ls_value *values)
 {

@@ -89,6 +89,8 @@ struct ls_value {
     size_t size;
 };
 
+bool ls_values_equal(const struct ls_value *a, const struct ls_value *b);
+
 /* Takes the next image from rows->rest: an UPDATE has two for each row, `which` 0 and 1, and the
  * other kinds one. values has map->count places, or is NULL. False: the bytes do not fit the map.
  */

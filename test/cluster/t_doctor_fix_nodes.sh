@@ -40,7 +40,7 @@ must ctl_exits 0 1 set "$dismiss"
 cured
 
 must sql 1 "CREATE USER local@localhost; GRANT REFERENCES ON *.* TO local@localhost"
-arguments=(--user local)
+arguments=(--user local --password=)
 consult() { examine 1 "${arguments[@]}"; }
 follow node-state "Not checked" "accepts this account from this host" sql 1 "CREATE USER local@'%'"
 arguments=()

@@ -2,6 +2,7 @@
 # Follows doctor's fixes for TLS and encryption: each finding goes, an SST works, and the nodes are equal afterwards.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+for ingredient in tls log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
 test_begin
 must with_plugin
 must cp /usr/lib/mysql/plugin/file_key_management.so "$LS_WORK/plugins/"

@@ -2,6 +2,7 @@
 # Follows doctor's fixes for settings and tables: each finding goes, and the nodes are equal afterwards.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+profile_without binlog "only one node is to have a binary log"
 test_begin
 must with_plugin
 must cluster_prepare 2
@@ -105,7 +106,7 @@ advised primary-key "not looked for" "raise --timeout"
 arguments=(--timeout 5m)
 cured
 must sql 1 "CREATE USER nobody@'%'"
-arguments=(--user nobody)
+arguments=(--user nobody --password=)
 follow privileges "can see" "Grant it REFERENCES ON *.*" sql 1 "GRANT REFERENCES ON *.* TO nobody@'%'"
 
 # ---- option files ----

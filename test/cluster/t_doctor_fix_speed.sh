@@ -2,6 +2,7 @@
 # Follows doctor's fixes for what it measures: each finding goes, and the nodes are equal afterwards.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+profile_without slow_syncs "the test slows one disk itself"
 test_begin
 must spaces_make 2
 must with_plugin
@@ -60,9 +61,14 @@ must sql 2 "FLUSH STATUS"
 cured
 
 must space_narrow 2 2mbit
-write="UPDATE t.hot SET n = n + 1, b = RANDOM_BYTES(1000); UPDATE t.hot SET b = REPEAT(b, 200)"
+# Another program fills the link to node2.
+in_space 2 timeout 300 socat -u TCP-LISTEN:5000 OPEN:/dev/null 9>&- &
+setsid nsenter "--net=/run/netns/${LS_SPACE[1]}" socat -u OPEN:/dev/zero "TCP:$(node_host 2):5000,retry=30" 9>&- &
+LS_PID[bulk]=$!
+disown $!
 advised round-trip "" "check the network and their load"
+server_end_session "${LS_PID[bulk]}"
+unset "LS_PID[bulk]"
 must space_widen 2
-write="DO 0"
 cured
 expect "the nodes are equal" stay_equal 1 2

@@ -98,7 +98,7 @@ expect "log lists a change at its end, with its statement" ctl_json "j['ddl'] an
 must ctl_exits 0 2 log --table t.d --seqno "$((other + 1))-"
 expect "and neither its other records, nor a change that was not made" ctl_said "No transaction matches"
 expect "undo refuses a transaction from before it" ctl_exits 4 1 undo "$deleted" --yes
-expect "and names the statement" ctl_said "altered since, at seqno $online: ALTER TABLE"
+expect "and names the statement" ctl_said "altered since, at seqno $fenced: ALTER TABLE"
 expect "the change itself cannot be undone" ctl_exits 4 1 undo "$fenced" --yes
 expect "but restored" ctl_said "restore DIR --before $fenced"
 must ctl_exits 0 2 log --table t.a --seqno "$fenced" --json

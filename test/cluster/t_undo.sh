@@ -1,33 +1,9 @@
 # `lockstepctl undo` restores every column type exactly, and refuses what it cannot prove.
 # shellcheck disable=SC2016 # backticks are SQL
-. "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/undo.sh
+. "$(dirname "$0")/undo.sh"
 test_begin
 must cluster_start 2
-
-# commit NODE SQL: sets `seqno` to that of its last transaction.
-commit() {
-    must client "$1" --default-character-set=utf8mb4 -e "SET wsrep_sync_wait=15; $2"
-    seqno=$(status "$1" wsrep_last_committed)
-}
-dump() {
-    client "$1" --batch --binary-as-hex -e "SET wsrep_sync_wait=1; SELECT * FROM $2 ORDER BY 1, 2; CHECKSUM TABLE $2 EXTENDED" |
-        md5sum
-}
-# undoes TABLE SQL: the SQL changes the table, and its undo on the other node restores it on both.
-undoes() {
-    local before
-    before=$(dump 1 "$1")
-    commit 1 "$2"
-    [ "$(dump 2 "$1")" != "$before" ] && ctl_exits 0 2 undo "$seqno" --yes &&
-        values_are '=' "$before $before" "$(dump 1 "$1") $(dump 2 "$1")"
-}
-# refuses TABLE REGEX ARGUMENT...: with this reason, and without a change.
-refuses() {
-    local before
-    before=$(dump 1 "$1")
-    ctl_exits 4 1 undo "${@:3}" --yes && ctl_said "$2" && values_are '=' "$before" "$(dump 1 "$1")"
-}
 
 commit 1 "CREATE DATABASE t; SET sql_mode='ALLOW_INVALID_DATES';
     CREATE TABLE t.types (id INT PRIMARY KEY, ti TINYINT, tu TINYINT UNSIGNED, si SMALLINT, mi MEDIUMINT,
@@ -56,13 +32,17 @@ expect "a DELETE of every column type is undone" undoes t.types "DELETE FROM t.t
 expect "so is an UPDATE, which needs each value compared" undoes t.types "SET sql_mode='ALLOW_INVALID_DATES'; UPDATE t.types SET id = id + 10, hidden = 8"
 expect "the hash index has the restored rows" refused 1062 2 "INSERT INTO t.types (id, lb) VALUES (9, '')"
 expect "a second undo is refused" refuses t.types "id=12 was changed or deleted since" "$seqno"
+everything=$(sql 1 "SELECT GROUP_CONCAT(COLUMN_NAME, ' = NULL') FROM information_schema.COLUMNS
+    WHERE TABLE_NAME = 'types' AND COLUMN_NAME NOT IN ('id', 'gv', 'gs')")
+expect "each type comes back when only the changed columns are written" undoes t.types "UPDATE t.types SET $everything"
 expect "log show prints the rows" ctl_exits 0 2 log show "$inserted" --json
 expect "with names and exact values" python3 -c '
 import json, sys
 row = [json.loads(line) for line in open(sys.argv[1])][1]["after"]
 wanted = {"bi": -2**63, "bu": str(2**64 - 1), "d3": "-0.0001", "t4": "-12:00:01.0001", "dt3": "2024-02-30 23:59:59.999",
           "cl": "\U0001F600", "c": {"hex": "E9"}, "cv": "z" * 1500, "y": "2155", "b2": "4097", "tx": "a\nb", "hidden": 7,
-          "e": "it\x27s", "bn": {"hex": "010000000000"}}
+          "e": "it\x27s", "bn": {"hex": "010000000000"}, "c16": "ab", "i4": "10.0.0.0", "i6": "2001:db8::",
+          "u": "123e4567-e89b-12d3-a456-426655440000"}
 assert {k: row[k] for k in wanted} == wanted, {k: row[k] for k in wanted}' "$LS_WORK/ctl.out"
 
 for i in 1 2; do must sql "$i" "SET GLOBAL time_zone = '+05:00'"; done
@@ -129,10 +109,8 @@ commit 1 "CREATE TABLE t.audit (id INT AUTO_INCREMENT PRIMARY KEY, what TEXT);
 expect "a part of a transaction with triggers is refused" refuses t.child "has triggers" "$seqno" --table t.child
 expect "the whole is undone" ctl_exits 0 1 undo "$seqno" --yes
 expect_same "with the trigger's rows, and no new ones" "1 0" "$(sql 1 "SELECT COUNT(*) FROM t.child") $(sql 1 "SELECT COUNT(*) FROM t.audit")"
-commit 1 "CREATE TABLE t.heap (a INT, b INT); INSERT INTO t.heap VALUES (1, 1)"
-expect "a table without a primary key is refused" refuses t.heap "no primary key" "$seqno"
 commit 1 "CREATE TABLE t.wide (id INT PRIMARY KEY, n INT); INSERT INTO t.wide VALUES (1, 1)"
-must ctl_exits 0 1 alter t.wide "ADD INDEX (n)"
+must ctl_exits 0 1 alter t.wide "ADD m INT, ADD INDEX (n)" --method fenced
 expect "a change by lockstepctl alter counts as DDL" refuses t.wide "altered since.*ALTER TABLE.*ADD INDEX" "$seqno"
 expect "which an export crosses" ctl_exits 0 1 log export "$LS_WORK/binlog" --seqno "$seqno-"
 expect "later transactions are undone" undoes t.wide "DELETE FROM t.wide"

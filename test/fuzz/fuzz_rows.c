@@ -2,7 +2,7 @@
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/history/moment.h"
-#include "plugin/ctl/history/words.h"
+#include "plugin/ctl/history/ddl.h"
 #include "plugin/provider/order/change_rule.h"
 #include "wsrep/base/assert.h"
 
@@ -81,7 +81,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         check_shaped(data, size);
     }
     LS_ASSERT(!ls_change_decode(data, size, &record) || record.statement_size < size);
-    (void)ls_words_may_change(&sql, "db", "t`\xc3\xa9");
+    (void)ls_ddl_may_change_columns(&sql, "db", "t`\xc3\xa9");
     ls_words_add_masked(&text, &sql, 200);
     (void)ls_moment_parse(text.text, 1800000000, &first, NULL);
     LS_ASSERT(!ls_seqnos_parse(text.text, &first, &last) || (first > 0 && first <= last));

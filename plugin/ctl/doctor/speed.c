@@ -270,10 +270,11 @@ static void check_log_retention(struct ls_doctor *d, const struct ls_ctl_node *n
                          ls_ctl_duration((int64_t)window_s * 1000000).text);
         free(raise);
     } else if (adapts && fixed && limit < SMALL_LOG_BYTES) {
-        ls_doctor_report(d, n, LS_DOCTOR_NOTE, unset,
-                         "The write-set log is limited to gcache.size (%s). A node that misses "
-                         "more than that needs an SST.",
-                         ls_ctl_bytes((int64_t)limit).text);
+        ls_doctor_report(
+            d, n, LS_DOCTOR_NOTE, unset,
+            "The write-set log is limited to gcache.size (%s). A node that misses "
+            "more than that needs an SST, and `lockstepctl undo` reaches no further back.",
+            ls_ctl_bytes((int64_t)limit).text);
     }
     double retention_s = ls_doctor_option_number(n, "log.retention", SHORT_WINDOW_S);
     if (retention_s < SHORT_WINDOW_S) {

@@ -18,6 +18,7 @@ struct walk {
     const struct ls_transaction *transaction;
     enum ls_rc (*visit)(struct walk *w, const struct ls_binlog_event *e, struct ls_error *err);
     uint64_t number; /* of the event at hand */
+    uint64_t connection;
     uint8_t *bytes;
     size_t capacity;
 };
@@ -208,6 +209,7 @@ static enum ls_rc walk_parts(struct walk *w, struct ls_error *err)
         rc = ls_log_reader_revisit(w->reader, &w->transaction->parts[i], &e, err);
         rc = rc != LS_OK ? rc : ls_changes_read_header(w->reader, &e, &header, &size, err);
         if (rc == LS_OK) {
+            w->connection = header.conn_id;
             rc = (header.flags & LS_WS_CHANGE) != 0 ? walk_record(w, size, err)
                                                     : walk_events(w, size, err);
         }
@@ -299,6 +301,7 @@ enum ls_rc ls_changes_survey(struct ls_log_reader *r, struct ls_transaction *t,
     struct survey s = {.walk = {.reader = r, .transaction = t, .visit = survey_event}, .t = t};
     enum ls_rc rc = walk_parts(&s.walk, err);
 
+    t->connection = s.walk.connection;
     while (s.count > 0) {
         free(s.savepoints[--s.count].name);
     }
@@ -374,6 +377,12 @@ static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struc
         memcpy(db, q.db, q.db_len);
         db[q.db_len] = '\0';
         c = (struct ls_change){.event = *e, .text = q.text, .text_size = q.len, .db = db};
+    } else if (e->type != LS_EVENT_INTVAR && e->type != LS_EVENT_RAND &&
+               e->type != LS_EVENT_USER_VAR) {
+        return ls_error_set(err, LS_E_PROTO,
+                            "seqno %" PRId64 " has an event of type %u, which may change rows and "
+                                             "which this release of lockstepctl cannot read",
+                            w->transaction->seqno, e->type);
     }
     return d->fn(d->ctx, &c, err);
 }

@@ -4,6 +4,7 @@
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/history/readable.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -182,21 +183,6 @@ void ls_describe_print(const json_t *d)
 
 /* ---- rows ---- */
 
-/* Whether the bytes read the same in UTF-8 as in their column. */
-static bool is_text(const struct ls_ctl_buf *b, const json_t *column)
-{
-    bool utf8 = column == NULL || strncmp(ls_ctl_json_get(column, "charset"), "utf8", 4) == 0;
-    const unsigned char *bytes = (const unsigned char *)b->text;
-    json_t *string = json_stringn(b->text, b->size);
-    bool text = string != NULL;
-
-    json_decref(string);
-    for (size_t i = 0; i < b->size && text; i++) {
-        text = bytes[i] >= 0x80 ? utf8 : bytes[i] >= ' ' || isspace(bytes[i]);
-    }
-    return text;
-}
-
 /* The image of a BINARY, INET or UUID column lacks the zeros at its end. */
 bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
                        const json_t *column)
@@ -221,7 +207,7 @@ static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
         ls_ctl_buf_add(b, "(corrupt)");
-    } else if (is_text(&bytes, column)) {
+    } else if (ls_make_readable(&bytes, column)) {
         ls_ctl_buf_sql(b, "'%s'", bytes.text);
     } else {
         ls_ctl_buf_hex(b, bytes.text, bytes.size);
@@ -281,7 +267,7 @@ static json_t *bytes_json(const struct ls_column *type, struct ls_value v, const
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
         out = json_pack("{s:b}", "corrupt", true);
-    } else if (is_text(&bytes, column)) {
+    } else if (ls_make_readable(&bytes, column)) {
         out = json_stringn(bytes.text, bytes.size);
     } else {
         ls_ctl_buf_hex(&hex, bytes.text, bytes.size);
@@ -322,29 +308,59 @@ struct listing {
     struct ls_schema *schema;
 };
 
-/* Prints one image as text, or returns it as JSON. */
-static json_t *print_image(const char *label, const struct ls_table_map *map,
-                           const struct ls_value *values, const json_t *columns)
+/* For free(). */
+static char *column_name(const json_t *columns, uint32_t i)
+{
+    const json_t *column = json_array_get(columns, i);
+
+    return column != NULL ? ls_ctl_format("%s", ls_ctl_json_get(column, "name"))
+                          : ls_ctl_format("@%" PRIu32, i + 1);
+}
+
+static json_t *image_json(const struct ls_table_map *map, const struct ls_value *values,
+                          const json_t *columns)
 {
     json_t *image = json_object();
+
+    for (uint32_t i = 0; i < map->count; i++) {
+        if (values[i].state != LS_VALUE_ABSENT) {
+            char *name = column_name(columns, i);
+
+            json_object_set_new(
+                image, name, value_json(&map->columns[i], values[i], json_array_get(columns, i)));
+            free(name);
+        }
+    }
+    return image;
+}
+
+json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_table_map *map,
+                        const struct ls_value *before, const struct ls_value *after,
+                        const json_t *columns)
+{
+    return json_pack("{s:I, s:s, s:o, s:o, s:o?, s:o?}", "seqno", (json_int_t)seqno, "change",
+                     verbs[kind], "schema", ls_ctl_json_text(map->db), "table",
+                     ls_ctl_json_text(map->name), "before",
+                     kind != LS_ROW_INSERT ? image_json(map, before, columns) : NULL, "after",
+                     kind != LS_ROW_DELETE ? image_json(map, after, columns) : NULL);
+}
+
+static void print_image(const char *label, const struct ls_table_map *map,
+                        const struct ls_value *values, const json_t *columns)
+{
     struct ls_ctl_buf line = {0};
 
     for (uint32_t i = 0; i < map->count; i++) {
-        const json_t *column = json_array_get(columns, i);
-        char *name = column != NULL ? ls_ctl_format("%s", ls_ctl_json_get(column, "name"))
-                                    : ls_ctl_format("@%" PRIu32, i + 1);
+        if (values[i].state != LS_VALUE_ABSENT) {
+            char *name = column_name(columns, i);
 
-        if (values[i].state != LS_VALUE_ABSENT && ls_ctl_common.json) {
-            json_object_set_new(image, name, value_json(&map->columns[i], values[i], column));
-        } else if (values[i].state != LS_VALUE_ABSENT) {
             ls_ctl_buf_add(&line, "%s%s=", line.size > 0 ? ", " : "", name);
-            ls_describe_value(&line, &map->columns[i], values[i], column);
+            ls_describe_value(&line, &map->columns[i], values[i], json_array_get(columns, i));
+            free(name);
         }
-        free(name);
     }
     ls_ctl_say(LS_CTL_PLAIN, "    %-7s %s", label, ls_ctl_buf_text(&line));
     ls_ctl_buf_free(&line);
-    return image;
 }
 
 static const json_t *find_columns(const struct listing *l, const struct ls_table_map *map)
@@ -376,15 +392,17 @@ static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_err
     while (ls_reader_left(&rows.rest) > 0 && (valid = next_row(&rows, map, values))) {
         const struct ls_value *after = rows.kind == LS_ROW_UPDATE ? values + map->count : values;
 
+        if (ls_ctl_common.json) {
+            ls_ctl_print_json(ls_describe_row(l->seqno, rows.kind, map, values, after, columns));
+            continue;
+        }
         ls_ctl_say(LS_CTL_PLAIN, "  %s %s.%s", verbs[rows.kind], map->db, map->name);
-        json_t *old =
-            rows.kind != LS_ROW_INSERT ? print_image("before:", map, values, columns) : NULL;
-        json_t *new =
-            rows.kind != LS_ROW_DELETE ? print_image("after:", map, after, columns) : NULL;
-        ls_ctl_print_json(json_pack("{s:I, s:s, s:o, s:o, s:o?, s:o?}", "seqno",
-                                    (json_int_t)l->seqno, "change", verbs[rows.kind], "schema",
-                                    ls_ctl_json_text(map->db), "table", ls_ctl_json_text(map->name),
-                                    "before", old, "after", new));
+        if (rows.kind != LS_ROW_INSERT) {
+            print_image("before:", map, values, columns);
+        }
+        if (rows.kind != LS_ROW_DELETE) {
+            print_image("after:", map, after, columns);
+        }
     }
     free(values);
     return valid ? LS_OK

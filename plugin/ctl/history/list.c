@@ -60,6 +60,13 @@ static enum ls_ctl_exit list(int64_t *listed)
     struct lister l = {.node = ls_ctl_node_new(NULL)};
     struct ls_error err = {0};
 
+    for (size_t i = 0; i < opt.tables.count; i++) {
+        const char *hint = ls_tables_hint(opt.tables.items[i]);
+
+        if (hint[0] != '\0') {
+            ls_ctl_warn("--table %s is taken literally%s", opt.tables.items[i], hint);
+        }
+    }
     if (opt.rows || ls_source_choice.from == NULL) {
         ls_ctl_connect(l.node); /* the files are enough */
     }
@@ -135,7 +142,8 @@ const struct ls_ctl_command ls_ctl_log_command = {
         "the rights of root or the server's user. It takes no lock. A streaming transaction "
         "appears once, at its commit, and an online or fenced `alter` as its `ALTER TABLE`, at its "
         "end. A statement ends at the first quote after a word like "
-        "`IDENTIFIED` or `PASSWORD`.\n\n" LS_MOMENT_HELP "\n\n"
+        "`IDENTIFIED` or `PASSWORD`; an `UPDATE` goes on with its `WHERE`.\n\n" LS_MOMENT_HELP
+        "\n\n"
         "`--json` prints one line for each transaction, with `seqno`, `time`, `unix_time`, "
         "`cluster_uuid`, `node`, `ddl`, `failed`, `uncertain`, `rows`, `tables` (`schema`, "
         "`table`, `inserted`, "
@@ -161,7 +169,8 @@ const struct ls_ctl_command ls_ctl_log_show_command = {
         "The log has no column names, so they come from the server that the connection options "
         "name. Without one, or if the table was altered since, the columns are numbered, and a "
         "negative integer is followed by its unsigned value. A `TIMESTAMP` is in UTC, a `SET` is "
-        "its number, and text that is not UTF-8 is hexadecimal.\n\n"
+        "its number, and text that is neither ASCII nor Unicode is hexadecimal. Numbered columns "
+        "of text, `INET4`, `INET6` and `UUID` show their stored bytes.\n\n"
         "`--json` prints the line of `log`, then one for each row, with `seqno`, `change`, "
         "`schema`, `table`, `before` and `after`. A value is null, an integer, a string or "
         "`{\"hex\": ...}`. The exit code is 1 if the seqno commits nothing.",

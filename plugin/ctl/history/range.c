@@ -28,6 +28,36 @@ static enum ls_rc check_timelines(const struct ls_source *s, struct ls_error *er
     return ls_timeline_check_newest(ls_source_choice.from, err);
 }
 
+/* A time of day that is still to come means yesterday's, unless that is before earliest_s. */
+static bool move_to_yesterday(const char *text, int64_t now_s, int64_t earliest_s, int64_t *time_s)
+{
+    char *yesterday = ls_ctl_format("yesterday %s", text);
+    int64_t then_s;
+    bool moves = *time_s > now_s && ls_moment_parse(yesterday, now_s, &then_s, NULL) == LS_OK &&
+                 then_s >= earliest_s;
+
+    if (moves) {
+        *time_s = then_s;
+        ls_ctl_warn("%s is taken as yesterday, %s", text, ls_moment_text(then_s).text);
+    }
+    free(yesterday);
+    return moves;
+}
+
+static void settle_future(struct ls_range *r, int64_t now_s)
+{
+    const struct ls_range_choice *c = &ls_range_choice;
+
+    if (c->since == NULL || r->since_s <= now_s) {
+        return;
+    }
+    if (r->follow || !move_to_yesterday(c->since, now_s, INT64_MIN, &r->since_s)) {
+        ls_ctl_warn("--since is in the future: it is %s now", ls_moment_text(now_s).text);
+    } else if (c->until != NULL) {
+        move_to_yesterday(c->until, now_s, r->since_s, &r->until_s);
+    }
+}
+
 enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, bool follow)
 {
     const struct ls_range_choice *c = &ls_range_choice;
@@ -40,6 +70,7 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
         (c->until != NULL && ls_moment_parse(c->until, now_s, &r->until_s, &err) != LS_OK)) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
+    settle_future(r, now_s);
     if (r->since_s > r->until_s) {
         return ls_ctl_fail(LS_CTL_USAGE, "--since is later than --until");
     }

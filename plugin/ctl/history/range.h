@@ -11,7 +11,9 @@ struct ls_range_choice {
 extern struct ls_range_choice ls_range_choice;
 
 #define LS_RANGE_OPTIONS                                                                           \
-    {"since", "TIME", "Begin with the first transaction of this time or later.",                   \
+    {"since", "TIME",                                                                              \
+     "Begin with the first transaction of this time or later. A time of day that is still to "     \
+     "come is yesterday's.",                                                                       \
      .text = &ls_range_choice.since},                                                              \
         {"until", "TIME", "End before the first transaction of a later time.",                     \
          .text = &ls_range_choice.until},                                                          \

@@ -2,6 +2,7 @@
 #include "plugin/ctl/history/schema.h"
 
 #include "plugin/ctl/history/changes.h"
+#include "plugin/ctl/history/ddl.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -82,12 +83,13 @@ enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err)
     return LS_OK;
 }
 
-const struct ls_later_statement *ls_schema_find_change(const struct ls_schema *s, int64_t seqno,
-                                                       const char *db, const char *table)
+/* The first collected statement from this seqno on that may have changed the columns; or NULL. */
+static const struct ls_later_statement *find_change(const struct ls_schema *s, int64_t seqno,
+                                                    const char *db, const char *table)
 {
     for (size_t i = 0; i < s->count; i++) {
         if (s->statements[i].seqno >= seqno &&
-            ls_words_may_change(&s->statements[i].sql, db, table)) {
+            ls_ddl_may_change_columns(&s->statements[i].sql, db, table)) {
             return &s->statements[i];
         }
     }
@@ -145,7 +147,7 @@ static const struct ls_later_statement *find_between(const struct ls_schema *s, 
 {
     int64_t from = ls_ctl_json_number(known, "from", 0), to = ls_ctl_json_number(known, "to", 0);
     const struct ls_later_statement *change =
-        ls_schema_find_change(s, (seqno < from ? seqno : from) + 1, db, table);
+        find_change(s, (seqno < from ? seqno : from) + 1, db, table);
 
     return change != NULL && change->seqno <= (seqno > to ? seqno : to) ? change : NULL;
 }

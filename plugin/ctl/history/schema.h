@@ -27,9 +27,6 @@ void ls_schema_close(struct ls_schema *s);
 
 /* Collects the statements up to everything that the cluster has committed by now. */
 enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err);
-/* The first collected one from this seqno on that may have changed the table; or NULL. */
-const struct ls_later_statement *ls_schema_find_change(const struct ls_schema *s, int64_t seqno,
-                                                       const char *db, const char *table);
 
 /* The table's columns as they were at this seqno: objects with name, type, full_type, charset,
  * is_generated, expression, extra and in_key. Valid until the next call. NULL: not known, and err

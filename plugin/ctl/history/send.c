@@ -23,10 +23,22 @@ static char *base64(const uint8_t *bytes, size_t size)
     return text;
 }
 
+/* The server joins two variables, for events that do not fit into one packet. */
+static bool send_halves(struct ls_ctl_node *n, char *text)
+{
+    char *middle = text + strlen(text) / 2;
+    bool sent = ls_ctl_exec(n, "SET @binlog_fragment_1 = '%s'", middle);
+
+    *middle = '\0';
+    return sent && ls_ctl_exec(n, "SET @binlog_fragment_0 = '%s'", text) &&
+           ls_ctl_exec(n, "BINLOG @binlog_fragment_0, @binlog_fragment_1");
+}
+
 static bool send_bytes(struct ls_ctl_node *n, const void *events, size_t size)
 {
     char *text = base64(events, size);
-    bool sent = ls_ctl_exec(n, "BINLOG '%s'", text);
+    bool fits = (int64_t)size < ls_ctl_json_number(n->variables, "max_allowed_packet", 0) / 2;
+    bool sent = fits ? ls_ctl_exec(n, "BINLOG '%s'", text) : send_halves(n, text);
 
     free(text);
     return sent;

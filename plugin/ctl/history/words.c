@@ -78,7 +78,7 @@ struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s)
 }
 
 /* A name with a quote, or outside of ASCII, has several spellings. */
-static bool may_name(const struct ls_sql_text *s, const char *name)
+bool ls_words_may_name(const struct ls_sql_text *s, const char *name)
 {
     struct ls_sql_text statement = ls_words_skip_settings(s);
 
@@ -87,15 +87,14 @@ static bool may_name(const struct ls_sql_text *s, const char *name)
             has_unusual_byte(s->text, s->size, strpbrk(name, "`\"") != NULL ? "`\"" : ""));
 }
 
-/* db is "" for any. */
-static bool may_name_table(const struct ls_sql_text *s, const char *db, const char *table)
+bool ls_words_may_name_table(const struct ls_sql_text *s, const char *db, const char *table)
 {
-    bool in_db = db[0] == '\0' || strcasecmp(s->db, db) == 0 || may_name(s, db);
+    bool in_db = db[0] == '\0' || strcasecmp(s->db, db) == 0 || ls_words_may_name(s, db);
     bool drops_db = (ls_words_has(s, "DROP") || ls_words_has(s, "REPLACE")) &&
                     (ls_words_has(s, "DATABASE") || ls_words_has(s, "SCHEMA"));
 
-    return (in_db && (strcmp(table, "*") == 0 || may_name(s, table))) ||
-           (drops_db && db[0] != '\0' && may_name(s, db));
+    return (in_db && (strcmp(table, "*") == 0 || ls_words_may_name(s, table))) ||
+           (drops_db && db[0] != '\0' && ls_words_may_name(s, db));
 }
 
 bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char *table)
@@ -107,10 +106,52 @@ bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char
             return false;
         }
     }
-    return ls_words_begin_with(s, LS_WORDS_ALTER_ENDS) || may_name_table(s, db, table);
+    return ls_words_begin_with(s, LS_WORDS_ALTER_ENDS) || ls_words_may_name_table(s, db, table);
 }
 
-void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+/* A backslash may or may not escape, brackets may quote, a backtick may be the second byte of a
+ * character, and a comment with a version may or may not be executed. */
+bool ls_words_are_unambiguous(const struct ls_sql_text *s)
+{
+    for (size_t at = 0; at < s->size; at++) {
+        if (s->text[at] == '\\' ||
+            (s->text[at] == '`' && at > 0 && (s->text[at - 1] & 0x80) != 0)) {
+            return false;
+        }
+    }
+    for (size_t at = 0; at < s->size;) {
+        struct ls_sql_token t =
+            ls_sql_token_at(s->text + at, s->text + s->size, LS_SQL_BACKSLASH_PLAIN);
+
+        if (t.kind == LS_SQL_EXECUTABLE || t.unclosed || s->text[at] == '[') {
+            return false;
+        }
+        at += t.size;
+    }
+    return true;
+}
+
+/* Where the WHERE clause of an UPDATE begins, before `most`; 0 if that is not certain. */
+static size_t find_where(const struct ls_sql_text *s, size_t most)
+{
+    size_t at = ls_words_begin_with(s, "UPDATE") ? 0 : s->size;
+
+    for (int depth = 0; at < s->size && at < most;) {
+        struct ls_sql_token t =
+            ls_sql_token_at(s->text + at, s->text + s->size, LS_SQL_BACKSLASH_PLAIN);
+
+        if (depth == 0 && t.size == strlen("WHERE") && is_word_at(s, at, "WHERE", t.size) &&
+            strchr("@.", s->text[at - 1]) == NULL) {
+            return ls_words_are_unambiguous(&(struct ls_sql_text){s->text, at, s->db}) ? at : 0;
+        }
+        depth += (s->text[at] == '(') - (s->text[at] == ')');
+        at += t.size;
+    }
+    return 0;
+}
+
+/* True if it has masked something. */
+static bool add_up_to_secret(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
 {
     static const char *const secrets[] = {"IDENTIFIED",      "PASSWORD",   "OLD_PASSWORD",
                                           "MASTER_PASSWORD", "CONNECTION", "authentication_string"};
@@ -135,6 +176,18 @@ void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size
         ls_ctl_buf_bytes(b, s->text[i] != '\0' ? &s->text[i] : "?", 1);
     }
     ls_ctl_buf_add(b, "%s", end < shown.size ? "<masked>" : end < s->size ? "..." : "");
+    return end < shown.size;
+}
+
+void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+{
+    size_t where = find_where(s, most);
+
+    if (where > 0 && add_up_to_secret(b, &(struct ls_sql_text){s->text, where, s->db}, most)) {
+        ls_ctl_buf_add(b, " ");
+    }
+    add_up_to_secret(b, &(struct ls_sql_text){s->text + where, s->size - where, s->db},
+                     most - where);
 }
 
 void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
@@ -165,6 +218,17 @@ void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
     }
 }
 
+const char *ls_tables_hint(const char *pattern)
+{
+    char db[LS_TABLE_NAME_SIZE], table[LS_TABLE_NAME_SIZE];
+
+    ls_tables_split(pattern, db, table);
+    return strpbrk(db, "%*?,") != NULL ||
+                   (strcmp(table, "*") != 0 && strpbrk(table, "%*?,") != NULL)
+               ? ". The only wildcard is DB.*; repeat --table for several tables"
+               : "";
+}
+
 bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table)
 {
     char wanted_db[LS_TABLE_NAME_SIZE], wanted[LS_TABLE_NAME_SIZE];
@@ -185,7 +249,7 @@ bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql
 
     for (size_t i = 0; i < patterns->count; i++) {
         ls_tables_split(patterns->items[i], db, table);
-        if (may_name_table(s, db, table)) {
+        if (ls_words_may_name_table(s, db, table)) {
             return true;
         }
     }

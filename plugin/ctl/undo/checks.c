@@ -1,25 +1,12 @@
 /* See checks.h. */
 #include "plugin/ctl/undo/checks.h"
 
+#include "plugin/ctl/undo/cascades.h"
+#include "plugin/ctl/undo/scope.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>
-
-/* Bits of INNODB_SYS_FOREIGN.TYPE: CASCADE and SET NULL. */
-#define ON_DELETE 3
-#define ON_UPDATE 12
-
-/* InnoDB spells names as files do. Unlike the standard views, its own show every foreign key. */
-#define PART(column, n)                                                                            \
-    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
-    ") AS BINARY) USING filename) USING utf8mb4)"
-/* clang-format off */
-#define CASCADES \
-    "SELECT " PART("FOR_NAME", "1") " child_db, " PART("FOR_NAME", "-1") " child, " \
-    PART("REF_NAME", "1") " db, " PART("REF_NAME", "-1") " parent, TYPE rule, REF_COL_NAME col" \
-    " FROM information_schema.INNODB_SYS_FOREIGN" \
-    " JOIN information_schema.INNODB_SYS_FOREIGN_COLS USING (ID) WHERE TYPE & 15"
-/* clang-format on */
 
 /* These settings govern the BINLOG statement too. */
 static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
@@ -35,16 +22,6 @@ static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
                            needed[i][1], n->name);
         }
     }
-}
-
-static bool has_key(const json_t *columns)
-{
-    for (size_t i = 0; i < json_array_size(columns); i++) {
-        if (strcmp(ls_ctl_json_get(json_array_get(columns, i), "in_key"), "PRI") == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* MariaDB 11 leaves generated columns out of a full image, the hidden one of a hash index too. The
@@ -76,7 +53,7 @@ static bool uses_time_zone(const json_t *columns, const json_t *generated)
         const json_t *column = json_array_get(columns, i);
         const char *name = ls_ctl_json_get(column, "name");
 
-        uses = is_timestamp(column) && (ls_words_has(&sql, name) || strchr(name, '`') != NULL);
+        uses = is_timestamp(column) && ls_words_may_name(&sql, name);
     }
     return uses;
 }
@@ -95,6 +72,48 @@ static bool lacks_zoned_value(const struct ls_undo_table *t)
         zoned |= ls_schema_is_generated(column) && uses_time_zone(t->columns, column);
     }
     return stored && zoned && t->rows[LS_ROW_DELETE] + t->rows[LS_ROW_UPDATE] > 0;
+}
+
+/* information_schema hides CHECK constraints from some accounts that may write the table. SHOW
+ * CREATE TABLE has each on one line. */
+static json_t *read_checks(const struct ls_undo_table *t, struct ls_ctl_node *n)
+{
+    json_t *rows = ls_ctl_rows(n, "SHOW CREATE TABLE `%s`.`%s`", t->db, t->name);
+    json_t *checks = rows != NULL ? json_array() : NULL;
+    const char *line = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
+
+    while (*line != '\0') {
+        const char *next = strstr(line + 1, "\n  ");
+        struct ls_sql_text sql = {line, next != NULL ? (size_t)(next - line) : strlen(line), ""};
+
+        if (ls_words_has(&sql, "CHECK") || ls_words_begin_with(&sql, "PERIOD FOR")) {
+            json_array_append_new(checks, json_pack("{s:s%}", "expression", sql.text, sql.size));
+        }
+        line += sql.size;
+    }
+    json_decref(rows);
+    return checks;
+}
+
+static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
+                                struct ls_ctl_node *n, struct ls_error *err)
+{
+    json_t *checks = read_checks(t, n);
+
+    if (checks == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read the definition of %s.%s: %.200s", t->db,
+                            t->name, n->error);
+    }
+    ls_undo_scope_prepare(t, checks);
+    json_decref(checks);
+    if (!t->has[LS_UNDO_KEY]) {
+        ls_undo_warn(
+            p,
+            "%s.%s has no primary key. Rows are found by all their values, which can take a scan "
+            "for each, on every node. Do not undo this twice: that could change a duplicate",
+            t->db, t->name);
+    }
+    return LS_OK;
 }
 
 static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
@@ -134,67 +153,18 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                        "The old values of the STORED generated columns of %s.%s may depend on the "
                        "writer's time zone, which the log lacks",
                        t->db, t->name);
-    } else if (!has_key(columns)) {
-        ls_undo_refuse(p,
-                       "%s.%s has no primary key, so it is unknown which rows were changed since",
-                       t->db, t->name);
     } else if (json_array_size(columns) > t->column_count) { /* a hash index has a hidden one */
         ls_undo_refuse(p, "%s.%s has other columns on %s than in the log", t->db, t->name, n->name);
     }
     free(kind);
-    return LS_OK;
-}
-
-/* True also if the column is unknown. */
-static bool was_updated(const struct ls_undo_table *t, const char *column)
-{
-    for (size_t i = 0; i < json_array_size(t->columns); i++) {
-        if (strcasecmp(ls_ctl_json_get(json_array_get(t->columns, i), "name"), column) == 0) {
-            return t->updated[i];
-        }
-    }
-    return t->rows[LS_ROW_UPDATE] > 0;
-}
-
-/* The key's child is a named table, or passes a cascade on. */
-static bool may_reach_named(const struct ls_undo_plan *p, const json_t *keys, const json_t *key)
-{
-    const char *db = ls_ctl_json_get(key, "child_db"), *child = ls_ctl_json_get(key, "child");
-
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        if (strcmp(ls_ctl_json_get(json_array_get(keys, i), "db"), db) == 0 &&
-            strcmp(ls_ctl_json_get(json_array_get(keys, i), "parent"), child) == 0) {
-            return true;
-        }
-    }
-    return ls_tables_match(p->patterns, db, child);
-}
-
-/* The log lacks the rows that a cascade has changed. And removing an inserted row would cascade. */
-static void check_cascade(struct ls_undo_plan *p, const json_t *keys, const json_t *key)
-{
-    const struct ls_undo_table *t =
-        ls_undo_find_table(p, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "parent"));
-    int64_t rule = ls_ctl_json_number(key, "rule", ON_DELETE | ON_UPDATE);
-
-    if (t == NULL || (!t->taken && !may_reach_named(p, keys, key))) {
-        return;
-    }
-    bool deletes = t->rows[LS_ROW_DELETE] > 0 || (t->taken && t->rows[LS_ROW_INSERT] > 0);
-    if (((rule & ON_DELETE) != 0 && deletes) ||
-        ((rule & ON_UPDATE) != 0 && was_updated(t, ls_ctl_json_get(key, "col")))) {
-        ls_undo_refuse(p,
-                       "A foreign key cascades from %s.%s to %s.%s, and the log lacks the rows "
-                       "that a cascade changes",
-                       t->db, t->name, ls_ctl_json_get(key, "child_db"),
-                       ls_ctl_json_get(key, "child"));
-    }
+    return t->taken && !ls_undo_is_refused(p) ? prepare_table(p, t, n, err) : LS_OK;
 }
 
 enum ls_rc ls_undo_check(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
+    enum ls_rc rc = ls_schema_catch_up(schema, err);
 
+    p->checked_seqno = schema->history.upto;
     check_server(p, schema->node);
     for (size_t i = 0; rc == LS_OK && i < p->table_count; i++) {
         struct ls_undo_table *t = p->tables[i];
@@ -207,50 +177,27 @@ enum ls_rc ls_undo_check(struct ls_undo_plan *p, struct ls_schema *schema, struc
                            t->db, t->name);
         }
     }
-    if (rc != LS_OK) {
-        return rc;
-    }
-    json_t *keys = ls_ctl_rows(schema->node, CASCADES);
-    if (keys == NULL) {
-        return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",
-                            schema->node->error);
-    }
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        check_cascade(p, keys, json_array_get(keys, i));
-    }
-    json_decref(keys);
-    return ls_undo_is_refused(p) ? LS_OK : ls_undo_check_ddl(p, schema, err);
+    return rc != LS_OK ? rc : ls_undo_check_cascades(p, schema, err);
 }
 
-/* Such a statement does not name the parent table. */
-static bool may_drop_foreign_key(const struct ls_sql_text *sql)
-{
-    return ls_words_has(sql, "ALTER") && ls_words_has(sql, "DROP") &&
-           (ls_words_has(sql, "FOREIGN") || ls_words_has(sql, "CONSTRAINT"));
-}
-
+/* Even a new index or foreign key counts here, since the plan rests on the keys that it has read.
+ */
 enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err)
 {
     enum ls_rc rc = ls_schema_catch_up(schema, err);
-    bool may_have_cascaded = false;
 
-    for (size_t i = 0; rc == LS_OK && i < p->table_count; i++) {
-        const struct ls_undo_table *t = p->tables[i];
-        const struct ls_later_statement *change =
-            t->taken ? ls_schema_find_change(schema, t->first_seqno, t->db, t->name) : NULL;
+    for (size_t k = 0; rc == LS_OK && k < schema->count; k++) {
+        const struct ls_later_statement *s = &schema->statements[k];
 
-        may_have_cascaded |= t->rows[LS_ROW_DELETE] + t->rows[LS_ROW_UPDATE] > 0;
-        if (change != NULL) {
-            ls_undo_refuse(p, "%s.%s may have been altered since, at seqno %" PRId64, t->db,
-                           t->name, change->seqno);
-        }
-    }
-    for (size_t i = 0; rc == LS_OK && may_have_cascaded && i < schema->count; i++) {
-        if (may_drop_foreign_key(&schema->statements[i].sql)) {
-            ls_undo_refuse(p,
-                           "Seqno %" PRId64 " may have dropped a foreign key since, so it is "
-                           "unknown whether the transaction cascaded",
-                           schema->statements[i].seqno);
+        for (size_t i = 0; s->seqno > p->checked_seqno && i < p->table_count; i++) {
+            const struct ls_undo_table *t = p->tables[i];
+
+            if (t->taken && ls_words_may_change(&s->sql, t->db, t->name)) {
+                ls_undo_refuse(p,
+                               "DDL has named %s.%s during the undo, at seqno %" PRId64
+                               ". Run the undo again",
+                               t->db, t->name, s->seqno);
+            }
         }
     }
     return rc;

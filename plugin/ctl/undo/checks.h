@@ -7,7 +7,7 @@
 
 /* The server's settings, the tables and their foreign keys. Sets the tables' columns. */
 enum ls_rc ls_undo_check(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err);
-/* The DDL that the cluster has committed by now. */
+/* The DDL that the cluster has committed since that check. */
 enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema,
                              struct ls_error *err);
 

@@ -7,28 +7,47 @@
 #include <stdlib.h>
 
 #define TRANSACTIONS_SHOWN 10
+#define SESSIONS_SHOWN 20
+#define EXCERPT_BYTES 120
 
 struct reading {
     struct ls_undo_plan *plan;
     const struct ls_transaction *transaction;
-    bool takes, leaves; /* rows of this transaction */
+    bool takes, leaves;          /* rows of this transaction */
+    size_t maps;                 /* of the statement at hand */
+    struct ls_ctl_buf statement; /* the first whose rows are taken */
     struct ls_ctl_buf record;
 };
 
-void ls_undo_refuse(struct ls_undo_plan *p, const char *fmt, ...)
+static LS_CTL_PRINTF(2, 0) void add_once(json_t *list, const char *fmt, va_list args)
 {
     struct ls_ctl_buf text = {0};
+
+    ls_ctl_buf_vadd(&text, fmt, args);
+    json_t *line = ls_ctl_json_text(text.text);
+    if (!json_equal(line, json_array_get(list, json_array_size(list) - 1))) {
+        json_array_append(list, line);
+    }
+    json_decref(line);
+    ls_ctl_buf_free(&text);
+}
+
+void ls_undo_refuse(struct ls_undo_plan *p, const char *fmt, ...)
+{
     va_list args;
 
     va_start(args, fmt);
-    ls_ctl_buf_vadd(&text, fmt, args);
+    add_once(p->refusals, fmt, args);
     va_end(args);
-    json_t *reason = ls_ctl_json_text(text.text);
-    if (!json_equal(reason, json_array_get(p->refusals, json_array_size(p->refusals) - 1))) {
-        json_array_append(p->refusals, reason);
-    }
-    json_decref(reason);
-    ls_ctl_buf_free(&text);
+}
+
+void ls_undo_warn(struct ls_undo_plan *p, const char *fmt, ...)
+{
+    va_list args;
+
+    va_start(args, fmt);
+    add_once(p->warnings, fmt, args);
+    va_end(args);
 }
 
 bool ls_undo_is_refused(const struct ls_undo_plan *p)
@@ -66,12 +85,6 @@ static struct ls_undo_table *note_table(struct reading *r, const struct ls_table
     return t;
 }
 
-static bool is_same_value(const struct ls_value *a, const struct ls_value *b)
-{
-    return a->state == b->state && a->size == b->size &&
-           (a->size == 0 || memcmp(a->bytes, b->bytes, a->size) == 0);
-}
-
 static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
 {
     struct ls_value *old = ls_ctl_alloc(2 * c->map->count * sizeof(*old)),
@@ -83,7 +96,7 @@ static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
         valid = ls_rows_next_image(&rows, c->map, 0, old) &&
                 (!update || ls_rows_next_image(&rows, c->map, 1, new));
         for (uint32_t i = 0; valid && update && i < c->map->count; i++) {
-            t->updated[i] |= new[i].state != LS_VALUE_ABSENT && !is_same_value(&old[i], &new[i]);
+            t->updated[i] |= new[i].state != LS_VALUE_ABSENT && !ls_values_equal(&old[i], &new[i]);
         }
         t->rows[rows.kind]++;
     }
@@ -109,6 +122,11 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
     struct ls_undo_table *t = note_table(r, c->map);
     bool valid = count_rows(t, c);
 
+    if ((c->rows.flags & LS_ROWS_NO_FOREIGN_KEY_CHECKS) == 0) {
+        t->checked[c->rows.kind] = true;
+        t->opened_others |= c->rows.kind != LS_ROW_INSERT && r->maps != 1;
+    }
+    r->maps = (c->rows.flags & LS_ROWS_STATEMENT_END) != 0 ? 0 : r->maps;
     r->takes |= t->taken;
     r->leaves |= !t->taken;
     if (!t->taken) {
@@ -123,6 +141,7 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
     for (uint32_t i = 0; i < c->rows.count; i++) {
         t->absent[i] |= !ls_rows_have_column(&c->rows, i);
     }
+    ls_ctl_buf_bytes(&r->record, &r->transaction->seqno, sizeof(int64_t));
     ls_ctl_buf_bytes(&r->record, c->map_event.bytes, c->map_event.size);
     ls_ctl_buf_bytes(&r->record, c->event.bytes, c->event.size);
     return ls_spool_push(&r->plan->spool, &r->record, err);
@@ -136,14 +155,44 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
         struct ls_ctl_buf text = {0};
 
-        ls_words_add_excerpt(&text, &sql, 120);
+        ls_words_add_excerpt(&text, &sql, EXCERPT_BYTES);
         ls_undo_refuse(r->plan,
                        "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. Get "
                        "the data from a backup with 'lockstepctl restore DIR --before %" PRId64 "'",
                        r->transaction->seqno, text.text, r->transaction->seqno);
         ls_ctl_buf_free(&text);
     }
+    if (c->event.type == LS_EVENT_ANNOTATE && !r->takes) {
+        r->statement.size = 0;
+        ls_words_add_excerpt(&r->statement, &sql, EXCERPT_BYTES);
+    }
+    r->maps += c->event.type == LS_EVENT_TABLE_MAP;
     return c->map != NULL ? take_rows(r, c, err) : LS_OK;
+}
+
+static void count_session(const struct reading *r)
+{
+    const struct ls_transaction *t = r->transaction;
+    json_t *sessions = r->plan->sessions, *session;
+    size_t i;
+
+    json_array_foreach(sessions, i, session)
+    {
+        if (ls_ctl_json_number(session, "connection", 0) == (int64_t)t->connection &&
+            strcmp(ls_ctl_json_get(session, "node"), t->node) == 0) {
+            json_t *count = json_object_get(session, "transaction_count");
+
+            json_integer_set(count, json_integer_value(count) + 1);
+            return;
+        }
+    }
+    if (i < SESSIONS_SHOWN) {
+        json_array_append_new(
+            sessions, json_pack("{s:o, s:I, s:i, s:I, s:o}", "node", ls_ctl_json_text(t->node),
+                                "connection", (json_int_t)t->connection, "transaction_count", 1,
+                                "first_seqno", (json_int_t)t->seqno, "first_statement",
+                                ls_ctl_json_text(r->statement.text)));
+    }
 }
 
 static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
@@ -153,6 +202,10 @@ static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
     enum ls_rc rc = ls_changes_each(h, take_change, &r, err);
     bool matches;
 
+    if (r.takes) {
+        count_session(&r);
+    }
+    ls_ctl_buf_free(&r.statement);
     ls_ctl_buf_free(&r.record);
     p->splits |= r.takes && r.leaves;
     if (rc == LS_OK && r.takes && p->count++ < TRANSACTIONS_SHOWN) {
@@ -163,6 +216,25 @@ static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
     return rc;
 }
 
+/* A misspelt name would leave its table out of an undo that succeeds. */
+static void check_patterns(struct ls_undo_plan *p)
+{
+    for (size_t i = 0; i < p->patterns->count; i++) {
+        const struct ls_ctl_list one = {&p->patterns->items[i], 1};
+        bool matches = false;
+
+        for (size_t k = 0; k < p->table_count; k++) {
+            matches |= ls_tables_match(&one, p->tables[k]->db, p->tables[k]->name);
+        }
+        if (!matches) {
+            ls_undo_refuse(p,
+                           "--table %s matches no table whose rows were changed there. Correct it, "
+                           "or leave it out%s",
+                           one.items[0], ls_tables_hint(one.items[0]));
+        }
+    }
+}
+
 enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *source,
                              struct ls_error *err)
 {
@@ -171,6 +243,8 @@ enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *sou
 
     p->transactions = json_array();
     p->refusals = json_array();
+    p->warnings = json_array();
+    p->sessions = json_array();
     rc = rc != LS_OK ? rc : ls_history_seek(&h, p->first - 1, err);
     rc = rc != LS_OK ? rc : ls_spool_open(&p->spool, err);
     h.upto = p->last;
@@ -180,24 +254,38 @@ enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *sou
     }
     if (rc == LS_E_NOTFOUND && h.seqno < p->last) {
         ls_undo_refuse(p, "The log in %s does not reach seqno %" PRId64, h.files.dir, p->last);
-    } else if (rc == LS_E_NOTFOUND && p->count == 0 && !ls_undo_is_refused(p)) {
-        ls_undo_refuse(p, "No committed transaction there changes rows%s. See 'lockstepctl log'",
-                       p->patterns->count > 0 ? " of these tables" : "");
+    } else if (rc == LS_E_NOTFOUND && p->table_count == 0 && !ls_undo_is_refused(p)) {
+        ls_undo_refuse(p, "No committed transaction there changes rows. See 'lockstepctl log'");
+    } else if (rc == LS_E_NOTFOUND && !ls_undo_is_refused(p)) {
+        check_patterns(p);
     }
     ls_history_close(&h);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
+static void free_table(struct ls_undo_table *t)
+{
+    for (size_t i = 0; i < t->tie_count; i++) {
+        free(t->ties[i].inputs);
+    }
+    free(t->ties);
+    ls_ctl_buf_free(&t->guards[LS_ROW_INSERT]);
+    ls_ctl_buf_free(&t->guards[LS_ROW_UPDATE]);
+    json_decref(t->columns);
+    free(t->db);
+    free(t->name);
+    free(t);
+}
+
 void ls_undo_plan_free(struct ls_undo_plan *p)
 {
     for (size_t i = 0; i < p->table_count; i++) {
-        free(p->tables[i]->db);
-        free(p->tables[i]->name);
-        json_decref(p->tables[i]->columns);
-        free(p->tables[i]);
+        free_table(p->tables[i]);
     }
     free(p->tables);
     json_decref(p->transactions);
     json_decref(p->refusals);
+    json_decref(p->warnings);
+    json_decref(p->sessions);
     ls_spool_close(&p->spool);
 }

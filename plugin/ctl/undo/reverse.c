@@ -1,172 +1,127 @@
-/* See reverse.h. The server does the comparing, so a value that we decode wrongly can only cause a
- * refusal. */
+/* See reverse.h. */
 #include "plugin/ctl/undo/reverse.h"
 
-#include "plugin/binlog/values.h"
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
-#include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/send.h"
+#include "plugin/ctl/undo/conflicts.h"
+#include "plugin/ctl/undo/match.h"
+#include "plugin/ctl/undo/scope.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
 
 #define BATCH_ROWS 100
-#define ROWS_NAMED 10
+#define BITMAP_BYTES (LS_COLUMNS_MAX / 8)
 
 /* For an INSERT and a DELETE, both are the one image. */
 struct row {
     struct ls_piece before, after;
 };
 
+enum outcome {
+    REVERSED,
+    CHANGED,     /* not as the transaction left it */
+    REFERRED_TO, /* its undo would cascade */
+    REJECTED,    /* by a unique or foreign key; the node has the error */
+};
+
 struct reversal {
     struct ls_undo_plan *plan;
-    struct ls_ctl_node *node;
+    struct ls_ctl_node *node, *reader;
     bool stopped;
 
     /* The row event at hand. */
+    int64_t seqno;
     const struct ls_undo_table *table;
     struct ls_binlog_event map_event, event;
     struct ls_table_map map;
     struct ls_rows rows;
-    struct ls_value values[LS_COLUMNS_MAX];
+
+    /* The row at hand. */
+    bool keeps_stamps;
+    struct ls_value before[LS_COLUMNS_MAX], after[LS_COLUMNS_MAX];
+    bool scope[LS_COLUMNS_MAX]; /* the columns that are compared, and for an UPDATE written */
 };
 
-static bool is_key(const json_t *column)
-{
-    return strcmp(ls_ctl_json_get(column, "in_key"), "PRI") == 0;
-}
-
-static void load_values(struct reversal *r, const struct row *row)
+static void load_row(struct reversal *r, const struct row *row)
 {
     struct ls_rows rows = r->rows;
 
+    rows.rest = ls_reader_init(row->before.data, row->before.len);
+    ls_rows_next_image(&rows, &r->map, 0, r->before);
     rows.rest = ls_reader_init(row->after.data, row->after.len);
-    ls_rows_next_image(&rows, &r->map, rows.kind == LS_ROW_UPDATE, r->values);
-}
-
-static void add_hex(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                    const json_t *column)
-{
-    struct ls_ctl_buf bytes = {0};
-
-    ls_describe_bytes(&bytes, type, v, column);
-    ls_ctl_buf_hex(b, bytes.text, bytes.size);
-    ls_ctl_buf_free(&bytes);
-}
-
-/* exact: byte for byte. Otherwise as the index compares, and so that it can be used. */
-static void add_comparison(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                           const json_t *column, bool exact)
-{
-    const char *name = ls_ctl_json_get(column, "name"),
-               *charset = ls_ctl_json_get(column, "charset");
-    enum ls_value_class class = ls_column_class(type);
-    const char *cast = class == LS_CLASS_BYTES || class == LS_CLASS_TIME      ? "BINARY"
-                       : class == LS_CLASS_BITS || type->type == LS_TYPE_YEAR ? "UNSIGNED"
-                                                                              : NULL;
-    char text[LS_VALUE_TEXT_SIZE];
-
-    if (v.state != LS_VALUE_SET) { /* IS NULL is also true of a zero date */
-        ls_ctl_buf_sql(b, " AND `%s` <=> NULL", name);
-        return;
-    }
-    if (exact && cast != NULL) {
-        ls_ctl_buf_sql(b, " AND CAST(`%s` AS %s) = ", name, cast);
-    } else {
-        ls_ctl_buf_sql(b, " AND `%s` = ", name);
-    }
-    if (class == LS_CLASS_BYTES) {
-        if (!exact && charset[0] != '\0') {
-            ls_ctl_buf_add(b, "_%s ", charset);
-        }
-        add_hex(b, type, v, column);
-    } else {
-        ls_value_format(type, &v, ls_schema_is_unsigned(column), text);
-        ls_ctl_buf_add(b, class == LS_CLASS_TIME ? "'%s'" : "%s", text);
+    ls_rows_next_image(&rows, &r->map, rows.kind == LS_ROW_UPDATE, r->after);
+    memset(r->scope, rows.kind != LS_ROW_DELETE || !r->table->has[LS_UNDO_KEY], r->map.count);
+    if (rows.kind == LS_ROW_UPDATE) {
+        ls_undo_scope(r->table, r->before, r->after, r->keeps_stamps, r->scope);
     }
 }
 
-static void add_condition(struct reversal *r, const struct row *row, struct ls_ctl_buf *b)
+static void refuse_for_error(struct reversal *r, const struct ls_ctl_node *n)
 {
-    const json_t *column;
-    size_t i;
-
-    load_values(r, row);
-    ls_ctl_buf_add(b, " OR (1");
-    json_array_foreach(r->table->columns, i, column)
-    {
-        if (is_key(column)) {
-            add_comparison(b, &r->map.columns[i], r->values[i], column, false);
-        }
-        if (r->rows.kind != LS_ROW_DELETE && !ls_schema_is_generated(column)) {
-            add_comparison(b, &r->map.columns[i], r->values[i], column, true);
-        }
-    }
-    ls_ctl_buf_add(b, ")");
-}
-
-static void refuse_for_error(struct reversal *r)
-{
-    unsigned number = r->node->error_number;
+    unsigned number = n->error_number;
 
     ls_undo_refuse(r->plan, "The rows of %s.%s cannot be taken back: %s%s", r->table->db,
-                   r->table->name, r->node->error,
-                   number == ER_LOCK_DEADLOCK ? ". Another transaction has just changed them"
+                   r->table->name, n->error,
+                   number == ER_LOCK_DEADLOCK
+                       ? ". Another transaction has just changed them" LS_UNDO_DEADLOCK_HINT
                    : number == ER_NET_PACKET_TOO_LARGE ? ". Raise max_allowed_packet"
-                   : r->node->mysql == NULL
+                   : n->mysql == NULL
                        ? ". The node has gone, or they are larger than max_allowed_packet"
                        : "");
     r->stopped = true;
 }
 
-/* Locks the rows. True if each is as the transaction left it: there, or for a DELETE not there. */
-static bool are_unchanged(struct reversal *r, const struct row *rows, size_t count)
-{
-    struct ls_ctl_buf where = {0};
+/* ---- comparing ---- */
 
-    for (size_t i = 0; i < count; i++) {
-        add_condition(r, &rows[i], &where);
-    }
-    char *found = ls_ctl_value(r->node,
-                               "SET STATEMENT time_zone = '+00:00' FOR"
-                               " SELECT COUNT(*) FROM `%s`.`%s` WHERE 0%s FOR UPDATE",
-                               r->table->db, r->table->name, where.text);
-    bool unchanged =
-        found != NULL && strtoull(found, NULL, 10) == (r->rows.kind == LS_ROW_DELETE ? 0 : count);
-    if (found == NULL) {
-        refuse_for_error(r);
+/* The writer locks what it counts. Duplicates in a table without a key count once. */
+static size_t count_matches(struct reversal *r, struct ls_ctl_node *n, const char *where,
+                            const char *guard)
+{
+    bool keyed = r->table->has[LS_UNDO_KEY];
+    char *found = ls_ctl_value(n,
+                               "SET STATEMENT time_zone = '+00:00' FOR SELECT %s FROM `%s`.`%s` "
+                               "parent WHERE (0%s)%s LIMIT 1%s",
+                               keyed ? "COUNT(*)" : "1", r->table->db, r->table->name, where, guard,
+                               n == r->node ? " FOR UPDATE" : "");
+    size_t count = found != NULL ? strtoull(found, NULL, 10) : 0;
+
+    if (found == NULL && (keyed || n->error_number != 0)) {
+        refuse_for_error(r, n);
     }
     free(found);
-    ls_ctl_buf_free(&where);
-    return unchanged;
+    return count;
 }
 
-static void name_changed_row(struct reversal *r, const struct row *row)
+/* REVERSED if nothing is in the way. A batch also differs if it has one row twice. */
+static enum outcome compare(struct reversal *r, const char *where, size_t count)
 {
-    struct ls_ctl_buf key = {0};
-    const json_t *column;
-    size_t i;
+    const struct ls_ctl_buf *guard = &r->table->guards[r->rows.kind];
 
-    load_values(r, row);
-    json_array_foreach(r->table->columns, i, column)
-    {
-        if (is_key(column)) {
-            ls_ctl_buf_add(&key, "%s%s=", key.size > 0 ? ", " : "",
-                           ls_ctl_json_get(column, "name"));
-            ls_describe_value(&key, &r->map.columns[i], r->values[i], column);
-        }
+    if (r->rows.kind == LS_ROW_DELETE) {
+        /* The reader does not see the duplicates that this undo has put back. */
+        bool absent = !r->table->has[LS_UNDO_KEY] && count_matches(r, r->reader, where, "") == 0;
+
+        return absent || count_matches(r, r->node, where, "") == 0 ? REVERSED : CHANGED;
     }
-    ls_undo_refuse(r->plan, "The row of %s.%s with %s %s", r->table->db, r->table->name, key.text,
-                   r->rows.kind == LS_ROW_DELETE ? "exists again" : "was changed or deleted since");
-    ls_ctl_buf_free(&key);
-    if (json_array_size(r->plan->refusals) >= ROWS_NAMED) {
-        ls_undo_refuse(r->plan, "Further rows were not compared");
-        r->stopped = true;
+    if (count_matches(r, r->node, where, "") != count) {
+        return CHANGED;
     }
+    return guard->size == 0 || count_matches(r, r->node, where, guard->text) == count ? REVERSED
+                                                                                      : REFERRED_TO;
 }
+
+/* ---- the inverse events ---- */
+
+/* One statement: a table map, and a row event for each run of rows with the same columns. */
+struct statement {
+    struct ls_ctl_buf events;
+    size_t last;                      /* where the last row event begins; 0: there is none yet */
+    uint8_t present[2][BITMAP_BYTES]; /* the columns of its images */
+};
 
 /* The new write-set takes its time and server id from the events. */
 static void stamp(const struct reversal *r, uint8_t *event, size_t size)
@@ -178,51 +133,146 @@ static void stamp(const struct reversal *r, uint8_t *event, size_t size)
     memset(event + LS_EVENT_FLAGS_AT, 0, sizeof(uint16_t));
 }
 
-/* As one statement, with the checks of foreign and unique keys on. */
-static void apply_inverse(struct reversal *r, const struct row *rows, size_t count)
+/* The checks of foreign and unique keys are on. */
+static void end_event(const struct reversal *r, struct statement *s, bool ends_statement)
 {
-    struct ls_ctl_buf events = {0};
+    uint8_t *event = (uint8_t *)s->events.text + s->last;
+    uint16_t flags = r->rows.flags & ~(LS_ROWS_NO_FOREIGN_KEY_CHECKS | LS_ROWS_NO_UNIQUE_CHECKS |
+                                       LS_ROWS_STATEMENT_END);
 
-    ls_ctl_buf_bytes(&events, r->map_event.bytes, r->map_event.size);
-    ls_ctl_buf_bytes(&events, r->event.bytes, r->rows.head);
-    for (size_t i = count; i-- > 0;) {
-        ls_ctl_buf_bytes(&events, rows[i].after.data, rows[i].after.len);
-        if (r->rows.kind == LS_ROW_UPDATE) {
-            ls_ctl_buf_bytes(&events, rows[i].before.data, rows[i].before.len);
-        }
+    stamp(r, event, s->events.size - s->last);
+    if (s->last > 0) {
+        flags |= ends_statement ? LS_ROWS_STATEMENT_END : 0;
+        event[LS_EVENT_TYPE_AT] +=
+            LS_ROW_DELETE - 2 * (int)r->rows.kind; /* swaps INSERT and DELETE */
+        memcpy(event + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
     }
-    uint8_t *map = (uint8_t *)events.text, *event = map + r->map_event.size;
-    uint16_t flags = (r->rows.flags | LS_ROWS_STATEMENT_END) &
-                     ~(LS_ROWS_NO_FOREIGN_KEY_CHECKS | LS_ROWS_NO_UNIQUE_CHECKS);
-    stamp(r, map, r->map_event.size);
-    stamp(r, event, events.size - r->map_event.size);
-    event[LS_EVENT_TYPE_AT] += LS_ROW_DELETE - 2 * (int)r->rows.kind; /* swaps INSERT and DELETE */
-    memcpy(event + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
-    if (r->rows.kind ==
-        LS_ROW_UPDATE) { /* the images have changed places, and so do their bitmaps */
-        size_t size = (r->rows.count + 7) / 8;
-
-        memcpy(event + r->rows.head - 2 * size, r->rows.present[1], size);
-        memcpy(event + r->rows.head - size, r->rows.present[0], size);
-    }
-    if (!ls_send_events(r->node, &events)) {
-        refuse_for_error(r);
-    }
-    ls_ctl_buf_free(&events);
 }
 
-/* A batch also differs if it has one row twice, so a difference is confirmed row by row. */
-static void reverse_batch(struct reversal *r, const struct row *rows, size_t count)
+static void add_image(struct ls_ctl_buf *b, const struct ls_table_map *map,
+                      const struct ls_value *values, const uint8_t *present)
 {
-    if (are_unchanged(r, rows, count)) {
-        apply_inverse(r, rows, count);
+    uint8_t nulls[BITMAP_BYTES] = {0};
+    size_t count = 0;
+
+    for (size_t i = 0; i < map->count; i++) {
+        if ((present[i / 8] >> i % 8 & 1) != 0) {
+            nulls[count / 8] |= (values[i].state == LS_VALUE_NULL) << count % 8;
+            count++;
+        }
+    }
+    ls_ctl_buf_bytes(b, nulls, (count + 7) / 8);
+    for (size_t i = 0; i < map->count; i++) {
+        size_t prefix = map->columns[i].prefix;
+
+        if ((present[i / 8] >> i % 8 & 1) != 0 && values[i].state == LS_VALUE_SET) {
+            ls_ctl_buf_bytes(b, values[i].bytes - prefix, prefix + values[i].size);
+        }
+    }
+}
+
+/* The key is enough to find an updated row. But the server may compute generated columns from that
+ * image. It logs the whole row in any case. */
+static void add_inverse(const struct reversal *r, struct statement *s)
+{
+    const struct ls_undo_table *t = r->table;
+    size_t images = r->rows.kind == LS_ROW_UPDATE ? 2 : 1, size = (r->map.count + 7) / 8;
+    bool by_key = images == 2 && t->has[LS_UNDO_KEY] && !t->has[LS_UNDO_GENERATED];
+    uint8_t present[2][BITMAP_BYTES] = {0};
+
+    for (size_t i = 0; i < r->map.count; i++) {
+        bool finds =
+            r->after[i].state != LS_VALUE_ABSENT && (!by_key || t->traits[i] == LS_UNDO_KEY);
+        bool writes = r->before[i].state != LS_VALUE_ABSENT && r->scope[i];
+
+        present[0][i / 8] |= finds << i % 8;
+        present[1][i / 8] |= writes << i % 8;
+    }
+    if (s->last == 0 || memcmp(present[1], s->present[1], size) != 0) {
+        end_event(r, s, false);
+        s->last = s->events.size;
+        memcpy(s->present, present, sizeof(present));
+        ls_ctl_buf_bytes(&s->events, r->event.bytes, r->rows.head - images * size);
+        for (size_t i = 0; i < images; i++) {
+            ls_ctl_buf_bytes(&s->events, present[i], size);
+        }
+    }
+    for (size_t i = 0; i < images; i++) {
+        add_image(&s->events, &r->map, i == 0 ? r->after : r->before, present[i]);
+    }
+}
+
+/* ---- rows ---- */
+
+static bool is_rejection(unsigned error)
+{
+    return error == ER_DUP_ENTRY || error == ER_ROW_IS_REFERENCED_2 ||
+           error == ER_NO_REFERENCED_ROW_2;
+}
+
+/* All of these rows, or none. */
+static enum outcome try_rows(struct reversal *r, const struct row *rows, size_t count)
+{
+    struct ls_ctl_buf where = {0};
+    struct statement s = {0};
+
+    ls_ctl_buf_bytes(&s.events, r->map_event.bytes, r->map_event.size);
+    for (size_t i = count; i-- > 0;) {
+        load_row(r, &rows[i]);
+        ls_undo_add_match(&where, r->table, &r->map, r->after, r->scope);
+        add_inverse(r, &s);
+    }
+    end_event(r, &s, true);
+    enum outcome outcome = compare(r, where.text, count);
+    if (outcome == REVERSED && !r->stopped && !ls_send_events(r->node, &s.events)) {
+        outcome = REJECTED;
+        if (!is_rejection(r->node->error_number)) {
+            refuse_for_error(r, r->node);
+        }
+    }
+    ls_ctl_buf_free(&s.events);
+    ls_ctl_buf_free(&where);
+    return outcome;
+}
+
+/* For a single row that the first attempt has left. */
+static void settle_row(struct reversal *r, const struct row *row, enum outcome outcome)
+{
+    if (outcome == CHANGED && r->rows.kind == LS_ROW_UPDATE && r->table->has[LS_UNDO_STAMP]) {
+        r->keeps_stamps = true;
+        outcome = try_rows(r, row, 1);
+        r->keeps_stamps = false;
+    }
+    if (outcome == REVERSED || r->stopped) {
         return;
     }
-    for (size_t i = count; !r->stopped && i-- > 0;) {
-        if (are_unchanged(r, &rows[i], 1)) {
-            apply_inverse(r, &rows[i], 1);
+    char *rejected = ls_ctl_format("cannot be taken back: %s", r->node->error);
+    const char *reasons[] = {
+        [CHANGED] = r->rows.kind == LS_ROW_DELETE ? "exists again" : "was changed or deleted since",
+        [REFERRED_TO] = "has child rows, which a foreign key would delete or change",
+        [REJECTED] = rejected};
+    struct ls_undo_conflict c = {r->seqno,  r->table, &r->map,         r->rows.kind,
+                                 r->before, r->after, reasons[outcome]};
+
+    r->stopped = !ls_undo_conflicts_add(r->plan, &c);
+    free(rejected);
+}
+
+/* Last first. A batch that fails is halved, down to the row that is in the way. */
+static void reverse_rows(struct reversal *r, const struct row *rows, size_t left)
+{
+    size_t most = r->table->has[LS_UNDO_KEY] || r->rows.kind == LS_ROW_DELETE ? BATCH_ROWS : 1;
+
+    for (size_t size = most; left > 0 && !r->stopped;) {
+        size = size < left ? size : left;
+        enum outcome outcome = try_rows(r, rows + left - size, size);
+        if (outcome == REVERSED) {
+            left -= size;
+            size = 2 * size < most ? 2 * size : most;
+        } else if (size > 1) {
+            size /= 2;
         } else if (!r->stopped) {
-            name_changed_row(r, &rows[i]);
+            settle_row(r, &rows[--left], outcome);
         }
     }
 }
@@ -243,6 +293,7 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
     struct row *rows = NULL;
     size_t count = 0;
 
+    r->seqno = ls_get_i64(&in);
     ls_events_next(&in, &r->map_event);
     ls_events_next(&in, &r->event);
     ls_table_map_read(&r->map_event, &r->map);
@@ -256,17 +307,13 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
         rows[count].after =
             rest.kind == LS_ROW_UPDATE ? next_image(&rest, &r->map, 1) : rows[count].before;
     }
-    for (size_t left = count; left > 0 && !r->stopped;) {
-        size_t size = left < BATCH_ROWS ? left : BATCH_ROWS;
-
-        left -= size;
-        reverse_batch(r, rows + left, size);
-    }
+    reverse_rows(r, rows, count);
     free(rows);
     return count;
 }
 
-enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct ls_error *err)
+enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
+                           struct ls_ctl_node *reader, struct ls_error *err)
 {
     struct reversal *r = ls_ctl_alloc(sizeof(*r));
     struct ls_ctl_buf record = {0};
@@ -275,6 +322,7 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct
 
     r->plan = p;
     r->node = n;
+    r->reader = reader;
     for (size_t i = 0; i < p->table_count; i++) {
         const int64_t *rows = p->tables[i]->rows;
 
@@ -286,6 +334,13 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct
         ls_ctl_progress(done, total, "rows", "Taking back");
     }
     ls_ctl_progress_end();
+    if (p->conflicts.count > 0 && p->conflicts.count == total) {
+        ls_undo_refuse(
+            p, "Every row conflicts. 'lockstepctl log' shows whether this was undone already");
+    } else if (p->conflicts.count > 0 && p->conflicts.path == NULL) {
+        ls_undo_refuse(p, "To undo the other rows, add --skip-conflicts FILE. It leaves the rows "
+                          "that conflict as they are, and lists them all in FILE");
+    }
     ls_ctl_buf_free(&record);
     free(r);
     return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;

@@ -6,7 +6,12 @@
 
 #include "plugin/ctl/undo/plan.h"
 
-/* Rows that were changed since, and the server's errors, are added to the plan's refusals. */
-enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n, struct ls_error *err);
+#define LS_UNDO_DEADLOCK_HINT                                                                      \
+    ". Run the undo again, on the node that takes the writes: clients there wait for it"
+
+/* Rows that are in the way go to conflicts.h, and the server's errors to the plan's refusals.
+ * reader is a second connection to the node. */
+enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
+                           struct ls_ctl_node *reader, struct ls_error *err);
 
 #endif

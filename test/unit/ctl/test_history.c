@@ -1,4 +1,5 @@
 /* The pure parts of reading the log: outcomes, times, and what a statement may have changed. */
+#include "plugin/ctl/history/ddl.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/outcome.h"
 #include "plugin/ctl/history/words.h"
@@ -188,6 +189,49 @@ static void a_statement_counts_if_it_may_name_the_table(void **state)
         may_change("shop", "SET STATEMENT a='\\'' FOR ALTER TABLE t COMMENT ' FOR x'", "t"));
 }
 
+static void only_known_statements_keep_the_columns(void **state)
+{
+    static const struct {
+        bool changes;
+        const char *text;
+    } cases[] = {
+        {false, "CREATE TABLE bak LIKE user"},
+        {false, "/* x */ create or replace table other.user AS SELECT * FROM shop.user"},
+        {false, "CREATE ALGORITHM=MERGE VIEW v AS SELECT * FROM user"},
+        {false, "ALTER USER app ACCOUNT LOCK"},
+        {false, "RENAME USER a TO b"},
+        {false, "DROP INDEX i ON user"},
+        {false, "ALTER TABLE `user` ADD KEY (a, b) COMMENT ', DROP c', LOCK=NONE"},
+        {false, "ALTER TABLE log ADD user INT REFERENCES user (id)"},
+        {false, "SET STATEMENT a='b' FOR ALTER TABLE shop.user ADD PARTITION PARTITIONS 2"},
+        {true, "CREATE OR REPLACE TABLE user LIKE bak"},
+        {true, "CREATE OR REPLACE SEQUENCE user"},
+        {true, "CREATE OR REPLACE DATABASE shop"},
+        {true, "ALTER TABLE IF EXISTS shop . /* */ user ADD `index` INT"},
+        {true, "ALTER TABLE .user DROP a"},
+        {true, "ALTER TABLE user ADD KEY (a), MODIFY b INT UNSIGNED"},
+        {true, "ALTER TABLE user ADD KEY (a) /*!, DROP b */"},
+        {true, "ALTER TABLE user COMMENT '\\'', DROP b, COMMENT '\\''"},
+        {true, "ALTER TABLE user ADD CONSTRAINT c CHECK (a > 0)"},
+        {true, "ALTER TABLE user COMMENT 'x' WITH SYSTEM VERSIONING"},
+        {true, "ALTER TABLE user DROP PARTITION p"},
+        {true, "ALTER IGNORE TABLE user ADD UNIQUE (a)"},
+        {true, "ALTER TABLE bak RENAME user"},
+        {true, "ALTER TABLE bak EXCHANGE PARTITION p WITH TABLE user"},
+        {true, "RENAME TABLE user TO bak"},
+        {true, "TRUNCATE user"},
+        {true, "DROP TABLE bak, user"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_sql_text sql = {cases[i].text, strlen(cases[i].text), "shop"};
+
+        if (ls_ddl_may_change_columns(&sql, "shop", "user") != cases[i].changes) {
+            fail_msg("%s", cases[i].text);
+        }
+    }
+}
+
 static void assert_masked(const char *text, const char *wanted)
 {
     struct ls_ctl_buf b = {0};
@@ -204,6 +248,13 @@ static void passwords_are_masked(void **state)
     assert_masked("SET PASSWORD = PASSWORD('a\\'b')", "SET PASSWORD = PASSWORD(<masked>");
     assert_masked("CREATE USER a /*!50001IDENTIFIED BY 'x'*/",
                   "CREATE USER a /*!50001IDENTIFIED BY <masked>");
+    assert_masked("UPDATE u SET password='a WHERE b' where name='c'",
+                  "UPDATE u SET password=<masked> where name='c'");
+    assert_masked("UPDATE u SET password='a' WHERE password='b'",
+                  "UPDATE u SET password=<masked> WHERE password=<masked>");
+    assert_masked("UPDATE u SET password='a\\' WHERE b' WHERE id=1",
+                  "UPDATE u SET password=<masked>");
+    assert_masked("UPDATE u SET a='b' WHERE id=1", "UPDATE u SET a='b' WHERE id=1");
     assert_masked("ALTER TABLE t ADD password TEXT", "ALTER TABLE t ADD password TEXT");
 }
 
@@ -221,6 +272,7 @@ int main(void)
         cmocka_unit_test(a_statement_follows_its_first_clearance),
         cmocka_unit_test(times_are_read_as_people_type_them),
         cmocka_unit_test(a_statement_counts_if_it_may_name_the_table),
+        cmocka_unit_test(only_known_statements_keep_the_columns),
         cmocka_unit_test(passwords_are_masked),
         cmocka_unit_test(a_statement_is_cut_between_characters),
     };
