@@ -1,6 +1,7 @@
 # What a donor means for its clients and its joiner. The only server goes on serving while a second one copies
 # it. Once a donor has done its part it may go: what the joiner makes of its copy takes as long again.
 . "$(dirname "$0")/lib.sh"
+profile_without tls "a donor with TLS refuses the test's own SST method"
 test_begin
 must with_plugin
 sst=$LS_WORK/sst

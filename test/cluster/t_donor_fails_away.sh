@@ -2,6 +2,7 @@
 # of it all the same, and does not wait for ever.
 . "$(dirname "$0")/lib.sh"
 [ "$(id -u)" = 0 ] || die "this test mounts small file systems and needs root"
+profile_without tls "a donor with TLS refuses the test's own SST method"
 test_begin
 quick="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S"
 logs() { echo "$LS_WORK/log$1"; }
