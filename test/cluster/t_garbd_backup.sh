@@ -1,6 +1,7 @@
 # A backup by way of the arbitrator (--sst) and a majority that goes away while it is asked for or given: the
 # caller is told "complete" when the donor's script has ended well, and never before.
 . "$(dirname "$0")/lib.sh"
+profile_without tls "it starts garbd with a command line of its own, which names no certificates"
 test_begin
 must with_plugin
 sst=$LS_WORK/sst
