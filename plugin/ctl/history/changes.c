@@ -381,7 +381,7 @@ static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struc
                e->type != LS_EVENT_USER_VAR) {
         return ls_error_set(err, LS_E_PROTO,
                             "seqno %" PRId64 " has an event of type %u, which may change rows and "
-                                             "which this release of lockstepctl cannot read",
+                            "which this release of lockstepctl cannot read",
                             w->transaction->seqno, e->type);
     }
     return d->fn(d->ctx, &c, err);
