@@ -3,11 +3,11 @@
 #include "plugin/provider/connect.h"
 
 #include "plugin/provider/apply/apply.h"
-#include "plugin/provider/apply/clearance.h"
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
 #include "plugin/provider/expect.h"

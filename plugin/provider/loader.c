@@ -3,11 +3,11 @@
 
 #include "plugin/provider/client/abort.h"
 #include "plugin/provider/client/commit.h"
-#include "plugin/provider/client/donor_toi.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/pause.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/connect.h"
+#include "plugin/provider/ddl/origin/calls.h"
 #include "plugin/provider/init.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/recv.h"

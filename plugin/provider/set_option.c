@@ -1,14 +1,14 @@
 /* Passes changed options to the replication engine, and runs those that are admin requests. */
 #include "plugin/provider/set_option.h"
 
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/fence.h"
 #include "plugin/provider/forget.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/raise_format.h"

@@ -1,13 +1,13 @@
 /* The replication engine's timer callbacks, and the checks that belong to no other file. */
 #include "plugin/provider/timers.h"
 
-#include "plugin/provider/apply/clearance.h"
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/node/change.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"

@@ -1,6 +1,6 @@
 /* Votes on errors: bytes of members are decoded or refused, and encode to the same; a result that
  * is certain stays, whatever those say who have not voted yet. */
-#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/ballot.h"
 #include "wsrep/base/assert.h"
 
 #include <string.h>

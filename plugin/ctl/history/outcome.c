@@ -2,9 +2,9 @@
 #include "plugin/ctl/history/outcome.h"
 
 #include "plugin/ctl/frame/text.h"
-#include "plugin/provider/apply/ballot.h"
-#include "plugin/provider/order/clearances.h"
-#include "plugin/provider/order/outcomes.h"
+#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/order/ballot.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_APPLY_APPLY_H
 #define LS_PROVIDER_APPLY_APPLY_H
 
-#include "plugin/provider/apply/toi.h"
+#include "plugin/provider/ddl/applier.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/trx.h"

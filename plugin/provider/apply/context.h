@@ -2,9 +2,9 @@
 #ifndef LS_PROVIDER_APPLY_CONTEXT_H
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
-#include "plugin/provider/apply/ballot.h"
-#include "plugin/provider/order/clearances.h"
-#include "plugin/provider/order/outcomes.h"
+#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/order/ballot.h"
 
 #include "wsrep/os/thread.h"
 

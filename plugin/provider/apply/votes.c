@@ -3,12 +3,12 @@
  * Without a vote, one node with a different table could make all other nodes leave. */
 #include "plugin/provider/apply/votes.h"
 
-#include "plugin/provider/apply/ballot.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/node/ddl_mark.h"
+#include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/order/ballot.h"
 
 #include "sst/donor/request.h"
 #include "wsrep/base/assert.h"

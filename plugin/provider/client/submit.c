@@ -3,7 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
-#include "plugin/provider/client/table_fence.h"
+#include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"

@@ -2,10 +2,10 @@
  * for the appliers. It never waits for an applier; only the gate stops it. */
 #include "plugin/provider/delivery/delivery.h"
 
-#include "plugin/provider/apply/clearance.h"
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"

@@ -2,9 +2,9 @@
  * and logs each change in the words that Galera's log analysers read. */
 #include "plugin/provider/delivery/membership.h"
 
-#include "plugin/provider/apply/clearance.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/outcome.h"
+#include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"

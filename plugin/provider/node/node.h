@@ -15,6 +15,7 @@
 
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
+#include "plugin/provider/ddl/rules/change_rule.h"
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/summary.h"
@@ -23,7 +24,6 @@
 #include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
 #include "plugin/provider/node/timeline.h"
-#include "plugin/provider/order/change_rule.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"

@@ -84,7 +84,7 @@ struct ls_trx {
     bool fragment;  /* the write-set in flight is a fragment, and more will follow */
     bool streaming; /* a fragment was sent, and no rollback fragment: other nodes hold locks */
     bool stranded;  /* counted by ls_streams_strand() */
-    bool fenced;    /* owned by client/table_fence.c, like the next */
+    bool fenced;    /* owned by ddl/origin/table_fence.c, like the next */
     int64_t fence_seen;
     enum ls_rc append_rc; /* first failure of append_key or append_data: certify must fail */
     uint32_t flags;       /* enum ls_ws_flag, as sent */

@@ -3,8 +3,8 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/victim.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"

@@ -1,4 +1,4 @@
-/* Renders node/timeline.h, node/long_ddl.h and the mismatches of order/outcomes.h as JSON. */
+/* Renders node/timeline.h, node/long_ddl.h and the mismatches of ddl/rules/outcomes.h as JSON. */
 #include "plugin/provider/stats/events.h"
 
 #include "plugin/provider/apply/context.h"

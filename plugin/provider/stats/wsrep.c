@@ -3,7 +3,7 @@
 #include "plugin/provider/stats/wsrep.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/node/change.h"
+#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 

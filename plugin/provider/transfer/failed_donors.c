@@ -3,7 +3,7 @@
  * donor; the scripts spare names that end in .log. */
 #include "plugin/provider/transfer/failed_donors.h"
 
-#include "plugin/provider/apply/outcome.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 

@@ -2,11 +2,11 @@
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
 
-#include "plugin/provider/apply/outcome.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/node/ddl_mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

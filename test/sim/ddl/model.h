@@ -1,12 +1,12 @@
 /* A cluster that executes TOI statements, above a log that is taken for granted: ls-sim proves
- * that. The nodes run the provider's own rules (plugin/provider/order, apply/ballot.c) and mirror
+ * that. The nodes run the provider's own rules (plugin/provider/order, order/ballot.c) and mirror
  * its threads. Every entry has a seqno here, which is its index. */
 #ifndef LS_TEST_SIM_DDL_MODEL_H
 #define LS_TEST_SIM_DDL_MODEL_H
 
-#include "plugin/provider/apply/ballot.h"
-#include "plugin/provider/order/ddl_rules.h"
-#include "plugin/provider/order/outcomes.h"
+#include "plugin/provider/ddl/rules/decisions.h"
+#include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/order/ballot.h"
 #include "plugin/provider/order/streams.h"
 
 #define NODES_MAX 4

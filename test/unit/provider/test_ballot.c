@@ -1,5 +1,5 @@
 /* Votes on errors: who wins, and from when on that is certain. */
-#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/order/ballot.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* Rule 39: the bytes of its records, and seeded histories in which nodes crash, lose their last
  * positions, or come back from a backup between any two steps. */
-#include "plugin/provider/order/change_rule.h"
+#include "plugin/provider/ddl/rules/change_rule.h"
 #include "wsrep/base/prng.h"
 
 #include <setjmp.h>

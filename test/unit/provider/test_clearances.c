@@ -1,11 +1,11 @@
 /* Clearances of TOI statements: which one counts, when one is sent, and what counts as refused. */
 #include "plugin/binlog/events.h"
-#include "plugin/provider/apply/ballot.h"
+#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/order/clearances.h"
-#include "plugin/provider/order/outcomes.h"
+#include "plugin/provider/order/ballot.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

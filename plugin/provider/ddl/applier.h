@@ -1,0 +1,31 @@
+/* What an applier does around a TOI statement (rules 22, 29 and 33). */
+#ifndef LS_PROVIDER_DDL_APPLIER_H
+#define LS_PROVIDER_DDL_APPLIER_H
+
+#include "plugin/provider/mariadb/hidden_error.h"
+
+#include "wsrep/api/wsrep_api.h"
+#include "wsrep/writeset/writeset.h"
+
+struct ls_provider;
+
+struct ls_remote_toi {
+    int64_t seqno;
+    void *rewritten; /* the events that are applied; NULL: the write-set's own */
+    bool replaced;   /* by another statement */
+    bool again;      /* the recovery source may have executed it before */
+    bool marked;     /* grastate.dat names it */
+    struct ls_error_watch watch;
+};
+
+/* Its turn has come. Decides what is applied, and points *data to that. False: nothing is, because
+ * the node has left. */
+bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls_ws_view *view,
+                          struct ls_remote_toi *t, wsrep_buf_t *data);
+/* Around the apply callback. voted: the server has passed an error to the provider. */
+void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
+                         struct ls_remote_toi *t);
+void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
+                       struct ls_remote_toi *t, bool voted);
+
+#endif

@@ -1,0 +1,210 @@
+/* Collects the evidence on a replacement, and acts on ls_ddl_after_replace(). */
+#include "plugin/provider/ddl/origin/replace.h"
+
+#include "plugin/provider/ddl/dropped_tables.h"
+#include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/origin/statement.h"
+#include "plugin/provider/ddl/rules/decisions.h"
+#include "plugin/provider/mariadb/definitions.h"
+#include "plugin/provider/mariadb/replace.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Limits waits that only spare the client a surprise. An applier may need the client's locks. */
+#define COURTESY_US 1500000
+
+static _Thread_local struct {
+    bool noticed; /* at later syncs the table is the new one */
+    bool missed;  /* a statement before its replay has needed the old table */
+    struct ls_replacement *open;
+} local;
+
+static void (*release_forgotten)(struct ls_provider *p);
+
+/* The table as the server names it in a TOI statement. */
+struct subject {
+    wsrep_buf_t parts[2];
+    wsrep_key_t key;
+    void *note;
+    size_t note_size;
+};
+
+static void describe(const struct ls_table_name *t, struct subject *out)
+{
+    out->parts[0] = (wsrep_buf_t){t->db, strlen(t->db)};
+    out->parts[1] = (wsrep_buf_t){t->table, strlen(t->table)};
+    out->key = (wsrep_key_t){out->parts, 2};
+    out->note = ls_note_make(&out->key, 1, LS_REPEAT_ALWAYS, &out->note_size);
+}
+
+static struct ls_definitions read_table(const struct ls_provider *p, const struct ls_table_name *t)
+{
+    struct ls_definitions d = {.known = false};
+    struct subject s = {0};
+
+    if (t != NULL && t->table[0] != '\0') {
+        describe(t, &s);
+        ls_definitions_read(p->server.data_dir, s.note, s.note_size, &d);
+        free(s.note);
+    }
+    return d;
+}
+
+static void notice(void *ctx, const struct ls_table_name *table, bool ordered)
+{
+    struct ls_provider *p = ctx;
+
+    if (ordered || !local.noticed) {
+        ls_ddl_mark_sync_earlier(p);
+    }
+    if (ordered && table != NULL) {
+        ls_replacements_supersede(p, table);
+    } else if (!ordered && !local.noticed) {
+        struct ls_definitions d = read_table(p, table);
+        local.noticed = true;
+        local.open = ls_replacements_open(p, table, !d.known || d.first_exists,
+                                          ls_definitions_fingerprint(&d));
+    }
+}
+
+static void await_applied(struct ls_provider *p, int64_t seqno)
+{
+    ls_server_wait_begin();
+    (void)ls_monitor_wait(&p->apply_order, seqno, ls_clock_us() + COURTESY_US, NULL, NULL);
+    ls_server_wait_end();
+}
+
+/* The file is read first: a statement supersedes a replacement before it creates the table. */
+static enum ls_replace_action decide(struct ls_provider *p, const struct ls_replacement *r,
+                                     struct ls_replace_ending e)
+{
+    const struct ls_definitions d = read_table(p, &r->name);
+
+    e.before = r->fingerprint;
+    e.now = ls_definitions_fingerprint(&d);
+    e.absent = d.known && !d.first_exists;
+    ls_mutex_lock(&p->lock);
+    e.superseded = r->superseded;
+    e.linked = r->linked != 0;
+    ls_mutex_unlock(&p->lock);
+    return ls_ddl_after_replace(&e);
+}
+
+/* False: nothing is known to be ordered, and r is still the caller's. */
+static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, bool locked)
+{
+    const struct ls_table_name *t = &r->name;
+    struct subject s = {0};
+    size_t size = 0;
+    void *event = ls_replace_drop_event(t, &size);
+
+    describe(t, &s);
+    int64_t seqno = ls_toi_order_for_appliers(p, &s.key, &(wsrep_buf_t){event, size},
+                                              &(wsrep_buf_t){s.note, s.note_size}, locked);
+    free(s.note);
+    free(event);
+    if (seqno == LS_SEQNO_UNDEFINED) {
+        return false;
+    }
+    ls_info("CREATE OR REPLACE TABLE ... SELECT has failed after the server had dropped %s.%s. All "
+            "nodes drop that table, with seqno %lld",
+            t->db, t->table, (long long)seqno);
+    ls_replacements_close_at(p, r, seqno);
+    if (!locked) {
+        await_applied(p, seqno);
+    }
+    return true;
+}
+
+static struct ls_replacement *take_local(void)
+{
+    struct ls_replacement *r = local.open;
+
+    local.noticed = local.missed = false;
+    local.open = NULL;
+    return r;
+}
+
+static void end_uncommitted(struct ls_provider *p, struct ls_replacement *r,
+                            struct ls_replace_ending e)
+{
+    /* It may have lost a conflict with another node's replacement, whose table is to stay. */
+    if (!e.locked && decide(p, r, e) != LS_REPLACE_EQUAL) {
+        await_applied(p, atomic_load(&p->delivered_seqno));
+    }
+    enum ls_replace_action action = decide(p, r, e);
+    if (action == LS_REPLACE_EQUAL) {
+        ls_replacements_close(p, r);
+    } else if (action != LS_REPLACE_DROP || !drop_on_all_nodes(p, r, e.locked)) {
+        ls_replacements_abandon(p, r);
+    }
+}
+
+static void fails_early(void *ctx)
+{
+    release_forgotten(ctx);
+    struct ls_replacement *r = take_local();
+
+    if (r != NULL) {
+        end_uncommitted(ctx, r, (struct ls_replace_ending){.failed = true, .locked = true});
+    }
+}
+
+const struct ls_table_name *ls_client_replace_table(void)
+{
+    return local.open != NULL ? &local.open->name : NULL;
+}
+
+void ls_client_replace_replays(struct ls_provider *p)
+{
+    if (local.open != NULL) {
+        ls_mutex_lock(&p->lock);
+        local.missed = local.open->linked != 0;
+        ls_mutex_unlock(&p->lock);
+    }
+}
+
+void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed)
+{
+    const bool missed = local.missed;
+    struct ls_replacement *r = take_local();
+
+    if (r != NULL && committed) {
+        if (missed) {
+            ls_fatal_diverge(p, "DDL has needed a table that CREATE OR REPLACE TABLE ... SELECT "
+                                "had dropped on this node only");
+        }
+        void *connection = ls_server_leave_connection();
+        ls_replacements_close(p, r);
+        ls_server_enter_connection(connection);
+    } else if (r != NULL) {
+        end_uncommitted(p, r,
+                        (struct ls_replace_ending){.failed = failed || ls_session_error() != 0});
+    }
+}
+
+void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p))
+{
+    static const struct ls_replace_watcher watcher = {notice, fails_early};
+
+    release_forgotten = release;
+    ls_replace_watch(&watcher, p);
+}
+
+void ls_client_replace_destroy(struct ls_provider *p)
+{
+    ls_replace_watch(NULL, NULL);
+    while (p->data.replacements != NULL) { /* their marks stay in the file */
+        struct ls_replacement *r = p->data.replacements;
+        p->data.replacements = r->next;
+        free(r);
+    }
+}

@@ -1,0 +1,27 @@
+/* Keeps the nodes equal when CREATE OR REPLACE TABLE ... SELECT fails (rule 42). The server has
+ * dropped the old table by then, and replicates nothing. */
+#ifndef LS_PROVIDER_DDL_ORIGIN_REPLACE_H
+#define LS_PROVIDER_DDL_ORIGIN_REPLACE_H
+
+#include <stdbool.h>
+
+struct ls_provider;
+struct ls_table_name;
+
+/* release: for a transaction that the server has ended without a word to the provider. */
+void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
+void ls_client_replace_destroy(struct ls_provider *p);
+
+/* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
+const struct ls_table_name *ls_client_replace_table(void);
+
+/* Before this thread's transaction is replayed, with all earlier seqnos applied. A replacement has
+ * released its lock meanwhile, so one of those may have missed its table. */
+void ls_client_replace_replays(struct ls_provider *p);
+
+/* At the release of each local transaction, on its thread. If the transaction was such a statement,
+ * this returns only when the drop is ordered, or this node cannot order it. So the drop takes
+ * effect before the client has its error. failed: the provider knows that it has. */
+void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed);
+
+#endif

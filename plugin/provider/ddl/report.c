@@ -1,0 +1,352 @@
+/* The threads' side of outcomes: the table under the provider's lock, and what the log shows. */
+#include "plugin/provider/ddl/report.h"
+
+#include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/progress.h"
+#include "plugin/provider/ddl/dropped_tables.h"
+#include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/mismatch_files.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/node.h"
+
+#include "gcomm/core/expected.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#define DISMISS_US 5000000
+#define ER_BAD_TABLE_ERROR 1051
+#define ER_UNKNOWN_ERROR 1105
+
+void ls_outcome_load(struct ls_provider *p)
+{
+    const struct ls_gtid position = {p->data.history, ls_monitor_position(&p->apply_order)};
+    struct ls_mismatches saved;
+    struct ls_uuid group =
+        ls_mismatch_files_read(ls_saved_state_dir(p->data.saved), &position, &saved);
+
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_clear(&p->apply->outcomes);
+    p->apply->outcomes.mismatches = saved;
+    p->apply->mismatch_group = group;
+    ls_mutex_unlock(&p->lock);
+}
+
+const struct ls_mismatches *ls_outcome_mismatches(const struct ls_provider *p)
+{
+    return &p->apply->outcomes.mismatches;
+}
+
+static enum ls_rc write_mismatches(struct ls_provider *p, struct ls_error *err)
+{
+    ls_mutex_lock(&p->apply->mismatch_files);
+    ls_mutex_lock(&p->lock);
+    const struct ls_mismatches all = p->apply->outcomes.mismatches;
+    const struct ls_uuid group = p->apply->mismatch_group;
+    ls_mutex_unlock(&p->lock);
+    enum ls_rc rc = ls_mismatch_files_write(ls_saved_state_dir(p->data.saved), &group, &all, err);
+    ls_mutex_unlock(&p->apply->mismatch_files);
+    return rc;
+}
+
+/* A full disk fails both the statement and the mark, but grastate.dat can be written in place. An
+ * SST's script may delete the files meanwhile; they are written again at its end. */
+static void save_mismatches(struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (write_mismatches(p, &err) != LS_OK && atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
+        ls_error_wrap(&err, err.code, "this node may differ after DDL, and cannot record that");
+        ls_fatal_diverge(p, err.text);
+    }
+}
+
+void ls_outcome_connected(struct ls_provider *p)
+{
+    struct ls_outcomes *all = &p->apply->outcomes;
+    struct ls_mismatches *m = &all->mismatches;
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    const struct ls_mismatches was = *m;
+    ls_text_copy(all->self, sizeof(all->self), me != NULL ? me->name : p->server.node_name);
+    ls_mismatches_truncate(m, ls_uuid_equal(&p->apply->mismatch_group, &p->cluster.group) &&
+                                      p->cluster.config.format >= LS_FORMAT_OUTCOMES
+                                  ? p->cluster.joined_seqno
+                                  : 0);
+    p->apply->mismatch_group = p->cluster.group;
+    bool changed = m->count != was.count || m->dismissed_upto != was.dismissed_upto ||
+                   m->doubt_upto != was.doubt_upto;
+    ls_outcomes_repeat(all);
+    ls_mutex_unlock(&p->lock);
+    if (changed) {
+        save_mismatches(p);
+    }
+}
+
+void ls_outcome_view(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    bool any = p->apply->outcomes.mismatches.count > 0;
+    ls_outcomes_repeat(&p->apply->outcomes);
+    ls_mutex_unlock(&p->lock);
+    if (any) {
+        ls_outcome_send_due(p); /* a joiner is about to choose its donor */
+    }
+}
+
+void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor)
+{
+    struct ls_error err = {0};
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_member *member = ls_config_find(&p->cluster.config, donor);
+    const struct ls_missing *missing = ls_expected_find(&p->cluster.config, donor);
+    if (member != NULL || missing != NULL) {
+        ls_outcomes_copied(&p->apply->outcomes, member != NULL ? member->name : missing->name,
+                           atomic_load(&p->delivered_seqno), &p->cluster.config);
+    }
+    ls_mutex_unlock(&p->lock);
+    if (write_mismatches(p, &err) != LS_OK) {
+        ls_fatal_unrecorded("that this node may differ after DDL", &err);
+    }
+}
+
+void ls_outcome_acknowledged(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_acknowledge(&p->apply->outcomes, seqno);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_outcome_start(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_inherit(&p->apply->outcomes, ls_monitor_position(&p->apply_order));
+    ls_mutex_unlock(&p->lock);
+}
+
+/* `lock` is held. */
+static struct ls_outcome own_outcome(const struct ls_provider *p, enum ls_outcome_kind kind,
+                                     int64_t seqno, unsigned error)
+{
+    const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
+    struct ls_outcome o = {.kind = kind, .seqno = seqno, .error = error};
+
+    ls_text_copy(o.node, sizeof(o.node), me != NULL ? me->name : p->server.node_name);
+    return o;
+}
+
+void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_outcome o = own_outcome(p, LS_OUTCOME_FAILED, seqno, error);
+    /* DROP TABLE misses a table that a local replacement has dropped first (rule 42). It drops the
+     * rest all the same, so no node has any of them. */
+    hidden = hidden && (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
+    ls_outcomes_note(&p->apply->outcomes, seqno, error);
+    if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+        ls_outcomes_say(&p->apply->outcomes, &o);
+        atomic_store(&p->apply->unlogged_error, ls_outcomes_first_unlogged(&p->apply->outcomes));
+    }
+    ls_mutex_unlock(&p->lock);
+    if (hidden) {
+        ls_outcome_send_due(p); /* a restore needs it, and an outage would lose it */
+    }
+}
+
+void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
+{
+    ls_outcome_failed(p, seqno, ER_UNKNOWN_ERROR, false);
+}
+
+static void log_mismatch(struct ls_provider *p, const struct ls_outcome *o)
+{
+    ls_info(
+        "DDL at seqno %lld failed on node %s with error %u, but not on every node, so the nodes "
+        "may differ. Compare them with lockstepctl verify",
+        (long long)o->seqno, o->node, o->error);
+    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING,
+                    "DDL with seqno %lld failed on %s only (error %u)", (long long)o->seqno,
+                    o->node, o->error);
+}
+
+/* An applier checks the database when it has come this far. Until then a crash must not make the
+ * entry look checked. */
+static void queue_recovery(struct ls_provider *p, const struct ls_entry *e)
+{
+    ls_mutex_lock(&p->lock);
+    bool known = e->index <= p->apply->votes.known_upto;
+    if (!known && !ls_uuid_equal(&p->apply->votes.by, &e->sub.origin)) {
+        p->apply->votes.recovery_index = e->index;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (!known) {
+        ls_ddl_mark_doubt(p);
+    }
+    ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_RECOVERED,
+                                              .marked = !known,
+                                              .seqno = e->seqno,
+                                              .index = e->index,
+                                              .origin = e->sub.origin});
+}
+
+bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_outcome o;
+
+    if (!ls_outcome_decode(e->payload, e->size, &o)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    bool news = ls_outcomes_take(&p->apply->outcomes, &o, e->seqno, &p->cluster.config);
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+    if (o.kind == LS_OUTCOME_DISMISSED || (news && o.kind == LS_OUTCOME_MISMATCH)) {
+        save_mismatches(p);
+    }
+    if (news && o.kind == LS_OUTCOME_MISMATCH) {
+        log_mismatch(p, &o);
+    } else if (news) {
+        queue_recovery(p, e);
+    }
+    return true;
+}
+
+void ls_outcome_send_due(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    int64_t applied = ls_monitor_position(&p->apply_order), now_us = ls_clock_us();
+    uint8_t bytes[LS_OUTCOME_SIZE_MAX];
+    struct ls_outcome o;
+
+    if (e == NULL) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    while (atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
+           !atomic_load(&p->state.inconsistent) &&
+           ls_outcomes_next_due(&p->apply->outcomes, applied, now_us, &o)) {
+        ls_mutex_unlock(&p->lock);
+        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, ls_outcome_encode(&o, bytes));
+        ls_mutex_lock(&p->lock);
+    }
+    int64_t unlogged = ls_outcomes_first_unlogged(&p->apply->outcomes);
+    bool logged = atomic_exchange(&p->apply->unlogged_error, unlogged) != unlogged;
+    ls_mutex_unlock(&p->lock);
+    if (logged) {
+        ls_progress_report(p, e);
+    }
+    ls_node_drop_engine(p);
+}
+
+static void say(struct ls_provider *p, enum ls_outcome_kind kind, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    ls_outcomes_say(&p->apply->outcomes, &(struct ls_outcome){.kind = kind, .seqno = seqno});
+    ls_mutex_unlock(&p->lock);
+    ls_outcome_send_due(p);
+}
+
+enum ls_rc ls_outcome_dismiss(struct ls_provider *p, const char *value, struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + DISMISS_US, seqno = 0;
+
+    (void)ls_option_parse_int(value, &seqno); /* the option's range was checked */
+    if (ls_node_format(p) < LS_FORMAT_OUTCOMES) {
+        return ls_error_set(err, LS_E_INVAL, "ddl.dismiss needs cluster format %d",
+                            LS_FORMAT_OUTCOMES);
+    }
+    if (seqno > atomic_load(&p->delivered_seqno)) {
+        return ls_error_set(err, LS_E_INVAL, "ddl.dismiss: the cluster has no seqno %lld yet",
+                            (long long)seqno);
+    }
+    say(p, LS_OUTCOME_DISMISSED, seqno);
+    ls_mutex_lock(&p->lock);
+    while (p->apply->outcomes.mismatches.dismissed_upto < seqno &&
+           ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
+    }
+    bool done = p->apply->outcomes.mismatches.dismissed_upto >= seqno;
+    ls_mutex_unlock(&p->lock);
+    return done ? LS_OK
+                : ls_error_set(err, LS_E_TIMEOUT,
+                               "ddl.dismiss: the cluster has not confirmed it in time. Check that "
+                               "this node is in the primary component");
+}
+
+/* A table that only this node has dropped is like interrupted DDL (rule 42). With no other database
+ * to copy, this one becomes the recovery source. */
+static void settle_replacements(struct ls_provider *p)
+{
+    if (!ls_replacements_take_abandoned(p)) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    bool alone = true;
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+        alone = alone && (m->no_data || ls_uuid_equal(&m->id, &p->cluster.self));
+    }
+    p->apply->votes.by = alone ? p->cluster.self : p->apply->votes.by;
+    ls_mutex_unlock(&p->lock);
+    if (atomic_load(&p->data.ddl_interrupted)) { /* that state has one mark */
+        ls_ddl_mark_end(p);
+    } else {
+        p->data.ddl_seqno = 0;
+        atomic_store(&p->data.ddl_interrupted, true);
+    }
+    if (!alone) {
+        ls_fatal_unconfirmed(p, "CREATE OR REPLACE TABLE ... SELECT has failed while this node was "
+                                "cut off, and has dropped its table on this node only");
+    }
+}
+
+void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
+{
+    settle_replacements(p);
+    bool source = atomic_load(&p->data.ddl_interrupted) && !atomic_load(&p->state.inconsistent);
+
+    if (source && ls_node_format(p) < LS_FORMAT_OUTCOMES) {
+        ls_warn("Below cluster format %d this node cannot tell the other nodes that it has "
+                "recovered from interrupted DDL. A node that returns by IST may differ: rebuild it",
+                LS_FORMAT_OUTCOMES);
+        ls_ddl_mark_settle(p);
+        source = false;
+    }
+    if (source) {
+        say(p, LS_OUTCOME_RECOVERED, view_seqno);
+    }
+    ls_mutex_lock(&p->lock);
+    while ((p->data.unconfirmed > 0 || (source && p->apply->outcomes.recovered_at < view_seqno)) &&
+           atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
+           !atomic_load(&p->state.inconsistent)) {
+        ls_cond_wait(&p->changed, &p->lock);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_outcome_recovered(struct ls_provider *p, const struct ls_item *item, int64_t inherited_upto)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_recovery_witness w = {
+        .is_source = ls_uuid_equal(&p->apply->votes.by, &item->origin),
+        .ahead = inherited_upto > item->seqno,
+        .checked_before = item->index <= p->apply->votes.known_upto,
+    };
+    bool announces = w.is_source && item->index > p->cluster.known_upto;
+    ls_mutex_unlock(&p->lock);
+    if (!ls_outcomes_survives_recovery(&w)) {
+        ls_fatal_diverge(p, "the cluster has recovered from interrupted DDL without this node, "
+                            "which cannot prove that the statement has ended alike here");
+    } else if (announces) {
+        ls_ddl_mark_settle(p);
+    }
+    ls_mutex_lock(&p->lock);
+    if (p->apply->votes.recovery_index <= item->index) {
+        p->apply->votes.recovery_index = 0;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (item->marked) {
+        ls_ddl_mark_end(p);
+    }
+}

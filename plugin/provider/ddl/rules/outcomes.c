@@ -1,0 +1,270 @@
+/* Encodes outcomes, and keeps those that are still to be compared, sent or shown. */
+#include "plugin/provider/ddl/rules/outcomes.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FIRST_CAPACITY 8
+
+size_t ls_outcome_encode(const struct ls_outcome *o, uint8_t out[LS_OUTCOME_SIZE_MAX])
+{
+    struct ls_writer w = ls_writer_init(out, LS_OUTCOME_SIZE_MAX);
+    size_t len = strnlen(o->node, sizeof(o->node) - 1);
+
+    ls_put_u8(&w, LS_OUTCOME_VERSION);
+    ls_put_u8(&w, (uint8_t)o->kind);
+    ls_put_i64(&w, o->seqno);
+    ls_put_u32(&w, o->error);
+    ls_put_u16(&w, (uint16_t)len);
+    ls_put_bytes(&w, o->node, len);
+    LS_ASSERT(!w.failed);
+    return (size_t)(w.pos - out);
+}
+
+bool ls_outcome_decode(const void *data, size_t size, struct ls_outcome *out)
+{
+    struct ls_reader r = ls_reader_init(data, size);
+    uint8_t version = ls_get_u8(&r);
+    uint8_t kind = ls_get_u8(&r);
+
+    *out = (struct ls_outcome){.seqno = ls_get_i64(&r)};
+    out->error = ls_get_u32(&r);
+    size_t len = ls_get_u16(&r);
+    if (r.failed || version != LS_OUTCOME_VERSION || kind >= LS_OUTCOME_KINDS || out->seqno <= 0 ||
+        len >= sizeof(out->node) || len != ls_reader_left(&r)) {
+        return false;
+    }
+    out->kind = (enum ls_outcome_kind)kind;
+    ls_get_bytes(&r, out->node, len);
+    return true;
+}
+
+static bool is_same(const struct ls_outcome *a, const struct ls_outcome *b)
+{
+    return a->kind == b->kind && a->seqno == b->seqno && strcmp(a->node, b->node) == 0;
+}
+
+/* Returns count if there is none. */
+static size_t find(const struct ls_outcome *at, size_t count, const struct ls_outcome *o)
+{
+    size_t i = 0;
+
+    while (i < count && !is_same(&at[i], o)) {
+        i++;
+    }
+    return i;
+}
+
+static void append(struct ls_outcome_list *l, const struct ls_outcome *o)
+{
+    if (l->count == l->capacity) {
+        l->capacity = l->capacity == 0 ? FIRST_CAPACITY : 2 * l->capacity;
+        l->at = realloc(l->at, l->capacity * sizeof(*l->at));
+        LS_ASSERT(l->at != NULL);
+    }
+    l->at[l->count++] = *o;
+}
+
+void ls_outcomes_clear(struct ls_outcomes *all)
+{
+    free(all->unchecked.at);
+    free(all->unsent.at);
+    memset(all, 0, sizeof(*all));
+}
+
+void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno)
+{
+    all->known_above = seqno;
+    all->own_count = 0;
+}
+
+void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error)
+{
+    size_t i = all->own_count % LS_OUTCOMES_KEPT;
+
+    if (all->own_count++ >= LS_OUTCOMES_KEPT && all->own[i].seqno > all->known_above) {
+        all->known_above = all->own[i].seqno;
+    }
+    all->own[i].seqno = seqno;
+    all->own[i].error = error;
+}
+
+uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno)
+{
+    for (size_t i = 0; i < LS_OUTCOMES_KEPT && i < all->own_count; i++) {
+        if (all->own[i].seqno == seqno) {
+            return all->own[i].error;
+        }
+    }
+    return 0;
+}
+
+void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o)
+{
+    if (find(all->unsent.at, all->unsent.count, o) == all->unsent.count) {
+        append(&all->unsent, o);
+    }
+}
+
+int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all)
+{
+    int64_t first = 0;
+
+    for (size_t i = 0; i < all->unsent.count; i++) {
+        const struct ls_outcome *o = &all->unsent.at[i];
+        if (o->kind == LS_OUTCOME_FAILED && (first == 0 || o->seqno < first)) {
+            first = o->seqno;
+        }
+    }
+    return first;
+}
+
+static struct ls_mismatch mismatch_of(const struct ls_outcome *o)
+{
+    struct ls_mismatch m = {.seqno = o->seqno, .error = o->error};
+
+    memcpy(m.node, o->node, sizeof(m.node));
+    return m;
+}
+
+static void check_applied(struct ls_outcomes *all, int64_t applied)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < all->unchecked.count; i++) {
+        struct ls_outcome o = all->unchecked.at[i];
+        if (o.seqno > applied) {
+            all->unchecked.at[kept++] = o;
+            continue;
+        }
+        o.kind = LS_OUTCOME_MISMATCH;
+        const struct ls_mismatch m = mismatch_of(&o);
+        if (o.seqno > all->known_above && ls_outcomes_error(all, o.seqno) == 0 &&
+            !ls_mismatches_is_known(&all->mismatches, &m)) {
+            ls_outcomes_say(all, &o);
+        }
+    }
+    all->unchecked.count = kept;
+}
+
+bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,
+                          struct ls_outcome *out)
+{
+    check_applied(all, applied);
+    if (now_us >= all->repeat_us) {
+        all->sent = 0;
+        all->repeat_us = now_us + LS_OUTCOME_REPEAT_US;
+    }
+    if (all->sent == all->unsent.count) {
+        return false;
+    }
+    *out = all->unsent.at[all->sent++];
+    return true;
+}
+
+static void stop_sending(struct ls_outcomes *all, const struct ls_outcome *o)
+{
+    struct ls_outcome_list *l = &all->unsent;
+    size_t i = find(l->at, l->count, o);
+
+    if (i < l->count) {
+        memmove(&l->at[i], &l->at[i + 1], (--l->count - i) * sizeof(*l->at));
+        all->sent -= i < all->sent;
+    }
+}
+
+void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno)
+{
+    all->acknowledged[all->acknowledged_count++ % LS_ACKNOWLEDGED_KEPT] = seqno;
+}
+
+static void say_mismatch(struct ls_outcomes *all, const struct ls_mismatch *m)
+{
+    struct ls_outcome o = {.kind = LS_OUTCOME_MISMATCH, .seqno = m->seqno, .error = m->error};
+
+    memcpy(o.node, m->node, sizeof(o.node));
+    ls_outcomes_say(all, &o);
+}
+
+void ls_outcomes_repeat(struct ls_outcomes *all)
+{
+    for (size_t i = 0; i < all->mismatches.count; i++) {
+        say_mismatch(all, &all->mismatches.at[i]);
+    }
+}
+
+/* What a listed mismatch means for this node. A copy of its node is listed too. */
+static void assess(struct ls_outcomes *all, struct ls_mismatch m, const struct ls_config *config)
+{
+    bool acknowledged = false;
+
+    if (m.seqno <= all->copied_upto && strcmp(m.node, all->donor) == 0) {
+        memcpy(m.node, all->self, sizeof(m.node));
+        if (ls_mismatches_add(&all->mismatches, &m)) {
+            say_mismatch(all, &m);
+        }
+    }
+    for (size_t i = 0; i < LS_ACKNOWLEDGED_KEPT; i++) {
+        acknowledged |= all->acknowledged[i] == m.seqno;
+    }
+    ls_mismatches_assess(&all->mismatches, &m, all->self, config, acknowledged);
+}
+
+void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto,
+                        const struct ls_config *config)
+{
+    ls_text_copy(all->donor, sizeof(all->donor), donor);
+    all->copied_upto = upto;
+    for (size_t i = 0; i < all->mismatches.count; i++) {
+        assess(all, all->mismatches.at[i], config);
+    }
+}
+
+static bool take_mismatch(struct ls_outcomes *all, const struct ls_outcome *o,
+                          const struct ls_config *config)
+{
+    const struct ls_mismatch m = mismatch_of(o);
+    const struct ls_outcome dismissal = {.kind = LS_OUTCOME_DISMISSED,
+                                         .seqno = all->mismatches.dismissed_upto};
+    bool news = ls_mismatches_add(&all->mismatches, &m);
+
+    if (news) {
+        assess(all, m, config);
+    } else if (m.seqno <= dismissal.seqno) {
+        ls_outcomes_say(all, &dismissal); /* an SST may have taken the sender past that entry */
+    }
+    return news;
+}
+
+bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at,
+                      const struct ls_config *config)
+{
+    stop_sending(all, o);
+    if (o->seqno > at) {
+        return false; /* no node writes that */
+    }
+    switch (o->kind) {
+    case LS_OUTCOME_FAILED:
+        append(&all->unchecked, o);
+        return false;
+    case LS_OUTCOME_MISMATCH:
+        return take_mismatch(all, o, config);
+    case LS_OUTCOME_DISMISSED:
+        ls_mismatches_dismiss(&all->mismatches, o->seqno);
+        return false;
+    default:
+        if (o->seqno <= all->recovered_at) {
+            return false;
+        }
+        all->recovered_at = at;
+        return true;
+    }
+}
+
+bool ls_outcomes_survives_recovery(const struct ls_recovery_witness *w)
+{
+    return w->is_source || w->ahead || w->checked_before;
+}

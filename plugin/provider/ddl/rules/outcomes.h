@@ -1,0 +1,109 @@
+/* Compares how TOI statements have ended on the nodes, where no vote does (rule 33), without clock
+ * or lock. Cluster format 4.
+ *
+ * With wsrep_ignore_apply_errors the server hides a statement's error from the provider's vote. A
+ * node then orders FAILED. A node on which that statement succeeded answers with MISMATCH, which
+ * every node shows until an operator orders DISMISSED. No node waits for any of this, but the
+ * commit cut waits for FAILED, so that a reader of the log knows where those end.
+ *
+ * RECOVERED comes from a recovery source (rule 22). No other database can prove that it equals the
+ * source's, unless it is a copy of that one. */
+#ifndef LS_PROVIDER_DDL_RULES_OUTCOMES_H
+#define LS_PROVIDER_DDL_RULES_OUTCOMES_H
+
+#include "gcomm/core/config.h"
+#include "plugin/provider/ddl/rules/mismatches.h"
+#include "wsrep/base/cursor.h"
+
+#define LS_OUTCOME_VERSION 3
+#define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
+#define LS_OUTCOME_REPEAT_US 1000000 /* an entry can be lost with its leader */
+#define LS_OUTCOMES_KEPT 1024        /* this node's own errors */
+#define LS_ACKNOWLEDGED_KEPT 64      /* its clients' last successful statements */
+
+enum ls_outcome_kind {
+    LS_OUTCOME_FAILED,    /* seqno failed on `node` with `error` */
+    LS_OUTCOME_MISMATCH,  /* the same, and it succeeded on another node; may be repeated */
+    LS_OUTCOME_DISMISSED, /* the mismatches up to seqno are settled */
+    LS_OUTCOME_RECOVERED, /* its origin was admitted by the view with this seqno */
+    LS_OUTCOME_KINDS,
+};
+
+/* Payload of an LS_ENTRY_VOTE: u8 version (3), u8 kind, i64 seqno, u32 error, string node. */
+struct ls_outcome {
+    enum ls_outcome_kind kind;
+    int64_t seqno;
+    uint32_t error;
+    char node[LS_NAME_SIZE];
+};
+
+/* Returns the size. */
+size_t ls_outcome_encode(const struct ls_outcome *o, uint8_t out[LS_OUTCOME_SIZE_MAX]);
+/* False for any other bytes, such as a vote. */
+bool ls_outcome_decode(const void *data, size_t size, struct ls_outcome *out);
+
+struct ls_outcome_list {
+    struct ls_outcome *at;
+    size_t count, capacity;
+};
+
+/* All zero: empty. */
+struct ls_outcomes {
+    /* Above this seqno, `own` has every statement that did not succeed on this node. */
+    int64_t known_above;
+    struct {
+        int64_t seqno;
+        uint32_t error;
+    } own[LS_OUTCOMES_KEPT]; /* a ring */
+    uint64_t own_count;
+    struct ls_outcome_list unchecked; /* FAILED entries of statements not yet applied here */
+    struct ls_outcome_list unsent;    /* until the log has them */
+    size_t sent;                      /* of those, since the last repetition */
+    int64_t repeat_us;
+    int64_t acknowledged[LS_ACKNOWLEDGED_KEPT]; /* a ring */
+    uint64_t acknowledged_count;
+    struct ls_mismatches mismatches;
+    char self[LS_NAME_SIZE]; /* this node's name; set before the first entry is taken */
+    char donor[LS_NAME_SIZE];
+    int64_t copied_upto;  /* the database may have the donor's statements up to here */
+    int64_t recovered_at; /* the last seqno before the last RECOVERED that counted; 0: none */
+};
+
+void ls_outcomes_clear(struct ls_outcomes *all);
+/* The database has this seqno from an earlier process, or from a donor. */
+void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno);
+
+/* The statement did not succeed on this node; before its seqno counts as applied. */
+void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error);
+/* A statement of this node's client has succeeded here. */
+void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno);
+/* After an SST: the donor's mismatches up to this seqno are this node's too. */
+void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto,
+                        const struct ls_config *config);
+/* At each view: sends the mismatches again, for a member whose log begins after them. */
+void ls_outcomes_repeat(struct ls_outcomes *all);
+/* Its error; 0: it has none, or that is not known. */
+uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno);
+/* Sends o until the log has it. */
+void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o);
+/* The lowest seqno whose FAILED the log still lacks; 0: none. */
+int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all);
+/* One that is to be sent now; false: none. applied: this node's position. */
+bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,
+                          struct ls_outcome *out);
+/* Takes the log's next one, which follows the seqno `at`. Returns whether it is news: a mismatch
+ * that is now shown, or a recovery that counts. Of two recovery sources only the first counts,
+ * unless the second was admitted after it. */
+bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at,
+                      const struct ls_config *config);
+
+/* The state of a database when a RECOVERED entry that counts has its turn. */
+struct ls_recovery_witness {
+    bool is_source;      /* or its SST came from the source */
+    bool ahead;          /* it has a seqno from behind the entry, so it was checked before */
+    bool checked_before; /* an earlier process, or its donor, has delivered the entry */
+};
+
+bool ls_outcomes_survives_recovery(const struct ls_recovery_witness *w);
+
+#endif

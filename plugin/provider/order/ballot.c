@@ -1,0 +1,177 @@
+/* Encodes votes and counts them. */
+#include "plugin/provider/order/ballot.h"
+
+#include "wsrep/base/hash.h"
+
+#include <stdio.h>
+
+#define VERSION 1
+
+bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
+{
+    ls_put_u8(w, VERSION);
+    ls_put_u8(w, v->is_result);
+    ls_put_i64(w, v->seqno);
+    ls_put_u64(w, v->value);
+    ls_put_bytes(w, v->writer.b, sizeof(v->writer.b));
+    return !w->failed;
+}
+
+enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err)
+{
+    struct ls_reader r = ls_reader_init(data, size);
+    uint8_t version = ls_get_u8(&r);
+    uint8_t is_result = ls_get_u8(&r);
+
+    out->is_result = is_result == 1;
+    out->seqno = ls_get_i64(&r);
+    out->value = ls_get_u64(&r);
+    ls_get_bytes(&r, out->writer.b, sizeof(out->writer.b));
+    if (r.failed || ls_reader_left(&r) > 0 || version != VERSION || is_result > 1 ||
+        out->seqno <= 0) {
+        return ls_error_set(err, LS_E_PROTO, "a vote on a write-set has impossible fields");
+    }
+    return LS_OK;
+}
+
+uint64_t ls_vote_of_error(const void *text, size_t size)
+{
+    uint64_t hash = ls_hash64(text, size);
+
+    return hash != LS_VOTE_SUCCESS ? hash : 1;
+}
+
+/* The words are those that earlier releases vote with. */
+size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE])
+{
+    return (size_t)snprintf(out, LS_VOTE_HIDDEN_SIZE, "Killed, Error_code: %u;", error);
+}
+
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    uint64_t value = ls_vote_of_error(text, ls_vote_hidden_text(error, text));
+
+    for (uint32_t i = 0; error != 0 && i < b->count; i++) {
+        if (b->votes[i].value == value) {
+            return value;
+        }
+    }
+    return LS_VOTE_SUCCESS;
+}
+
+bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (ls_uuid_equal(&b->votes[i].voter, voter)) {
+            if (value != NULL) {
+                *value = b->votes[i].value;
+            }
+            return true;
+        }
+    }
+    return false;
+}
+
+void ls_ballot_add(struct ls_ballot *b, const struct ls_uuid *voter, uint64_t value)
+{
+    if (b->count < LS_MAX_MEMBERS && !ls_ballot_get(b, voter, NULL)) {
+        b->votes[b->count].voter = *voter;
+        b->votes[b->count++].value = value;
+    }
+}
+
+void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (ls_uuid_equal(&b->votes[i].voter, voter)) {
+            b->votes[i] = b->votes[--b->count];
+        }
+    }
+}
+
+/* After a full outage no node has reported complete data yet, so the voting members are asked. */
+static bool is_asked(const struct ls_member *m)
+{
+    return !m->no_data && (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
+}
+
+static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c, uint64_t value)
+{
+    uint32_t n = 0;
+
+    for (uint32_t i = 0; i < b->count; i++) {
+        const struct ls_member *m = ls_config_find(c, &b->votes[i].voter);
+        n += b->votes[i].value == value && (m == NULL || is_asked(m));
+    }
+    return n;
+}
+
+/* The error with the most votes; of several, the one with the lowest hash. *next is the count of
+ * the runner-up. */
+static uint32_t strongest_error(const struct ls_ballot *b, const struct ls_config *c,
+                                uint64_t *value, uint32_t *next)
+{
+    uint32_t most = 0;
+
+    *value = LS_VOTE_SUCCESS;
+    *next = 0;
+    for (uint32_t i = 0; i < b->count; i++) {
+        uint64_t v = b->votes[i].value;
+        uint32_t n = v != LS_VOTE_SUCCESS && v != *value ? count_value(b, c, v) : 0;
+        if (n > most || (n > 0 && n == most && v < *value)) {
+            *next = most;
+            most = n;
+            *value = v;
+        } else if (n > *next) {
+            *next = n;
+        }
+    }
+    return most;
+}
+
+bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
+                      bool late, uint64_t *value)
+{
+    uint32_t asked = 0, missing = 0, synced = 0, next;
+    uint64_t error;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        const struct ls_member *m = &c->members[i];
+        if (is_asked(m)) {
+            bool misses = !ls_ballot_get(b, &m->id, NULL);
+            asked++;
+            missing += misses;
+            synced += misses && m->state == LS_NODE_SYNCED;
+        }
+    }
+    uint32_t success = count_value(b, c, LS_VOTE_SUCCESS);
+    bool may_be_enough = enough > 0 && success + missing >= enough;
+    if (late) {
+        uint32_t serving = asked - (missing - synced);
+        missing = 2 * synced < serving ? 0 : synced;
+    }
+    uint32_t most = strongest_error(b, c, &error, &next);
+    if ((enough > 0 && success >= enough) || success >= most + missing) {
+        *value = LS_VOTE_SUCCESS;
+        return true;
+    }
+    *value = error;
+    return !may_be_enough && (missing == 0 || (most > success + missing && most > next + missing));
+}
+
+bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us)
+{
+    return now_us - s->asked_us > LS_VOTE_LATE_US && !s->unjudged && !s->unproven;
+}
+
+enum ls_after_crash ls_ballot_after_crash(const struct ls_crash_evidence *e)
+{
+    if (e->disputed) {
+        return LS_AFTER_CRASH_VOTE;
+    }
+    if (e->applied_elsewhere) {
+        return LS_AFTER_CRASH_SST;
+    }
+    return e->permitted ? LS_AFTER_CRASH_VOTE : LS_AFTER_CRASH_STOP;
+}

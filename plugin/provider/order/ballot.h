@@ -1,0 +1,87 @@
+/* The rules of inconsistency voting (rule 26), without clock or lock.
+ *
+ * A node that fails to apply a write-set logs a vote with a hash of the error, and the other nodes
+ * answer with theirs. A node that finds the outcome certain submits it as a result. The first
+ * result in the log counts, so nodes need not count alike, and a later reader knows it too. */
+#ifndef LS_PROVIDER_ORDER_BALLOT_H
+#define LS_PROVIDER_ORDER_BALLOT_H
+
+#include "gcomm/core/config.h"
+
+#define LS_VOTE_LATE_US 3000000 /* the wait for a node that donates or catches up */
+#define LS_VOTE_SUCCESS 0       /* else the hash of an error */
+
+/* Payload of LS_ENTRY_VOTE, unless that is a clearance or an outcome (order/). */
+struct ls_vote {
+    bool is_result;
+    int64_t seqno;
+    uint64_t value;
+    struct ls_uuid writer; /* the origin of the rows if it is gone, since it has them; else zero */
+};
+
+bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w);
+enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err);
+
+/* An error's value in a vote: never LS_VOTE_SUCCESS. */
+uint64_t ls_vote_of_error(const void *text, size_t size);
+
+#define LS_VOTE_HIDDEN_SIZE 40
+/* The text of a statement's error that the server has not passed to the provider. Returns its
+ * length. */
+size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
+
+/* Votes on one write-set. All zero: none yet. */
+struct ls_ballot {
+    int64_t seqno;
+    uint32_t count;
+    struct {
+        struct ls_uuid voter;
+        uint64_t value;
+    } votes[LS_MAX_MEMBERS];
+};
+
+/* The first vote of a member counts. */
+void ls_ballot_add(struct ls_ballot *b, const struct ls_uuid *voter, uint64_t value);
+/* The voter discards the database that it has voted for. */
+void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter);
+/* Whether it has voted, and how (value may be NULL). */
+bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value);
+/* What a node answers whose own statement failed with a hidden error: that, if another node has put
+ * it to the vote, and else success. error 0: it has succeeded. */
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
+
+/* Decides a vote. Members with complete data are asked; a node that has voted and left counts too.
+ * The value with the most votes wins. Success wins a tie with any error, and always wins with
+ * `enough` votes (gcs.vote_policy; 0: off). False while missing votes could still change the
+ * outcome. Once the vote is `late`, nodes that donate or catch up are not waited for, and answers
+ * from a majority of the rest are enough. */
+bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
+                      bool late, uint64_t *value);
+
+/* What a node with an error knows about whether it will stay in the cluster. */
+struct ls_ballot_standing {
+    int64_t asked_us; /* when the vote began, or this node was last admitted if that is later */
+    bool unjudged;    /* another seqno has a result that this node has not been compared with */
+    bool unproven;    /* it has yet to pass another node's RECOVERED entry (ddl/rules/outcomes.h) */
+};
+
+/* Whether its error may win without the nodes that have not answered. Those leave then, so this
+ * node must be one that stays. */
+bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us);
+
+/* Rows have failed on a node that catches up after a crash. */
+struct ls_crash_evidence {
+    bool disputed;          /* the log shows that they have also failed without a crash */
+    bool permitted;         /* recovery.vote_upto */
+    bool applied_elsewhere; /* a consistent member has them */
+};
+
+enum ls_after_crash {
+    LS_AFTER_CRASH_STOP, /* keep the position before them, for a start after the repair */
+    LS_AFTER_CRASH_SST,  /* leave without a vote, which other damaged nodes could win */
+    LS_AFTER_CRASH_VOTE,
+};
+
+enum ls_after_crash ls_ballot_after_crash(const struct ls_crash_evidence *e);
+
+#endif
