@@ -156,10 +156,10 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"recovery.vote_upto", LS_OPT_INT, QUIET, "0", AT_LEAST(0)},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
-    {"cluster.format", LS_OPT_INT, QUIET, "4", RANGE(2, 4)},
+    {"cluster.format", LS_OPT_INT, QUIET, "5", RANGE(2, 5)},
     {"cluster.bootstrap_expect", LS_OPT_INT, QUIET, "0", RANGE(0, LS_MAX_MEMBERS)},
     {"cluster.wait_arbitrator", LS_OPT_BOOL, QUIET, "yes", ANY},
-    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 4)},
+    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 5)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
@@ -173,7 +173,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 
-_Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 4, "the options cluster.*");
+_Static_assert(LS_RECORD_FORMAT_LOWEST == 2 && LS_RECORD_FORMAT == 5, "the options cluster.*");
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);

@@ -346,10 +346,10 @@ static void add_format(struct text *t, const struct ls_members *all)
     if (format > 0 && format < LS_FORMAT_STREAMING) {
         more(t, "streaming replication, read leases, ");
     }
-    more(t, "%s",
-         format > 0 && format < LS_RECORD_FORMAT
-             ? "online ALTER, exact keys, checks of DDL, missing nodes"
-             : "");
+    if (format > 0 && format < LS_FORMAT_CHANGES) {
+        more(t, "online ALTER, exact keys, missing nodes, ");
+    }
+    more(t, "%s", format > 0 && format < LS_RECORD_FORMAT ? "checks of DDL" : "");
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
 }

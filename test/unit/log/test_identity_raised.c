@@ -55,6 +55,8 @@ static void test_format_follows_raise(void **state)
     assert_int_equal(needs(*state), 2);
     store(*state, 4);
     assert_int_equal(needs(*state), 3);
+    store(*state, 5);
+    assert_int_equal(needs(*state), 4);
 }
 
 /* The entry that raised the format was never committed, and is truncated. */
