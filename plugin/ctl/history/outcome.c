@@ -2,9 +2,7 @@
 #include "plugin/ctl/history/outcome.h"
 
 #include "plugin/ctl/frame/text.h"
-#include "plugin/provider/ddl/rules/clearances.h"
-#include "plugin/provider/ddl/rules/outcomes.h"
-#include "plugin/provider/order/ballot.h"
+#include "plugin/provider/ddl/rules/entry.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
@@ -71,28 +69,28 @@ static void note_outcome(struct ls_fates *f, const struct ls_outcome *o, const s
 /* The first result counts. */
 static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
 {
-    struct ls_clearance clearance;
     struct ls_fate_note *note;
-    struct ls_outcome outcome;
-    struct ls_vote vote;
+    struct ls_result r;
 
-    if (ls_clearance_decode(e->payload, e->size, &clearance)) {
-        note = find_or_add(f, clearance.seqno);
-        note->clearance = ls_clearance_next(note->clearance, clearance.word);
-        return LS_OK;
-    }
-    if (ls_outcome_decode(e->payload, e->size, &outcome)) {
-        note_outcome(f, &outcome, &e->sub.origin);
-        return LS_OK;
-    }
-    if (ls_vote_decode(e->payload, e->size, &vote, NULL) != LS_OK) {
+    if (!ls_result_decode(e->payload, e->size, &r)) {
         return ls_error_set(err, LS_E_VERSION, "it is a vote that this lockstepctl cannot read");
     }
-    note = find_or_add(f, vote.seqno);
-    note->voting = true;
-    if (vote.is_result && !note->decided) {
-        note->decided = true;
-        note->result = vote.value;
+    switch (r.kind) {
+    case LS_RESULT_CLEARANCE:
+        note = find_or_add(f, r.clearance.seqno);
+        note->clearance = ls_clearance_next(note->clearance, r.clearance.word);
+        break;
+    case LS_RESULT_OUTCOME:
+        note_outcome(f, &r.outcome, &e->sub.origin);
+        break;
+    case LS_RESULT_VOTE:
+        note = find_or_add(f, r.vote.seqno);
+        note->voting = true;
+        if (r.vote.is_result && !note->decided) {
+            note->decided = true;
+            note->result = r.vote.value;
+        }
+        break;
     }
     return LS_OK;
 }

@@ -326,26 +326,19 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
             (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v) && may_overrule(p, v)));
 }
 
-void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e)
+void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *vote)
 {
-    struct ls_vote vote, result;
-    struct ls_error err = {0};
+    struct ls_vote result;
     bool certain = false;
 
-    if (ls_vote_decode(e->payload, e->size, &vote, &err) != LS_OK) {
-        ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
-                     "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
-                     (unsigned long long)e->index, err.text);
-        return;
-    }
     ls_mutex_lock(&p->lock);
-    struct ls_voting *v = find_or_begin(p, vote.seqno);
-    if (!vote.is_result) {
-        certain = take_vote(p, e, v, &vote, &result);
+    struct ls_voting *v = find_or_begin(p, vote->seqno);
+    if (!vote->is_result) {
+        certain = take_vote(p, e, v, vote, &result);
     } else if (!v->decided) {
-        log_vote(p, e, &vote, false);
+        log_vote(p, e, vote, false);
         v->decided = true;
-        v->result = vote.value;
+        v->result = vote->value;
         v->result_index = e->index;
     }
     note_next(p);

@@ -11,6 +11,7 @@
 
 struct ls_entry;
 struct ls_provider;
+struct ls_vote;
 
 struct ls_failure {
     int64_t seqno;
@@ -28,7 +29,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto);
 void ls_votes_copied(struct ls_provider *p, int64_t position, const struct ls_uuid *donor,
                      uint64_t index);
 /* [D] */
-void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e);
+void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *vote);
 /* [D] For an LS_ENTRY_SST_REQUEST: retracts the joiner's votes that have no result, because it
  * discards the database that they describe. */
 void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);

@@ -39,7 +39,7 @@ static void leave_contradicted(struct ls_provider *p, int64_t seqno)
     ls_fatal_diverge(p, why);
 }
 
-static void take(struct ls_provider *p, const struct ls_clearance *c)
+void ls_clearance_deliver(struct ls_provider *p, const struct ls_clearance *c)
 {
     ls_mutex_lock(&p->lock);
     enum ls_clearance_effect effect = ls_clearances_take(&p->apply->clearances, c, ls_clock_us());
@@ -51,17 +51,6 @@ static void take(struct ls_provider *p, const struct ls_clearance *c)
     if (effect != LS_EFFECT_NONE) {
         ls_ddl_mark_release(p);
     }
-}
-
-bool ls_clearance_deliver(struct ls_provider *p, const struct ls_entry *e)
-{
-    struct ls_clearance c;
-    bool is = ls_clearance_decode(e->payload, e->size, &c);
-
-    if (is) {
-        take(p, &c);
-    }
-    return is;
 }
 
 void ls_clearance_gap(struct ls_provider *p)
@@ -142,7 +131,7 @@ static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
         ls_log_unpin(pin);
         ++*index;
         if (found) {
-            take(p, &c);
+            ls_clearance_deliver(p, &c);
         }
     }
     ls_node_drop_engine(p);

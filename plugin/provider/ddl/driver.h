@@ -12,8 +12,8 @@ void ls_clearance_start(struct ls_provider *p);
 
 /* [D] A statement with LS_WS_HELD has passed certification. */
 void ls_clearance_open(struct ls_provider *p, const struct ls_entry *e, uint32_t flags);
-/* [D] For an LS_ENTRY_VOTE; false: it is no clearance. */
-bool ls_clearance_deliver(struct ls_provider *p, const struct ls_entry *e);
+/* [D] */
+void ls_clearance_deliver(struct ls_provider *p, const struct ls_clearance *c);
 /* [D] The stream does not continue where it ended, and may lack a clearance that this node needs.
  * If so, the node leaves. */
 void ls_clearance_gap(struct ls_provider *p);

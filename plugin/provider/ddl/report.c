@@ -191,26 +191,20 @@ static void queue_recovery(struct ls_provider *p, const struct ls_entry *e)
                                               .origin = e->sub.origin});
 }
 
-bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e)
+void ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e, const struct ls_outcome *o)
 {
-    struct ls_outcome o;
-
-    if (!ls_outcome_decode(e->payload, e->size, &o)) {
-        return false;
-    }
     ls_mutex_lock(&p->lock);
-    bool news = ls_outcomes_take(&p->apply->outcomes, &o, e->seqno, &p->cluster.config);
+    bool news = ls_outcomes_take(&p->apply->outcomes, o, e->seqno, &p->cluster.config);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
-    if (o.kind == LS_OUTCOME_DISMISSED || (news && o.kind == LS_OUTCOME_MISMATCH)) {
+    if (o->kind == LS_OUTCOME_DISMISSED || (news && o->kind == LS_OUTCOME_MISMATCH)) {
         save_mismatches(p);
     }
-    if (news && o.kind == LS_OUTCOME_MISMATCH) {
-        log_mismatch(p, &o);
+    if (news && o->kind == LS_OUTCOME_MISMATCH) {
+        log_mismatch(p, o);
     } else if (news) {
         queue_recovery(p, e);
     }
-    return true;
 }
 
 void ls_outcome_send_due(struct ls_provider *p)

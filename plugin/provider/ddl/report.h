@@ -30,8 +30,9 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, boo
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno);
 /* A client's statement has succeeded on this node. */
 void ls_outcome_acknowledged(struct ls_provider *p, int64_t seqno);
-/* [D] For an LS_ENTRY_VOTE; false: it is no outcome. */
-bool ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e);
+/* [D] */
+void ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e,
+                        const struct ls_outcome *o);
 /* Five times a second, [loop]. */
 void ls_outcome_send_due(struct ls_provider *p);
 

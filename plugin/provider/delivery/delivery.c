@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/rules/entry.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
@@ -252,15 +253,41 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
                        ws.result.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
 }
 
+static void log_malformed(const struct ls_entry *e, const char *cause)
+{
+    ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
+                 "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
+                 (unsigned long long)e->index, cause);
+}
+
+static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
+{
+    struct ls_result r;
+
+    if (!ls_result_decode(e->payload, e->size, &r)) {
+        log_malformed(e, "a vote on a write-set has impossible fields");
+        return;
+    }
+    switch (r.kind) {
+    case LS_RESULT_VOTE:
+        ls_votes_deliver(p, e, &r.vote);
+        break;
+    case LS_RESULT_CLEARANCE:
+        ls_clearance_deliver(p, &r.clearance);
+        break;
+    case LS_RESULT_OUTCOME:
+        ls_outcome_deliver(p, e, &r.outcome);
+        break;
+    }
+}
+
 static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_error err = {0};
     int64_t cut;
 
     if (ls_cut_decode(e->payload, e->size, &cut, &err) != LS_OK) {
-        ls_error_log("Entry %llu of the write-set log is malformed. Every node ignores it, so the "
-                     "nodes stay consistent. Report this as a bug, with this log. Cause: %s",
-                     (unsigned long long)e->index, err.text);
+        log_malformed(e, err.text);
         return;
     }
     ls_cert_cut(p->delivery->cert, cut);
@@ -292,9 +319,7 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         deliver_cut(p, e);
         break;
     case LS_ENTRY_VOTE:
-        if (!ls_clearance_deliver(p, e) && !ls_outcome_deliver(p, e)) {
-            ls_votes_deliver(p, e);
-        }
+        deliver_result(p, e);
         break;
     default: /* NOOP: there for the core alone */
         break;

@@ -1,0 +1,16 @@
+/* See entry.h. */
+#include "plugin/provider/ddl/rules/entry.h"
+
+bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
+{
+    out->kind = (enum ls_result_kind)(size > 0 ? *(const uint8_t *)data : 0);
+    switch (out->kind) {
+    case LS_RESULT_VOTE:
+        return ls_vote_decode(data, size, &out->vote, NULL) == LS_OK;
+    case LS_RESULT_CLEARANCE:
+        return ls_clearance_decode(data, size, &out->clearance);
+    case LS_RESULT_OUTCOME:
+        return ls_outcome_decode(data, size, &out->outcome);
+    }
+    return false;
+}

@@ -1,0 +1,28 @@
+/* The payload of an LS_ENTRY_VOTE: what a node says about the result of a write-set. */
+#ifndef LS_PROVIDER_DDL_RULES_ENTRY_H
+#define LS_PROVIDER_DDL_RULES_ENTRY_H
+
+#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/order/ballot.h"
+
+/* The numbers are those of the payload's first byte. */
+enum ls_result_kind {
+    LS_RESULT_VOTE = 1,
+    LS_RESULT_CLEARANCE = LS_CLEARANCE_VERSION,
+    LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
+};
+
+struct ls_result {
+    enum ls_result_kind kind;
+    union {
+        struct ls_vote vote;
+        struct ls_clearance clearance;
+        struct ls_outcome outcome;
+    };
+};
+
+/* False: the kind is unknown, or the bytes are none of that kind. */
+bool ls_result_decode(const void *data, size_t size, struct ls_result *out);
+
+#endif
