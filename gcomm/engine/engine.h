@@ -82,6 +82,10 @@ struct ls_engine_options {
     void (*tick)(void *ctx, bool minority);
     /* As the chore: adds to this node's report what only the caller knows. May be NULL. */
     void (*report)(void *ctx, struct ls_report *out);
+    /* As the chore: the status of a job for the next report, if that is due or the status cannot
+     * wait; and one from another node's report. Both may be NULL. */
+    bool (*next_job)(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE]);
+    void (*job_received)(void *ctx, const char *text, size_t size);
     void *chore_ctx;
     /* Called periodically while a long log is read at the start. */
     void (*reading)(void *ctx);

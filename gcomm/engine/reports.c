@@ -4,6 +4,8 @@
 
 #include "gcomm/engine/internal.h"
 
+#include <string.h>
+
 #define CHECK_US 200000
 #define SEND_US 1000000
 
@@ -20,7 +22,12 @@ void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const s
     if (r->drained != p->known.report.drained) {
         engine_reports_changed(e);
     }
+    if (r->job_size > 0 && e->opt.job_received != NULL) {
+        e->opt.job_received(e->opt.chore_ctx, r->job, r->job_size);
+    }
     p->known.report = *r;
+    p->known.report.job = NULL;
+    p->known.report.job_size = 0;
     p->known.reported_us = ls_clock_us();
     /* Compared now: later, everything ordered since would count as lag. */
     p->known.lag = r->applied < 0 ? -1 : 0;
@@ -76,6 +83,13 @@ void engine_reports_tick(struct ls_engine *e)
     if (due) {
         r->send_us = e->now_us + SEND_US;
     }
+    char job[LS_REPORT_JOB_SIZE];
+    struct ls_report sent = now.own;
+    if (e->opt.next_job != NULL && e->opt.next_job(e->opt.chore_ctx, due, job)) {
+        sent.job = job;
+        sent.job_size = strlen(job);
+        due = true;
+    }
     ls_core_get_status(e->core, &st);
     for (size_t i = 0; st.config != NULL && i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
@@ -85,7 +99,7 @@ void engine_reports_tick(struct ls_engine *e)
         }
         check_link(e, p);
         if (p->known.connected && (due || p->known.round_trip_us < 0)) {
-            ls_net_send_report(e->net, &p->id, &now.own);
+            ls_net_send_report(e->net, &p->id, &sent);
         }
         now.others[now.count++] = p->known;
     }

@@ -164,6 +164,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"job.status", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
     {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},

@@ -15,8 +15,6 @@
 #include <string.h>
 #include <strings.h>
 
-#define LONG_REQUEST "ddl.change"
-
 struct ls_provider_options {
     ls_mutex change_lock; /* one change at a time, held over the hook; taken before lock */
     ls_mutex lock;        /* guards options */
@@ -494,32 +492,36 @@ static enum ls_rc check_all(struct ls_provider_options *po, const char *text, st
     return rc == LS_OK && next != LS_E_NOTFOUND ? next : rc; /* not a pair at all */
 }
 
-/* The request of lockstepctl alter carries a statement and the names of tables, which exceed a
- * pair. It comes alone, has nothing to unescape, and is not stored; the hook checks it. Returns its
- * value and size, or NULL for any other text. */
+/* The request of lockstepctl alter and the status of a job exceed a pair. Each comes alone, has
+ * nothing to unescape, and is not stored; the hook checks it. Returns the option's name and the
+ * size of its value, or NULL for any other text. */
 static const char *find_long_request(const char *text, size_t *size)
 {
-    const char prefix[] = LONG_REQUEST "=";
+    static const char *const names[] = {"ddl.change", "job.status"};
 
-    if (strncmp(text, prefix, strlen(prefix)) != 0) {
-        return NULL;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        size_t len = strlen(names[i]);
+
+        if (strncmp(text, names[i], len) == 0 && text[len] == '=') {
+            *size = strcspn(text + len + 1, ";");
+            const char *rest = text + len + 1 + *size;
+            bool alone = rest[strspn(rest, "; ")] == '\0';
+            return alone && *size >= LS_OPTION_MAX_BYTES ? names[i] : NULL;
+        }
     }
-    const char *value = text + strlen(prefix);
-    *size = strcspn(value, ";");
-    const char *rest = value + *size;
-    return *size >= LS_OPTION_MAX_BYTES && rest[strspn(rest, "; ")] == '\0' ? value : NULL;
+    return NULL;
 }
 
-static enum ls_rc pass_long_request(struct ls_provider_options *po, const char *value, size_t size,
-                                    struct ls_error *err)
+static enum ls_rc pass_long_request(struct ls_provider_options *po, const char *name,
+                                    const char *value, size_t size, struct ls_error *err)
 {
     char *request = strndup(value, size);
 
     if (request == NULL) {
-        return ls_error_set(err, LS_E_NOMEM, "option %s: out of memory", LONG_REQUEST);
+        return ls_error_set(err, LS_E_NOMEM, "option %s: out of memory", name);
     }
     ls_mutex_lock(&po->change_lock);
-    enum ls_rc rc = po->hook != NULL ? po->hook(po->hook_ctx, LONG_REQUEST, request, err) : LS_OK;
+    enum ls_rc rc = po->hook != NULL ? po->hook(po->hook_ctx, name, request, err) : LS_OK;
     ls_mutex_unlock(&po->change_lock);
     free(request);
     return rc;
@@ -530,11 +532,11 @@ enum ls_rc ls_provider_options_set(struct ls_provider_options *po, const char *t
 {
     struct ls_option_pair pair;
     size_t size;
-    const char *request = find_long_request(text, &size);
+    const char *name = find_long_request(text, &size);
     enum ls_rc rc;
 
-    if (request != NULL) {
-        return pass_long_request(po, request, size, err);
+    if (name != NULL) {
+        return pass_long_request(po, name, text + strlen(name) + 1, size, err);
     }
     ls_mutex_lock(&po->change_lock);
     rc = check_all(po, text, err);

@@ -17,17 +17,17 @@ static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t
 }
 
 /* What is no transfer is left out, as any later field is. */
-static struct ls_report_transfer get_transfer(struct ls_reader r)
+static struct ls_report_transfer get_transfer(struct ls_reader *r)
 {
-    struct ls_report_transfer t = {.phase = ls_get_u8(&r)};
+    struct ls_report_transfer t = {.phase = ls_get_u8(r)};
 
-    t.sends = ls_get_u8(&r) != 0;
-    t.done = ls_get_u64(&r);
-    t.total = ls_get_u64(&r);
-    t.rate = ls_get_u64(&r);
-    t.elapsed_s = ls_get_u32(&r);
-    ls_get_str(&r, t.peer, sizeof(t.peer));
-    bool valid = !r.failed && t.phase != 0 && (t.done | t.total | t.rate) < (UINT64_C(1) << 56);
+    t.sends = ls_get_u8(r) != 0;
+    t.done = ls_get_u64(r);
+    t.total = ls_get_u64(r);
+    t.rate = ls_get_u64(r);
+    t.elapsed_s = ls_get_u32(r);
+    ls_get_str(r, t.peer, sizeof(t.peer));
+    bool valid = !r->failed && t.phase != 0 && (t.done | t.total | t.rate) < (UINT64_C(1) << 56);
     return valid ? t : (struct ls_report_transfer){0};
 }
 
@@ -44,8 +44,12 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u8(&w, r->drained);
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    if (r->transfer.phase != 0) {
+    if (r->transfer.phase != 0 || r->job_size > 0) {
         put_transfer(&w, &r->transfer);
+    }
+    if (r->job_size > 0) {
+        ls_put_u16(&w, (uint16_t)r->job_size);
+        ls_put_bytes(&w, r->job, r->job_size);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -67,7 +71,14 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->drained = ls_get_u8(&r) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
     out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
-    out->transfer = get_transfer(r);
+    struct ls_reader later = r;
+    out->transfer = get_transfer(&later);
+    size_t job_size = ls_get_u16(&later);
+    const uint8_t *job = ls_get_view(&later, job_size);
+    if (!later.failed && job_size > 0 && job_size < LS_REPORT_JOB_SIZE) {
+        out->job = (const char *)job;
+        out->job_size = job_size;
+    }
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -15,6 +15,9 @@
  * sends (1), the amounts done and in all and the rate a second (8 each), the seconds since it began
  * (4), and the other node's name.
  *
+ * The status of a job may follow, as a string (plugin/provider/stats/jobs.h). It is unknown to
+ * 0.2.0. Without an SST or IST, a transfer with the phase 0 stands before it.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -24,7 +27,10 @@
 
 #define LS_REPORT_WIRE_VERSION 3
 #define LS_REPORT_VERSION_SIZE 48
-#define LS_REPORT_FRAME_MAX (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE)
+#define LS_REPORT_JOB_SIZE 2000
+#define LS_REPORT_FRAME_MAX                                                                        \
+    (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
+     LS_REPORT_JOB_SIZE)
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
@@ -42,6 +48,9 @@ struct ls_report {
     bool drained;
     char version[LS_REPORT_VERSION_SIZE];
     struct ls_report_transfer transfer;
+    /* Not terminated, and below LS_REPORT_JOB_SIZE. When decoded, it points into the body. */
+    const char *job;
+    size_t job_size;
 };
 
 /* Writes the whole frame, and returns its size. */

@@ -5,7 +5,7 @@ pkg_check_modules(MARIADB_CLIENT REQUIRED IMPORTED_TARGET libmariadb)
 add_subdirectory(web)
 
 # What the daemon and the server's plugin share.
-add_library(ls_health STATIC text.c sample.c sampler.c verdict.c pages.c metrics.c http.c agent.c health.c)
+add_library(ls_health STATIC text.c sample.c sampler.c verdict.c pages.c metrics.c job_metrics.c http.c agent.c health.c)
 target_link_libraries(ls_health PUBLIC ls_web ls_problems ls_os ls_base PkgConfig::MICROHTTPD PkgConfig::JANSSON m)
 
 add_executable(lockstep-health main.c command.c password.c sql_source.c)

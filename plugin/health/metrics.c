@@ -1,6 +1,7 @@
 /* Renders a sample in Prometheus' text format. */
 #include "plugin/health/metrics.h"
 
+#include "plugin/health/job_metrics.h"
 #include "plugin/problems/missing.h"
 
 #include <jansson.h>
@@ -465,6 +466,8 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         put_transfer(f, s);
         put_long_ddl(f, s);
         put_mismatches(f, s);
+        struct ls_facts facts = ls_health_facts(s);
+        ls_job_metrics_put(f, &facts);
     }
     if (fclose(f) != 0) {
         free(*body);

@@ -3,6 +3,7 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
+#include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
@@ -142,7 +143,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
 {
     struct ls_facts f = ls_health_facts(s);
     json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
-    json_t *missing = ls_missing_nodes(&f, rows);
+    json_t *missing = ls_missing_nodes(&f, rows), *jobs = ls_jobs_of(&f, 1);
     struct ls_problems p = {0};
 
     ls_problems_of_long_ddl(&p, &f);
@@ -152,6 +153,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     ls_problems_of_mismatches(&p, &f);
     ls_problems_of_members(&p, &f, rows);
     ls_problems_of_setup(&p, &f);
+    ls_problems_of_jobs(&p, jobs);
     json_object_set_new(o, "healthy", json_boolean(!p.faulty));
     json_object_set_new(o, "problems", ls_problems_finish(&p));
     if (p.found == 0) {
@@ -160,7 +162,9 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     if (ls_health_sample_failure(s) == NULL) {
         json_object_set_new(o, "missing", json_incref(missing));
         json_object_set_new(o, "expected_from", json_string(ls_missing_source(&f)));
+        json_object_set(o, "jobs", jobs);
     }
+    json_decref(jobs);
     json_decref(missing);
     json_decref(rows);
 }

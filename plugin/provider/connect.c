@@ -20,6 +20,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
+#include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/joiner.h"
@@ -104,6 +105,8 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->watch = ls_timers_often;
     o->tick = ls_timers_tick;
     o->report = ls_timers_report;
+    o->next_job = ls_jobs_next;
+    o->job_received = ls_jobs_received;
     o->chore_ctx = p;
     o->diverged = ls_joiner_distrust;
     o->unproven = discard_unproven;

@@ -20,6 +20,7 @@
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
+#include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/rejoin.h"
@@ -145,6 +146,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
         return WSREP_NODE_FAIL;
     }
     init_parts(p, position.seqno);
+    ls_jobs_start(p, settings.base_dir);
     p->initialized = true;
     ls_export_open(p);
     ls_set_option_take_settings(p);
@@ -165,6 +167,7 @@ void ls_init_free(wsrep_t *self)
     ls_export_close(p);
     if (p->initialized) {
         ls_connect_drop(p);
+        ls_jobs_stop(p);
         destroy_parts(p);
     }
     if (p->data.saved != NULL) {

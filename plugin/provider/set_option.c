@@ -12,6 +12,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/raise_format.h"
+#include "plugin/provider/stats/jobs.h"
 
 #include "gcomm/options/engine_options.h"
 #include "sst/state/fence.h"
@@ -204,8 +205,11 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
 {
     struct ls_provider *p = ctx;
     struct ls_engine *e;
-    enum ls_rc rc = ls_fence_follow_option(p->settings.base_dir, name, value, err);
 
+    if (strcmp(name, LS_JOB_OPTION) == 0) {
+        return ls_jobs_post(p, value, err);
+    }
+    enum ls_rc rc = ls_fence_follow_option(p->settings.base_dir, name, value, err);
     if (rc != LS_OK) {
         return rc;
     }

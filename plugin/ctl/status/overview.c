@@ -2,6 +2,7 @@
 #include "plugin/ctl/status/overview.h"
 
 #include "plugin/ctl/frame/facts.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/mismatches.h"
 #include "plugin/ctl/status/problems.h"
@@ -263,6 +264,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     add_missing(o, c);
     add_fence(o, c);
     json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
+    json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);
     free(row_of);

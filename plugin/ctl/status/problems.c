@@ -4,8 +4,10 @@
 
 #include "plugin/ctl/backup/health.h"
 #include "plugin/ctl/frame/facts.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
+#include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
@@ -151,5 +153,8 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
     if (witness != NULL) {
         check_cluster(&p, c, witness, rows);
     }
+    json_t *jobs = ls_ctl_jobs(c, witness);
+    ls_problems_of_jobs(&p, jobs);
+    json_decref(jobs);
     return ls_problems_finish(&p);
 }

@@ -164,6 +164,19 @@ static void print_nodes(const json_t *rows, const json_t *missing)
     ls_ctl_table_print(t);
 }
 
+static void print_jobs(json_t *jobs)
+{
+    const char *name;
+    const json_t *job;
+
+    json_object_foreach(jobs, name, job)
+    {
+        if (ls_ctl_json_get(job, "summary")[0] != '\0') {
+            ls_ctl_say(LS_CTL_PLAIN, "%s.", ls_ctl_json_get(job, "summary"));
+        }
+    }
+}
+
 static void print_overview(const json_t *o)
 {
     int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
@@ -177,6 +190,7 @@ static void print_overview(const json_t *o)
                    "The logs reach back %s: a node that left since can rejoin by IST.",
                    window > 0 ? ls_ctl_duration(window * 1000000).text : "0 s");
     }
+    print_jobs(json_object_get(o, "jobs"));
 }
 
 static bool show(const struct ls_ctl_cluster *c)
@@ -248,7 +262,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
         "and `text`), "
-        "`missing` and `nodes`. In a node with `stale`, the role and lag are the last known ones, "
+        "`missing`, `jobs` and `nodes`. In a node with `stale`, the role and lag are the last "
+        "known ones, "
         "and so is the "
         "state unless `quorum` is present. An unknown value is left out.",
     .options = options,

@@ -4,7 +4,7 @@ import { createCharts } from "./charts.js";
 import { byId } from "./dom.js";
 import { History } from "./history.js";
 import { showMembers } from "./members.js";
-import { showConflicts, showEvents, showHeader, showSummary, showWork } from "./panels.js";
+import { showConflicts, showEvents, showHeader, showJobs, showSummary, showWork } from "./panels.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 3000;
@@ -16,7 +16,7 @@ let drawnAt = 0;
 function draw() {
     drawnAt = Date.now();
     const view = reports.view(drawnAt / 1000);
-    for (const show of [showHeader, showSummary, showWork, showMembers, showConflicts, showEvents]) {
+    for (const show of [showHeader, showSummary, showWork, showMembers, showJobs, showConflicts, showEvents]) {
         show(view);
     }
     const span = /** @type {HTMLInputElement} */ (byId("span").querySelector(":checked"));

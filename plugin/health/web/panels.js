@@ -1,4 +1,4 @@
-// Draws the header, the summary, work in progress, conflicts and events.
+// Draws the header, the summary, work in progress, jobs, conflicts and events.
 import { SYMBOLS, byId, html, printable, update } from "./dom.js";
 import { findings, nodeName } from "./findings.js";
 import { bytes, clock, count, duration, moment, percent } from "./format.js";
@@ -90,6 +90,15 @@ export function showWork(view) {
             [transferTask(m.transfer, m.name)] : []));
     byId("running").hidden = !transfer && !ddl && others.length === 0;
     update(byId("work"), ddl ? ddlTask(ddl) : null, transfer ? transferTask(transfer) : null, ...others);
+}
+
+/** @param {View} view */
+export function showJobs(view) {
+    /** @type {Partial<Report>} */
+    const { jobs = {} } = answered(view) || {};
+    const lines = Object.values(jobs).flatMap(({ summary }) => (summary ? [html("p", {}, `${summary}.`)] : []));
+    byId("jobs-card").hidden = lines.length === 0;
+    update(byId("jobs"), ...lines);
 }
 
 /**

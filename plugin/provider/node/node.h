@@ -282,6 +282,7 @@ struct ls_provider {
     struct ls_delivery_context *delivery;
     struct ls_client_context *client;
     struct ls_root_context *root;
+    struct ls_jobs *jobs;
 };
 
 /* Set up and tear down the shared state. position: the seqno that the database is at. */

@@ -7,6 +7,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
+#include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
@@ -534,6 +535,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
             ls_members_add_missing_rows(all, rows);
         }
         free(all);
+        ls_jobs_add_rows(p, rows);
         break;
     case LOCKSTEP_ROWS_CONFLICTS:
     case LOCKSTEP_ROWS_CONFLICT_KEYS:

@@ -83,11 +83,35 @@ static void test_transfer(void **state)
     assert_int_equal(got.transfer.phase, 0);
 }
 
+static void test_job(void **state)
+{
+    char job[LS_REPORT_JOB_SIZE - 1];
+    uint8_t frame[LS_REPORT_FRAME_MAX];
+    struct ls_report r = sent, got;
+
+    memset(job, 'j', sizeof(job));
+    memset(r.version, 'v', sizeof(r.version) - 1);
+    memset(r.transfer.peer, 'p', sizeof(r.transfer.peer) - 1);
+    r.job = job;
+    r.job_size = sizeof(job);
+    for (r.transfer.phase = 0; r.transfer.phase < 2; r.transfer.phase++) {
+        size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+        assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
+        assert_int_equal(got.transfer.phase, r.transfer.phase);
+        assert_int_equal(got.job_size, sizeof(job));
+        assert_memory_equal(got.job, job, sizeof(job));
+        assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size - 1, &got));
+        assert_int_equal(got.job_size, 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_transfer),
         cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_job),
         cmocka_unit_test(test_invalid),
         cmocka_unit_test(test_longest_version),
     };

@@ -1,0 +1,36 @@
+/* Renders fields of the jobs' status as gauges. */
+#include "plugin/health/job_metrics.h"
+
+#include "plugin/problems/jobs.h"
+
+enum kind {
+    JOB_NUMBER,
+    JOB_AGE, /* the field is a time, and the metric the seconds since then */
+};
+
+static const struct row {
+    const char *metric, *job, *field;
+    enum kind kind;
+    const char *help;
+} rows[] = {
+    {"lockstep_scrub_equal_age_seconds", "scrub", "equal", JOB_AGE,
+     "Time since the start of the last scrub that found all nodes equal."},
+};
+
+void ls_job_metrics_put(FILE *out, const struct ls_facts *f)
+{
+    json_t *jobs = ls_jobs_of(f, 1);
+
+    for (const struct row *r = rows; r < rows + sizeof(rows) / sizeof(rows[0]); r++) {
+        const json_t *job = json_object_get(jobs, r->job);
+        const json_t *field = json_object_get(job, r->field);
+        double value =
+            r->kind == JOB_AGE ? (double)ls_job_age(job, r->field) : json_number_value(field);
+
+        if (json_is_number(field) && (r->kind != JOB_AGE || value >= 0)) {
+            fprintf(out, "# HELP %s %s\n# TYPE %s gauge\n%s %.15g\n", r->metric, r->help, r->metric,
+                    r->metric, value);
+        }
+    }
+    json_decref(jobs);
+}

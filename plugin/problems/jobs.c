@@ -1,0 +1,109 @@
+/* Reads the status of jobs, and passes each to its rules. */
+#include "plugin/problems/jobs.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define MINUTE_S INT64_C(60)
+#define HOUR_S (60 * MINUTE_S)
+#define DAY_S (24 * HOUR_S)
+
+/* Either function may be NULL. A summary is a sentence without a full stop, or NULL. */
+static const struct kind {
+    const char *name;
+    void (*rule)(struct ls_problems *p, const json_t *job);
+    json_t *(*summary)(const json_t *job);
+} kinds[] = {
+    {"scrub", NULL, NULL},
+    {"differences", NULL, NULL},
+};
+#define KINDS (sizeof(kinds) / sizeof(kinds[0]))
+
+static json_t *read_even_removed(const struct ls_facts *f, const char *name)
+{
+    char variable[64];
+
+    snprintf(variable, sizeof(variable), "lockstep_job_%s", name);
+    return ls_facts_json(f, variable);
+}
+
+static json_t *unless_removed(json_t *job)
+{
+    if (json_is_object(job) && json_object_get(job, "removed") == NULL) {
+        return job;
+    }
+    json_decref(job);
+    return NULL;
+}
+
+json_t *ls_job_read(const struct ls_facts *f, const char *name)
+{
+    return unless_removed(read_even_removed(f, name));
+}
+
+int64_t ls_job_age(const json_t *job, const char *field)
+{
+    int64_t then = json_integer_value(json_object_get(job, field));
+    int64_t now = json_integer_value(json_object_get(job, "now"));
+
+    return then <= 0 ? -1 : now > then ? now - then : 0;
+}
+
+struct ls_job_span ls_job_span(int64_t seconds)
+{
+    struct ls_job_span s;
+
+    if (seconds < 2 * MINUTE_S) {
+        snprintf(s.text, sizeof(s.text), "%" PRId64 " s", seconds);
+    } else if (seconds < 2 * HOUR_S) {
+        snprintf(s.text, sizeof(s.text), "%" PRId64 " min", seconds / MINUTE_S);
+    } else if (seconds < 2 * DAY_S) {
+        snprintf(s.text, sizeof(s.text), "%" PRId64 " h", seconds / HOUR_S);
+    } else {
+        snprintf(s.text, sizeof(s.text), "%" PRId64 " days", seconds / DAY_S);
+    }
+    return s;
+}
+
+static json_t *read_newest(const struct ls_facts *nodes, size_t count, const char *name)
+{
+    json_t *newest = NULL;
+
+    for (size_t i = 0; i < count; i++) {
+        json_t *job = read_even_removed(&nodes[i], name);
+
+        if (json_integer_value(json_object_get(job, "version")) >
+            json_integer_value(json_object_get(newest, "version"))) {
+            json_decref(newest);
+            newest = json_incref(job);
+        }
+        json_decref(job);
+    }
+    return unless_removed(newest);
+}
+
+json_t *ls_jobs_of(const struct ls_facts *nodes, size_t count)
+{
+    json_t *jobs = json_object();
+
+    for (const struct kind *k = kinds; k < kinds + KINDS; k++) {
+        json_t *job = read_newest(nodes, count, k->name);
+
+        if (job != NULL && k->summary != NULL) {
+            json_object_set_new(job, "summary", k->summary(job));
+        }
+        json_object_set_new(jobs, k->name, job);
+    }
+    return jobs;
+}
+
+void ls_problems_of_jobs(struct ls_problems *p, const json_t *jobs)
+{
+    for (const struct kind *k = kinds; k < kinds + KINDS; k++) {
+        const json_t *job = json_object_get(jobs, k->name);
+
+        if (job != NULL && k->rule != NULL) {
+            k->rule(p, job);
+        }
+    }
+}
