@@ -169,11 +169,18 @@ const volatile char *ls_session_sync_frm(void)
 
 static void (*on_wsrep_off)(void);
 
+/* The server's own sessions have no id, and never replicate. MariaDB 11.8 sets the variable in one
+ * of them at each start, to remove its temporary SST accounts. */
+static bool is_internal(const void *connection)
+{
+    return ls_symbols.thread_id != NULL && ls_symbols.thread_id(connection) == 0;
+}
+
 static bool wsrep_on_changed(void *variable, void *connection, int scope)
 {
     bool failed = ls_symbols.wsrep_on_changed(variable, connection, scope);
 
-    if (!ls_symbols.replicates(connection)) {
+    if (!ls_symbols.replicates(connection) && !is_internal(connection)) {
         on_wsrep_off();
     }
     return failed;
