@@ -56,6 +56,7 @@ struct ls_provider_settings {
     struct ls_gtid log_discard; /* zero uuid: not set */
     bool read_lease;            /* read.mode=lease */
     bool ack_all;               /* ack.level=all */
+    bool ddl_reports_unsafe;    /* ddl.unsafe=report */
     bool ack_applied;           /* ack.level=applied */
 
     enum ls_sst_transport_setting sst_transport;

@@ -102,7 +102,10 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
             out->client = ls_get_u16(&r);
             out->connection = ls_get_u16(&r);
             out->server = ls_get_u16(&r);
+        } else if (code == LS_QUERY_SQL_MODE) {
+            out->sql_mode = ls_get_u64(&r);
         } else if (code == LS_QUERY_COLLATIONS) {
+            out->defaults_at = (size_t)(r.pos - e->bytes) - 1;
             out->has_defaults = true;
             out->default_count = ls_get_u8(&r);
             for (size_t i = 0; i < out->default_count; i++) {

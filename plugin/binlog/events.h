@@ -41,6 +41,7 @@ enum {
     LS_QUERY_TIME_ZONE = 5,
     LS_QUERY_CATALOG = 6,
     LS_QUERY_INVOKER = 11,
+    LS_QUERY_MICROSECONDS = 128,
     LS_QUERY_COLLATIONS = 131,
 };
 
@@ -72,7 +73,9 @@ bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out);
 /* What a query event says of its session, and only a replication thread adopts. */
 struct ls_query_session {
     uint16_t client, connection, server; /* collations; 0: not given */
-    bool has_defaults;                   /* character_set_collations, from MariaDB 11.2 on */
+    uint64_t sql_mode;
+    size_t defaults_at; /* the offset of the next variable in the event, with its code */
+    bool has_defaults;  /* character_set_collations, from MariaDB 11.2 on */
     uint8_t default_count;
     uint16_t defaults[UINT8_MAX];
     char user[256], host[256]; /* the invoker, if the statement depends on it; else "" */

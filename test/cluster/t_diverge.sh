@@ -42,14 +42,22 @@ must run 1 "CREATE TABLE zone_hashed (id INT PRIMARY KEY, ts TIMESTAMP, h INT AS
     SET time_zone='+09:07'; INSERT INTO zone_hashed (id, ts) VALUES (1, '2024-01-01 01:00')"
 expect "beside a unique TEXT, one from a TIMESTAMP differs on every version" differs zone_hashed
 
-must run 1 "SET default_storage_engine=Aria; CREATE TABLE implied (id INT PRIMARY KEY); CREATE TABLE stated (id INT PRIMARY KEY) ENGINE=InnoDB"
-expect "DDL takes the session's default_storage_engine on its node only" differs implied
-expect "ENGINE= avoids that" is_equal stated
-add_third() { run 1 "CREATE TABLE $1 LIKE local; INSERT INTO $1 VALUES (1); $2; ALTER TABLE $1 ADD r DECIMAL(30,20) AS (id / 3) STORED"; }
-must add_third precise "SET div_precision_increment=12"
-expect "and its div_precision_increment" differs precise
-must add_third usual "SET div_precision_increment=DEFAULT"
+must run 1 "SET old_mode=''; CREATE TABLE wide (c CHAR(1) CHARSET utf8); SET old_mode=DEFAULT; CREATE TABLE usual (c CHAR(1) CHARSET utf8)"
+expect "DDL takes the session's old_mode on its node only" differs wide
 expect "the server's own value avoids that" is_equal usual
+
+# crossed TABLE: node1 has stored another duplicate first than the other nodes.
+crossed() {
+    run 1 "CREATE TABLE $1 (k INT, n INT)" && session early "BEGIN; INSERT INTO t.$1 VALUES (1, 1)" &&
+        run 1 "INSERT INTO $1 VALUES (1, 2)" && tables_equal "2 3" "t.$1" && session early COMMIT
+}
+must session_open early 1
+must crossed keyless
+must run 1 "ALTER IGNORE TABLE keyless ADD UNIQUE (k)"
+expect "ALTER IGNORE keeps another duplicate on each node" differs keyless
+must crossed keyed
+must run 1 "ALTER TABLE keyed ADD PRIMARY KEY (n); ALTER IGNORE TABLE keyed ADD UNIQUE (k)"
+expect "a primary key avoids that" is_equal keyed
 
 # old_versions PARTITIONING: how many node2 keeps after a DELETE HISTORY on node1.
 old_versions() {
@@ -88,21 +96,21 @@ conflicts() {
     expect_same "  it has failed certification" 1 "$cert_failures"
 }
 
-must run 1 "CREATE TABLE hashed (id INT PRIMARY KEY, k TEXT UNIQUE); CREATE TABLE prefix (id INT PRIMARY KEY, k TEXT, UNIQUE (k(9)));
+must run 1 "CREATE TABLE hashed (id INT PRIMARY KEY, k TEXT UNIQUE);
     CREATE TABLE zero (id INT PRIMARY KEY, k FLOAT UNIQUE);
     CREATE TABLE german (id INT PRIMARY KEY, k VARCHAR(9) COLLATE latin1_german2_ci UNIQUE);
     CREATE TABLE parent (a INT PRIMARY KEY, b INT, UNIQUE (a, b)); INSERT INTO parent VALUES (1, 1), (2, 2);
     CREATE TABLE by_index (id INT PRIMARY KEY, a INT, b INT, FOREIGN KEY (a, b) REFERENCES parent (a, b));
     CREATE TABLE by_key (id INT PRIMARY KEY, a INT, FOREIGN KEY (a) REFERENCES parent (a))"
-is_voted_down "INSERT INTO hashed VALUES (1, 'a')" "INSERT INTO hashed VALUES (2, 'a')" t.hashed
-conflicts "INSERT INTO prefix VALUES (1, 'a')" "INSERT INTO prefix VALUES (2, 'a')" t.prefix
+conflicts "INSERT INTO hashed VALUES (1, 'a')" "INSERT INTO hashed VALUES (2, 'a')" t.hashed
 is_voted_down "INSERT INTO zero VALUES (1, 0e0)" "INSERT INTO zero VALUES (2, -1e-60)" t.zero # rounds to -0
 is_voted_down "INSERT INTO german VALUES (1, 'ß')" "INSERT INTO german VALUES (2, 'ss')" t.german
 is_voted_down "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
 conflicts "DELETE FROM parent WHERE a = 2" "INSERT INTO by_key VALUES (1, 2)" t.parent t.by_key
 
-must run 1 "CREATE TABLE versioned (id INT PRIMARY KEY) WITH SYSTEM VERSIONING;
-    SET system_versioning_alter_history=KEEP; ALTER TABLE versioned ADD b INT"
-expect "an ALTER that needs the session's system_versioning_alter_history fails on the other nodes" differs versioned
-is_reported() { ctl_exits 1 1 status && ctl_said "failed on node2 with error 4119"; }
+must run 1 "CREATE TABLE uneven LIKE local"
+must run 2 "SET wsrep_sync_wait=1; SELECT * FROM uneven; SET wsrep_on=OFF; ALTER TABLE uneven ADD b INT"
+must run 1 "ALTER TABLE uneven ADD b TEXT"
+expect "an ALTER can fail on one node only" differs uneven
+is_reported() { ctl_exits 1 1 status && ctl_said "failed on node2 with error 1060"; }
 expect "and status reports it" eventually is_reported

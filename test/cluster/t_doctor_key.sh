@@ -22,8 +22,10 @@ keyed_alike() { add_key "$1" && tables_equal "1 2" "$1"; }
 
 must sql 1 "CREATE TABLE d.plain (name TEXT); CREATE TABLE d.people (name TEXT)"
 crossed d.plain "('alice')" "('bob')"
-must sql 1 "ALTER TABLE d.plain ADD id INT AUTO_INCREMENT PRIMARY KEY"
-expect_different "a plain ALTER gives each node other numbers" "$(table_sum 1 d.plain)" "$(table_sum 2 d.plain)"
+plain="ALTER TABLE d.plain ADD id INT AUTO_INCREMENT PRIMARY KEY"
+expect "a plain ALTER is refused" refused 1180 1 "$plain"
+must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'; $plain; SET GLOBAL wsrep_provider_options = 'ddl.unsafe=refuse'"
+expect_different "because it gives each node other numbers" "$(table_sum 1 d.plain)" "$(table_sum 2 d.plain)"
 must sql 1 "DROP TABLE d.plain"
 crossed d.people "('alice')" "('bob')"
 follow primary-key "" 'run the statements that `lockstepctl doctor --key-sql DB.TABLE` prints' add_key d.people

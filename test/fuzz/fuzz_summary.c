@@ -1,14 +1,40 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
+#include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "wsrep/base/assert.h"
 
 #include <jansson.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static bool check_fill(void *ctx, const struct ls_fill *fill)
+{
+    const struct ls_sql_text *text = ctx;
+
+    LS_ASSERT(fill->column >= text->at && fill->column + fill->column_len <= text->at + text->len);
+    return true;
+}
+
+static void read_clauses(const uint8_t *data, size_t size)
+{
+    static const char *const collations[] = {"utf8mb4_bin"};
+    struct ls_sql_text text = {(const char *)data, size, 0};
+    struct ls_rewrite_query query;
+    size_t len = 0;
+
+    ls_clauses_each_fill(&text, check_fill, &text);
+    (void)ls_clauses_name_charset(&text);
+    free(ls_clauses_add_collations(&text, collations, 1, &len));
+    free(ls_clauses_add_settings(&text, "a=1", &len));
+    if (ls_rewrite_read(data, size, &query)) {
+        free(query.memory);
+    }
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -25,12 +51,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     LS_ASSERT(valid != NULL);
     json_decref(valid);
 
+    read_clauses(data, size);
     (void)ls_statement_locks(text, size);
     (void)ls_statement_names_definer(text, size);
     (void)ls_statement_opens_others(text, size);
     (void)ls_statement_checks_other_table(text, size);
     (void)ls_statement_exchanges(text, size);
-    if (ls_statement_replaced_name(text, size, &name)) {
+    if (ls_statement_created_name(text, size, &name)) {
         LS_ASSERT(name.table[0] != '\0' && memchr(name.table, '\0', sizeof(name.table)) != NULL);
     }
     ls_statement_subject(text, size, &subject);

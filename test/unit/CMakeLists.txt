@@ -104,6 +104,7 @@ ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::C
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_change_rule SOURCES provider/test_change_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_statement SOURCES provider/test_statement.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_clauses SOURCES provider/test_clauses.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_events SOURCES provider/test_events.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_stall SOURCES provider/test_stall.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_symbols SOURCES provider/test_symbols.c LINK ls_provider PkgConfig::CMOCKA)

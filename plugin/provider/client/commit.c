@@ -107,7 +107,7 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
-        rc = ls_row_keys_add(ls_node_of(self), trx->builder, &keys[i], (enum ls_key_type)type);
+        rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type);
     }
     if (ls_ws_key_count(trx->builder) > position) {
         note_key(trx, position, keys, count);
@@ -186,6 +186,9 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
 static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
                               uint32_t flags, wsrep_trx_meta_t *meta)
 {
+    if (trx->append_rc == LS_OK) {
+        trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
+    }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
                 trx->append_rc == LS_E_TOOBIG

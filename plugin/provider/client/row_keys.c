@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/pad_space.h"
+#include "plugin/provider/mariadb/row_hashes.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/shape_cache.h"
 #include "plugin/provider/node/node.h"
@@ -10,7 +11,10 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
+#include <string.h>
+
 #define UNREAD_LOG_US 60000000
+#define INDEXES_MAX 128 /* of a table, in any build of the server */
 
 enum { SCHEMA, TABLE, ROW, PARTS };
 
@@ -57,9 +61,10 @@ static void log_unread(struct ls_provider *p, const struct ls_piece parts[PARTS]
     }
 }
 
-enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const wsrep_key_t *key,
+enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
                            enum ls_key_type type)
 {
+    struct ls_ws_builder *b = trx->builder;
     struct ls_piece parts[PARTS];
     struct ls_key_shape shape;
     uint8_t shorter[LS_ROW_KEY_MAX];
@@ -75,6 +80,9 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const
     bool known = ls_shape_cache_get(parts[SCHEMA], parts[TABLE], row[0], &shape);
     if (!known) {
         log_unread(p, parts);
+    } else if (shape.table_hashed && type >= LS_KEY_UPDATE) {
+        trx->has_hashed = true;
+        trx->hashed_rows += row[0] == 0;
     }
     if (!known || ls_key_shape_is_cut(&shape, len)) {
         return ls_ws_add_key(b, parts, ROW, LS_KEY_EXCLUSIVE);
@@ -92,4 +100,73 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const
         }
     }
     return rc;
+}
+
+struct hashes {
+    struct ls_trx *trx;
+    enum ls_rc rc;
+};
+
+/* The numbers of the table's first `most` indexes USING HASH; returns how many there are. */
+static size_t find_hashed(const struct ls_piece table[2], uint8_t *numbers, size_t most)
+{
+    struct ls_key_shape shape = {.table_hashed = true};
+    size_t count = 0;
+
+    for (uint8_t i = 0; i < INDEXES_MAX && count < most && shape.table_hashed &&
+                        ls_shape_cache_get(table[SCHEMA], table[TABLE], i, &shape) && !shape.absent;
+         i++) {
+        if (shape.hashed) {
+            numbers[count++] = i;
+        }
+    }
+    return count;
+}
+
+static size_t count_hashed(void *ctx, const struct ls_piece table[2])
+{
+    uint8_t numbers[INDEXES_MAX];
+
+    return find_hashed(table, numbers, INDEXES_MAX);
+}
+
+/* The key begins with its index's number, like the server's. */
+static void add_hash(void *ctx, const struct ls_piece table[2], size_t key, const uint8_t *hash)
+{
+    struct hashes *h = ctx;
+    uint8_t numbers[INDEXES_MAX], row[1 + LS_ROW_HASH_SIZE];
+    struct ls_piece parts[PARTS] = {table[SCHEMA], table[TABLE], {row, 0}};
+    const size_t position = ls_ws_key_count(h->trx->builder);
+
+    if (hash != NULL && find_hashed(table, numbers, key + 1) > key) {
+        row[0] = numbers[key];
+        memcpy(row + 1, hash, LS_ROW_HASH_SIZE);
+        parts[ROW].len = sizeof(row);
+    }
+    if (h->rc == LS_OK) {
+        h->rc = ls_ws_add_key(h->trx->builder, parts, parts[ROW].len > 0 ? PARTS : ROW,
+                              LS_KEY_EXCLUSIVE);
+    }
+    if (ls_ws_key_count(h->trx->builder) > position) {
+        ls_key_names_add(&h->trx->key_names, position,
+                         &(struct ls_key_name){parts[SCHEMA], parts[TABLE], parts[ROW]});
+    }
+}
+
+/* A row that a foreign key deletes has its primary key in the write-set, but no event. */
+enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx, uint32_t *flags)
+{
+    struct hashes h = {trx, LS_OK};
+
+    if (trx->has_hashed) {
+        const struct ls_row_hash_totals totals =
+            ls_row_hashes_each(ls_ws_ordered_data(trx->builder),
+                               &(struct ls_row_hash_visitor){count_hashed, add_hash, &h});
+        if (totals.lacks_old || totals.rows < trx->hashed_rows) {
+            *flags |= LS_WS_PA_UNSAFE;
+        }
+        trx->has_hashed = false;
+        trx->hashed_rows = 0;
+    }
+    return h.rc;
 }

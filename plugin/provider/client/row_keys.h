@@ -2,7 +2,9 @@
  *
  * Beside the server's key, a write-set gets the same key without trailing spaces
  * (mariadb/key_shape.h). While nodes of older releases may write, it also gets the keys that those
- * look for (pad_space.h). If the table's definition cannot be read, it claims the whole table. */
+ * look for (pad_space.h). If the table's definition cannot be read, it claims the whole table.
+ *
+ * The server passes no key at all for a unique index USING HASH. Those are taken from the rows. */
 #ifndef LS_PROVIDER_CLIENT_ROW_KEYS_H
 #define LS_PROVIDER_CLIENT_ROW_KEYS_H
 
@@ -10,9 +12,14 @@
 #include "wsrep/writeset/writeset.h"
 
 struct ls_provider;
+struct ls_trx;
 
 /* Adds the further keys for one key of the server; none unless that is a row's. */
-enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_ws_builder *b, const wsrep_key_t *key,
+enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
                            enum ls_key_type type);
+
+/* When the write-set has all its rows: adds their keys for unique indexes USING HASH. If rows may
+ * have given up values that are not known, it adds LS_WS_PA_UNSAFE to *flags. */
+enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx, uint32_t *flags);
 
 #endif

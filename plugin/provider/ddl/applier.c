@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/carried.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -93,6 +94,12 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
         t->rewritten = t->replaced ? ls_rewrite_statement(data->ptr, data->len, text, &size)
                                    : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
         *data = (wsrep_buf_t){t->rewritten, size};
+    }
+    void *spelt = ls_carried_spell_out(data->ptr, data->len, &size);
+    if (spelt != NULL) {
+        free(t->rewritten);
+        t->rewritten = spelt;
+        *data = (wsrep_buf_t){spelt, size};
     }
     return true;
 }

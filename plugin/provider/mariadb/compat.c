@@ -21,6 +21,8 @@ static const struct guarantee {
      "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
     {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
     {LS_FOR_REPLACE, "replace", "a failed CREATE OR REPLACE TABLE may drop a table on one node"},
+    {LS_FOR_EQUAL_DDL, "equal-ddl",
+     "some DDL is refused on empty tables, or differs between nodes"},
     {LS_FOR_KILL, "kill", "killed DDL may hang, or run on the other nodes only"},
     {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
     {LS_FOR_DURABILITY, "durability",

@@ -23,6 +23,9 @@
 #define FILE_MAX ((size_t)1 << 20)
 #define MAGIC 0x01fe
 #define HEADER_SIZE 64
+#define PARTITIONS_ENGINE_AT 61
+#define ENGINE_INNODB 12
+#define ENGINE_PARTITION 20
 #define FORM_SIZE 288
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
@@ -199,6 +202,7 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, bool 
     unsigned algorithm = ls_get_u8(r);
     (void)ls_get_u16(r); /* block size */
     out->has_unique = out->has_unique || (flags & INDEX_NOT_UNIQUE) == 0;
+    out->has_hashed = out->has_hashed || algorithm == ALGORITHM_LONG_HASH;
     if (!wanted) {
         (void)ls_get_view(r, parts * PART_SIZE);
         return !r->failed;
@@ -236,7 +240,10 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     struct columns columns = {0};
 
     *out = (struct ls_frm){0};
-    (void)ls_get_u16(&header); /* version, storage engine */
+    (void)ls_get_u8(&header); /* version */
+    struct ls_reader partitions = reader_at(bytes, size, PARTITIONS_ENGINE_AT);
+    out->has_innodb_partitions =
+        ls_get_u8(&header) == ENGINE_PARTITION && ls_get_u8(&partitions) == ENGINE_INNODB;
     ok = ok && find_columns(bytes, size, ls_get_u16(&header), &columns);
     struct ls_reader r = reader_at(bytes, size, ls_get_u16(&header));
     unsigned count = ls_get_u8(&r), high = ls_get_u8(&r);

@@ -58,6 +58,8 @@ struct ls_index {
 struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
+    bool has_hashed; /* any of its indexes */
+    bool has_innodb_partitions;
     unsigned index_count;
     struct ls_index index;
 };

@@ -66,7 +66,7 @@ static enum ls_trim choose_trim(const struct ls_key_shape *shape, size_t varying
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index)
 {
-    struct ls_key_shape shape = {0};
+    struct ls_key_shape shape = {.hashed = index->hashed};
     size_t varying = 0;
     uint16_t fixed = 1; /* since the last column that varies */
     bool only_last = true;

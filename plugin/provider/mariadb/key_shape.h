@@ -33,6 +33,9 @@ struct ls_key_shape {
     uint16_t head, tail; /* bytes of fixed length at both ends, with the index's number */
     uint16_t spaces;     /* a bit for each enum ls_space that can trail a column */
     uint8_t trim;        /* enum ls_trim */
+    bool hashed;         /* the index is unique USING HASH */
+    /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
+    bool table_hashed, absent;
 };
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index);

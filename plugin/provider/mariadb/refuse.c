@@ -81,17 +81,18 @@ static enum lock lock_of(const struct ls_table_name *n)
     return instances == 1 ? WRITE : WRITE_TWICE;
 }
 
-/* False for the key of a whole database. */
-static bool name_of(const wsrep_key_t *key, struct ls_table_name *out)
+bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out)
 {
-    const wsrep_buf_t *part = key->key_parts;
+    char *names[] = {out->db, out->table};
 
-    if (key->key_parts_num < 2 || part[0].len == 0 || part[1].len == 0) {
-        return false;
+    out->db[0] = out->table[0] = '\0';
+    for (size_t i = 0; i < key->key_parts_num && i < 2; i++) {
+        const wsrep_buf_t *part = &key->key_parts[i];
+        if (part->len > 0) {
+            snprintf(names[i], LS_TABLE_NAME_SIZE, "%.*s", (int)part->len, (const char *)part->ptr);
+        }
     }
-    snprintf(out->db, LS_TABLE_NAME_SIZE, "%.*s", (int)part[0].len, (const char *)part[0].ptr);
-    snprintf(out->table, LS_TABLE_NAME_SIZE, "%.*s", (int)part[1].len, (const char *)part[1].ptr);
-    return out->table[0] != '\0';
+    return out->db[0] != '\0' && out->table[0] != '\0';
 }
 
 /* enough: a set of enum lock. */
@@ -114,7 +115,7 @@ static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, un
     struct ls_table_name n;
 
     for (size_t i = 0; i < count && tables > 0; i++) {
-        if (name_of(&keys[i], &n)) {
+        if (ls_refuse_name_of(&keys[i], &n)) {
             if (lacks_lock(&n, enough, reason)) {
                 return true;
             }

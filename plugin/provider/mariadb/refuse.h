@@ -3,6 +3,7 @@
 #ifndef LS_PROVIDER_MARIADB_REFUSE_H
 #define LS_PROVIDER_MARIADB_REFUSE_H
 
+#include "plugin/provider/mariadb/statement.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdbool.h>
@@ -13,6 +14,9 @@
  * so LOCK TABLES is left to the server. DEFINER never is: a privilege must not depend on whether a
  * refusal is ordered in time. */
 bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
+
+/* The names in such a key. False for that of a whole database, whose table is empty. */
+bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);
 
 /* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence; whether it
  * defines a view or grants privileges on columns. All err on the side of yes. */

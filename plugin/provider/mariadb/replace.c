@@ -3,11 +3,13 @@
 #include "plugin/provider/mariadb/replace.h"
 
 #include "plugin/provider/mariadb/data_files.h"
+#include "plugin/provider/mariadb/frm.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "plugin/binlog/events.h"
+#include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -23,6 +25,7 @@
 #define THD_WAIT_SYNC 10
 #define NAMESPACE_TABLE 2
 #define TYPE_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
+#define KEY_EXCLUSIVE 3
 #define NO_TRANSACTION (~0ULL)
 #define VARIABLE_FLAGS 0
 #define VARIABLE_CHARSETS 4
@@ -71,7 +74,7 @@ static bool names_locked(void *connection, const char *text, size_t len, struct 
 {
     const struct ls_server_text *db = ls_symbols.current_db(connection);
 
-    if (!ls_statement_replaced_name(text, len, t)) {
+    if (!ls_statement_created_name(text, len, t)) {
         return false;
     }
     if (t->db[0] == '\0' && db->str != NULL) {
@@ -133,6 +136,23 @@ static void notice(void *connection)
     atomic_fetch_sub(&calls, 1);
 }
 
+/* The server gives CREATE TABLE ... SELECT its key only if the table's handler is InnoDB's own, and
+ * does not replicate a transaction without keys. It syncs its DDL log once more before it commits.
+ */
+static void replicate_partitioned(void *connection)
+{
+    const struct ls_server_text *text = ls_symbols.query(connection);
+    struct ls_table_name t;
+    struct ls_frm frm;
+
+    if (ls_symbols.append_key != NULL && text->str != NULL && has_transaction(connection) &&
+        is_local_and_running(connection) && find_table(connection, text, &t) &&
+        ls_frm_read(t.db, t.table, 0, &frm) && frm.has_innodb_partitions) {
+        const wsrep_buf_t parts[] = {{t.db, strlen(t.db)}, {t.table, strlen(t.table)}};
+        (void)ls_symbols.append_key(connection, &(wsrep_key_t){parts, 2}, 1, KEY_EXCLUSIVE);
+    }
+}
+
 void ls_replace_note_error(void)
 {
     if (!ls_session_creates_table()) {
@@ -152,6 +172,7 @@ static void before_sync(void)
     ls_data_files_before_server_sync();
     if (ls_session_creates_table()) {
         notice(ls_server_connection());
+        replicate_partitioned(ls_server_connection());
     }
 }
 

@@ -2,7 +2,8 @@
  * that drops a table on all nodes.
  *
  * With a SELECT the statement is a transaction, and the server first calls the provider after the
- * drop. But it syncs its DDL log before, and reports each sync to a callback. */
+ * drop. But it syncs its DDL log before, and reports each sync to a callback. That callback
+ * also has a partitioned CREATE TABLE ... SELECT replicated, which the server would not do. */
 #ifndef LS_PROVIDER_MARIADB_REPLACE_H
 #define LS_PROVIDER_MARIADB_REPLACE_H
 

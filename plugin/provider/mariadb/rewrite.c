@@ -1,7 +1,6 @@
-/* Copies binary log events, with another text or another time zone in each query event. */
+/* Copies binary log events, with another text or other variables in each query event. */
 #include "plugin/provider/mariadb/rewrite.h"
 
-#include "plugin/binlog/events.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -18,21 +17,22 @@
 
 /* Writes the event without its checksum; `body` is its size without that. */
 typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
-                     const char *text);
+                     const void *arg);
 
 static void put_statement(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
-                          size_t body, const char *text)
+                          size_t body, const void *arg)
 {
+    const struct ls_piece *text = arg;
     uint8_t *event = w->pos;
 
     ls_put_bytes(w, e->bytes, head);
-    ls_put_bytes(w, text, strlen(text));
+    ls_put_bytes(w, text->data, text->len);
     event[LS_EVENT_TYPE_AT] = LS_EVENT_QUERY;
 }
 
 /* In front of the other variables, because the server stops at one that it does not know. */
 static void put_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
-                          size_t body, const char *name)
+                          size_t body, const void *name)
 {
     struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
     size_t len = strlen(name);
@@ -46,7 +46,7 @@ static void put_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, 
 }
 
 static void drop_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
-                           size_t body, const char *name)
+                           size_t body, const void *name)
 {
     struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, head - VARIABLES_SIZE_AT);
     size_t variables = ls_get_u16(&r), len = strlen(name);
@@ -57,6 +57,45 @@ static void drop_time_zone(struct ls_writer *w, const struct ls_binlog_event *e,
     ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
     ls_put_u16(w, (uint16_t)(variables - dropped));
     ls_put_bytes(w, e->bytes + VARIABLES_AT + dropped, body - VARIABLES_AT - dropped);
+}
+
+/* MariaDB 11 writes the collations before the character sets, where an older server stops. */
+static void put_variables(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const void *arg)
+{
+    const struct ls_rewrite_variables *v = arg;
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
+    const size_t end = VARIABLES_AT + ls_get_u16(&r);
+    struct ls_piece collations = v->collations;
+    struct ls_query_session own;
+    size_t cut = end, cut_end = end;
+
+    ls_events_session(e, &own);
+    if (own.has_defaults && own.defaults_at + 2 + (size_t)4 * own.default_count <= end) {
+        cut = own.defaults_at;
+        collations = (struct ls_piece){e->bytes + cut + 1, 1 + (size_t)4 * own.default_count};
+        cut_end = cut + 1 + collations.len;
+    }
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    struct ls_writer size_field = *w;
+    ls_put_u16(w, 0);
+    const uint8_t *start = w->pos;
+    if (v->has_microseconds) {
+        ls_put_u32(w, LS_QUERY_MICROSECONDS | v->microseconds << 8);
+    }
+    ls_put_bytes(w, e->bytes + VARIABLES_AT, cut - VARIABLES_AT);
+    ls_put_bytes(w, e->bytes + cut_end, end - cut_end);
+    if (collations.len > 0) {
+        ls_put_u8(w, LS_QUERY_COLLATIONS);
+        ls_put_bytes(w, collations.data, collations.len);
+    }
+    ls_put_u16(&size_field, (uint16_t)(w->pos - start));
+    ls_put_bytes(w, e->bytes + end, body - end);
+}
+
+static bool has_checksums(const struct ls_binlog_event *format)
+{
+    return format->bytes[format->size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
 }
 
 static void seal(struct ls_writer *w, uint8_t *event, bool checksum)
@@ -82,12 +121,12 @@ static size_t count_events(const void *events, size_t size)
     return count;
 }
 
-static void *rewrite(const void *events, size_t size, edit_fn *edit, const char *text,
+/* added: at most how many bytes the edit adds to an event, beside a variable's head. */
+static void *rewrite(const void *events, size_t size, edit_fn *edit, const void *arg, size_t added,
                      size_t *copy_size)
 {
     const size_t room =
-        1 + size +
-        count_events(events, size) * (strlen(text) + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
+        1 + size + count_events(events, size) * (added + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
     uint8_t *copy = malloc(room);
     struct ls_reader r = ls_reader_init(events, size);
     struct ls_binlog_event e;
@@ -98,12 +137,12 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const char 
     struct ls_writer w = ls_writer_init(copy, room);
     while (ls_events_next(&r, &e)) {
         if (e.type == LS_EVENT_FORMAT) {
-            checksum = e.bytes[e.size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
+            checksum = has_checksums(&e);
         }
         size_t body = e.size - (checksum ? LS_EVENT_CHECKSUM_SIZE : 0);
         if (ls_events_query(&e, &q) && q.head <= body) {
             uint8_t *event = w.pos;
-            edit(&w, &e, q.head, body, text);
+            edit(&w, &e, q.head, body, arg);
             seal(&w, event, checksum);
         } else {
             ls_put_bytes(&w, e.bytes, e.size);
@@ -114,18 +153,51 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const char 
     return copy;
 }
 
+bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *out)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+    size_t checksum = 0;
+
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_FORMAT) {
+            checksum = has_checksums(&e) ? LS_EVENT_CHECKSUM_SIZE : 0;
+        } else if (ls_reader_left(&r) == 0 && ls_events_query(&e, &q) &&
+                   (q.inflated != NULL || q.len >= checksum)) {
+            ls_events_session(&e, &out->session);
+            out->text = (struct ls_sql_text){q.text, q.len - (q.inflated != NULL ? 0 : checksum),
+                                             out->session.sql_mode};
+            out->memory = q.inflated;
+            return true;
+        }
+    }
+    return false;
+}
+
+void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size)
+{
+    return rewrite(events, size, put_statement, &text, text.len, copy_size);
+}
+
 void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size)
 {
-    return rewrite(events, size, put_statement, text, copy_size);
+    return ls_rewrite_text(events, size, (struct ls_piece){text, strlen(text)}, copy_size);
+}
+
+void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
+                           size_t *copy_size)
+{
+    return rewrite(events, size, put_variables, v, sizeof(uint32_t) + v->collations.len, copy_size);
 }
 
 void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
 {
     LS_ASSERT(strlen(name) <= UINT8_MAX);
-    return rewrite(events, size, put_time_zone, name, copy_size);
+    return rewrite(events, size, put_time_zone, name, strlen(name), copy_size);
 }
 
 void *ls_rewrite_no_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
 {
-    return rewrite(events, size, drop_time_zone, name, copy_size);
+    return rewrite(events, size, drop_time_zone, name, 0, copy_size);
 }

@@ -3,12 +3,33 @@
 #ifndef LS_PROVIDER_MARIADB_REWRITE_H
 #define LS_PROVIDER_MARIADB_REWRITE_H
 
-#include <stddef.h>
+#include "plugin/binlog/events.h"
+#include "plugin/provider/mariadb/clauses.h"
+#include "wsrep/base/hash.h"
 
 /* Takes its GTID, changes nothing and stays out of the binary log. */
 #define LS_STATEMENT_NOTHING "DO 0"
 
 void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size);
+void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size);
+
+/* The statement, which is the last event. */
+struct ls_rewrite_query {
+    struct ls_sql_text text;
+    struct ls_query_session session;
+    void *memory; /* for free() */
+};
+
+bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *out);
+
+struct ls_rewrite_variables {
+    bool has_microseconds;
+    uint32_t microseconds;      /* of the statement's time */
+    struct ls_piece collations; /* the value of LS_QUERY_COLLATIONS, unless the event has its own */
+};
+
+void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
+                           size_t *copy_size);
 
 /* The server names the session's time zone only if the statement has used it, and replicates DDL
  * before it can have. Appliers would then convert TIMESTAMP values in another zone. name: at most

@@ -19,6 +19,7 @@
  * by "lock wait timeout". */
 #define ER_ERROR_DURING_COMMIT 1180
 #define ER_CONNECTION_KILLED 1927
+#define ME_WARNING 2048
 #define THD_WAIT_GROUP_COMMIT 9
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
 #define MODE_SKIP_FK_CHECKS (1ULL << 7)
@@ -225,6 +226,13 @@ bool ls_server_fail_statement(const char *reason)
         ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", 0, reason);
     }
     return ls_symbols.report_error != NULL;
+}
+
+void ls_server_warn_client(const char *text)
+{
+    if (ls_symbols.report_error != NULL) {
+        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", ME_WARNING, text);
+    }
 }
 
 unsigned ls_server_kill_error(void)

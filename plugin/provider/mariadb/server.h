@@ -56,6 +56,8 @@ bool ls_server_can_close_connection(void); /* and release its locks, as below */
 void ls_server_release_locks(void *connection);
 /* Sets the error of this thread's TOI statement: 1180 with this text. False: it cannot be set. */
 bool ls_server_fail_statement(const char *reason);
+/* Adds a warning with that number to the statement's result. */
+void ls_server_warn_client(const char *text);
 /* Clears the kill flag of this thread's connection. False: it was not killed. */
 bool ls_server_forget_kill(void);
 /* The same for another connection, whose thread must not exit meanwhile. Also false during a

@@ -5,17 +5,36 @@
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
 
+#include <math.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define VARIABLE_WORDS_MAX 32               /* of a sys_var */
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
+#define VALUE_SIZE 96
 #define SCOPE_SESSION 1
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *osu_method;
+static const void *timestamp, *secure_timestamp, *collations;
+
+/* What CREATE TABLE and ALTER TABLE depend on, and the server does not replicate. */
+static struct setting {
+    const char *name, *stock; /* the server's default */
+    bool is_number;
+    const void *variable;
+} settings[] = {
+    {"default_storage_engine", "'InnoDB'", false, NULL},
+    {"div_precision_increment", "4", true, NULL},
+    {"default_week_format", "0", true, NULL},
+    {"default_regex_flags", "''", false, NULL},
+    {"system_versioning_alter_history", "'ERROR'", false, NULL},
+};
+
+#define SETTING_COUNT (sizeof(settings) / sizeof(settings[0]))
 
 static const struct {
     const char *name;
@@ -73,6 +92,12 @@ void ls_session_find(void)
     osu_method = find_variable("wsrep_osu_method");
     wsrep_on = find_variable("wsrep_on");
     sync_frm = find_variable("sync_frm");
+    timestamp = find_variable("timestamp");
+    secure_timestamp = find_variable("secure_timestamp");
+    collations = find_variable("character_set_collations");
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        settings[i].variable = find_variable(settings[i].name);
+    }
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
         numbers[i] = (counter_offset(commands[i].name) - counter_offset("select")) / COUNTER_SIZE;
     }
@@ -238,4 +263,66 @@ const char *ls_session_time_zone(bool own)
         value_of(time_zone, own && !has_global_time_zone() ? SCOPE_SESSION : SCOPE_GLOBAL);
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
+}
+
+/* A double has the seconds of this century to less than half a microsecond. */
+bool ls_session_microseconds(uint32_t *microseconds)
+{
+    const char *value = value_of(timestamp, SCOPE_SESSION);
+    double seconds;
+
+    if (value == NULL) {
+        return false;
+    }
+    memcpy(&seconds, value, sizeof(seconds));
+    *microseconds = (uint32_t)lround((seconds - floor(seconds)) * 1e6);
+    return true;
+}
+
+bool ls_session_shares_time(void)
+{
+    const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
+
+    return value == NULL || strcmp(value, "NO") == 0 || strcmp(value, "SUPER") == 0;
+}
+
+bool ls_session_has_collations(void)
+{
+    return collations != NULL;
+}
+
+const char *ls_session_collations(void)
+{
+    return value_of(collations, SCOPE_SESSION);
+}
+
+/* As SQL. The numbers are small, and 4 or 8 bytes long depending on the server's series. */
+static bool read_setting(const struct setting *s, int scope, char out[VALUE_SIZE])
+{
+    const char *value = value_of(s->variable, scope);
+    uint32_t number;
+
+    if (value != NULL && s->is_number) {
+        memcpy(&number, value, sizeof(number));
+        snprintf(out, VALUE_SIZE, "%u", number);
+    } else if (value != NULL) {
+        snprintf(out, VALUE_SIZE, "'%.90s'", value);
+    }
+    return value != NULL;
+}
+
+/* An applier has the global value of the time when it started, which may not be today's. */
+bool ls_session_unusual_settings(char *out, size_t size)
+{
+    char own[VALUE_SIZE], global[VALUE_SIZE];
+
+    out[0] = '\0';
+    for (const struct setting *s = settings; s < settings + SETTING_COUNT; s++) {
+        if (read_setting(s, SCOPE_SESSION, own) && read_setting(s, SCOPE_GLOBAL, global) &&
+            (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
+            size_t used = strlen(out);
+            snprintf(out + used, size - used, "%s%s=%s", used > 0 ? ", " : "", s->name, own);
+        }
+    }
+    return out[0] != '\0';
 }

@@ -4,6 +4,8 @@
 #define LS_PROVIDER_MARIADB_SESSION_H
 
 #include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
 enum ls_command {
     LS_COMMAND_UNKNOWN,      /* it cannot be read from this server */
@@ -45,6 +47,16 @@ bool ls_session_limits_alter(void);
 char *ls_session_shared_text(void);
 /* The session's, or else the server's default. NULL: it cannot be read from this server. */
 const char *ls_session_time_zone(bool own);
+/* The fraction of the statement's time. False: it cannot be read from this server. */
+bool ls_session_microseconds(uint32_t *microseconds);
+/* False if secure_timestamp makes appliers ignore that time. */
+bool ls_session_shares_time(void);
+/* Whether this server has character_set_collations; its value, or NULL. */
+bool ls_session_has_collations(void);
+const char *ls_session_collations(void);
+/* "name=value, ..." for those settings of DDL that an applier may not have. False: there are none.
+ */
+bool ls_session_unusual_settings(char *out, size_t size);
 
 /* Has `notify` called whenever a statement turns wsrep_on off, before that statement returns. Call
  * it before there are sessions. False: this server does not allow that, or does not show RSU. */

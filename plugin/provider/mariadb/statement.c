@@ -280,17 +280,36 @@ bool ls_statement_opens_others(const char *text, size_t len)
             mentions(text, len, sources));
 }
 
-static bool skip_replace(struct words *w)
+/* Moves past the next word if it is this one. */
+static bool skip_word(struct words *w, const char *word)
 {
-    return first_word(w) && is(w, "CREATE") && next_word(w) && is(w, "OR") && next_word(w) &&
-           is(w, "REPLACE") && next_word(w) && is(w, "TABLE");
+    struct words ahead = *w;
+    const char *name;
+    size_t len;
+
+    if (!next_name(&ahead, &name, &len) || len != strlen(word) ||
+        strncasecmp(name, word, len) != 0) {
+        return false;
+    }
+    *w = ahead;
+    return true;
+}
+
+static bool skip_create_table(struct words *w, bool *replaces)
+{
+    if (!first_word(w) || !is(w, "CREATE") || !next_word(w)) {
+        return false;
+    }
+    *replaces = is(w, "OR") && next_word(w) && is(w, "REPLACE") && next_word(w);
+    return is(w, "TABLE");
 }
 
 bool ls_statement_replaces_table(const char *text, size_t len)
 {
     struct words w = {text, text + len, ""};
+    bool replaces = false;
 
-    return skip_replace(&w);
+    return skip_create_table(&w, &replaces) && replaces;
 }
 
 /* [name], as sql_mode=MSSQL has it. */
@@ -330,13 +349,18 @@ static bool copy_name(struct words *w, char out[LS_TABLE_NAME_SIZE])
     return out[0] != '\0';
 }
 
-bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_name *out)
+bool ls_statement_created_name(const char *text, size_t len, struct ls_table_name *out)
 {
     struct words w = {text, text + len, ""};
+    bool replaces = false;
 
     memset(out, 0, sizeof(*out));
-    if (!skip_replace(&w)) {
+    if (!skip_create_table(&w, &replaces)) {
         return false;
+    }
+    if (skip_word(&w, "IF")) {
+        skip_word(&w, "NOT");
+        skip_word(&w, "EXISTS");
     }
     (void)skip_mark(&w, "."); /* .name is in the default database */
     if (!copy_name(&w, out->table)) {
@@ -383,21 +407,6 @@ bool ls_statement_exchanges(const char *text, size_t len)
         }
     }
     return false;
-}
-
-/* Moves past the next word if it is this one. */
-static bool skip_word(struct words *w, const char *word)
-{
-    struct words ahead = *w;
-    const char *name;
-    size_t len;
-
-    if (!next_name(&ahead, &name, &len) || len != strlen(word) ||
-        strncasecmp(name, word, len) != 0) {
-        return false;
-    }
-    *w = ahead;
-    return true;
 }
 
 static void copy_keyword(char out[LS_STATEMENT_WORD_SIZE], const struct words *w)

@@ -48,9 +48,9 @@ struct ls_table_name {
     char db[LS_TABLE_NAME_SIZE], table[LS_TABLE_NAME_SIZE];
 };
 
-/* The table of such a statement, without quotes; db is empty if the text has none. False for any
- * other text. */
-bool ls_statement_replaced_name(const char *text, size_t len, struct ls_table_name *out);
+/* The table of any such CREATE TABLE, without quotes; db is empty if the text has none. False for
+ * any other text. */
+bool ls_statement_created_name(const char *text, size_t len, struct ls_table_name *out);
 
 /* Whether it makes a view or a trigger for a definer that it names. */
 bool ls_statement_names_definer(const char *text, size_t len);

@@ -28,6 +28,7 @@ enum ls_guarantee {
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
     LS_FOR_STREAMS = 1 << 22,
+    LS_FOR_EQUAL_DDL = 1 << 23,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
@@ -46,6 +47,8 @@ struct ls_server_status {
     size_t offset;
     int type;
 };
+
+struct ls_server_sql;
 
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
@@ -119,6 +122,17 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE | LS_FOR_STREAMS, transaction_id, "wsrep_thd_transaction_id",                \
        unsigned long long, const void *thd)                                                        \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
+    /* DDL gives all nodes the same result, or is refused */                                       \
+    VAR(LS_FOR_EQUAL_DDL, sql, "sql_service_handler", const struct ls_server_sql)                  \
+    FN(LS_FOR_EQUAL_DDL, begin_thread, "my_thread_init", char, void)                               \
+    FN(LS_FOR_EQUAL_DDL, end_thread, "my_thread_end", void, void)                                  \
+    FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \
+       unsigned state, unsigned long flags)                                                        \
+    FN(LS_FOR_EQUAL_DDL, collation_number, "get_collation_number", unsigned, const char *name,     \
+       unsigned long flags)                                                                        \
+    FN(LS_FOR_EQUAL_DDL, collation_name, "get_charset_name", const char *, unsigned number)        \
+    FN(LS_FOR_EQUAL_DDL, append_key, "wsrep_thd_append_key", int, void *thd, const void *keys,     \
+       int count, int type)                                                                        \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \

@@ -228,6 +228,8 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->streaming = false;
     trx->stranded = false;
     trx->fenced = false;
+    trx->has_hashed = false;
+    trx->hashed_rows = 0;
     trx->append_rc = LS_OK;
     forget_writeset(trx);
 }

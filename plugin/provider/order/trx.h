@@ -90,6 +90,8 @@ struct ls_trx {
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;
     struct ls_key_names key_names;
+    bool has_hashed; /* owned by client/row_keys.c, like the next */
+    uint64_t hashed_rows;
     bool rejected;                  /* by certification */
     int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */
     struct ls_hash128 conflict_key; /* that both have */

@@ -113,30 +113,31 @@ static void test_cut_off(void **state)
     }
 }
 
-static void assert_replaces(const char *text, const char *db, const char *table)
+static void assert_creates(const char *text, const char *db, const char *table)
 {
     struct ls_table_name name;
 
-    assert_int_equal(ls_statement_replaced_name(text, strlen(text), &name), table != NULL);
+    assert_int_equal(ls_statement_created_name(text, strlen(text), &name), table != NULL);
     if (table != NULL) {
         assert_string_equal(name.db, db);
         assert_string_equal(name.table, table);
     }
 }
 
-static void test_replaced_name(void **state)
+static void test_created_name(void **state)
 {
     (void)state;
-    assert_replaces("create or replace table t select 1", "", "t");
-    assert_replaces("CREATE OR REPLACE TABLE d . t(i INT) SELECT 1", "d", "t");
-    assert_replaces("CREATE OR REPLACE TABLE -- a\n `a.``b`.\"c d\" SELECT 1", "a.`b", "c d");
-    assert_replaces("SET STATEMENT a=1 FOR CREATE /*!100100 OR REPLACE*/ TABLE $1 AS", "", "$1");
-    assert_replaces("CREATE OR REPLACE TABLE [d].[a]]b] SELECT 1", "d", "a]b");
-    assert_replaces("CREATE OR REPLACE TABLE .t SELECT 1", "", "t");
-    assert_replaces("CREATE OR REPLACE TABLE [t", NULL, NULL);
-    assert_replaces("CREATE OR REPLACE TEMPORARY TABLE t SELECT 1", NULL, NULL);
-    assert_replaces("CREATE TABLE t SELECT 1", NULL, NULL);
-    assert_replaces("CREATE OR REPLACE TABLE d.", NULL, NULL);
+    assert_creates("create or replace table t select 1", "", "t");
+    assert_creates("CREATE OR REPLACE TABLE d . t(i INT) SELECT 1", "d", "t");
+    assert_creates("CREATE OR REPLACE TABLE -- a\n `a.``b`.\"c d\" SELECT 1", "a.`b", "c d");
+    assert_creates("SET STATEMENT a=1 FOR CREATE /*!100100 OR REPLACE*/ TABLE $1 AS", "", "$1");
+    assert_creates("CREATE OR REPLACE TABLE [d].[a]]b] SELECT 1", "d", "a]b");
+    assert_creates("CREATE OR REPLACE TABLE .t SELECT 1", "", "t");
+    assert_creates("CREATE OR REPLACE TABLE [t", NULL, NULL);
+    assert_creates("CREATE OR REPLACE TEMPORARY TABLE t SELECT 1", NULL, NULL);
+    assert_creates("CREATE TABLE t SELECT 1", "", "t");
+    assert_creates("CREATE TABLE IF NOT EXISTS d.t SELECT 1", "d", "t");
+    assert_creates("CREATE OR REPLACE TABLE d.", NULL, NULL);
 }
 
 int main(void)
@@ -148,7 +149,7 @@ int main(void)
         cmocka_unit_test(test_exchange),
         cmocka_unit_test(test_other_table),
         cmocka_unit_test(test_cut_off),
-        cmocka_unit_test(test_replaced_name),
+        cmocka_unit_test(test_created_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

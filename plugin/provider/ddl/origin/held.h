@@ -14,8 +14,9 @@ struct ls_local_toi {
     enum ls_command command;
     const void *statement; /* only to be compared */
     enum ls_ddl_repeat repeat;
-    uint32_t flags; /* LS_WS_HELD and LS_WS_CLAIMS */
-    void *note;     /* for free(); NULL: the server does not expose its command */
+    uint32_t flags;         /* LS_WS_HELD and LS_WS_CLAIMS */
+    bool may_become_unsafe; /* it is examined again at its turn (unsafe.h) */
+    void *note;             /* for free(); NULL: the server does not expose its command */
     size_t note_size;
     char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
     struct ls_definitions before; /* when its turn came */

@@ -11,7 +11,9 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/held.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/carried.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -42,16 +44,13 @@ static _Thread_local struct ls_local_toi local;
 
 /* An applier keeps a statement's time zone until another one names its own. Older releases name
  * none, so while they may be members, a session's zone would leak into their statements. */
-static enum ls_rc add_with_zone(struct ls_provider *p, struct ls_trx *toi,
-                                const wsrep_buf_t *action)
+static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
+                                   const wsrep_buf_t *action)
 {
     const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
     size_t size = 0;
 
-    if (zone == NULL) {
-        return ls_ws_add_data(toi->builder, action->ptr, action->len, true);
-    }
-    void *events = ls_rewrite_time_zone(action->ptr, action->len, zone, &size);
+    void *events = ls_carried_attach(action->ptr, action->len, zone, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
@@ -62,10 +61,10 @@ static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const ws
     size_t size = 0;
 
     if (local.shared_text == NULL) {
-        return add_with_zone(p, toi, action);
+        return add_with_session(p, toi, action);
     }
     void *events = ls_rewrite_statement(action->ptr, action->len, local.shared_text, &size);
-    enum ls_rc rc = add_with_zone(p, toi, &(wsrep_buf_t){events, size});
+    enum ls_rc rc = add_with_session(p, toi, &(wsrep_buf_t){events, size});
     free(events);
     return rc;
 }
@@ -240,12 +239,27 @@ static wsrep_status_t skip_unclaimed(struct ls_provider *p, const struct ls_trx 
     return WSREP_CONN_FAIL;
 }
 
-static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, wsrep_trx_meta_t *meta)
+/* A held statement that this node has not claimed. An applier skips it, which takes its GTID. */
+static wsrep_status_t withdraw(struct ls_provider *p, const struct ls_trx *toi)
+{
+    ls_clearance_say(p, toi->seqno, LS_WORD_SKIP, 0);
+    if (!hand_over(p, toi)) {
+        ls_monitor_pass(&p->commit_order, toi->seqno);
+        ls_monitor_pass(&p->apply_order, toi->seqno);
+    }
+    return WSREP_NOT_ALLOWED;
+}
+
+static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const struct request *r,
+                            wsrep_trx_meta_t *meta)
 {
     enum ls_clearance_state state = LS_CLEARANCE_OPEN;
 
     if (!wait_turn(p, toi)) {
         return WSREP_NOT_ALLOWED;
+    }
+    if (local.may_become_unsafe && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, NULL)) {
+        return withdraw(p, toi);
     }
     if (is_held() || local.repeat == LS_REPEAT_IF_UNCHANGED) {
         ls_definitions_read(p->server.data_dir, local.note, local.note_size, &local.before);
@@ -293,7 +307,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
                                 WSREP_UNDEFINED_TRX_ID, LS_SUBMIT_UNTIL_SENT);
     }
-    wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, meta)
+    wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, r, meta)
                                                                           : fail_start(p, toi, rc);
     if (status != WSREP_OK) {
         ls_trx_remove(&p->client->tois, toi);
@@ -331,7 +345,16 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
+    bool again = false;
+    if (count > 0 && ls_unsafe_refuses(p, keys, keys_num, action,
+                                       ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
+        return WSREP_NOT_ALLOWED;
+    }
     ls_held_examine(p, keys, keys_num, &local);
+    if (again) {
+        local.may_become_unsafe = true;
+        local.flags = LS_WS_HELD | LS_WS_CLAIMS;
+    }
     wsrep_status_t status =
         ls_refuse_statement(keys, keys_num, is_held()) ? WSREP_NOT_ALLOWED : WSREP_WARNING;
     while (status == WSREP_WARNING) {
