@@ -50,6 +50,8 @@ static const struct row {
      "Seconds since the cluster committed the oldest write-set that this node has not received."},
     {"lockstep_apply_stalled", "gauge", "lockstep_apply_stalled", ON_OFF,
      "1 if the next write-set has not finished for 5 s, for a cause on this node."},
+    {"lockstep_ddl_differences", "gauge", "lockstep_ddl_difference_count", NUMBER,
+     "Definitions that differ after DDL, counted for each node on which they do."},
     {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Current leader election term."},
     {"lockstep_desyncs", "gauge", "wsrep_desync_count", NUMBER,
      "Operations that keep the node desynced."},
@@ -393,6 +395,26 @@ static void put_mismatches(FILE *f, const struct ls_health_sample *s)
     json_decref(list);
 }
 
+static void put_differences(FILE *f, const struct ls_health_sample *s)
+{
+    json_t *list = json_of(s, "lockstep_ddl_differences");
+
+    if (json_array_size(list) > 0) {
+        head(f, "lockstep_ddl_difference_seqno", "gauge",
+             "For the first definitions that differ: the last statement on the object.");
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *d = json_array_get(list, i);
+
+        fputs("lockstep_ddl_difference_seqno{member=\"", f);
+        label(f, ls_problems_field(d, "node"));
+        fputs("\",object=\"", f);
+        label(f, ls_problems_field(d, "object"));
+        fprintf(f, "\"} %.0f\n", json_number_value(json_object_get(d, "seqno")));
+    }
+    json_decref(list);
+}
+
 static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
 {
     json_t *ddl = json_of(s, "lockstep_long_ddl");
@@ -466,6 +488,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         put_transfer(f, s);
         put_long_ddl(f, s);
         put_mismatches(f, s);
+        put_differences(f, s);
         struct ls_facts facts = ls_health_facts(s);
         ls_job_metrics_put(f, &facts);
     }

@@ -150,6 +150,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     find_problems(&p, s, policy, disabled);
     ls_problems_of_missing(&p, &f, missing);
     ls_problems_of_unmatched(&p, &f, rows);
+    ls_problems_of_differences(&p, &f);
     ls_problems_of_mismatches(&p, &f);
     ls_problems_of_members(&p, &f, rows);
     ls_problems_of_setup(&p, &f);

@@ -37,6 +37,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_SERVER_INTERNALS] = "server-internals",
     [LS_PROBLEM_LONG_DDL] = "long-ddl",
     [LS_PROBLEM_DDL_MISMATCH] = "ddl-mismatch",
+    [LS_PROBLEM_DDL_DIFFERENCE] = "ddl-difference",
     [LS_PROBLEM_UNREACHABLE] = "unreachable",
     [LS_PROBLEM_MEMBER_NOT_SYNCED] = "member-not-synced",
     [LS_PROBLEM_LAGGING] = "lagging",

@@ -4,6 +4,7 @@
 #include "wsrep/base/status_socket.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define BEHIND_S 5 /* what it reads is as old */
 #define CERTIFICATE_DAYS 30
@@ -224,6 +225,38 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
                            advice[0] != '\0' ? ". " : "", advice);
     }
     json_decref(ddl);
+}
+
+void ls_problems_of_differences(struct ls_problems *p, const struct ls_facts *f)
+{
+    json_t *all = ls_facts_json(f, "lockstep_ddl_differences");
+    long long more =
+        ls_facts_number(f, "lockstep_ddl_difference_count", 0) - (long long)json_array_size(all);
+
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *d = json_array_get(all, i);
+        const char *found = ls_problems_field(d, "found");
+
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DDL_DIFFERENCE, NULL,
+                        "The definition of %s %s on %s after seqno %lld",
+                        ls_problems_field(d, "object"),
+                        strcmp(found, "missing") == 0      ? "is missing"
+                        : strcmp(found, "unreadable") == 0 ? "cannot be read"
+                                                           : "differs",
+                        ls_problems_field(d, "node"), number_in(d, "seqno"));
+        ls_problems_detail(p,
+                           "see how with 'lockstepctl verify'. This report ends when the nodes are "
+                           "equal. To accept the difference, run 'lockstepctl set "
+                           "ddl.dismiss=%lld'",
+                           number_in(d, "seqno"));
+    }
+    if (more > 0) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DDL_DIFFERENCE, NULL,
+                        "The nodes' definitions have %lld more difference%s", more,
+                        more == 1 ? "" : "s");
+        ls_problems_detail(p, "'lockstepctl verify' lists all");
+    }
+    json_decref(all);
 }
 
 void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f)

@@ -16,5 +16,7 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f);
 void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f);
 /* DDL that failed on some nodes only. */
 void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f);
+/* Definitions that the nodes have compared after DDL, and found unequal. */
+void ls_problems_of_differences(struct ls_problems *p, const struct ls_facts *f);
 
 #endif

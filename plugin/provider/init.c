@@ -7,6 +7,7 @@
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/innodb.h"
@@ -76,10 +77,12 @@ static void init_parts(struct ls_provider *p, int64_t position)
     p->root = ls_root_context_create();
     ls_stall_start(p);
     ls_stored_start(p);
+    ls_compare_start(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_compare_stop(p);
     ls_stored_stop(p);
     ls_stall_stop(p);
     ls_root_context_destroy(p->root);

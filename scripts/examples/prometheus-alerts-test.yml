@@ -139,3 +139,15 @@ tests:
             exp_annotations:
               summary: "The certificate of a:9200, or of one of its issuers, expires in 14 days"
               description: "After that, other nodes cannot reconnect to it. Replace the files and run FLUSH SSL there."
+  - interval: 1m
+    input_series:
+      - {series: 'lockstep_ddl_differences{instance="a:9200"}', values: "0 1 1 1"}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: LockstepDefinitionsDiffer, exp_alerts: []}
+      - eval_time: 3m
+        alertname: LockstepDefinitionsDiffer
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "a:9200"}
+            exp_annotations:
+              summary: "a:9200 reports that DDL has left the nodes with different definitions"
+              description: "lockstepctl status names the object and the node."

@@ -97,6 +97,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of the write-set log of {{ $labels.instance }} is nearly full: commits wait until you free space"
+      - alert: LockstepDefinitionsDiffer
+        expr: lockstep_ddl_differences > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports that DDL has left the nodes with different definitions"
+          description: "lockstepctl status names the object and the node."
       - alert: LockstepCertificateExpires
         expr: lockstep_certificate_days < 14
         labels: {severity: warning}

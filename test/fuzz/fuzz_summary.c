@@ -1,5 +1,6 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
+#include "plugin/provider/ddl/rules/digest_report.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
@@ -36,6 +37,31 @@ static void read_clauses(const uint8_t *data, size_t size)
     }
 }
 
+static void check_object(void *ctx, const struct ls_object *o)
+{
+    char text[LS_OBJECT_TEXT_SIZE];
+    json_t *valid = json_string(ls_object_text(o, text));
+
+    LS_ASSERT(valid != NULL && strpbrk(text, "\n\r\x1b") == NULL);
+    json_decref(valid);
+}
+
+static void check_objects(const uint8_t *data, size_t size)
+{
+    const struct ls_object_source source = {(const char *)data, size, "d", "u", "h", data, size};
+    struct ls_digest_report report;
+    struct ls_reading reading;
+    struct ls_object o;
+
+    ls_objects_of_text(&source, check_object, NULL);
+    ls_objects_of_events(data, size, NULL, 0, check_object, NULL);
+    if (ls_digest_report_decode(data, size, &report)) {
+        while (ls_digest_report_next(&report, &o, &reading)) {
+            check_object(NULL, &o);
+        }
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const char *text = (const char *)data;
@@ -52,6 +78,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     json_decref(valid);
 
     read_clauses(data, size);
+    check_objects(data, size);
     (void)ls_statement_locks(text, size);
     (void)ls_statement_names_definer(text, size);
     (void)ls_statement_opens_others(text, size);

@@ -13,12 +13,12 @@ static bool contains(const json_t *list, const json_t *wanted)
     return false;
 }
 
-json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
+static json_t *collect(const struct ls_ctl_cluster *c, const char *variable)
 {
     json_t *all = json_array();
 
     for (size_t i = 0; i < c->count; i++) {
-        json_t *shown = ls_ctl_status_json(c->nodes[i], "lockstep_ddl_mismatches");
+        json_t *shown = ls_ctl_status_json(c->nodes[i], variable);
 
         for (size_t k = 0; k < json_array_size(shown); k++) {
             if (!contains(all, json_array_get(shown, k))) {
@@ -28,6 +28,16 @@ json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
         json_decref(shown);
     }
     return all;
+}
+
+json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
+{
+    return collect(c, "lockstep_ddl_mismatches");
+}
+
+json_t *ls_ctl_differences(const struct ls_ctl_cluster *c)
+{
+    return collect(c, "lockstep_ddl_differences");
 }
 
 char *ls_ctl_mismatch_text(const json_t *mismatch)

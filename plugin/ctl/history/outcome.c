@@ -83,6 +83,8 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
     case LS_RESULT_OUTCOME:
         note_outcome(f, &r.outcome, &e->sub.origin);
         break;
+    case LS_RESULT_DIGESTS: /* they decide no statement's fate */
+        break;
     case LS_RESULT_VOTE:
         note = find_or_add(f, r.vote.seqno);
         note->voting = true;

@@ -264,6 +264,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     add_missing(o, c);
     add_fence(o, c);
     json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
+    json_object_set_new(o, "ddl_differences", ls_ctl_differences(c));
     json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);

@@ -140,6 +140,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
 
         if (ls_ctl_has_status(c->nodes[i])) {
             ls_problems_of_long_ddl(&p, &f);
+            ls_problems_of_differences(&p, &f);
             ls_problems_of_mismatches(&p, &f);
             check_schema_change(&p, c->nodes[i]);
         }

@@ -2,6 +2,7 @@
  * as one that does nothing. */
 #include "plugin/provider/ddl/applier.h"
 
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
@@ -113,7 +114,8 @@ void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
     if (t->marked && !ls_summary_drops_tables(view->data, view->data_size)) {
         ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size, false);
     }
-    ls_table_cache_begin_statement(view->data, view->data_size);
+    ls_table_cache_begin_statement(view->data, view->data_size, view->unordered,
+                                   view->unordered_size);
     ls_hidden_error_begin(&t->watch);
 }
 
@@ -123,6 +125,8 @@ void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
     unsigned error = ls_hidden_error_end(&t->watch);
 
     ls_table_cache_end_statement();
+    ls_compare_statement(p, t->seqno, view->data, view->data_size, view->unordered,
+                         view->unordered_size);
     if (t->marked && !ls_summary_drops_tables(view->data, view->data_size)) {
         ls_replacements_meet(p, t->seqno, view->unordered, view->unordered_size,
                              error != 0 ? ls_refusal_misses_table(error) : voted);

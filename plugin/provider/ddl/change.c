@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/change.h"
 
 #include "plugin/provider/ddl/change_guard.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/table_maps.h"
 #include "plugin/provider/node/fatal.h"
@@ -454,6 +455,7 @@ static const char *follow(struct ls_provider *p, int64_t seqno, const struct ls_
                 : r->kind == LS_CHANGE_NOT_MADE ? "the definition is unchanged"
                                                 : "no node that took part is left, and this node's "
                                                   "table counts. Check its definition");
+        ls_compare_table(p, seqno, c->begin.names, c->begin.names + strlen(c->begin.names) + 1);
         atomic_store(&c->ended_at, seqno);
         close_change(p);
     } else if (!c->marked && !open_change(p, seqno, r, &group)) {

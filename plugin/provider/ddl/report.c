@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/mismatch_files.h"
@@ -195,6 +196,7 @@ void ls_outcome_deliver(struct ls_provider *p, const struct ls_entry *e, const s
 {
     ls_mutex_lock(&p->lock);
     bool news = ls_outcomes_take(&p->apply->outcomes, o, e->seqno, &p->cluster.config);
+    ls_compare_dismiss(p, p->apply->outcomes.mismatches.dismissed_upto);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (o->kind == LS_OUTCOME_DISMISSED || (news && o->kind == LS_OUTCOME_MISMATCH)) {

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/rules/entry.h"
@@ -277,6 +278,9 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         break;
     case LS_RESULT_OUTCOME:
         ls_outcome_deliver(p, e, &r.outcome);
+        break;
+    case LS_RESULT_DIGESTS:
+        ls_compare_deliver(p, e, &r.digests);
         break;
     }
 }

@@ -3,6 +3,7 @@
 #include "plugin/provider/delivery/membership.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
@@ -100,6 +101,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     if (!past) {
         ls_engine_log_view(ev->config, &p->cluster.self, true);
         ls_outcome_view(p);
+        ls_compare_view(p);
     }
     ls_cert_view(p->delivery->cert, e->seqno);
     end_streams(p, e, ev->config);
@@ -259,6 +261,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_outcome_connected(p);
+    ls_compare_connected(p);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
                                               .seqno = atomic_load(&p->delivered_seqno),
                                               .join = join});

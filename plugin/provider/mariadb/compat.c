@@ -30,6 +30,7 @@ static const struct guarantee {
     {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
     {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
     {LS_FOR_STREAMS, "streams", "DDL may hang on a streaming transaction of another node"},
+    {LS_FOR_DIGESTS, "digests", "definitions that differ after DDL are not reported"},
     {LS_FOR_KEYS, "keys", "concurrent writes to one table on different nodes always conflict"},
     {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
     {LS_FOR_TRIGGERS, "triggers", "CREATE TRIGGER under writers may fail on this node only"},

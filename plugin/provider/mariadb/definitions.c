@@ -111,6 +111,18 @@ bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE
     return true;
 }
 
+void ls_note_each(const void *note, size_t size,
+                  void (*fn)(void *ctx, const char *schema, const char *table), void *ctx)
+{
+    struct name n;
+
+    if (is_note(note, size)) {
+        for (struct ls_reader r = names_of(note, size); next_name(&r, &n);) {
+            fn(ctx, n.schema, n.table);
+        }
+    }
+}
+
 struct ls_note_names ls_note_names(const void *note, size_t size, const char *schema,
                                    const char *table)
 {

@@ -21,6 +21,8 @@ uint8_t ls_note_repeat(const void *note, size_t size);
 /* The statement that drops the first table. False if its name is not plain ASCII, which the
  * character set of the statement's client might misread. */
 bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE]);
+void ls_note_each(const void *note, size_t size,
+                  void (*fn)(void *ctx, const char *schema, const char *table), void *ctx);
 /* Which tables a statement names, seen from one. Bytes that are no note may name any. */
 struct ls_note_names {
     bool table, others;

@@ -1,6 +1,7 @@
 /* Puts a handler below the server's own ones, which sees each error that those let pass. */
 #include "plugin/provider/mariadb/hidden_error.h"
 
+#include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 
@@ -19,6 +20,9 @@ static bool see(struct ls_error_watch *w, void *thd, unsigned code, const char *
 {
     if (ls_symbols.status(thd) == 0) {
         w->error = *level == LEVEL_ERROR ? code : 0;
+    }
+    if (*level == LEVEL_ERROR && ls_refusal_of(code) == LS_REFUSAL_SESSION) {
+        w->refusal = code;
     }
     return false;
 }

@@ -298,6 +298,23 @@ void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
     }
 }
 
+bool ls_summary_statement(const void *events, size_t size, struct ls_query *query,
+                          struct ls_query_session *session)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e, last = {0};
+
+    while (ls_events_next(&r, &e)) {
+        last = e;
+    }
+    if (last.bytes == NULL || !ls_events_query(&last, query)) {
+        return false;
+    }
+    drop_checksum(&last, query);
+    ls_events_session(&last, session);
+    return true;
+}
+
 bool ls_summary_drops_tables(const void *events, size_t size)
 {
     struct ls_reader r = ls_reader_init(events, size);

@@ -5,6 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+struct ls_query;
+struct ls_query_session;
+
 #define LS_SUMMARY_SIZE 160
 
 /* "ALTER TABLE shop.orders", or the row changes with the largest first: "DELETE on shop.orders,
@@ -18,6 +21,9 @@ struct ls_subject {
     char schema[LS_SUMMARY_SIZE], table[LS_SUMMARY_SIZE]; /* the first table, without quotes */
 };
 void ls_subject_of(const void *events, size_t size, struct ls_subject *out);
+/* The statement of a TOI write-set, without its checksum. False: it has none. */
+bool ls_summary_statement(const void *events, size_t size, struct ls_query *query,
+                          struct ls_query_session *session);
 /* Whether the statement in these events is DROP TABLE. */
 bool ls_summary_drops_tables(const void *events, size_t size);
 

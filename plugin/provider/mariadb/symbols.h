@@ -29,12 +29,14 @@ enum ls_guarantee {
     LS_FOR_TRIGGERS = 1 << 21,
     LS_FOR_STREAMS = 1 << 22,
     LS_FOR_EQUAL_DDL = 1 << 23,
+    LS_FOR_DIGESTS = 1 << 27,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
      LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_STREAMS)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
+#define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
 
 struct ls_server_text {
     const char *str;
@@ -48,7 +50,7 @@ struct ls_server_status {
     int type;
 };
 
-struct ls_server_sql;
+struct ls_sql_service;
 
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
@@ -123,9 +125,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        unsigned long long, const void *thd)                                                        \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \
-    VAR(LS_FOR_EQUAL_DDL, sql, "sql_service_handler", const struct ls_server_sql)                  \
-    FN(LS_FOR_EQUAL_DDL, begin_thread, "my_thread_init", char, void)                               \
-    FN(LS_FOR_EQUAL_DDL, end_thread, "my_thread_end", void, void)                                  \
     FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \
        unsigned state, unsigned long flags)                                                        \
     FN(LS_FOR_EQUAL_DDL, collation_number, "get_collation_number", unsigned, const char *name,     \
@@ -173,10 +172,14 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_BACKUP | LS_FOR_ALTER, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",               \
        const struct ls_server_text *, const void *lock)                                            \
     /* the locks of lockstepctl alter */                                                           \
-    FN(LS_FOR_ALTER, create_connection, "_Z21create_background_thdv", void *, void)                \
-    FN(LS_FOR_ALTER, destroy_connection, "_Z22destroy_background_thdP3THD", void, void *thd)       \
-    FN(LS_FOR_ALTER, attach_connection, "_Z14thd_attach_thdP3THD", void *, void *thd)              \
-    FN(LS_FOR_ALTER, detach_connection, "_Z14thd_detach_thdPv", void, void *saved)                 \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, create_connection, "_Z21create_background_thdv", void *, \
+       void)                                                                                       \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, destroy_connection, "_Z22destroy_background_thdP3THD",   \
+       void, void *thd)                                                                            \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, attach_connection, "_Z14thd_attach_thdP3THD", void *,    \
+       void *thd)                                                                                  \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, detach_connection, "_Z14thd_detach_thdPv", void,         \
+       void *saved)                                                                                \
     FN(LS_FOR_ALTER, take_lock, "_ZN11MDL_context12acquire_lockEP11MDL_requestd", bool,            \
        void *context, void *request, double seconds)                                               \
     FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
@@ -189,6 +192,13 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* DDL on triggers under writers */                                                            \
     VAR(LS_FOR_TRIGGERS, table_cache_size, "tc_size", volatile unsigned long)                      \
     FN(LS_FOR_TRIGGERS, purge_table_cache, "_Z8tc_purgev", void, void)                             \
+    FN(LS_FOR_TRIGGERS, lock_share, "_Z14tdc_lock_shareP3THDPKcS2_", void *, void *thd,            \
+       const char *db, const char *table)                                                          \
+    FN(LS_FOR_TRIGGERS, unlock_share, "_Z16tdc_unlock_shareP11TDC_element", void, void *share)     \
+    FN(LS_FOR_TRIGGERS, close_unused, "_ZN11TDC_element12flush_unusedEb", void, void *share,       \
+       bool outdates)                                                                              \
+    /* the server's SQL service for plugins */                                                     \
+    VAR(LS_FOR_OWN_SESSION, sql, "sql_service_handler", const struct ls_sql_service)               \
     /* InnoDB's settings */                                                                        \
     VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
     VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \

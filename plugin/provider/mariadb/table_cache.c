@@ -1,12 +1,17 @@
 /* Suspends the table cache by setting its size to 0, as the server does at shutdown. */
 #include "plugin/provider/mariadb/table_cache.h"
 
+#include "plugin/provider/mariadb/definitions.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/os/thread.h"
 
+#include <stdint.h>
 #include <string.h>
+
+#define NO_MEMORY 1 /* in place of a pointer */
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static unsigned suspensions;
@@ -34,17 +39,39 @@ void ls_table_cache_resume(void)
     ls_mutex_unlock(&lock);
 }
 
-void ls_table_cache_begin_statement(const void *events, size_t size)
+/* The server never frees an entry of its cache of definitions, but may give it to another table
+ * once it is unlocked. That table would merely be opened again. */
+static void close_unused(void *done, const char *schema, const char *table)
 {
-    struct ls_subject subject;
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
 
-    if (ls_symbols.purge_table_cache == NULL) {
+    if (connection == NULL || s->lock_share == NULL || s->unlock_share == NULL ||
+        s->close_unused == NULL) {
         return;
     }
+    void *share = s->lock_share(connection, schema, table);
+    *(bool *)done = (uintptr_t)share != NO_MEMORY;
+    if ((uintptr_t)share > NO_MEMORY) {
+        s->unlock_share(share);
+        s->close_unused(share, false);
+    }
+}
+
+void ls_table_cache_begin_statement(const void *events, size_t size, const void *note,
+                                    size_t note_size)
+{
+    struct ls_subject subject;
+    bool done = false;
+
     ls_subject_of(events, size, &subject);
     in_statement = strstr(subject.statement, " TRIGGER") != NULL;
-    if (in_statement) {
-        ls_table_cache_suspend();
+    if (!in_statement) {
+        return;
+    }
+    ls_table_cache_suspend();
+    ls_note_each(note, note_size, close_unused, &done);
+    if (!done && ls_symbols.purge_table_cache != NULL) { /* an older release writes no note */
         ls_symbols.purge_table_cache();
     }
 }

@@ -15,8 +15,9 @@ void ls_table_cache_suspend(void);
 void ls_table_cache_resume(void);
 
 /* Around a TOI statement of this thread. If its events create or drop a trigger, the cache is
- * suspended and emptied. */
-void ls_table_cache_begin_statement(const void *events, size_t size);
+ * suspended, and loses the table that its note names. */
+void ls_table_cache_begin_statement(const void *events, size_t size, const void *note,
+                                    size_t note_size);
 void ls_table_cache_end_statement(void);
 
 #endif

@@ -7,6 +7,7 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
@@ -603,6 +604,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     if (!p->recv->no_state) {
         drain_for_final(p, recv_ctx, p->recv->left_at > 0 ? p->recv->left_at - 1 : item->seqno);
     }
+    ls_compare_halt(p);
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Without save_final() the next start is as after a crash, and takes the position from the

@@ -2,6 +2,8 @@
 #include "plugin/provider/stats/events.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/mariadb/digest.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 
@@ -62,4 +64,45 @@ json_t *ls_event_ddl_mismatches(struct ls_provider *p)
     }
     ls_mutex_unlock(&p->lock);
     return list;
+}
+
+struct differences {
+    json_t *list;
+    size_t count, bytes;
+};
+
+static void add_difference(void *ctx, const struct ls_comparison *c,
+                           const struct ls_node_reading *n)
+{
+    struct differences *d = ctx;
+    char text[LS_OBJECT_TEXT_SIZE];
+
+    if (d->count++ >= LS_MISMATCHES_SHOWN) {
+        return;
+    }
+    json_t *o = json_object();
+    ls_rows_set_number(o, "seqno", c->seqno);
+    ls_rows_set_text(o, "node", n->node);
+    ls_rows_set_text(o, "object", ls_object_text(&c->object, text));
+    ls_rows_set_text(o, "kind", ls_object_kind_name(c->object.kind));
+    ls_rows_set_text(o, c->object.kind == LS_OBJECT_ACCOUNT ? "host" : "schema", c->object.scope);
+    ls_rows_set_text(o, "name", c->object.name);
+    ls_rows_set_text(o, "found",
+                     n->reading.digest == LS_DIGEST_MISSING      ? "missing"
+                     : n->reading.digest == LS_DIGEST_UNREADABLE ? "unreadable"
+                                                                 : "different");
+    d->bytes += json_dumpb(o, NULL, 0, JSON_COMPACT) + 1;
+    if (d->bytes < LS_ROW_BYTES_MAX) {
+        json_array_append(d->list, o);
+    }
+    json_decref(o);
+}
+
+json_t *ls_event_ddl_differences(struct ls_provider *p, size_t *count)
+{
+    struct differences d = {.list = json_array()};
+
+    ls_compare_each_difference(p, add_difference, &d);
+    *count = d.count;
+    return d.list;
 }

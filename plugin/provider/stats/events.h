@@ -12,5 +12,7 @@ void ls_event_rows_add(struct ls_provider *p, struct ls_status_rows *rows);
 json_t *ls_event_long_ddl(struct ls_provider *p);
 /* A new array. */
 json_t *ls_event_ddl_mismatches(struct ls_provider *p);
+/* The first ones, as many as a status variable holds. *count: all. */
+json_t *ls_event_ddl_differences(struct ls_provider *p, size_t *count);
 
 #endif

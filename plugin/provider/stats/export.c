@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/conflicts.h"
@@ -385,6 +386,13 @@ static void add_events(struct ls_provider *p, struct text *t)
         more(t, "null");
     }
     add_json(t, "ddl_mismatches", ls_event_ddl_mismatches(p));
+    int64_t compared = ls_compare_upto(p); /* first, so that the list has its results */
+    size_t differences = 0;
+    add_json(t, "ddl_differences", ls_event_ddl_differences(p, &differences));
+    begin(t, "ddl_difference_count");
+    more(t, "%zu", differences);
+    begin(t, "ddl_compared");
+    more(t, "%lld", (long long)compared);
     begin(t, "last_event");
     more(t, "%lld", (long long)ls_timeline_last_id(&p->timeline));
 }

@@ -3,6 +3,7 @@
  * donor; the scripts spare names that end in .log. */
 #include "plugin/provider/transfer/failed_donors.h"
 
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
@@ -84,7 +85,8 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_don
     for (uint32_t i = 0; i < c.count; i++) {
         struct ls_member *m = &c.members[i];
         m->no_data |= (failed != NULL && has_failed(failed, &m->id)) ||
-                      (mismatches != NULL && ls_mismatches_lists(mismatches, m->name));
+                      (mismatches != NULL &&
+                       (ls_mismatches_lists(mismatches, m->name) || ls_compare_names(p, m)));
     }
     if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) != LS_OK) {
         for (uint32_t i = 0; i < c.count; i++) {
@@ -120,7 +122,11 @@ enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *
     const struct ls_mismatches *mismatches = ls_outcome_mismatches(p);
     const char *name;
 
-    if (mismatches->count == 0) {
+    bool any = mismatches->count > 0;
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        any = any || ls_compare_names(p, &p->cluster.config.members[i]);
+    }
+    if (!any) {
         return LS_OK;
     }
     enum ls_rc rc = choose(p, &p->transfer->failed, mismatches, &name);
@@ -129,6 +135,8 @@ enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *
         snprintf(list, size, "%s", name);
         return rc;
     }
-    return atomic_load(&p->data.ddl_interrupted) && mismatches->doubt_upto == 0 ? LS_E_NOTFOUND
-                                                                                : LS_OK;
+    return atomic_load(&p->data.ddl_interrupted) && mismatches->count > 0 &&
+                   mismatches->doubt_upto == 0
+               ? LS_E_NOTFOUND
+               : LS_OK;
 }

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
@@ -121,7 +122,8 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
     struct ls_definitions now;
     char drop[LS_DROP_TEXT_SIZE];
 
-    if (t->command == LS_COMMAND_ROWS && ls_session_may_have_changed_rows(t->statement)) {
+    if (ls_accounts_may_have_changed() ||
+        (t->command == LS_COMMAND_ROWS && ls_session_may_have_changed_rows(t->statement))) {
         return LS_CHANGE_UNKNOWN;
     }
     ls_definitions_read(p->server.data_dir, t->note, t->note_size, &now);

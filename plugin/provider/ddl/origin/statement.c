@@ -6,6 +6,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
@@ -13,6 +14,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/carried.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
@@ -363,7 +365,10 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (status != WSREP_OK) {
         forget_local();
     } else if (count > 0) {
-        ls_table_cache_begin_statement(action[0].ptr, action[0].len);
+        ls_table_cache_begin_statement(action[0].ptr, action[0].len, local.note, local.note_size);
+        ls_accounts_begin_statement(action[0].ptr, action[0].len);
+        ls_compare_statement(p, meta->gtid.seqno, action[0].ptr, action[0].len, local.note,
+                             local.note_size);
     }
     return status;
 }
@@ -422,6 +427,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    code = ls_accounts_end_statement(code);
     ls_table_cache_end_statement();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);

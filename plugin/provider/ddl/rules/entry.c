@@ -11,6 +11,8 @@ bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
         return ls_clearance_decode(data, size, &out->clearance);
     case LS_RESULT_OUTCOME:
         return ls_outcome_decode(data, size, &out->outcome);
+    case LS_RESULT_DIGESTS:
+        return ls_digest_report_decode(data, size, &out->digests);
     }
     return false;
 }

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_DDL_RULES_ENTRY_H
 
 #include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/provider/ddl/rules/digest_report.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
 
@@ -11,6 +12,7 @@ enum ls_result_kind {
     LS_RESULT_VOTE = 1,
     LS_RESULT_CLEARANCE = LS_CLEARANCE_VERSION,
     LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
+    LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
 };
 
 struct ls_result {
@@ -19,6 +21,7 @@ struct ls_result {
         struct ls_vote vote;
         struct ls_clearance clearance;
         struct ls_outcome outcome;
+        struct ls_digest_report digests;
     };
 };
 

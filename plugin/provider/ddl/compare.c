@@ -1,0 +1,399 @@
+/* Twice a second while there is anything to compare: reads, sends, judges and saves. */
+#include "plugin/provider/ddl/compare.h"
+
+#include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/difference_file.h"
+#include "plugin/provider/mariadb/digest.h"
+#include "plugin/provider/mariadb/recover.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+
+#define ROUND_US 500000 /* a report costs each node a sync of its log */
+#define LOGGED_MAX 10   /* verdicts of one round */
+
+struct ls_compare {
+    ls_mutex lock; /* guards all but the last two */
+    ls_cond changed;
+    struct ls_comparisons all;
+    struct ls_uuid group; /* the cluster state UUID that they belong to */
+    bool running, halted;
+    bool in_server;
+    uint64_t saved; /* all.changes, as of the file */
+    ls_thread thread;
+    struct ls_config config; /* the thread's copy */
+};
+
+static const char *state_dir(const struct ls_provider *p)
+{
+    return ls_saved_state_dir(p->data.saved);
+}
+
+/* ---- reading ---- */
+
+static bool may_read(struct ls_provider *p)
+{
+    return !p->apply->compare->halted && atomic_load(&p->state.phase) >= LS_PHASE_JOINED &&
+           atomic_load(&p->state.storage_up) && !atomic_load(&p->state.inconsistent) &&
+           !ls_recover_server_is_starting() && !ls_server_is_shutting_down();
+}
+
+/* The nodes make such a change one after another (rule 39). */
+static bool is_being_changed(struct ls_provider *p, const struct ls_object *o)
+{
+    if (o->kind != LS_OBJECT_TABLE || !atomic_load(&p->change.open)) {
+        return false;
+    }
+    ls_mutex_lock(&p->change.lock);
+    bool named =
+        p->change.begin.names_size == 0 ||
+        ls_change_names_table(&p->change.begin, (struct ls_piece){o->scope, strlen(o->scope)},
+                              (struct ls_piece){o->name, strlen(o->name)});
+    ls_mutex_unlock(&p->change.lock);
+    return named;
+}
+
+struct reader {
+    struct ls_own_session session;
+    bool opened, usable;
+};
+
+static bool read_one(struct ls_provider *p, struct reader *reader, const struct ls_object *o,
+                     struct ls_reading *out)
+{
+    out->to = ls_monitor_position(&p->apply_order);
+    if (is_being_changed(p, o)) {
+        return false;
+    }
+    if (!reader->opened) {
+        reader->opened = true;
+        reader->usable = ls_own_session_open(&reader->session);
+    }
+    bool read = reader->usable && ls_digest_read(&reader->session, o, &out->digest);
+    out->from = atomic_load(&p->delivered_seqno);
+    return read && !is_being_changed(p, o);
+}
+
+static void read_due(struct ls_provider *p, const struct ls_compare_now *now)
+{
+    struct ls_compare *s = p->apply->compare;
+    struct ls_comparison *c = NULL;
+    struct reader reader = {0};
+    struct ls_reading r = {0};
+
+    ls_mutex_lock(&s->lock);
+    s->in_server = true;
+    while (may_read(p) && (c = ls_comparisons_next_to_read(&s->all, c, now)) != NULL) {
+        ls_mutex_unlock(&s->lock);
+        bool read = read_one(p, &reader, &c->object, &r);
+        ls_mutex_lock(&s->lock);
+        if (read) {
+            ls_comparisons_read(c, r, now->us);
+        }
+    }
+    ls_mutex_unlock(&s->lock);
+    if (reader.opened) {
+        ls_own_session_close(&reader.session);
+    }
+    ls_mutex_lock(&s->lock);
+    s->in_server = false;
+    ls_cond_broadcast(&s->changed);
+    ls_mutex_unlock(&s->lock);
+}
+
+/* ---- sending and judging ---- */
+
+static void send_due(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+    struct ls_engine *e = ls_node_use_engine(p);
+    uint8_t bytes[LS_DIGEST_REPORT_SIZE_MAX];
+    int64_t now_us = ls_clock_us();
+    char node[LS_NAME_SIZE];
+
+    if (e == NULL) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    memcpy(node, p->apply->outcomes.self, sizeof(node));
+    bool more = p->cluster.config.format >= LS_FORMAT_DIGESTS;
+    ls_mutex_unlock(&p->lock);
+    while (more && atomic_load(&p->state.phase) >= LS_PHASE_JOINED &&
+           !atomic_load(&p->state.inconsistent)) {
+        struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+        ls_mutex_lock(&s->lock);
+        ls_digest_report_begin(&w, s->all.dismissed_upto, node);
+        more = ls_comparisons_write(&s->all, &w, now_us);
+        ls_mutex_unlock(&s->lock);
+        if (more) { /* one that is lost is repeated */
+            (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, (size_t)(w.pos - bytes));
+        }
+    }
+    ls_node_drop_engine(p);
+}
+
+struct verdicts {
+    struct ls_provider *p;
+    size_t count;
+};
+
+static void log_verdict(void *ctx, const struct ls_comparison *c, const struct ls_node_reading *n)
+{
+    struct verdicts *v = ctx;
+    char object[LS_OBJECT_TEXT_SIZE];
+
+    if (v->count++ >= LOGGED_MAX) {
+        return;
+    }
+    ls_object_text(&c->object, object);
+    if (n->differs) {
+        ls_info("The definition of %s differs on node %s after seqno %lld. See how with "
+                "lockstepctl verify, and repair or rebuild the node that is wrong",
+                object, n->node, (long long)c->seqno);
+        ls_timeline_add(&v->p->timeline, "ddl", LS_TIMELINE_WARNING,
+                        "The definition of %s differs on %s", object, n->node);
+    } else {
+        ls_info("The definition of %s no longer differs on node %s", object, n->node);
+        ls_timeline_add(&v->p->timeline, "ddl", LS_TIMELINE_INFO,
+                        "The definition of %s no longer differs on %s", object, n->node);
+    }
+}
+
+static void judge(struct ls_provider *p, const struct ls_compare_now *now)
+{
+    struct ls_compare *s = p->apply->compare;
+    struct verdicts v = {p, 0};
+
+    ls_mutex_lock(&s->lock);
+    ls_comparisons_judge(&s->all, now, log_verdict, &v);
+    bool changed = s->saved != s->all.changes;
+    char *text = changed ? ls_difference_file_text(&s->all, &s->group) : NULL;
+    s->saved = s->all.changes;
+    ls_mutex_unlock(&s->lock);
+    if (v.count > LOGGED_MAX) {
+        ls_info("%zu more definitions have begun or ceased to differ", v.count - LOGGED_MAX);
+    }
+    if (changed) {
+        ls_difference_file_write(state_dir(p), text);
+    }
+    free(text);
+}
+
+static void run_round(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+    struct ls_compare_now now = {
+        .us = ls_clock_us(), .applied = ls_monitor_position(&p->apply_order), .config = &s->config};
+
+    if (atomic_load(&p->state.phase) < LS_PHASE_JOINED) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    s->config = p->cluster.config;
+    now.self = p->cluster.self;
+    ls_mutex_unlock(&p->lock);
+    judge(p, &now);
+    if (ls_own_session_known()) {
+        read_due(p, &now);
+    }
+    send_due(p);
+}
+
+static void *run(void *arg)
+{
+    struct ls_provider *p = arg;
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    while (s->running) {
+        for (int64_t next_us = ls_clock_us() + ROUND_US;
+             s->running && ls_cond_wait_until(&s->changed, &s->lock, next_us);) {
+        }
+        if (s->running && (s->all.first != NULL || s->saved != s->all.changes)) {
+            ls_mutex_unlock(&s->lock);
+            run_round(p);
+            ls_mutex_lock(&s->lock);
+        }
+    }
+    ls_mutex_unlock(&s->lock);
+    return NULL;
+}
+
+/* ---- start and end ---- */
+
+void ls_compare_start(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare = calloc(1, sizeof(*s));
+
+    LS_ASSERT(s != NULL);
+    ls_mutex_init(&s->lock);
+    ls_cond_init(&s->changed);
+    s->group = ls_difference_file_read(state_dir(p), &s->all);
+    s->halted = true;
+    ls_mutex_lock(&s->lock);
+    bool started = s->running = ls_thread_start(&s->thread, "ls-compare", run, p);
+    ls_mutex_unlock(&s->lock);
+    if (!started) {
+        ls_warn("Cannot start a thread, so this node does not compare definitions after DDL. Check "
+                "the limits on memory and processes");
+    }
+}
+
+void ls_compare_stop(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    bool started = s->running;
+    s->running = false;
+    s->halted = true;
+    ls_cond_broadcast(&s->changed);
+    ls_mutex_unlock(&s->lock);
+    if (started) {
+        ls_thread_join(s->thread);
+    }
+    ls_comparisons_clear(&s->all);
+    ls_cond_destroy(&s->changed);
+    ls_mutex_destroy(&s->lock);
+    free(s);
+}
+
+void ls_compare_halt(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    s->halted = true;
+    while (s->in_server) {
+        ls_cond_wait(&s->changed, &s->lock);
+    }
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_compare_connected(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&p->lock);
+    ls_mutex_lock(&s->lock);
+    bool same = ls_uuid_equal(&s->group, &p->cluster.group) &&
+                p->cluster.config.format >= LS_FORMAT_DIGESTS;
+    ls_comparisons_restart(&s->all, same ? p->cluster.joined_seqno : 0);
+    ls_comparisons_dismiss(&s->all, p->apply->outcomes.mismatches.dismissed_upto);
+    s->group = p->cluster.group;
+    s->halted = false;
+    ls_mutex_unlock(&s->lock);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_compare_view(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    bool any = s->all.shown > 0;
+    ls_comparisons_repeat(&s->all);
+    ls_mutex_unlock(&s->lock);
+    if (any) {
+        send_due(p);
+    }
+}
+
+/* ---- news ---- */
+
+struct touch {
+    struct ls_compare *state;
+    int64_t seqno;
+};
+
+static void touch(void *ctx, const struct ls_object *o)
+{
+    const struct touch *t = ctx;
+
+    ls_mutex_lock(&t->state->lock);
+    ls_comparisons_touch(&t->state->all, o, t->seqno, ls_clock_us());
+    ls_mutex_unlock(&t->state->lock);
+}
+
+static bool compares(struct ls_provider *p)
+{
+    return ls_own_session_known() && ls_node_format(p) >= LS_FORMAT_DIGESTS;
+}
+
+void ls_compare_statement(struct ls_provider *p, int64_t seqno, const void *events, size_t size,
+                          const void *note, size_t note_size)
+{
+    if (compares(p)) {
+        ls_objects_of_events(events, size, note, note_size, touch,
+                             &(struct touch){p->apply->compare, seqno});
+    }
+}
+
+void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table)
+{
+    struct ls_object o;
+
+    if (schema[0] != '\0' && compares(p) && ls_object_init(&o, LS_OBJECT_TABLE, schema, table)) {
+        touch(&(struct touch){p->apply->compare, seqno}, &o);
+    }
+}
+
+void ls_compare_deliver(struct ls_provider *p, const struct ls_entry *e,
+                        const struct ls_digest_report *report)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    ls_comparisons_take(&s->all, *report, &e->sub.origin, e->seqno, &p->cluster.self,
+                        ls_clock_us());
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_compare_dismiss(struct ls_provider *p, int64_t upto)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    ls_comparisons_dismiss(&s->all, upto);
+    ls_mutex_unlock(&s->lock);
+}
+
+/* ---- results ---- */
+
+void ls_compare_each_difference(const struct ls_provider *p, ls_comparison_fn *fn, void *ctx)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    ls_comparisons_each_difference(&s->all, fn, ctx);
+    ls_mutex_unlock(&s->lock);
+}
+
+bool ls_compare_names(const struct ls_provider *p, const struct ls_member *m)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    bool named = ls_comparisons_suspects(&s->all, &m->id);
+    ls_mutex_unlock(&s->lock);
+    return named;
+}
+
+int64_t ls_compare_upto(struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+    int64_t applied = ls_monitor_position(&p->apply_order);
+
+    if (applied < 0 || !compares(p)) {
+        return 0;
+    }
+    ls_mutex_lock(&s->lock);
+    int64_t upto = ls_comparisons_upto(&s->all, applied);
+    ls_mutex_unlock(&s->lock);
+    return upto;
+}
