@@ -15,3 +15,9 @@ ctl() {
     shift
     in_space "$i" "$(ctl_program)" --no-defaults --user=app --socket="$(node_dir "$i")/sock" "$@" </dev/null
 }
+
+# ctl_recover I ARG...: `recover` on a stopped node, whose option file may name the key of its write-set log.
+ctl_recover() {
+    in_space "$1" "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" \
+        recover --datadir="$(node_dir "$1")/data" "${@:2}" </dev/null
+}

@@ -187,7 +187,7 @@ expect "and does not make it again" ctl_json 'j["changed"] and j["copied_rows"] 
 expect "nothing is left" nothing_left
 
 must run 1 "CREATE USER owner@'%'$IDENTIFIED; GRANT ALL ON t.* TO owner@'%'; CREATE USER writer@'%'$IDENTIFIED; GRANT INSERT ON t.a TO writer@'%';
-    DROP USER IF EXISTS ''@localhost"
+    DROP USER IF EXISTS ''@localhost; SET GLOBAL log_bin_trust_function_creators = OFF"
 ALTER_USER=owner alter_launch 1 t.a "MODIFY n BIGINT"
 expect "an account that may not create triggers is refused" alter_ends 4
 must run 1 "SET GLOBAL log_bin_trust_function_creators = ON"

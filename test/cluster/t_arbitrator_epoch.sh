@@ -31,6 +31,6 @@ expect "the survivor's bootstrap ends" ends_within 90 2
 expect "and says why" log_adds 2 "Not bootstrapping the cluster: the arbitrator arbitrator3 has followed a later bootstrap"
 node_kill 2
 node_kill 3
-must ctl 2 recover --yes --datadir="$(node_dir 2)/data" --start-command= --without-arbitrator
+must ctl_recover 2 --yes --start-command= --without-arbitrator
 expect "without the arbitrator it goes on" node_start 2 --wsrep-new-cluster
 expect_same "with its own rows" 3 "$(rows 2)"

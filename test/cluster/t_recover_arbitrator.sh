@@ -24,7 +24,7 @@ is_whole_again() { node_start 1 && wait_until 30 arbitrator_counts 3 2 && tables
 mkfifo "$LS_WORK/start"
 recover_stopped() {
     local pid
-    ctl_exits 0 2 recover --yes --datadir="$(node_dir 2)/data" --start-command="echo go >$LS_WORK/start" &
+    exits_with 0 ctl_recover 2 --yes --start-command="echo go >$LS_WORK/start" &
     pid=$!
     timeout 60 cat "$LS_WORK/start" >/dev/null && node_launch 2 --wsrep-new-cluster
     wait "$pid"

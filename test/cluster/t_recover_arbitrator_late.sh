@@ -16,7 +16,7 @@ must arbitrator_launch 3
 must wait_until 60 arbitrator_counts 3 1
 must tables_equal "1 2" t.k
 
-recover() { ctl_exits 0 2 recover --yes --datadir="$(node_dir 2)/data" --start-command= "$@"; }
+recover() { exits_with 0 ctl_recover 2 --yes --start-command= "$@"; }
 bootstrap() { log_mark 2 && node_launch 2 --wsrep-new-cluster; }
 
 must node_stop 2

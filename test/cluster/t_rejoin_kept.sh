@@ -20,7 +20,7 @@ miss() {
     yes "UPDATE t.n SET n = n + 1;" | head -n 1000 | client 1
     log_mark 3
 }
-recover() { ctl_exits "$1" 3 recover --yes --force --datadir="$data" --start-command=; }
+recover() { exits_with "$1" ctl_recover 3 --yes --force --start-command=; }
 
 votes() { status 1 lockstep_members | grep -qE "node3: [A-Za-z]+, weight 1(\$|;)"; }
 
