@@ -65,8 +65,10 @@ if [ "${REAPPLY:-}" != more ]; then
     crash "INSERT INTO d.p VALUES (1); INSERT INTO d.k VALUES (2); INSERT INTO d.p VALUES (3)" 1 2 3
     all_stop "$seqno"
     repair
-    node_launch 2 --wsrep-on=OFF --skip-networking
+    read -ra advised < <(grep -ho 'or started with --[^,]*' "$(node_log 1)" "$(node_log 2)" | cut -d ' ' -f 4- | head -n 1)
+    node_launch 2 --event-scheduler=ON "${advised[@]}"
     expect "a repair can use SQL" wait_until 60 eval "sql 2 'ALTER TABLE d.p FORCE' 2>/dev/null"
+    expect_same "and no event changes rows meanwhile" OFF "$(sql 2 'SELECT @@event_scheduler')"
     must node_stop 2
     launch_all
     all_have 1,2,3
@@ -84,11 +86,18 @@ crash "INSERT INTO d.p VALUES (3)" 1 2
 for i in 1 2; do
     expect "damaged node$i does not outvote the sound one" wait_until 90 log_adds "$i" "cannot be re-applied after the crash"
 done
+# A node that fails before the sound one has caught up exits instead, and learns of that one at its next start.
+left_for_sst() { log_adds "$1" "Restart it: this node will receive an SST"; }
+both_have_left() {
+    for i in 1 2 3; do node_alive "$i" || node_launch "$i"; done
+    left_for_sst 1 && left_for_sst 2
+}
+expect "both leave for an SST" wait_until 180 both_have_left
 for i in 1 2; do must node_stop "$i"; done
 launch_all
 all_have 1,2,3
 
-crash "INSERT INTO d.p VALUES (4); INSERT INTO d.k VALUES (5)" 1 2 3
+crash "INSERT INTO d.p VALUES (4); INSERT INTO d.k VALUES (5); INSERT INTO d.p VALUES (6)" 1 2 3
 all_stop "$seqno"
 NODE_OPTIONS=$(grep -ho 'recovery.vote_upto=[0-9]*' "$(node_log 1)" "$(node_log 2)" | sort -V | tail -n 1)
 for i in 1 2 3; do node_configure "$i"; done

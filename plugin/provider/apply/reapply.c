@@ -74,17 +74,18 @@ static enum ls_after_crash await_evidence(struct ls_provider *p, int64_t seqno)
 
 /* No signal, because a service manager would start the server again and again. The node does not
  * leave the cluster, so its log still counts when it returns. */
-static _Noreturn void stop(int64_t seqno, const char *summary)
+static _Noreturn void stop(int64_t seqno, const char *summary, int64_t crash_upto)
 {
     ls_logger_write(
         LS_LOGGER_FATAL,
         "The commit with seqno %lld (%s) cannot be re-applied after the crash, see the error "
         "above, and no other node reports that it has it. The server exits. Nothing is lost: the "
         "write-set log keeps this commit and all later ones. Repair the table, with the server "
-        "stopped or started with --wsrep-on=OFF --skip-networking, then start it as usual. If it "
-        "cannot be repaired, add recovery.vote_upto=%lld to wsrep_provider_options: the commit is "
-        "then lost if it fails on most nodes",
-        (long long)seqno, summary, (long long)seqno);
+        "stopped or started with --wsrep-on=OFF --skip-networking --event-scheduler=OFF "
+        "--skip-slave-start, then start it as usual. If it "
+        "cannot be repaired, add recovery.vote_upto=%lld to wsrep_provider_options: each commit "
+        "up to that seqno is then lost if it fails on most nodes",
+        (long long)seqno, summary, (long long)crash_upto);
     ls_process_exit(EXIT_FAILURE);
 }
 
@@ -111,7 +112,7 @@ bool ls_reapply_failed(struct ls_provider *p, int64_t seqno, bool stored)
         ls_ordered_close(p, &o);
     }
     if (action == LS_AFTER_CRASH_STOP && !stored) {
-        stop(seqno, summary);
+        stop(seqno, summary, p->apply->crash_upto);
     }
     snprintf(why, sizeof(why),
              "the commit with seqno %lld (%s) cannot be re-applied after the crash",

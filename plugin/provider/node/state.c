@@ -89,7 +89,8 @@ void ls_state_check_sync(struct ls_provider *p)
     bool ask = atomic_load(&p->state.phase) == LS_PHASE_JOINED && !p->state.sync_asked &&
                p->gate.pause == LS_PAUSE_OFF && applied >= p->cluster.joined_seqno &&
                length <= p->settings.fc_limit && p->data.unconfirmed == 0 &&
-               !is_outside_change(p) && !atomic_load(&p->data.ddl_interrupted);
+               !is_outside_change(p) && !atomic_load(&p->data.ddl_interrupted) &&
+               !atomic_load(&p->state.inconsistent);
     bool ist = ask && ls_ist_end(p);
     struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};
     if (ask) {
