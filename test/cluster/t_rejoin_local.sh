@@ -10,7 +10,8 @@ NODE_OPTIONS="$NODE_OPTIONS;rejoin.apply_rate=1;rejoin.copy_rate=100M"
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT) PARTITION BY HASH (id) PARTITIONS 2;
     INSERT INTO t.n SELECT seq, 0 FROM t.seq_1_to_500; CREATE VIEW t.v AS SELECT * FROM t.n; CREATE SEQUENCE t.s INCREMENT 0;
-    CREATE TABLE t.own (id INT PRIMARY KEY); CREATE TRIGGER t.g BEFORE DELETE ON t.own FOR EACH ROW SET @a = 1"
+    CREATE TABLE t.own (id INT PRIMARY KEY); CREATE TRIGGER t.g BEFORE DELETE ON t.own FOR EACH ROW SET @a = 1;
+    CREATE PROCEDURE t.p() DO 1; CREATE TABLE t.imported LIKE t.own; CREATE TABLE t.exported LIKE t.own; INSERT INTO t.exported VALUES (1)"
 
 # returns NODE TEXT: the node misses 500 keys, and logs how it catches up.
 returns() {
@@ -22,12 +23,22 @@ returns() {
 }
 keeps() { returns "$1" "IST: an SST could lose what only this node has: $2"; }
 
+# resets NODE: an SST, after which the node is known to have nothing of its own.
+resets() {
+    must node_stop "$1"
+    must node_wipe "$1"
+    must node_start "$1"
+    for n in 1 2 3; do must wait_until 60 node_is_synced $n; done
+    must test -e "$(node_dir "$1")/data/lockstep-replicated.dat"
+}
+
 for kind in MyISAM "Aria PARTITION BY HASH (id)"; do
     must sql 3 "CREATE TABLE t.m (id INT PRIMARY KEY) ENGINE=$kind; INSERT INTO t.m SELECT seq FROM t.seq_1_to_1000"
     keeps 3 "t/m"
     expect_same "the rows of $kind are there" 1000 "$(sql 3 "SELECT COUNT(*) FROM t.m")"
     must sql 3 "DROP TABLE t.m"
 done
+resets 3
 
 must sql 3 "CREATE EVENT t.e ON SCHEDULE EVERY 1 DAY DO SET @a = 1"
 node_kill 3
@@ -36,9 +47,27 @@ expect_same "the event is enabled" ENABLED "$(sql 3 "SELECT status FROM mysql.ev
 must sql 3 "DROP EVENT t.e"
 
 say "with nothing of its own"
+must sql 3 "CREATE TABLE t.x (id INT PRIMARY KEY); INSERT INTO t.x VALUES (1); ALTER TABLE t.x FORCE; ANALYZE TABLE t.x;
+    TRUNCATE t.x; CREATE USER u; CREATE FUNCTION t.f() RETURNS INT DETERMINISTIC RETURN 1; DROP FUNCTION t.f; FLUSH TABLES"
 returns 3 "SST: that is clearly faster"
 for n in 1 2; do must wait_until 60 node_is_synced $n; done
 for n in 1 2 3; do must test -e "$(node_dir $n)/data/lockstep-replicated.dat"; done
+
+say "statements that the server does not replicate"
+must sql 3 "ALTER PROCEDURE t.p SQL SECURITY INVOKER"
+keeps 3 "it may have been changed"
+resets 3
+must sql 3 "INSERT INTO mysql.servers (Server_name) VALUES ('own')"
+keeps 3 "it may have been changed"
+resets 3
+must sql 3 "FLUSH TABLES t.exported FOR EXPORT; system cp -p $(node_dir 3)/data/t/exported.ibd $LS_WORK; UNLOCK TABLES;
+    ALTER TABLE t.imported DISCARD TABLESPACE"
+must cp -p "$LS_WORK/exported.ibd" "$(node_dir 3)/data/t/imported.ibd"
+must sql 3 "ALTER TABLE t.imported IMPORT TABLESPACE"
+must wait_until 10 test ! -e "$(node_dir 3)/data/lockstep-replicated.dat"
+keeps 3 "it may have been changed"
+expect_same "the imported row is there" 1 "$(sql 3 "SELECT id FROM t.imported")"
+resets 3
 
 say "changes to InnoDB tables that bypass replication"
 must sql 3 "SET STATEMENT wsrep_on = OFF FOR INSERT INTO t.own VALUES (3)"

@@ -69,6 +69,11 @@ static const struct {
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 static uintptr_t numbers[COMMAND_COUNT]; /* this server's, for each of them */
 
+/* The server does not replicate these, or not for a loadable function. */
+static const char *const local_commands[] = {"alter_procedure", "alter_function", "drop_function"};
+
+#define LOCAL_COMMAND_COUNT (sizeof(local_commands) / sizeof(local_commands[0]))
+
 static const void *find_variable(const char *name)
 {
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
@@ -192,7 +197,7 @@ const volatile char *ls_session_sync_frm(void)
     return value_of(sync_frm, SCOPE_GLOBAL);
 }
 
-static void (*on_wsrep_off)(void);
+static void (*on_local_change)(void);
 
 /* The server's own sessions have no id, and never replicate. MariaDB 11.8 sets the variable in one
  * of them at each start, to remove its temporary SST accounts. */
@@ -206,23 +211,52 @@ static bool wsrep_on_changed(void *variable, void *connection, int scope)
     bool failed = ls_symbols.wsrep_on_changed(variable, connection, scope);
 
     if (!ls_symbols.replicates(connection) && !is_internal(connection)) {
-        on_wsrep_off();
+        on_local_change();
     }
     return failed;
 }
 
+static bool has_local_command(const void *connection)
+{
+    uintptr_t offset = (uintptr_t)ls_symbols.command_kind(connection) * COUNTER_SIZE;
+    bool has = false;
+
+    for (size_t i = 0; i < LOCAL_COMMAND_COUNT; i++) {
+        has = has || counter_offset(local_commands[i]) - counter_offset("select") == offset;
+    }
+    return has;
+}
+
+/* InnoDB syncs its files by itself, so DML that gets here writes a table of another engine, or the
+ * binary log. */
+void ls_session_note_sync(void)
+{
+    void *connection = on_local_change != NULL ? ls_server_connection() : NULL;
+
+    if (connection == NULL || is_internal(connection) || ls_symbols.is_toi(connection) ||
+        ls_symbols.is_applying(connection)) {
+        return;
+    }
+    enum ls_command command = ls_session_command();
+    if (command == LS_COMMAND_ROWS ||
+        (command == LS_COMMAND_OTHER && has_local_command(connection))) {
+        on_local_change();
+    }
+}
+
 /* The variable's layout is not assumed: its callback is found by its address. */
-bool ls_session_watch_wsrep_off(void (*notify)(void))
+bool ls_session_watch_local_changes(void (*notify)(void))
 {
     bool (**words)(void *, void *, int) = (void *)wsrep_on;
 
     if (words == NULL || osu_method == NULL || ls_symbols.variable_value == NULL ||
-        ls_symbols.wsrep_on_changed == NULL || ls_symbols.replicates == NULL) {
+        ls_symbols.wsrep_on_changed == NULL || ls_symbols.replicates == NULL ||
+        ls_symbols.is_toi == NULL || ls_symbols.is_applying == NULL) {
         return false;
     }
     for (size_t i = 0; i < VARIABLE_WORDS_MAX; i++) {
         if (words[i] == ls_symbols.wsrep_on_changed) {
-            on_wsrep_off = notify;
+            on_local_change = notify;
             words[i] = wsrep_on_changed;
             return true;
         }

@@ -48,8 +48,8 @@ void ls_replicated_init(const char *data_dir)
 {
     ls_mutex_lock(&mark.lock);
     ls_text_copy(mark.dir, sizeof(mark.dir), data_dir);
-    mark.watched = !ls_recover_storage_is_open() && ls_session_watch_wsrep_off(ls_replicated_end) &&
-                   atexit(renew_at_exit) == 0;
+    mark.watched = !ls_recover_storage_is_open() &&
+                   ls_session_watch_local_changes(ls_replicated_end) && atexit(renew_at_exit) == 0;
     mark.holds = mark.watched && ls_local_data_is_vouched(mark.dir);
     if (!mark.holds) {
         remove_mark();

@@ -121,7 +121,8 @@ static void find_local_data(const char *dir, const char *options, struct ls_rejo
                strstr(options, "binlog-ig") != NULL || strstr(options, "master-info") != NULL) {
         why = "the server may filter what it replicates, or be an asynchronous replica";
     } else if (!ls_replicated_holds()) {
-        why = "it may have been changed with wsrep_on=OFF, by RSU, or without this provider";
+        why = "it may have been changed with wsrep_on=OFF, by RSU or another statement that is not "
+              "replicated, or without this provider";
     }
     ls_text_copy(f->local_data, sizeof(f->local_data), why);
 }
