@@ -133,6 +133,9 @@ void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
     }
     if (error != 0 && !t->again) {
         ls_outcome_failed(p, t->seqno, error, !voted);
+        if (!voted) {
+            ls_outcome_failed_late(p, t->seqno, view->data, view->data_size);
+        }
     } else if (voted || t->again || t->replaced) {
         ls_outcome_unknown(p, t->seqno);
     } else {

@@ -1,12 +1,14 @@
 /* The threads' side of outcomes: the table under the provider's lock, and what the log shows. */
 #include "plugin/provider/ddl/report.h"
 
+#include "plugin/binlog/events.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/mismatch_files.h"
+#include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -14,6 +16,8 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
+
+#include <stdlib.h>
 
 #define DISMISS_US 5000000
 #define ER_BAD_TABLE_ERROR 1051
@@ -156,6 +160,36 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, boo
     }
 }
 
+/* `lock` is held. */
+static bool is_only_database(const struct ls_provider *p)
+{
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+        if (!m->no_data && !ls_uuid_equal(&m->id, &p->cluster.self)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *events, size_t size)
+{
+    struct ls_query_session session;
+    struct ls_query q;
+
+    if (!ls_summary_statement(events, size, &q, &session)) {
+        return;
+    }
+    bool counts = !ls_statement_tolerates_errors(q.text, q.len);
+    free(q.inflated);
+    ls_mutex_lock(&p->lock);
+    if (counts && !is_only_database(p) && seqno < p->cluster.joined_seqno &&
+        p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+        ls_outcomes_note_late(&p->apply->outcomes, seqno);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
 {
     ls_outcome_failed(p, seqno, ER_UNKNOWN_ERROR, false);
@@ -220,6 +254,7 @@ void ls_outcome_send_due(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
+    ls_outcomes_check_late(&p->apply->outcomes, applied, atomic_load(&p->counters.cert_cut));
     while (atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
            !atomic_load(&p->state.inconsistent) &&
            ls_outcomes_next_due(&p->apply->outcomes, applied, now_us, &o)) {
@@ -278,11 +313,7 @@ static void settle_replacements(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
-    bool alone = true;
-    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
-        const struct ls_member *m = &p->cluster.config.members[i];
-        alone = alone && (m->no_data || ls_uuid_equal(&m->id, &p->cluster.self));
-    }
+    bool alone = is_only_database(p);
     p->apply->votes.by = alone ? p->cluster.self : p->apply->votes.by;
     ls_mutex_unlock(&p->lock);
     if (atomic_load(&p->data.ddl_interrupted)) { /* that state has one mark */

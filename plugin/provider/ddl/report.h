@@ -26,7 +26,9 @@ const struct ls_mismatches *ls_outcome_mismatches(const struct ls_provider *p);
 
 /* A statement has failed on this node; before its seqno passes. hidden: no vote follows. */
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden);
-/* The same if it was skipped, or this node cannot say that it has succeeded. */
+/* After that on an applier, for a hidden error. */
+void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *events, size_t size);
+/* As ls_outcome_failed() if it was skipped, or this node cannot say that it has succeeded. */
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno);
 /* A client's statement has succeeded on this node. */
 void ls_outcome_acknowledged(struct ls_provider *p, int64_t seqno);

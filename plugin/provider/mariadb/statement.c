@@ -409,6 +409,15 @@ bool ls_statement_exchanges(const char *text, size_t len)
     return false;
 }
 
+bool ls_statement_tolerates_errors(const char *text, size_t len)
+{
+    static const char *const maintains[] = {"ANALYZE", "OPTIMIZE", "REPAIR", NULL};
+    struct words w = {text, text + len, ""};
+
+    return first_word(&w) && (is_one_of(w.word, maintains) ||
+                              (is(&w, "ALTER") && find_kind(&w) && skip_word(&w, "IF")));
+}
+
 static void copy_keyword(char out[LS_STATEMENT_WORD_SIZE], const struct words *w)
 {
     for (size_t i = 0; i < LS_STATEMENT_WORD_SIZE; i++) {

@@ -28,6 +28,9 @@ bool ls_statement_opens_others(const char *text, size_t len);
 /* Whether it is DROP TABLE or DROP SEQUENCE, which go on past a missing one. */
 bool ls_statement_drops_tables(const char *text, size_t len);
 
+/* Whether it can succeed although the server raises an error (hidden_error.h). */
+bool ls_statement_tolerates_errors(const char *text, size_t len);
+
 /* Whether it may use a sequence. It errs on the side of yes. */
 bool ls_statement_names_sequence(const char *text, size_t len);
 

@@ -71,6 +71,7 @@ static void append(struct ls_outcome_list *l, const struct ls_outcome *o)
 void ls_outcomes_clear(struct ls_outcomes *all)
 {
     free(all->unchecked.at);
+    free(all->lone.at);
     free(all->unsent.at);
     memset(all, 0, sizeof(*all));
 }
@@ -130,6 +131,27 @@ static struct ls_mismatch mismatch_of(const struct ls_outcome *o)
     return m;
 }
 
+void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno)
+{
+    struct ls_outcome o = {
+        .kind = LS_OUTCOME_MISMATCH, .seqno = seqno, .error = ls_outcomes_error(all, seqno)};
+
+    memcpy(o.node, all->self, sizeof(o.node));
+    append(&all->lone, &o);
+}
+
+static void note_shared(struct ls_outcomes *all, const struct ls_outcome *failed)
+{
+    struct ls_outcome_list *l = &all->lone;
+
+    for (size_t i = 0; i < l->count && strcmp(failed->node, all->self) != 0; i++) {
+        if (l->at[i].seqno == failed->seqno) {
+            l->at[i] = l->at[--l->count];
+            return;
+        }
+    }
+}
+
 static void check_applied(struct ls_outcomes *all, int64_t applied)
 {
     size_t kept = 0;
@@ -140,6 +162,7 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
             all->unchecked.at[kept++] = o;
             continue;
         }
+        note_shared(all, &o);
         o.kind = LS_OUTCOME_MISMATCH;
         const struct ls_mismatch m = mismatch_of(&o);
         if (o.seqno > all->known_above && ls_outcomes_error(all, o.seqno) == 0 &&
@@ -148,6 +171,23 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
         }
     }
     all->unchecked.count = kept;
+}
+
+void ls_outcomes_check_late(struct ls_outcomes *all, int64_t applied, int64_t cut)
+{
+    size_t kept = 0;
+
+    check_applied(all, applied);
+    for (size_t i = 0; i < all->lone.count; i++) {
+        const struct ls_outcome o = all->lone.at[i];
+        const struct ls_mismatch m = mismatch_of(&o);
+        if (o.seqno > applied || o.seqno > cut) {
+            all->lone.at[kept++] = o;
+        } else if (!ls_mismatches_is_known(&all->mismatches, &m)) {
+            ls_outcomes_say(all, &o);
+        }
+    }
+    all->lone.count = kept;
 }
 
 bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,

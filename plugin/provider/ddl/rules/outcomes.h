@@ -6,6 +6,9 @@
  * every node shows until an operator orders DISMISSED. No node waits for any of this, but the
  * commit cut waits for FAILED, so that a reader of the log knows where those end.
  *
+ * The nodes may have restarted, and forgotten their outcomes, before one that was away fails. That
+ * node orders MISMATCH itself if the commit cut passes the statement without another FAILED.
+ *
  * RECOVERED comes from a recovery source (rule 22). No other database can prove that it equals the
  * source's, unless it is a copy of that one. */
 #ifndef LS_PROVIDER_DDL_RULES_OUTCOMES_H
@@ -57,8 +60,9 @@ struct ls_outcomes {
     } own[LS_OUTCOMES_KEPT]; /* a ring */
     uint64_t own_count;
     struct ls_outcome_list unchecked; /* FAILED entries of statements not yet applied here */
-    struct ls_outcome_list unsent;    /* until the log has them */
-    size_t sent;                      /* of those, since the last repetition */
+    struct ls_outcome_list lone;   /* late failures of this node that no other is known to share */
+    struct ls_outcome_list unsent; /* until the log has them */
+    size_t sent;                   /* of those, since the last repetition */
     int64_t repeat_us;
     int64_t acknowledged[LS_ACKNOWLEDGED_KEPT]; /* a ring */
     uint64_t acknowledged_count;
@@ -75,6 +79,10 @@ void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno);
 
 /* The statement did not succeed on this node; before its seqno counts as applied. */
 void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error);
+/* After that, for a hidden error of a statement that was ordered while this node was away. */
+void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno);
+/* cut: the last commit cut that was delivered. */
+void ls_outcomes_check_late(struct ls_outcomes *all, int64_t applied, int64_t cut);
 /* A statement of this node's client has succeeded here. */
 void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno);
 /* After an SST: the donor's mismatches up to this seqno are this node's too. */
