@@ -2,6 +2,7 @@
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
 #include "plugin/provider/ddl/rules/digest_report.h"
 #include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/shown.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "wsrep/base/assert.h"
@@ -53,6 +54,7 @@ static void check_objects(const uint8_t *data, size_t size)
     struct ls_reading reading;
     struct ls_object o;
 
+    (void)ls_shown_hash(source.text, size, &(bool){false});
     ls_objects_of_text(&source, check_object, NULL);
     ls_objects_of_events(data, size, NULL, 0, check_object, NULL);
     if (ls_digest_report_decode(data, size, &report)) {

@@ -2,6 +2,8 @@
  * order of those does not count. */
 #include "plugin/provider/mariadb/digest.h"
 
+#include "plugin/provider/mariadb/shown.h"
+
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
@@ -127,29 +129,15 @@ static void add_row(void *ctx, const struct ls_own_row *row)
     sum->any = true;
 }
 
-/* Takes the second column of SHOW CREATE, without the counter of AUTO_INCREMENT. That follows the
- * storage engine, in the only line that begins so: strings are shown with escapes. */
+/* Takes the second column of SHOW CREATE. */
 static void add_definition(void *ctx, const struct ls_own_row *row)
 {
-    static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
     struct sum *sum = ctx;
 
-    if (row->count < 2 || row->values[1] == NULL) {
-        return;
+    if (row->count >= 2 && row->values[1] != NULL) {
+        sum->value += ls_shown_hash(row->values[1], row->lengths[1], &sum->sequence);
+        sum->any = true;
     }
-    const char *text = row->values[1], *end = text + row->lengths[1];
-    const char *line = memmem(text, row->lengths[1], options, strlen(options));
-    const char *cut = end, *rest = end;
-    if (line != NULL) {
-        cut = rest = line + strlen(options) + strcspn(line + strlen(options), " ");
-        if (strncmp(cut, counter, strlen(counter)) == 0) {
-            rest += strlen(counter) + strspn(cut + strlen(counter), "0123456789");
-        }
-        sum->sequence = strstr(line, " SEQUENCE=1") != NULL;
-    }
-    const struct ls_piece pieces[] = {{text, (size_t)(cut - text)}, {rest, (size_t)(end - rest)}};
-    sum->value += ls_hash64_pieces(pieces, 2);
-    sum->any = true;
 }
 
 enum answer { ANSWERED, INTERRUPTED, FAILED };
@@ -161,7 +149,6 @@ static enum answer answer_of(unsigned error, enum ls_object_kind kind)
     case 1049: /* no such database */
     case 1102: /* no database can have that name */
     case 1103: /* nor a table */
-    case 4089: /* " SEQUENCE=1" was in a comment */
         return ANSWERED;
     case 1146: /* no such table: for another kind that is a table of the server's */
         return kind == LS_OBJECT_TABLE ? ANSWERED : FAILED;

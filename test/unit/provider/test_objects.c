@@ -1,6 +1,7 @@
-/* Which definitions a statement touches. */
+/* Which definitions a statement touches, and which texts of SHOW CREATE count as equal. */
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/objects.h"
+#include "plugin/provider/mariadb/shown.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -87,11 +88,47 @@ static void test_accounts_but_no_passwords(void **state)
     check("DROP USER 'it\\'s'", "account it's@%; account it\\@%");
 }
 
+static uint64_t hash_of(const char *columns, const char *options)
+{
+    char text[LIST_SIZE];
+    bool sequence;
+
+    snprintf(text, sizeof(text), "CREATE TABLE `t` (\n  %s\n) ENGINE=InnoDB%s", columns, options);
+    uint64_t hash = ls_shown_hash(text, strlen(text), &sequence);
+    assert_int_equal(sequence, strcmp(options, " SEQUENCE=1") == 0);
+    return hash;
+}
+
+static void test_what_is_shown(void **state)
+{
+    static const struct {
+        bool equal;
+        const char *a, *b;
+    } cases[] = {
+        {true, "`a` int(11) INVISIBLE DEFAULT 5", "`a` int(11) DEFAULT 5 INVISIBLE"},
+        {false, "`a` int INVISIBLE, `b` int", "`a` int, `b` int INVISIBLE"},
+        {true, "`a` binary(6) DEFAULT '\\0?''\\\\a\\n'", "`a` binary(6) DEFAULT x'00ff275c610a'"},
+        {false, "`a` varbinary(2) DEFAULT 'a'", "`a` varbinary(2) DEFAULT x'62'"},
+        {false, "`a` binary(1), `b` char(1) DEFAULT '?'", "`a` binary(1), `b` char(1) DEFAULT ''"},
+        {false, "`a` int AUTO_INCREMENT", "`a` int"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_int_equal(hash_of(cases[i].a, "") == hash_of(cases[i].b, ""), cases[i].equal);
+    }
+    assert_true(hash_of("`a` int", " AUTO_INCREMENT=7 COMMENT='x'") ==
+                hash_of("`a` int", " COMMENT='x'"));
+    assert_true(hash_of("`a` int", " COMMENT=' AUTO_INCREMENT=7 SEQUENCE=1'") !=
+                hash_of("`a` int", " COMMENT=' AUTO_INCREMENT=8 SEQUENCE=1'"));
+    assert_true(hash_of("`a` int", " SEQUENCE=1") != hash_of("`a` int", ""));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_tables_come_from_the_note),
         cmocka_unit_test(test_rows_are_no_definition),
+        cmocka_unit_test(test_what_is_shown),
         cmocka_unit_test(test_names_in_the_text),
         cmocka_unit_test(test_accounts_but_no_passwords),
     };

@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# A cluster that is being upgraded from MariaDB 10.11 to 11.8 reports what differs between the series, and nothing else.
+# The newer server comes from the root of scripts/test-debian13.
+# shellcheck source=test/cluster/digests.sh
+. "$(dirname "$0")/digests.sh"
+root=${LS_DEBIAN13_ROOT:-/var/tmp/lockstep-trixie}
+profile_without slow_syncs "the newer server runs on its own C library"
+test_begin
+[[ $(mariadbd --version) = *" 10.11."* && -x $root/usr/sbin/mariadbd ]] || test_skip "it needs MariaDB 10.11, and scripts/test-debian13 before"
+must with_plugin
+must prepare_ordinary
+must cluster_start 2
+must sql 1 "CREATE DATABASE old CHARACTER SET utf8mb4; CREATE TABLE old.t (id INT PRIMARY KEY, word VARCHAR(9) DEFAULT 'a');
+    CREATE USER super@localhost; GRANT SUPER ON *.* TO super@localhost; GRANT ALL ON old.* TO super@localhost"
+
+libraries=$(echo "$root"/usr/lib/*-linux-gnu)
+must mkdir "$LS_WORK/newer" "$LS_WORK/newer/plugins"
+must cp "$root/usr/lib/mysql/plugin/"{ha_blackhole,file_key_management}.so "$LS_WORK/plugins/udf.so" "$LS_WORK/newer/plugins"
+# newer PATH [OPTION...]: puts that program of the root into $LS_WORK/newer.
+newer() {
+    printf '#!/bin/sh\nexec %s --library-path %s --argv0 %s %s "$@" %s\n' "$(echo "$libraries"/ld-linux*)" "$libraries" \
+        "$LS_WORK/newer/${1##*/}" "$root/$1" "${*:2}" >"$LS_WORK/newer/${1##*/}"
+}
+must newer usr/sbin/mariadbd "--lc-messages-dir=$root/usr/share/mariadb" "--plugin-dir=$LS_WORK/newer/plugins"
+for tool in mariadb mariadb-check mariadb-upgrade; do must newer usr/bin/$tool; done
+must chmod -R a+rx "$LS_WORK/newer"
+must node_stop 2
+must sed -i '/^plugin-load-add=lockstep_status/d' "$(node_dir 2)/my.cnf"
+PATH=$LS_WORK/newer:$PATH must node_start 2
+must "$LS_WORK/newer/mariadb-upgrade" --no-defaults --user=root --socket="$(node_dir 2)/sock" --upgrade-system-tables --silent
+expect "node2 has the newer series" grep -q '^11\.' <<<"$(sql 2 "SELECT VERSION()")"
+
+must sql 2 "ALTER TABLE old.t ADD n INT; ALTER DATABASE old COMMENT 'old'; GRANT PROCESS ON *.* TO super@localhost, root@localhost"
+expect_same "objects from before the upgrade are equal" none "$(verdict 1)"
+run_ordinary 2
+expect_same "each kind of statement leaves equal definitions" none "$(verdict 1)"
+must client 1 --comments <digests.sql
+expect_same "so does an application's schema" none "$(verdict 1)"
+expect "there has been no alarm" never_alarmed 1
+
+must alone 2 "CREATE TABLE old.own (id INT PRIMARY KEY) DEFAULT CHARSET=utf8mb4"
+must sql 1 "CREATE TABLE IF NOT EXISTS old.own (id INT PRIMARY KEY) DEFAULT CHARSET=utf8mb4"
+expect_same "each series' own collation of utf8mb4 is a difference" "table old.own on node1; table old.own on node2" "$(verdict 1)"
