@@ -12,6 +12,7 @@
 #include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/export.h"

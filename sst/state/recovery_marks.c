@@ -18,7 +18,7 @@ static const char *path_of(const char *dir, enum ls_recovery_mark mark, char pat
         [LS_MARK_REPORTED] = "reported",     [LS_MARK_GTID_DOMAIN] = "gtid-domain",
         [LS_MARK_CHANGED] = "changed",       [LS_MARK_RESTORED] = "restored",
         [LS_MARK_UNCHECKED] = "unchecked",   [LS_MARK_NO_ARBITRATOR] = "no-arbitrator",
-        [LS_MARK_DIFFERS] = "differs"};
+        [LS_MARK_DIFFERS] = "differs",       [LS_MARK_BINLOG] = "binlog"};
 
     snprintf(path, PATH_MAX, "%s/lockstep-%s.dat", dir, names[mark]);
     return path;

@@ -21,6 +21,9 @@
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
  *
+ * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
+ * have transactions which InnoDB has not synced (rule 46).
+ *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
@@ -40,6 +43,7 @@ enum ls_recovery_mark {
     LS_MARK_NO_ARBITRATOR,
     LS_MARK_DIFFERS,
     LS_MARK_RESTORED,
+    LS_MARK_BINLOG,
     LS_MARK_UNCHECKED
 };
 

@@ -1,30 +1,38 @@
-# A binary log beside a storage engine that is told not to write its own log at commit: after kill -9 under many
-# writers the server would commit what the binary log has, leave out what lay in between, and take the position of the
-# last one, so that nothing brings the rest back (with galera-4 as well). The provider has the engine write.
+# With log_bin, InnoDB need not sync at commit. After kill -9 under many writers, the server's own recovery would commit what the
+# binary log has and skip earlier transactions, and the write-set log would bring others into the binary log a second time.
+# shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/binlog.sh"
 test_begin
-NODE_CNF="log-bin=bin
-log-slave-updates
-innodb-flush-log-at-trx-commit=0"
+NODE_CNF=$BINLOG_CNF
 must cluster_start 3
 must keys_table 1 t.k
-flushes() { sql 2 "SELECT @@innodb_flush_log_at_trx_commit"; }
-expect_same "the storage engine writes its log at commit" 1 "$(flushes)"
-expect "and the node says so" log_says 2 "innodb_flush_log_at_trx_commit was 0 and is 1 now, because log_bin is on"
-must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
-expect "also when somebody sets that back" wait_until 10 eval '[ "$(flushes)" = 1 ]'
-for round in 1 2 3 4 5; do
-    for i in 1 2 3 4 5 6 7 8; do
-        load_start "there$round$i" 2 t.k
-        load_start "here$round$i" 1 t.k
-    done
-    must load_grows "there${round}1"
-    sleep 1.$round # the engine would write its log once a second by itself: the kill comes at another moment of it each time
+last_xid() { sql 2 "SHOW BINLOG EVENTS IN '$(sql 2 "SHOW MASTER STATUS" | cut -f 1)'" | sed -n 's/.*xid=\([0-9]*\).*/\1/p' | tail -n 1; }
+syncs() { status 2 Innodb_data_fsyncs; }
+
+before=$(syncs)
+for _ in $(seq 100); do echo "INSERT INTO t.k VALUES (UUID());"; done | must client 2
+expect "100 commits cost InnoDB few syncs" [ $(($(syncs) - before)) -lt 50 ]
+expect_same "the setting stays" 0 "$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")"
+expect_same "an Xid is the seqno plus 10^18" $((10 ** 18 + $(status 2 wsrep_last_committed))) "$(last_xid)"
+must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 1; INSERT INTO t.k VALUES (UUID())"
+expect_same "and the seqno itself once InnoDB syncs" "$(status 2 wsrep_last_committed)" "$(last_xid)"
+
+log_mark 2
+for flush in 0 2 0; do
+    round=$((${round:-0} + 1))
+    must writers_start "r$round" 6 1 2
+    must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = $flush"
+    must sql 2 "SET wsrep_on = OFF; CREATE TABLE IF NOT EXISTS t.own (i INT); SET gtid_domain_id = 9; INSERT INTO t.own VALUES (1)"
+    sleep 1.$((3 * round)) # InnoDB writes its log once a second: each kill comes at another moment of that
     node_kill 2
-    for i in 1 2 3 4 5 6 7 8; do
-        load_stop "there$round$i"
-        load_stop "here$round$i"
-    done
+    writers_stop
+    [ $round != 2 ] || must rm "$(node_dir 2)/started" # the provider recovers the position, and not galera_recovery
     must node_start 2
-    expect "kill $round: the same rows everywhere" tables_equal "1 2 3" t.k
+    expect "kill $round: nothing acknowledged is lost" writers_lost_nothing 2
+    binlogs_are_right "kill $round" 1 2
 done
+expect "the binary log was ahead of the database" log_adds 2 "are applied without being logged again"
+expect "no SST was needed" eval "! log_adds 2 'SST received:'"
+must node_stop 2
+expect "a clean stop leaves no mark" test ! -e "$(node_dir 2)/data/lockstep-binlog.dat"

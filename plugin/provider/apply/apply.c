@@ -14,6 +14,7 @@
 #include "plugin/provider/mariadb/apply_failure.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/backup_hold.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -155,8 +156,10 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
     ls_innodb_recheck(&p->innodb);
     bool adopted = adopt_strict_mode(p, flags);
+    bool silenced = ls_node_binlog_apply_begin(p, item->seqno);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
+    ls_node_binlog_apply_end(silenced);
     if (isolated) {
         ls_remote_toi_end(p, &view, &r->toi, r->voted);
     }

@@ -21,6 +21,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/victim.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -399,7 +400,11 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         atomic_fetch_add(&p->counters.commit_window_sum, (uint64_t)(seqno - at));
     }
     if (*kind == LS_HANDLE_LOCAL) {
-        return enter_local(p, handle->opaque);
+        wsrep_status_t rc = enter_local(p, handle->opaque);
+        if (rc == WSREP_OK) {
+            ls_node_binlog_commits(p, seqno);
+        }
+        return rc;
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
@@ -411,6 +416,9 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
     if (r->after_crash && !r->left && ls_apply_failure_is_seen(r->fragment)) {
         r->after_crash = !ls_reapply_failed(p, r->seqno, false);
+    }
+    if (!r->left) {
+        ls_node_binlog_commits(p, r->seqno);
     }
     return WSREP_OK;
 }

@@ -1,6 +1,7 @@
 /* Waits until this node has applied a given seqno, or everything that any node has committed. */
 #include "plugin/provider/client/sync_wait.h"
 
+#include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -16,6 +17,7 @@ wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
     struct ls_provider *p = ls_node_of(self);
     int64_t shown = atomic_load(&p->recv->shown_position);
 
+    ls_binlog_show_domain(); /* see ls_node_binlog_bootstraps() */
     ls_mutex_lock(&p->lock);
     gtid->uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);

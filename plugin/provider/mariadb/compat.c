@@ -1,6 +1,7 @@
 /* Names the guarantees that are lost with the symbols and layouts that this server lacks. */
 #include "plugin/provider/mariadb/compat.h"
 
+#include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/lock_waits.h"
 #include "plugin/provider/mariadb/server.h"
@@ -40,6 +41,7 @@ static const struct guarantee {
     {LS_FOR_EARLY_REFUSAL, "early-refusal",
      "without quorum, new statements wait for evs.suspect_timeout"},
     {LS_FOR_READ_ONLY, "read-only", "a read_only node may stay the leader, leaving no writer"},
+    {LS_FOR_BINLOG, "binlog", "log_bin forces innodb_flush_log_at_trx_commit=1"},
     {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
 };
 
@@ -68,6 +70,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
     if (!ls_server_shows_replicas()) {
         add(l, "layout of LOCK_active_mi", LS_FOR_EARLY_REFUSAL);
+    }
+    if (!ls_binlog_layout_is_known()) {
+        add(l, "layout of MYSQL_BIN_LOG", LS_FOR_BINLOG);
     }
     if (innodb->strict_mode == NULL) {
         add(l, "innodb_strict_mode", LS_FOR_REFUSED_DDL);

@@ -206,24 +206,25 @@ static bool has_binary_log(void)
     return ls_symbols.has_binlog != NULL && *ls_symbols.has_binlog;
 }
 
-/* Prepared transactions reach the redo log in any order. After a crash the server commits those
- * that its binary log has, and takes the last one as its position. It does so even if the redo log
- * ends before an earlier one was prepared, and then nothing re-applies that one. If each is on disk
- * before it is in the binary log, none can be missing. Without a binary log the server checks for
- * such gaps itself. */
+bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb)
+{
+    unsigned long now = innodb->flush_at_commit != NULL ? *innodb->flush_at_commit : 0;
+
+    return now == AT_PREPARE || now == AT_BOTH;
+}
+
+/* If each transaction is prepared on disk before it is in the binary log, recovery misses none. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb)
 {
-    if (!has_binary_log() || innodb->flush_at_commit == NULL) {
+    if (!has_binary_log() || innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
         return;
     }
     unsigned long now = *innodb->flush_at_commit;
-    if (now == AT_PREPARE || now == AT_BOTH) {
-        return;
-    }
     *innodb->flush_at_commit = AT_PREPARE;
-    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because log_bin is on: crash "
-            "recovery follows the binary log, and transactions that InnoDB had not flushed would "
-            "be lost on this node. Set it to 1 in the configuration, or disable log_bin",
+    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because log_bin is on and this "
+            "server lacks internals that Lockstep relies on (lockstep_server_missing): a crash "
+            "would lose transactions on this node. Set it to 1 in the configuration, or disable "
+            "log_bin",
             now);
 }
 

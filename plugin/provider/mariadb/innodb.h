@@ -51,8 +51,10 @@ struct ls_redo {
  */
 bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out);
 
-/* With a binary log, sets innodb_flush_log_at_trx_commit to 1 unless its value already keeps the
- * commit order over a crash. The storage engine must be up. */
+/* Whether innodb_flush_log_at_trx_commit is 1 or 3. */
+bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);
+/* For a server in which ls_binlog_hook() fails: with a binary log, sets that variable to 1 unless
+ * InnoDB syncs its prepares already. The storage engine must be up. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);
 /* Warns if that is needed and the setting was not found. */
 void ls_innodb_check_order(const struct ls_innodb *innodb);

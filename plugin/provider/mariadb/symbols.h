@@ -30,6 +30,7 @@ enum ls_guarantee {
     LS_FOR_STREAMS = 1 << 22,
     LS_FOR_EQUAL_DDL = 1 << 23,
     LS_FOR_DIGESTS = 1 << 27,
+    LS_FOR_BINLOG = 1 << 26,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
@@ -52,6 +53,21 @@ struct ls_server_status {
 
 struct ls_sql_service;
 
+/* The encryption service of the plugin interface. */
+struct ls_server_encryption {
+    unsigned (*latest_version)(unsigned id);
+    unsigned (*get_key)(unsigned id, unsigned version, unsigned char *key, unsigned *size);
+    unsigned (*context_size)(unsigned id, unsigned version);
+    int (*init)(void *context, const unsigned char *key, unsigned key_size, const unsigned char *iv,
+                unsigned iv_size, int flags, unsigned id, unsigned version);
+    int (*update)(void *context, const unsigned char *in, unsigned size, unsigned char *out,
+                  unsigned *out_size);
+    int (*finish)(void *context, unsigned char *out, unsigned *out_size);
+};
+
+/* MYSQL_BIN_LOG::log_and_order() */
+typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
+                                 bool prepare_ordered, bool commit_ordered);
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
@@ -60,7 +76,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 #define LS_SYMBOLS(FN, VAR)                                                                        \
     /* shared by several guarantees */                                                             \
     VAR(0, version, "server_version", const char)                                                  \
-    FN(LS_FOR_CONNECTION, current, "_current_thd", void *, void)                                   \
+    FN(LS_FOR_CONNECTION | LS_FOR_BINLOG, current, "_current_thd", void *, void)                   \
     FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK | LS_FOR_ALTER, test_options,        \
        "thd_test_options", long long, const void *thd, long long options)                          \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_KILL, report_error, "my_printf_error", void, unsigned code,     \
@@ -84,13 +100,14 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
     VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
         const struct ls_server_status)                                                             \
-    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, find_variable, "_Z19intern_find_sys_varPKcm",            \
-       const void *, const char *name, size_t len)                                                 \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER | LS_FOR_BINLOG, find_variable,                           \
+       "_Z19intern_find_sys_varPKcm", const void *, const char *name, size_t len)                  \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, variable_value,                                          \
        "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
        const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
-    FN(0, session_slot, "_ZNK7sys_var17session_value_ptrEP3THDPK25st_mysql_const_lex_string",      \
-       const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
+    FN(LS_FOR_BINLOG, session_slot,                                                                \
+       "_ZNK7sys_var17session_value_ptrEP3THDPK25st_mysql_const_lex_string", const void *const *,  \
+       const void *variable, void *thd, const struct ls_server_text *base)                         \
     FN(0, global_slot, "_ZNK7sys_var16global_value_ptrEP3THDPK25st_mysql_const_lex_string",        \
        const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
     FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
@@ -204,8 +221,15 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \
     VAR(LS_FOR_PLUGINS, mandatory_plugins, "mysql_mandatory_plugins", const void *const)           \
     VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
-    VAR(LS_FOR_DURABILITY, has_binlog, "opt_bin_log", const bool)                                  \
-    FN(LS_FOR_DURABILITY, flush_logs, "_Z13ha_flush_logsv", bool, void)                            \
+    VAR(LS_FOR_DURABILITY | LS_FOR_BINLOG, has_binlog, "opt_bin_log", const bool)                  \
+    FN(LS_FOR_DURABILITY | LS_FOR_BINLOG, flush_logs, "_Z13ha_flush_logsv", bool, void)            \
+    /* log_bin without a sync of InnoDB */                                                         \
+    VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
+    VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
+    VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
+        ls_server_log_commit)                                                                      \
+    VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
+    VAR(LS_FOR_BINLOG, encryption, "encryption_handler", const struct ls_server_encryption)        \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
     VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \
@@ -274,6 +298,7 @@ struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
     size_t replicas_lock_size;
+    size_t binlog_table_size;
 };
 
 /* Constant after ls_symbols_load(). */

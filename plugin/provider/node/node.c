@@ -2,20 +2,12 @@
  * need. */
 #include "plugin/provider/node/node.h"
 
-#include "plugin/provider/mariadb/data_files.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/innodb_purge.h"
-#include "plugin/provider/mariadb/replace.h"
-
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define KEEP_TIMES 10
-#define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
 struct ls_engine *ls_node_use_engine(struct ls_provider *p)
 {
@@ -69,42 +61,6 @@ unsigned ls_node_format(struct ls_provider *p)
     unsigned format = p->cluster.config.format;
     ls_mutex_unlock(&p->lock);
     return format;
-}
-
-void ls_node_storage_up(struct ls_provider *p)
-{
-    ls_innodb_keep_order(&p->innodb);
-    ls_innodb_purge_guard();
-    ls_replace_guard();
-    if (!atomic_exchange(&p->state.storage_up, true)) {
-        ls_data_files_watch(p->server.data_dir);
-        ls_innodb_check_order(&p->innodb);
-    }
-}
-
-void ls_node_storage_watch(struct ls_provider *p)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-    unsigned seconds = ls_innodb_flush_timeout(&p->innodb);
-
-    if (atomic_load(&p->state.storage_up)) {
-        ls_innodb_keep_order(&p->innodb);
-    }
-    if (e == NULL) {
-        return;
-    }
-    ls_engine_keep(e, KEEP_TIMES * seconds);
-    ls_node_drop_engine(p);
-    if (seconds == p->flush_timeout_s) {
-        return;
-    }
-    p->flush_timeout_s = seconds;
-    if (seconds > USUAL_SECONDS) {
-        ls_warn("innodb_flush_log_at_timeout is %u: a crash can take that many seconds of commits "
-                "from InnoDB, so the write-set log keeps the last %u s. If its disk fills up, "
-                "commits wait. Set innodb_flush_log_at_timeout=1.",
-                seconds, KEEP_TIMES * seconds);
-    }
 }
 
 void ls_node_init(struct ls_provider *p, int64_t position)

@@ -195,6 +195,14 @@ struct ls_stored_watch {
     _Atomic int64_t committing; /* the last seqno that the server took through the commit order */
 };
 
+/* See binlog.h. Guarded by the commit order, except the atomics. */
+struct ls_node_binlog {
+    atomic_bool hooked;     /* else InnoDB must sync each prepare */
+    _Atomic int64_t logged; /* the binary log had the seqnos up to here at the start; else 0 */
+    bool settled;           /* `tagging` and the mark are this connection's */
+    bool tagging;
+};
+
 /* See stall.h. Guarded by `lock`, except the atomics. */
 struct ls_stall {
     ls_thread thread;
@@ -273,6 +281,7 @@ struct ls_provider {
     struct ls_gate gate;
     struct ls_stall stall;
     struct ls_stored_watch stored;
+    struct ls_node_binlog binlog;
     struct ls_long_ddl long_ddl;
     struct ls_open_change change;
 
@@ -308,11 +317,6 @@ const char *ls_node_state_text(uint8_t state);
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);
 /* The cluster format in force. Takes `lock`. */
 unsigned ls_node_format(struct ls_provider *p);
-/* The storage engine is up: from here on the server commits. */
-void ls_node_storage_up(struct ls_provider *p);
-/* Once a second: enforces InnoDB's settings again, and makes the write-set log reach back to what
- * the storage engine has flushed (rule 20). */
-void ls_node_storage_watch(struct ls_provider *p);
 
 static inline struct ls_provider *ls_node_of(wsrep_t *self)
 {

@@ -11,12 +11,16 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/ready.h"
+#include "plugin/provider/mariadb/recover.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
@@ -122,7 +126,11 @@ static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
     if (!primary) {
         ls_ready_give_back(&p->recv->ready);
     }
+    if (primary && starting && p->recv->bootstraps) {
+        ls_node_binlog_bootstraps(p);
+    }
     bool taken = p->server.view(p->server.app_ctx, recv_ctx, v, NULL, 0) == WSREP_CB_SUCCESS;
+    ls_binlog_show_domain();
     free(v);
     if (!taken && starting) {
         cancel_start(p, "a view of the cluster");
@@ -357,6 +365,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
     } else {
+        bool by_script = !ls_recover_storage_is_open();
         if (!ls_joiner_fetch(p, join, &position)) {
             p->recv->no_state = true;
             return;
@@ -365,6 +374,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         p->apply->crash_upto = 0;
         set_position(p, position);
         ls_node_storage_up(p);
+        ls_node_binlog_copied(p, by_script);
         ls_ddl_mark_settle(p);
         if (ls_replacements_take_abandoned(p)) {
             ls_ddl_mark_end(p);
@@ -473,11 +483,13 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
             end_streams(p, recv_ctx, item);
         }
         p->recv->return_skipped = false;
+        ls_node_binlog_view_begin(p, item->seqno);
         /* last_committed_id answers one below the view's seqno inside (trap 17). */
         show_view(p, recv_ctx, item->config, WSREP_VIEW_PRIMARY, item->seqno, item->mine);
         if (p->recv->no_state) {
             return;
         }
+        ls_node_binlog_view_end(p, item->seqno);
         p->recv->shown_out = false;
         if (item->mine) {
             save_view(p, item->config);
@@ -613,6 +625,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         keeps = keeps || atomic_load(&p->change.open);
         keeps = keeps || !atomic_load(&p->state.storage_up); /* it is as the start found it */
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
+            ls_node_binlog_close(p);
             save_final(p);
         }
         position = ls_monitor_position(&p->apply_order); /* the server keeps showing its position */

@@ -10,6 +10,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/failed_donors.h"
 #include "plugin/provider/transfer/gtid_domain.h"

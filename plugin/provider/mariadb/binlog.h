@@ -1,0 +1,39 @@
+/* Lets a server with log_bin commit without a sync of InnoDB's redo log (rule 46).
+ *
+ * Transactions are prepared in any order. After a crash the server commits each prepared one whose
+ * Xid it finds in the binary log, and takes the highest as its position, even if the redo log ends
+ * before an earlier one was prepared. That recovery can run without the provider, as under
+ * galera_recovery. So the adapter writes another Xid than InnoDB has: every recovery then rolls the
+ * prepared transactions back, and the write-set log brings them again. */
+#ifndef LS_PROVIDER_MARIADB_BINLOG_H
+#define LS_PROVIDER_MARIADB_BINLOG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */
+#define LS_BINLOG_TAG UINT64_C(1000000000000000000)
+
+enum ls_binlog_way {
+    LS_BINLOG_PLAIN,
+    LS_BINLOG_TAGGED,
+    LS_BINLOG_OMITTED, /* the binary log has it already */
+};
+
+/* Whether this server has the layout that ls_binlog_hook() needs. */
+bool ls_binlog_layout_is_known(void);
+/* Call it once, when the storage engines are up. False: the server has no binary log or lacks what
+ * is needed, and the next two functions must not be called. */
+bool ls_binlog_hook(void);
+
+/* How the commit for which this thread has just entered the commit order is written. */
+void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
+/* SET sql_log_bin, for the connection of this thread. Returns whether that has changed it. */
+bool ls_binlog_set_logging(bool on);
+/* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
+ * While this thread hides that domain, it finds none and continues those of InnoDB's position, as
+ * every other starting server does. The second call does nothing without the first. */
+void ls_binlog_hide_domain(void);
+void ls_binlog_show_domain(void);
+
+#endif

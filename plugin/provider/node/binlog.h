@@ -1,0 +1,31 @@
+/* Keeps each transaction in the binary log once, although a crash can take InnoDB further back than
+ * the binary log (rule 46). Without log_bin these functions do nothing. */
+#ifndef LS_PROVIDER_NODE_BINLOG_H
+#define LS_PROVIDER_NODE_BINLOG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* Once, when the storage engines are up and before anything is applied. */
+void ls_node_binlog_open(struct ls_provider *p);
+/* After an SST. replaced: by a script, which has deleted the binary log or brought the donor's. */
+void ls_node_binlog_copied(struct ls_provider *p, bool replaced);
+/* Before this thread shows the first view to a server that bootstraps. In that callback the server
+ * starts, asks for the last committed seqno, and stores its position and GTID again. The thread
+ * calls ls_binlog_show_domain() when it is asked, or else after the callback. */
+void ls_node_binlog_bootstraps(struct ls_provider *p);
+
+/* Around the applying of a write-set. Pass the result of the first to the second. */
+bool ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
+void ls_node_binlog_apply_end(bool silenced);
+/* This thread has entered the commit order. */
+void ls_node_binlog_commits(struct ls_provider *p, int64_t seqno);
+/* Around the storing of a new view. All earlier seqnos are applied. */
+void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno);
+void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
+/* The node has disconnected, and applies nothing more. */
+void ls_node_binlog_close(struct ls_provider *p);
+
+#endif

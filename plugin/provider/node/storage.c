@@ -1,0 +1,61 @@
+/* Sets up the guards of the server adapter once the storage engine is up, and follows InnoDB's
+ * settings. */
+#include "plugin/provider/node/storage.h"
+
+#include "plugin/provider/mariadb/data_files.h"
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/innodb_purge.h"
+#include "plugin/provider/mariadb/replace.h"
+#include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+
+#define KEEP_TIMES 10
+#define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
+
+static void keep_order(struct ls_provider *p)
+{
+    if (!atomic_load(&p->binlog.hooked)) {
+        ls_innodb_keep_order(&p->innodb);
+    }
+}
+
+void ls_node_storage_up(struct ls_provider *p)
+{
+    if (!atomic_load(&p->state.storage_up)) {
+        ls_node_binlog_open(p);
+    }
+    keep_order(p);
+    ls_innodb_purge_guard();
+    ls_replace_guard();
+    if (!atomic_exchange(&p->state.storage_up, true)) {
+        ls_data_files_watch(p->server.data_dir);
+        ls_innodb_check_order(&p->innodb);
+    }
+}
+
+void ls_node_storage_watch(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    unsigned seconds = ls_innodb_flush_timeout(&p->innodb);
+
+    if (atomic_load(&p->state.storage_up)) {
+        keep_order(p);
+    }
+    if (e == NULL) {
+        return;
+    }
+    ls_engine_keep(e, KEEP_TIMES * seconds);
+    ls_node_drop_engine(p);
+    if (seconds == p->flush_timeout_s) {
+        return;
+    }
+    p->flush_timeout_s = seconds;
+    if (seconds > USUAL_SECONDS) {
+        ls_warn("innodb_flush_log_at_timeout is %u: a crash can take that many seconds of commits "
+                "from InnoDB, so the write-set log keeps the last %u s. If its disk fills up, "
+                "commits wait. Set innodb_flush_log_at_timeout=1.",
+                seconds, KEEP_TIMES * seconds);
+    }
+}

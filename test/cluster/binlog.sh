@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# The oracle for a node's binary log: the rows of t.k. The server reads the files, because they may be encrypted.
+
+BINLOG_CNF="log-bin=bin
+log-slave-updates
+server-id=1
+wsrep-gtid-mode=ON
+wsrep-gtid-domain-id=7
+gtid-strict-mode=ON
+wsrep-slave-threads=4"
+
+# binlog_rows NODE: "key GTID" for each row of t.k that its binary log inserts, sorted.
+binlog_rows() {
+    local file
+    for file in $(sql "$1" "SHOW BINARY LOGS" | cut -f 1); do
+        mariadb-binlog --no-defaults --read-from-remote-server --verify-binlog-checksum --user=root --socket="$(node_dir "$1")/sock" --verbose "$file" 2>/dev/null
+    done | awk -F "'" '/\tGTID [0-9]/ { gtid = $0; sub(/.*\tGTID /, "", gtid); sub(/ .*/, "", gtid) }
+        ours && /^###   @1=/ { print $2, gtid }
+        /^### INSERT INTO/ { ours = /`t`.`k`/ }' | sort
+}
+
+# binlog_is_whole NODE: its binary log has each row of t.k exactly once, and no other.
+binlog_is_whole() {
+    sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT k FROM t.k" | sort >"$LS_WORK/rows"
+    binlog_rows "$1" >"$LS_WORK/logged$1"
+    cut -d ' ' -f 1 "$LS_WORK/logged$1" | sort | diff "$LS_WORK/rows" - >"$LS_WORK/diff" && [ -s "$LS_WORK/rows" ] && return 0
+    say "    node$1's binary log lacks $(grep -c '^<' "$LS_WORK/diff") rows, and has $(grep -c '^>' "$LS_WORK/diff") too many"
+    return 1
+}
+
+# binlogs_are_right WHAT NODE...: tables and binary logs agree, and each row has the same GTID on all these nodes.
+binlogs_are_right() {
+    local what=$1 n
+    shift
+    expect "$what: the same rows everywhere" tables_equal "$*" t.k
+    for n in "$@"; do
+        expect "$what: node$n's binary log has each row once" binlog_is_whole "$n"
+        [ "$n" = "$1" ] || expect "$what: under the GTID that it has on node$1" cmp "$LS_WORK/logged$1" "$LS_WORK/logged$n"
+    done
+}
+
+# writers_start NAME COUNT NODE...: that many loads on each node. writers_stop ends them, and lists them in WRITERS.
+writers_start() {
+    local name=$1 count=$2 n i
+    shift 2
+    WRITERS=()
+    for n in "$@"; do
+        for i in $(seq "$count"); do
+            WRITERS+=("$name${n}_$i")
+            load_start "$name${n}_$i" "$n" t.k
+        done
+    done
+    for name in "${WRITERS[@]}"; do load_grows "$name" || return 1; done
+}
+
+writers_stop() {
+    local name
+    for name in "${WRITERS[@]}"; do load_stop "$name"; done
+}
+
+writers_lost_nothing() {
+    local name
+    for name in "${WRITERS[@]}"; do nothing_lost "$name" "$1" t.k || return 1; done
+}

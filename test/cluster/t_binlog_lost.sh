@@ -1,0 +1,26 @@
+# With log.sync=none, a power cut can take commits from the write-set log and from InnoDB that the binary log has synced. The node
+# says so, and logs the new transactions that get the same seqnos, also after another crash.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/binlog.sh"
+test_begin
+NODE_OPTIONS="cluster.guarantees=galera"
+NODE_CNF=$'log-bin=bin\nlog-slave-updates\nsync-binlog=1\ninnodb-flush-log-at-timeout=2700'
+must cluster_start_on_disks 1 700
+must keys_table 1 t.k
+for i in $(seq 200); do echo "INSERT INTO t.k VALUES ('lost$i');"; done | must client 1
+must power_cut 1
+must node_start 1 --wsrep-new-cluster
+must test "$(sql 1 "SELECT COUNT(*) FROM t.k")" -lt 100
+expect "the node warns" log_says 1 "The binary log has transactions that the cluster has lost"
+
+new_rows() { binlog_rows 1 | grep '^new' | cut -d ' ' -f 1 | paste -sd ' '; }
+log_mark 1
+node_kill 1
+must node_start 1 --wsrep-new-cluster
+must sql 1 "INSERT INTO t.k VALUES ('new1'); INSERT INTO t.k VALUES ('new2')"
+node_kill 1
+must node_start 1 --wsrep-new-cluster
+expect_same "the new transactions are in the table" "new1 new2" "$(sql 1 "SELECT k FROM t.k WHERE k LIKE 'new%'" | paste -sd ' ')"
+expect_same "and in the binary log, once" "new1 new2" "$(new_rows)"
+expect "it warns only once" eval "! log_adds 1 'that the cluster has lost'"
