@@ -244,11 +244,29 @@ static void derive_published_port(struct ls_provider_options *po)
     }
 }
 
+/* cluster.guarantees=galera stands for other options, which are then shown as if they were set. */
+static enum ls_rc derive_guarantees(struct ls_options *o, struct ls_error *err)
+{
+    static const char *const implied[][2] = {{"log.sync", "none"}, {"read.mode", "lease"}};
+    bool galera = strcasecmp(ls_options_get_text(o, "cluster.guarantees"), "galera") == 0;
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; galera && rc == LS_OK && i < sizeof(implied) / sizeof(implied[0]); i++) {
+        if (!ls_options_is_set(o, implied[i][0])) {
+            rc = ls_options_set(o, implied[i][0], implied[i][1], LS_OPT_START, NULL, err);
+        }
+    }
+    return rc;
+}
+
 static enum ls_rc derive_defaults(struct ls_provider_options *po, struct ls_error *err)
 {
     struct ls_options *o = po->options;
     enum ls_rc rc = derive_tls(o, err);
 
+    if (rc == LS_OK) {
+        rc = derive_guarantees(o, err);
+    }
     if (rc == LS_OK) {
         rc = derive_listen_addr(po, err);
     }

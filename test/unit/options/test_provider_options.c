@@ -306,6 +306,32 @@ static void test_settings(void **state)
     ls_provider_options_destroy(po);
 }
 
+static void test_guarantees(void **state)
+{
+    static const struct {
+        const char *text;
+        bool syncs, lease;
+    } cases[] = {
+        {"cluster.guarantees=full", true, false},
+        {"cluster.guarantees=Galera", false, true},
+        {"log.sync=majority;cluster.guarantees=galera", true, true},
+        {"cluster.guarantees=galera;read.mode=quorum", false, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_provider_options *po = load("127.0.0.1", cases[i].text);
+        struct ls_provider_settings s;
+        char *text = ls_provider_options_format(po);
+
+        ls_provider_options_get(po, &s);
+        assert_int_equal(s.log_sync_majority, cases[i].syncs);
+        assert_int_equal(s.read_lease, cases[i].lease);
+        assert_int_equal(strstr(text, "log.sync = none") == NULL, cases[i].syncs);
+        free(text);
+        ls_provider_options_destroy(po);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -319,6 +345,7 @@ int main(void)
         cmocka_unit_test(test_all_or_none),
         cmocka_unit_test(test_running_node_answers_like_galera),
         cmocka_unit_test(test_settings),
+        cmocka_unit_test(test_guarantees),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
