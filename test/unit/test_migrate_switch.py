@@ -71,6 +71,40 @@ class Switch(unittest.TestCase):
         self.switch("galera")
         self.assertEqual(self.files(), once)
 
+    def last_value(self, name):
+        return re.findall(rf"^{name}\s*=\s*(.*)", self.cnf.read_text().replace("-", "_"), re.MULTILINE)[-1]
+
+    def test_tune_writes_its_setting_once_whatever_the_file_has(self):
+        flush, options = "innodb_flush_log_at_trx_commit", "wsrep_provider_options"
+        for tune, more, name, value in (
+                ("safe", "", flush, "0"),
+                ("safe", "innodb-flush-log-at-trx-commit=2\n[mariadb]\ninnodb-flush-log-at-trx-commit = 1", flush, "0"),
+                ("safe", f"{flush}=2\n", flush, "2"),
+                ("galera", "", options, '"cluster.guarantees=galera"'),
+                ("galera", f'{options}="pc.weight=2"\n', options, '"pc.weight=2;cluster.guarantees=galera"'),
+                ("galera", f'{options}="pc.weight=2;"', options, '"pc.weight=2;cluster.guarantees=galera"')):
+            self.configure("galera", more)
+            self.assertNotIn("run this with --tune", self.switch("lockstep", "--tune", tune))
+            self.assertEqual(self.last_value(name), value)
+            once = self.files()
+            self.switch("lockstep", "--tune", tune)
+            self.assertEqual(self.files(), once)
+            self.switch("galera")
+            self.assertEqual(self.last_value(name), "1" if tune == "safe" else value.replace("cluster.guarantees=galera", ""))
+
+    def test_tune_is_offered_only_where_a_commit_syncs_twice(self):
+        for more, offered in (("", True), ("innodb-flush-log-at-trx-commit=2\n", False)):
+            self.configure("galera", more)
+            self.assertEqual("run this with --tune safe" in self.switch("lockstep"), offered)
+
+    def test_a_wrong_tune_changes_nothing(self):
+        self.configure("galera", "wsrep_provider_options=cluster.guarantees=galera\n")
+        before = self.files()
+        self.assertIn("needs a synced write-set log", self.switch("lockstep", "--tune", "safe", code=REFUSED))
+        self.assertIn("neither safe nor galera", self.switch("lockstep", "--tune", "fast", code=2))
+        self.assertIn("only for --to lockstep", self.switch("galera", "--tune", "safe", code=2))
+        self.assertEqual(self.files(), before)
+
     def test_removes_exactly_the_options_that_the_manual_calls_our_own(self):
         page = OPTIONS_PAGE.read_text()
         own = page.split("## Lockstep's own options")[1].split("\n## ")[0]

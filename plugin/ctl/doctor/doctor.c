@@ -1,6 +1,7 @@
 /* lockstepctl doctor: runs all checks, and prints the measurements and the findings. */
 #include "plugin/ctl/doctor/doctor.h"
 
+#include "plugin/ctl/cost/cost.h"
 #include "plugin/ctl/doctor/add_key.h"
 #include "plugin/ctl/doctor/nodes.h"
 #include "plugin/ctl/doctor/safety.h"
@@ -73,6 +74,17 @@ static void add_ms(struct ls_ctl_table *t, json_t *row, const char *key, double 
     }
 }
 
+static void add_costs(struct ls_ctl_table *t, json_t *row, const struct ls_ctl_node *n)
+{
+    bool known = ls_doctor_examines(n) && n->provider == LS_CTL_LOCKSTEP;
+    struct ls_cost cost = known ? ls_cost_of_lockstep(n) : (struct ls_cost){.round_trip_ms = -1};
+
+    json_object_set_new(row, "commit_syncs",
+                        known ? json_integer(ls_cost_syncs(&cost)) : json_null());
+    add_ms(t, row, "commit_ms", ls_cost_commit_ms(&cost));
+    add_ms(t, row, "causal_read_ms", ls_cost_read_ms(&cost));
+}
+
 static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
                         const struct ls_ctl_node *n)
 {
@@ -97,6 +109,7 @@ static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
                 known ? version : "-");
     add_ms(t, row, "round_trip_ms", known ? ls_doctor_round_trip_ms(n) : -1);
     add_ms(t, row, "sync_ms", known ? ls_doctor_number(n->status, "lockstep_log_sync_ms", -1) : -1);
+    add_costs(t, row, n);
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
                 window_s >= 0 ? ls_ctl_duration((int64_t)window_s * 1000000).text : "-");
     if (tls.days_known) {
@@ -142,8 +155,8 @@ static void say_finding(const json_t *f, enum ls_ctl_style style)
 static enum ls_ctl_exit print(const struct ls_doctor *d)
 {
     static const enum ls_ctl_style styles[] = {LS_CTL_BAD, LS_CTL_WARN, LS_CTL_DIM};
-    struct ls_ctl_table *t =
-        ls_ctl_table_new("NODE|PROVIDER|SERVER|>ROUND TRIP|>LOG SYNC|>LOG HOLDS|>CERTIFICATE");
+    struct ls_ctl_table *t = ls_ctl_table_new(
+        "NODE|PROVIDER|SERVER|>ROUND TRIP|>LOG SYNC|>COMMIT|>CAUSAL READ|>LOG HOLDS|>CERTIFICATE");
     json_t *nodes = json_array();
     json_t *sorted = json_array();
     int counts[LS_DOCTOR_NOTE + 1] = {0};

@@ -28,7 +28,10 @@ static void check_durability(struct ls_doctor *d, const struct ls_ctl_node *n)
                          flush);
     } else if (ls_doctor_option_is(n, "log.sync", "none")) {
         ls_doctor_report(d, n, LS_DOCTOR_ERROR,
-                         "Remove log.sync=none, or set innodb_flush_log_at_trx_commit=1.",
+                         ls_doctor_option_is(n, "cluster.guarantees", "galera")
+                             ? "Remove cluster.guarantees=galera and restart, or set "
+                               "innodb_flush_log_at_trx_commit=1."
+                             : "Remove log.sync=none, or set innodb_flush_log_at_trx_commit=1.",
                          "log.sync is none and innodb_flush_log_at_trx_commit is %s. Acknowledged "
                          "commits are lost when all nodes lose power.",
                          flush);

@@ -27,13 +27,14 @@ static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     if (n->provider == LS_CTL_LOCKSTEP && !ls_doctor_option_is(n, "log.sync", "none") &&
         ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
-        ls_doctor_variable_is(n, "log_bin", "OFF")) {
-        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
-                         "Set innodb_flush_log_at_trx_commit=0, unless a cluster manager "
-                         "(Pacemaker, kolla-ansible, a Kubernetes operator) picks the bootstrap "
-                         "node by InnoDB's position.",
-                         "innodb_flush_log_at_trx_commit is 1, so each commit waits for two syncs. "
-                         "That of the write-set log already makes it durable.");
+        strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") == NULL) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_NOTE,
+            "Set innodb_flush_log_at_trx_commit=0, unless a cluster manager "
+            "(Pacemaker, kolla-ansible, a Kubernetes operator) picks the bootstrap "
+            "node by InnoDB's position.",
+            "innodb_flush_log_at_trx_commit is 1, so each commit waits for a second sync. "
+            "That of the write-set log already makes it durable.");
     }
 }
 

@@ -13,7 +13,7 @@ static const struct ls_ctl_option options[] = {
 
 static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
 {
-    json_t *findings = ls_migrate_findings(c, target);
+    json_t *findings = ls_migrate_findings(c, target, true);
     bool ready = ls_migrate_count(findings, "blocker") == 0;
     bool in_turn =
         ls_migrate_stops_in_turn(c, ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0));
@@ -58,12 +58,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .name = "migrate check",
     .summary = "Show what a switch between Galera and Lockstep would change",
-    .description =
-        "Reads the settings of every node, and lists what prevents the switch, what "
-        "needs attention, and what will behave differently. Then it lists the steps that "
-        "`migrate fence` will print. It changes nothing. The exit "
-        "code is 1 if there is a blocker.\n\n"
-        "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
+    .description = "Reads the settings of every node, and lists what prevents the switch, what "
+                   "needs attention, and what will behave differently. Towards Lockstep it times a "
+                   "sync of the local data disk and a round trip, and says what commits and causal "
+                   "reads will cost. Then it lists the steps that "
+                   "`migrate fence` will print. It changes nothing. The exit "
+                   "code is 1 if there is a blocker.\n\n"
+                   "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

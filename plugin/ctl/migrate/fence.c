@@ -283,7 +283,7 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
 static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan,
                               enum ls_ctl_provider target)
 {
-    json_t *findings = ls_migrate_findings(c, target);
+    json_t *findings = ls_migrate_findings(c, target, false);
     size_t blockers = ls_migrate_count(findings, "blocker");
     enum ls_ctl_exit code;
 

@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/plan.h"
+#include "plugin/ctl/migrate/speed.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -202,20 +203,8 @@ static void check_commits(struct report *r)
 
     if (is(n, "log_bin", "ON")) {
         add(r, NOTE,
-            "With log_bin, innodb_flush_log_at_trx_commit is forced to 1, and a commit "
-            "also syncs the write-set log");
-    } else if (is(n, "innodb_flush_log_at_trx_commit", "1")) {
-        add(r, NOTE,
-            "A commit syncs the write-set log as well as InnoDB's. Set "
-            "innodb_flush_log_at_trx_commit=0 afterwards, which is then safe");
-    } else {
-        add(r, NOTE,
-            "A commit waits for one sync of the write-set log, and survives a power cut of "
-            "all nodes. log.sync=none gives Galera's behaviour");
-    }
-    if (!is(n, "wsrep_sync_wait", "0")) {
-        add(r, NOTE, "wsrep_sync_wait is %s: such reads may wait for a round trip to a quorum",
-            ls_ctl_variable(n, "wsrep_sync_wait"));
+            "With innodb_flush_log_at_trx_commit 0 or 2, an Xid in the binary log is the seqno "
+            "plus 10^18");
     }
     if (!is(n, "wsrep_trx_fragment_size", "0")) {
         add(r, NOTE, "Streaming replication is on: a COMMIT waits through a network partition");
@@ -392,7 +381,16 @@ static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,
     }
 }
 
-json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
+static void add_note(void *ctx, struct ls_ctl_node *n, const char *text)
+{
+    struct report r = *(struct report *)ctx;
+
+    r.node = n;
+    add(&r, NOTE, "%s", text);
+}
+
+json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                            bool with_speed)
 {
     struct report r = {{json_array(), json_array(), json_array()}, NULL};
 
@@ -415,6 +413,9 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
     if (ls_ctl_is_synced(c->nodes[0])) {
         check_missing(&r, c);
         check_cluster(&r, c, target);
+    }
+    if (with_speed && target == LS_CTL_LOCKSTEP && c->nodes[0]->provider == LS_CTL_GALERA) {
+        ls_migrate_speed_notes(c, add_note, &r);
     }
     for (int level = WARNING; level < LEVELS; level++) {
         json_array_extend(r.by_level[BLOCKER], r.by_level[level]);

@@ -5,8 +5,10 @@
 #include "plugin/ctl/frame/cluster.h"
 
 /* An array of {"level", "text", "nodes"}, for json_decref(). The levels are "blocker", "warning"
- * and "note", in this order. It only reads. */
-json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target);
+ * and "note", in this order. It only reads; with_speed: it also times a few syncs and round trips.
+ */
+json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                            bool with_speed);
 size_t ls_migrate_count(const json_t *findings, const char *level);
 void ls_migrate_print(const json_t *findings, bool with_notes);
 

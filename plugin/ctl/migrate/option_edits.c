@@ -15,6 +15,8 @@
 #define STATUS_PLUGIN "lockstep_status"
 #define DEFAULT_PLUGIN_DIR "/usr/lib/mysql/plugin"
 #define VARIABLE_PREFIX "wsrep-provider-"
+#define FLUSH_SETTING "innodb-flush-log-at-trx-commit"
+#define GALERA_GUARANTEES "cluster.guarantees=galera"
 #define PLUGIN_PREFIX "lockstep-"
 
 struct search {
@@ -24,6 +26,8 @@ struct search {
     bool loads_plugin;
     char *plugin_path; /* the line behind which the plugin can be added */
     int plugin_line;
+    enum ls_migrate_tune tune;
+    bool tuned; /* a line has the setting that tune changes */
 };
 
 char *ls_migrate_strip_own_options(const char *options)
@@ -148,8 +152,43 @@ static void check_plugin(struct search *search, const struct ls_ctl_setting *s)
 /* Galera has no log that makes these values safe. */
 static bool is_lazy_flush(const struct ls_ctl_setting *s)
 {
-    return strcmp(s->name, "innodb-flush-log-at-trx-commit") == 0 &&
+    return strcmp(s->name, FLUSH_SETTING) == 0 &&
            (strcmp(s->value, "0") == 0 || strcmp(s->value, "2") == 0);
+}
+
+/* The last value of an option counts. */
+static bool has_galera_guarantees(const char *options)
+{
+    struct ls_option_pair pair;
+    bool has = false;
+
+    while (ls_options_next_pair(&options, &pair, NULL) == LS_OK) {
+        if (strcmp(pair.name, "cluster.guarantees") == 0) {
+            has = strcasecmp(pair.value, "galera") == 0;
+        }
+    }
+    return has;
+}
+
+static void tune_setting(struct search *search, const struct ls_ctl_setting *s)
+{
+    if (search->tune == LS_MIGRATE_TUNE_SAFE && strcmp(s->name, FLUSH_SETTING) == 0) {
+        search->tuned = true;
+        if (!is_lazy_flush(s)) {
+            add_edit(search->edits, s, ls_ctl_format("0"));
+        }
+    } else if (search->tune == LS_MIGRATE_TUNE_GALERA &&
+               strcmp(s->name, "wsrep-provider-options") == 0) {
+        size_t size = strlen(s->value);
+        bool ended =
+            size == 0 || (s->value[size - 1] == ';' && (size == 1 || s->value[size - 2] != '\\'));
+
+        search->tuned = true;
+        if (!has_galera_guarantees(s->value)) {
+            add_edit(search->edits, s,
+                     ls_ctl_format("%s%s" GALERA_GUARANTEES, s->value, ended ? "" : ";"));
+        }
+    }
 }
 
 static void check_setting(const struct ls_ctl_setting *s, void *ctx)
@@ -180,6 +219,8 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
         } else {
             free(kept);
         }
+    } else {
+        tune_setting(search, s);
     }
 }
 
@@ -195,15 +236,20 @@ static bool is_plugin_installed(void)
 }
 
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
-                           const char *library, bool add_plugin)
+                           const char *library, bool add_plugin, enum ls_migrate_tune tune)
 {
-    struct search search = {.edits = edits, .target = target, .library = library};
+    struct search search = {.edits = edits, .target = target, .library = library, .tune = tune};
 
     *edits = (struct ls_migrate_edits){0};
     (void)ls_ctl_option_files_read(check_setting, &search, NULL); /* main() has reported errors */
     if (add_plugin && search.plugin_path != NULL && !search.loads_plugin && is_plugin_installed()) {
-        edit_of(edits, search.plugin_path, search.plugin_line)->added =
+        edit_of(edits, search.plugin_path, search.plugin_line)->added[0] =
             "plugin-load-add=" STATUS_PLUGIN;
+    }
+    if (tune != LS_MIGRATE_TUNE_NONE && !search.tuned && search.plugin_path != NULL) {
+        edit_of(edits, search.plugin_path, search.plugin_line)->added[1] =
+            tune == LS_MIGRATE_TUNE_SAFE ? "innodb_flush_log_at_trx_commit=0"
+                                         : "wsrep_provider_options=\"" GALERA_GUARANTEES "\"";
     }
     free(search.plugin_path);
 }
@@ -243,8 +289,11 @@ static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, 
         add_value(out, edit->value);
         ls_ctl_buf_bytes(out, line + size, (size_t)ending);
     }
-    if (edit->added != NULL) {
-        ls_ctl_buf_add(out, "%s%s%.*s", ending == 0 ? "\n" : "", edit->added, ending, line + size);
+    for (size_t i = 0; i < sizeof(edit->added) / sizeof(edit->added[0]); i++) {
+        if (edit->added[i] != NULL) {
+            ls_ctl_buf_add(out, "%s%s%.*s", ending == 0 ? "\n" : "", edit->added[i], ending,
+                           line + size);
+        }
     }
 }
 

@@ -9,9 +9,16 @@ struct ls_migrate_edit {
     char *path;
     int line;
     char *name;
-    char *value;       /* the new one; NULL: the line is only commented out */
-    const char *added; /* a further line behind it, or NULL */
-    bool kept;         /* the line itself stays as it is */
+    char *value;          /* the new one; NULL: the line is only commented out */
+    const char *added[2]; /* further lines behind it, or NULL */
+    bool kept;            /* the line itself stays as it is */
+};
+
+/* migrate switch --tune */
+enum ls_migrate_tune {
+    LS_MIGRATE_TUNE_NONE,
+    LS_MIGRATE_TUNE_SAFE,   /* InnoDB does not sync at commit */
+    LS_MIGRATE_TUNE_GALERA, /* cluster.guarantees=galera */
 };
 
 struct ls_migrate_edits {
@@ -22,7 +29,7 @@ struct ls_migrate_edits {
 /* Finds the lines that must change so that the server loads `library`, and can start with it.
  * add_plugin: Lockstep is to get its status plugin. */
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
-                           const char *library, bool add_plugin);
+                           const char *library, bool add_plugin, enum ls_migrate_tune tune);
 /* Each file is replaced as a whole, and keeps each old line as a comment. */
 enum ls_rc ls_migrate_edits_apply(const struct ls_migrate_edits *edits, struct ls_error *err);
 void ls_migrate_edits_free(struct ls_migrate_edits *edits);

@@ -24,7 +24,7 @@
 #define GALERA_LIBRARY "/usr/lib/galera/libgalera_smm.so"
 #define GRASTATE_MAX 65536
 
-static const char *position_text, *library, *datadir;
+static const char *position_text, *library, *datadir, *tune_text;
 static bool bootstrap, rebuild;
 
 static const struct ls_ctl_option options[] = {
@@ -41,6 +41,13 @@ static const struct ls_ctl_option options[] = {
      "Discard this node's position, so that it receives an SST from the switched cluster. Commits "
      "that only this node has are lost.",
      .flag = &rebuild},
+    {"tune", "WAY",
+     "Towards Lockstep, also write the setting that saves a sync in each commit. `safe`: "
+     "`innodb_flush_log_at_trx_commit=0`, which loses no commit, unless a cluster manager picks "
+     "the bootstrap node. "
+     "`galera`: `cluster.guarantees=galera`, for Galera's guarantees at its speed. Use the same on "
+     "every node.",
+     .text = &tune_text},
     {"provider", "FILE",
      "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
      .text = &library},
@@ -60,6 +67,7 @@ struct job {
     struct ls_fence fence;
     bool has_fence;
     enum ls_migrate_fate fate;
+    enum ls_migrate_tune tune;
     struct ls_migrate_edits edits;
     json_t *stale; /* paths to remove */
 };
@@ -220,7 +228,7 @@ static bool is_provider_file(const char *name)
         "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",  "lockstep-no-quorum.dat",
         "lockstep-reported.dat",      "lockstep-gtid-domain.dat", "lockstep-changed.dat",
         "lockstep-recovery.sock",     "lockstep-recovery.pid",    "lockstep-view.err",
-        "lockstep-view.sql",          "lockstep-view.txt"};
+        "lockstep-view.sql",          "lockstep-view.txt",        "lockstep-binlog.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {
@@ -286,6 +294,32 @@ static void print_position(const struct job *job)
     }
 }
 
+static void offer_tuning(const struct job *job)
+{
+    char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
+    bool lazy = flush != NULL && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0);
+
+    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_MIGRATE_TUNE_NONE && !lazy &&
+        job->settings.log_sync_majority) {
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            "With these settings each commit syncs both the write-set log and InnoDB. To save one "
+            "sync, run this with --tune safe; under a cluster manager, with --tune galera.");
+    }
+    free(flush);
+}
+
+/* With both logs unsynced, commits would be lost. */
+static enum ls_ctl_exit check_tuning(const struct job *job)
+{
+    if (job->tune == LS_MIGRATE_TUNE_SAFE && !job->settings.log_sync_majority) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "--tune safe needs a synced write-set log. Remove log.sync=none and "
+                           "cluster.guarantees from wsrep_provider_options. Nothing was changed");
+    }
+    return LS_CTL_OK;
+}
+
 static void print_plan(const struct job *job)
 {
     size_t stale = json_array_size(job->stale);
@@ -301,10 +335,13 @@ static void print_plan(const struct job *job)
                        : e->value[0] == '\0' ? "empty"
                                              : e->value);
         }
-        if (e->added != NULL) {
-            ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added);
+        for (size_t k = 0; k < sizeof(e->added) / sizeof(e->added[0]); k++) {
+            if (e->added[k] != NULL) {
+                ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added[k]);
+            }
         }
     }
+    offer_tuning(job);
     if (stale > 0) {
         ls_ctl_say(LS_CTL_PLAIN, "Files of the providers to remove: %zu, such as %s", stale,
                    json_string_value(json_array_get(job->stale, 0)));
@@ -385,6 +422,7 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
     enum ls_ctl_exit code = check_library(job);
 
     code = code != LS_CTL_OK ? code : read_settings(job);
+    code = code != LS_CTL_OK ? code : check_tuning(job);
     if (code == LS_CTL_OK && is_running(job)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "A server is running on %s. %s. Nothing was changed",
                            job->data_dir,
@@ -398,7 +436,7 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
         return code;
     }
     ls_migrate_edits_find(&job->edits, job->target, library,
-                          job->target == LS_CTL_LOCKSTEP && !keeps_fence(job));
+                          job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
     find_stale(job);
     print_plan(job);
     return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))
@@ -422,6 +460,17 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     if (rebuild && bootstrap) {
         return ls_ctl_fail(LS_CTL_USAGE, "--rebuild and --bootstrap exclude each other");
+    }
+    if (tune_text != NULL) {
+        job.tune = strcmp(tune_text, "safe") == 0     ? LS_MIGRATE_TUNE_SAFE
+                   : strcmp(tune_text, "galera") == 0 ? LS_MIGRATE_TUNE_GALERA
+                                                      : LS_MIGRATE_TUNE_NONE;
+        if (job.tune == LS_MIGRATE_TUNE_NONE) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--tune: '%s' is neither safe nor galera", tune_text);
+        }
+        if (job.target != LS_CTL_LOCKSTEP) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--tune is only for --to lockstep");
+        }
     }
     job.stale = json_array();
     enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
