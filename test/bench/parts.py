@@ -1,5 +1,6 @@
 """The parts of `figures`: the commands of each, and how their report becomes a table of docs/benchmarks.md."""
 
+import itertools
 import re
 from typing import Callable, NamedTuple
 
@@ -35,7 +36,7 @@ def table(heads: list[str], body: list[list[str]]) -> str:
 def with_notes(text: str, report: str) -> str:
     """Adds the commands, which state the number of trials, without the paths that only this run had."""
     lines = re.findall(r"^    (test/.*)", report, re.M)
-    commands = [re.sub(r" --(a|picture) ('[^']*'|\S+)", "", line) for line in lines]
+    commands = [re.sub(r" --(a|picture|results|minutes) ('[^']*'|\S+)| --rows '?\S+/.*", "", line) for line in lines]
     notes = [BUSY] * (BUSY in report) + ["; ".join(f"`{command}`" for command in commands if " " in command)]
     return f"{text}\n\n{' '.join(notes)}".strip()
 
@@ -92,6 +93,35 @@ def alter(report: str) -> str:
                  [["None", "", *rows(report, "none", 1)[0][2:4]], *body])
 
 
+def disk_rows(report: str) -> list[list[str]]:
+    found = [line.split(" | ") for line in re.findall(r"^\| (.*) \|$", report, re.M)][1:]
+    if not found:
+        raise Failure("no row is complete")
+    return found
+
+
+def disks(report: str) -> str:
+    """A table for each disk."""
+    heads = ["Load and setting", "galera-4, per second", "Lockstep", "Ratio", "Range of the pairs"]
+    return "\n\n".join(
+        f"**{disk}:**\n\n" + table(heads, [[f"{load}; {setting}", *figures] for _, load, setting, *figures in group])
+        for disk, group in itertools.groupby(disk_rows(report), lambda cells: cells[0]))
+
+
+def disks_headline(report: str) -> str:
+    """README.md's second table: the ratios of one client's inserts on each disk, and of its causal reads."""
+    found = [cells for cells in disk_rows(report) if cells[1].startswith("One client")]
+    columns = list(dict.fromkeys(cells[0] for cells in disk_rows(report)))
+    ratios: dict[str, dict[str, str]] = {}
+    for disk, load, setting, _, _, ratio, _ in found:
+        if "reads" in load:
+            setting = setting.replace("`log_bin`, flush=2", "Reads with `wsrep_sync_wait=1`")
+        ratios.setdefault(setting, {})[disk] = ratio
+    body = [[setting, *(ratios[setting].get(disk, "") for disk in columns)] for setting in ratios]
+    text = table(["One client's inserts, in multiples of galera-4", *columns], body)
+    return f"{text}\n\n{BUSY if BUSY in report else ''}"
+
+
 class Part(NamedTuple):
     table: Callable[[str], str]
     commands: list[str]
@@ -114,7 +144,9 @@ PARTS = {
     "rejoin": Part(rejoin, ["ist --a {peer} --writesets 60000 --size 1024 --pairs 1",
                             "settings --a {peer} --pairs 1 --only catch-up"]),
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
+    "disks": Part(disks, ["settings --a {peer} --pairs 3 --seconds 10 --only disks --results {directory}/disks.jsonl"]),
 }
+BY_NAME = ("disks",)  # it takes as long as it is given
 
 # These run only by name, and no page shows them.
 OTHERS = {
