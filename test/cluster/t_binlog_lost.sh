@@ -8,11 +8,14 @@ NODE_OPTIONS="cluster.guarantees=galera"
 NODE_CNF=$'log-bin=bin\nlog-slave-updates\nsync-binlog=1\ninnodb-flush-log-at-timeout=2700'
 must cluster_start_on_disks 1 700
 must keys_table 1 t.k
-for i in $(seq 200); do echo "INSERT INTO t.k VALUES ('lost$i');"; done | must client 1
-must power_cut 1
-must node_start 1 --wsrep-new-cluster
-must test "$(sql 1 "SELECT COUNT(*) FROM t.k")" -lt 100
-expect "the node warns" log_says 1 "The binary log has transactions that the cluster has lost"
+# The file system and InnoDB write back when they like, so a cut may take too little.
+cut_takes_ten() {
+    log_mark 1
+    for i in $(seq 100); do echo "INSERT INTO t.k VALUES ('$1$i');"; done | client 1 && power_cut 1 &&
+        node_start 1 --wsrep-new-cluster && [ "$(sql 1 "SELECT COUNT(*) FROM t.k WHERE k LIKE '$1%'")" -le 90 ]
+}
+must eval "cut_takes_ten a || cut_takes_ten b || cut_takes_ten c || cut_takes_ten d || cut_takes_ten e"
+expect "the node warns" log_adds 1 "The binary log has transactions that the cluster has lost"
 
 new_rows() { binlog_rows 1 | grep '^new' | cut -d ' ' -f 1 | paste -sd ' '; }
 log_mark 1

@@ -21,8 +21,9 @@ expect_same "and the seqno itself once InnoDB syncs" "$(status 2 wsrep_last_comm
 log_mark 2
 for flush in 0 2 0; do
     round=$((${round:-0} + 1))
+    must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 0"
     must writers_start "r$round" 6 1 2
-    must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = $flush"
+    must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 1; DO SLEEP(0.1); SET GLOBAL innodb_flush_log_at_trx_commit = $flush"
     must sql 2 "SET wsrep_on = OFF; CREATE TABLE IF NOT EXISTS t.own (i INT); SET gtid_domain_id = 9; INSERT INTO t.own VALUES (1)"
     sleep 1.$((3 * round)) # InnoDB writes its log once a second: each kill comes at another moment of that
     node_kill 2
