@@ -31,7 +31,8 @@ static void *session_slot(const void *variable, void *connection)
 }
 
 /* The session's option bits are the storage of sql_log_off. The server clears gtid_seq_no when it
- * logs the commit. If that stays set, it writes a corrupt event for the next fragment of a stream. */
+ * logs the commit. If that stays set, it writes a corrupt event for the next fragment of a stream.
+ */
 static bool set_logging(void *connection, bool on)
 {
     long long *options = session_slot(options_variable, connection);
