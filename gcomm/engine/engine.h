@@ -297,7 +297,9 @@ struct ls_net *ls_engine_net(struct ls_engine *e);
 /* With ack.level=applied: returns when every healthy member has applied seqno, or without a primary
  * component. A healthy member is Synced and has not stalled for 1.5 s while it was waited for. */
 void ls_engine_await_applied(struct ls_engine *e, int64_t seqno);
-/* The same at any ack.level. */
+/* The same at any ack.level, in two steps: the peers report from the first to the end of the
+ * second. */
+void ls_engine_ask_applied_once(struct ls_engine *e, int64_t seqno);
 void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno);
 /* Whether that would wait. */
 bool ls_engine_awaits_applied(struct ls_engine *e, int64_t seqno);

@@ -194,7 +194,7 @@ void ls_engine_await_applied(struct ls_engine *e, int64_t seqno)
     ls_mutex_unlock(&e->mutex);
 }
 
-void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno)
+void ls_engine_ask_applied_once(struct ls_engine *e, int64_t seqno)
 {
     ls_mutex_lock(&e->mutex);
     if (!atomic_load(&e->applied_option)) { /* discard the value of the last wait */
@@ -204,6 +204,10 @@ void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno)
     ls_mutex_unlock(&e->mutex);
     atomic_fetch_add(&e->applied_waiters, 1);
     engine_wake_loop(e);
+}
+
+void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno)
+{
     ls_engine_await_applied(e, seqno);
     atomic_fetch_sub(&e->applied_waiters, 1);
     engine_wake_loop(e);

@@ -207,7 +207,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     p->data.given_upto = ls_engine_given_upto(e);
     p->data.lost_epoch = ls_engine_lost_epoch(e);
     ls_votes_start(p, ls_engine_known_index(e));
-    ls_clearance_start(p);
+    ls_ddl_connect(p);
     ls_outcome_start(p);
     atomic_store(&p->link.engine, e);
     ls_services_set_engine(e);

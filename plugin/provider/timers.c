@@ -146,7 +146,7 @@ void ls_timers_often(void *ctx)
     ls_set_option_watch_willing(ctx);
     ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
-    ls_clearance_send_due(ctx);
+    ls_ddl_tick(ctx);
     ls_outcome_send_due(ctx);
 }
 

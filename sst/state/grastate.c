@@ -18,6 +18,8 @@
 #define FILE_NAME "grastate.dat"
 #define MAX_FILE_BYTES 65536 /* ours have 120 bytes; operators add comments */
 
+#define SECTOR_BYTES 512
+
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 
 /* ---- reading ---- */
@@ -254,6 +256,7 @@ struct ls_saved_state {
     struct ls_grastate state;   /* the last one set */
     struct ls_grastate written; /* what the file shows */
     bool write_failed;  /* the file may show either state, so the next write is not skipped */
+    bool unsynced;      /* the disk may still have the mark of a DDL that has ended */
     unsigned unsafe;    /* depth of nested marks */
     struct ls_gtid ddl; /* the DDL that is marked; zero UUID: none, or an SST */
     struct ls_ddl_files ddl_files;
@@ -288,10 +291,34 @@ static enum ls_rc overwrite(const char *path, const char *text, size_t len)
     return rc;
 }
 
-static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate *g,
+/* Sets or ends the mark of a DDL with one write inside one sector, which a power cut does not tear.
+ * The file keeps its size, so blanks fill it. The end needs no sync yet: a mark that comes back
+ * costs at most an SST. False: the text does not fit, or the file must be replaced after all. */
+static bool patch(struct ls_saved_state *s, char text[SECTOR_BYTES], size_t len, bool marks)
+{
+    uint64_t size = 0;
+    int fd;
+
+    if (ls_file_open(s->path, LS_FILE_WRITE, &fd, NULL) != LS_OK) {
+        return false;
+    }
+    bool ok =
+        ls_file_size(fd, &size, s->path, NULL) == LS_OK && len <= size && size <= SECTOR_BYTES;
+    if (ok) {
+        memset(text + len, ' ', size - len);
+        text[size - 1] = '\n';
+        ok = ls_file_write_at(fd, text, size, 0, s->path, NULL) == LS_OK &&
+             (!marks || ls_file_sync_data(fd, s->path, NULL) == LS_OK);
+        ls_file_begin_writeback(fd, 0, size);
+    }
+    ls_file_close(fd);
+    return ok;
+}
+
+static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate *g, bool for_ddl,
                              struct ls_error *err)
 {
-    char text[384];
+    char text[SECTOR_BYTES];
     int len = snprintf(text, sizeof(text),
                        "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %lld\n"
                        "safe_to_bootstrap: %d\n",
@@ -311,7 +338,10 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
 
     LS_ASSERT(len > 0 && (size_t)len < sizeof(text));
     err = err != NULL ? err : &own;
-    rc = ls_file_replace(s->path, text, (size_t)len, err);
+    bool marks = !ls_uuid_is_zero(&g->ddl.uuid);
+    bool patched = for_ddl && !s->write_failed && patch(s, text, (size_t)len, marks);
+    s->unsynced = patched && !marks;
+    rc = patched ? LS_OK : ls_file_replace(s->path, text, (size_t)len, err);
     if (rc != LS_OK && g->position.seqno < 0 && overwrite(s->path, text, (size_t)len) == LS_OK) {
         rc = LS_OK;
     }
@@ -345,7 +375,7 @@ static bool same_state(const struct ls_grastate *a, const struct ls_grastate *b)
 /* Writes what the file must show now. While marked, it shows no position. During a DDL the data is
  * still the cluster's, so safe_to_bootstrap stays. Otherwise the data is being discarded, and no
  * cluster may be bootstrapped from what a crash leaves of it. */
-static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
+static enum ls_rc write_current(struct ls_saved_state *s, bool for_ddl, struct ls_error *err)
 {
     struct ls_grastate g = s->state;
 
@@ -355,7 +385,8 @@ static enum ls_rc write_current(struct ls_saved_state *s, struct ls_error *err)
         g.ddl_files = s->ddl_files;
         g.safe_to_bootstrap = g.safe_to_bootstrap && !ls_uuid_is_zero(&g.ddl.uuid);
     }
-    return !s->write_failed && same_state(&g, &s->written) ? LS_OK : write_file(s, &g, err);
+    return !s->write_failed && same_state(&g, &s->written) ? LS_OK
+                                                           : write_file(s, &g, for_ddl, err);
 }
 
 /* Damage that a crash or a disk causes, and an editor does not: no text at all, or NUL bytes. */
@@ -451,9 +482,24 @@ enum ls_rc ls_saved_state_open(const char *dir, struct ls_saved_state **out,
     return LS_OK;
 }
 
+void ls_saved_state_sync(struct ls_saved_state *s)
+{
+    int fd;
+
+    ls_mutex_lock(&s->lock);
+    bool due = s->unsynced;
+    s->unsynced = false;
+    ls_mutex_unlock(&s->lock);
+    if (due && ls_file_open(s->path, LS_FILE_READ, &fd, NULL) == LS_OK) {
+        (void)ls_file_sync_data(fd, s->path, NULL); /* a mark that stays costs at most an SST */
+        ls_file_close(fd);
+    }
+}
+
 void ls_saved_state_close(struct ls_saved_state *s)
 {
     if (s != NULL) {
+        ls_saved_state_sync(s);
         ls_mutex_destroy(&s->lock);
         free(s->found_text);
         free(s);
@@ -481,7 +527,7 @@ enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate
     if (!s->corrupt) {
         s->state = *state;
         s->state.ddl = no_position;
-        rc = write_current(s, err);
+        rc = write_current(s, false, err);
     }
     ls_mutex_unlock(&s->lock);
     return rc;
@@ -543,7 +589,7 @@ static enum ls_rc mark(struct ls_saved_state *s, const struct ls_gtid *ddl,
         s->ddl = *ddl;
     }
     s->state.safe_to_bootstrap = s->state.safe_to_bootstrap && !ls_uuid_is_zero(&s->ddl.uuid);
-    rc = write_current(s, err);
+    rc = write_current(s, !ls_uuid_is_zero(&s->ddl.uuid), err);
     ls_mutex_unlock(&s->lock);
     return rc;
 }
@@ -571,12 +617,13 @@ enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *e
 
     ls_mutex_lock(&s->lock);
     LS_ASSERT(s->unsafe > 0);
+    bool for_ddl = !ls_uuid_is_zero(&s->ddl.uuid);
     s->unsafe--;
     if (s->unsafe == 0) {
         s->ddl = no_position;
         s->ddl_files = (struct ls_ddl_files){0};
     }
-    rc = write_current(s, err);
+    rc = write_current(s, for_ddl, err);
     ls_mutex_unlock(&s->lock);
     return rc;
 }
@@ -589,7 +636,7 @@ enum ls_rc ls_saved_state_mark_corrupt(struct ls_saved_state *s, struct ls_error
     s->corrupt = true;
     s->state.position = no_position;
     s->state.safe_to_bootstrap = false;
-    rc = write_current(s, err);
+    rc = write_current(s, false, err);
     if (rc != LS_OK && ls_file_unlink(s->path, NULL) == LS_OK) {
         rc = ls_file_sync_dir(s->dir, err); /* without the file, the node has no position either */
     }

@@ -14,7 +14,8 @@
  *                 files that it names as they were before>
  *
  * The file is replaced atomically and durably: a reader or a crash sees the old or the new one. If
- * the disk is too full for that, a state without a position is written in place. */
+ * the disk is too full for that, a state without a position is written in place. So is the
+ * mark of a DDL, if it fits into the file as that is. */
 #ifndef LS_STATE_GRASTATE_H
 #define LS_STATE_GRASTATE_H
 
@@ -101,6 +102,9 @@ enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct 
 struct ls_ddl_files ls_saved_state_ddl_files(const struct ls_saved_state *s);
 /* After an error, which is logged, the mark may stay in the file. That costs at most an SST. */
 enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *err);
+
+/* The end of a DDL's mark reaches the disk by this call at the latest. */
+void ls_saved_state_sync(struct ls_saved_state *s);
 
 /* This node has diverged: no position, and not safe to bootstrap, until its data are replaced. */
 enum ls_rc ls_saved_state_mark_corrupt(struct ls_saved_state *s, struct ls_error *err);

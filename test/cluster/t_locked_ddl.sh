@@ -3,7 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_OPTIONS="cluster.format=${FORMAT:=3};"
+NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must cluster_start 2
 
 schema() {
@@ -36,14 +36,14 @@ accepted() { # LOCKS STATEMENT
     expect_same "accepted with $1: $2" "ok ok $(contents 1)" "$outcomes $(contents 2)"
     reset
 }
-rejected() { # LOCKS STATEMENT
+rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicates]
     local there here now
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
     now=$(status 1 wsrep_replicated)
-    if [ "$FORMAT" = 3 ]; then
-        expect_same "refused ($there, here $here), and equal nodes, with $1: $2" \
-            "${there//[0-9]/} $(contents 1)" "${here//[0-9]/} $(contents 2)"
+    if [ "${FORMAT:-}" != 2 ]; then
+        expect_same "the same error as without replication, with $1: $2" "${3:-$there}" "$here"
+        expect_same "  and equal nodes" "$(contents 1)" "$(contents 2)"
         [ "$now" = "$replicated" ] || [ "$here" = ok ] ||
             expect "  node2 skips it" log_says 2 "Skipping the DDL statement with seqno $(status 1 wsrep_last_committed):"
         replicated=$now
@@ -90,7 +90,6 @@ DROP TABLE u
 DROP TABLE t, u
 DROP TRIGGER g
 CREATE TRIGGER h BEFORE UPDATE ON u FOR EACH ROW SET @a = 1
-ALTER SEQUENCE s INCREMENT 2
 DROP SEQUENCE s
 CREATE VIEW w AS SELECT 1
 ALTER VIEW v AS SELECT 2
@@ -122,6 +121,8 @@ DROP TABLE u
 DROP TRIGGER g
 CREATE TRIGGER h BEFORE UPDATE ON u FOR EACH ROW SET @a = 1
 SQL
+# Before it calls the provider, 10.11 opens the sequence to check its engine, and takes the failure for another engine.
+rejected "t WRITE" "ALTER SEQUENCE s INCREMENT 2" "$([[ $(sql 1 "SELECT VERSION()") != 10.* ]] || echo 1235)"
 rejected "u AS x WRITE" "ALTER TABLE u ADD n INT"
 rejected "u AS x WRITE" "TRUNCATE u"
 rejected "u AS x WRITE" "DROP INDEX k ON u"

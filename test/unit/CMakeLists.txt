@@ -102,6 +102,7 @@ ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig:
 ls_test(test_lag SOURCES provider/test_lag.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_ddl_step SOURCES provider/test_ddl_step.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_change_rule SOURCES provider/test_change_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider PkgConfig::CMOCKA)

@@ -3,13 +3,15 @@
 
 #include "plugin/ctl/frame/text.h"
 #include "plugin/provider/ddl/rules/entry.h"
+#include "plugin/provider/ddl/rules/old_formats.h"
+#include "plugin/provider/ddl/rules/step.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
 
 struct ls_fate_note {
     int64_t seqno;
-    enum ls_clearance_state clearance;
+    struct ls_ddl ddl; /* as if it were held, which only its write-set tells */
     bool voting, decided;
     uint64_t result;
 };
@@ -46,7 +48,7 @@ static struct ls_fate_note *find_or_add(struct ls_fates *f, int64_t seqno)
     if (note == NULL) {
         f->notes = ls_ctl_grow(f->notes, f->count + 1, sizeof(*f->notes));
         note = &f->notes[f->count++];
-        *note = (struct ls_fate_note){.seqno = seqno};
+        *note = (struct ls_fate_note){.seqno = seqno, .ddl = {.says = LS_WORD_NONE}};
     }
     return note;
 }
@@ -78,7 +80,8 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
     switch (r.kind) {
     case LS_RESULT_CLEARANCE:
         note = find_or_add(f, r.clearance.seqno);
-        note->clearance = ls_clearance_next(note->clearance, r.clearance.word);
+        ls_ddl_step(&note->ddl,
+                    &(struct ls_ddl_event){.type = LS_DDL_WORD, .word = r.clearance.word});
         break;
     case LS_RESULT_OUTCOME:
         note_outcome(f, &r.outcome, &e->sub.origin);
@@ -186,15 +189,16 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint3
     forget_below(f, seqno);
     const struct ls_fate_note *note = find(f, seqno);
     note = note != NULL ? note : &nothing;
-    if ((flags & LS_WS_HELD) != 0 && note->clearance == LS_CLEARANCE_SKIP) {
-        return LS_FATE_REFUSED;
-    }
-    if ((flags & LS_WS_HELD) != 0 && note->clearance == LS_CLEARANCE_DROP) {
-        return LS_FATE_DROPPED;
+    struct ls_ddl ddl = note->ddl;
+    enum ls_ddl_next next =
+        (flags & LS_WS_HELD) != 0
+            ? ls_ddl_step(&ddl, &(struct ls_ddl_event){.type = LS_DDL_APPLIER_TURN}).next
+            : LS_NEXT_EXECUTE;
+    if (next == LS_NEXT_SKIP || next == LS_NEXT_DROP) {
+        return next == LS_NEXT_SKIP ? LS_FATE_REFUSED : LS_FATE_DROPPED;
     }
     /* At format 3, a statement whose clearance was lost in an outage has been executed. */
-    if ((flags & LS_WS_HELD) != 0 && !ls_clearance_is_final(note->clearance) &&
-        ((flags & LS_WS_CLAIMS) != 0 || f->settled_view < seqno)) {
+    if (next == LS_NEXT_WAIT && (!ls_ddl_old_begins_unclaimed(flags) || f->settled_view < seqno)) {
         return LS_FATE_OPEN;
     }
     if (note->voting && (!note->decided || note->result != LS_VOTE_SUCCESS || !statement)) {

@@ -126,7 +126,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->writer = item->origin;
     r->incarnation = item->incarnation;
     r->statement = isolated;
-    r->toi.seqno = item->seqno;
+    r->toi.run.seqno = item->seqno;
     r->fragment = item->stream;
     r->after_crash =
         (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno);
@@ -149,7 +149,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         ls_backup_hold_ordered(p, item->seqno);
     }
     if (isolated) {
-        ls_remote_toi_begin(p, &view, &r->toi);
+        ls_remote_toi_begin(p, &r->toi);
     }
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
@@ -161,7 +161,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
                               exit_loop) == WSREP_CB_SUCCESS;
     ls_node_binlog_apply_end(silenced);
     if (isolated) {
-        ls_remote_toi_end(p, &view, &r->toi, r->voted);
+        ls_remote_toi_end(p, &r->toi, r->voted);
     }
     ls_backup_hold_end();
     ls_running_fragment(false);
@@ -291,7 +291,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
     ls_guard_leave(p->change.guard);
     finish(p, &r);
-    if (r.toi.marked) { /* syncs that no other commit has to wait for */
+    if (r.toi.run.marked) { /* syncs that no other commit has to wait for */
         ls_replacements_close_applied(p);
         ls_ddl_mark_end(p);
     }

@@ -19,7 +19,7 @@ struct ls_apply_context *ls_apply_context_create(void)
 void ls_apply_context_destroy(struct ls_apply_context *c)
 {
     free(c->votes.held);
-    ls_clearances_clear(&c->clearances);
+    ls_ddls_clear(&c->ddls);
     ls_outcomes_clear(&c->outcomes);
     ls_mutex_destroy(&c->mismatch_files);
     free(c);

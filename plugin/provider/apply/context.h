@@ -2,8 +2,8 @@
 #ifndef LS_PROVIDER_APPLY_CONTEXT_H
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
-#include "plugin/provider/ddl/rules/clearances.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/ddl/rules/step.h"
 #include "plugin/provider/order/ballot.h"
 
 #include "wsrep/os/thread.h"
@@ -54,13 +54,14 @@ struct ls_votes {
 
 struct ls_apply_context {
     struct ls_votes votes;
-    struct ls_clearances clearances; /* guarded by the provider's `lock`, like the next */
+    _Atomic int64_t seen_upto; /* [D] the highest last_seen of a write-set */
+    struct ls_ddls ddls;       /* guarded by the provider's `lock`, like the next */
     struct ls_outcomes outcomes;
     struct ls_uuid mismatch_group;  /* the cluster that the mismatches belong to; under `lock` */
     ls_mutex mismatch_files;        /* held while they are written; taken before `lock` */
     _Atomic int64_t unlogged_error; /* ls_outcomes_first_unlogged(), for threads without the lock */
     struct ls_compare *compare;     /* ddl/compare.h */
-    /* Shows the server a non-primary view ahead of its place in the queue (clearance.h). */
+    /* Shows the server a non-primary view ahead of its place in the queue (ddl/driver.h). */
     void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);
     /* Write-sets up to it may have been applied before a crash. Written by the applier that holds
      * the barrier item. */

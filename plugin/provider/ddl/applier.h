@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_DDL_APPLIER_H
 #define LS_PROVIDER_DDL_APPLIER_H
 
+#include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/mariadb/hidden_error.h"
 
 #include "wsrep/api/wsrep_api.h"
@@ -10,11 +11,10 @@
 struct ls_provider;
 
 struct ls_remote_toi {
-    int64_t seqno;
+    struct ls_ddl_run run;
     void *rewritten; /* the events that are applied; NULL: the write-set's own */
-    bool replaced;   /* by another statement */
-    bool again;      /* the recovery source may have executed it before */
-    bool marked;     /* grastate.dat names it */
+    bool skipped;
+    bool again; /* the recovery source may have executed it before */
     struct ls_error_watch watch;
 };
 
@@ -23,9 +23,7 @@ struct ls_remote_toi {
 bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls_ws_view *view,
                           struct ls_remote_toi *t, wsrep_buf_t *data);
 /* Around the apply callback. voted: the server has passed an error to the provider. */
-void ls_remote_toi_begin(struct ls_provider *p, const struct ls_ws_view *view,
-                         struct ls_remote_toi *t);
-void ls_remote_toi_end(struct ls_provider *p, const struct ls_ws_view *view,
-                       struct ls_remote_toi *t, bool voted);
+void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t);
+void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted);
 
 #endif

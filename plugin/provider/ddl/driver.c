@@ -1,9 +1,16 @@
-/* The threads' side of clearances: the table under the provider's lock, timers and waits. */
+/* See driver.h. */
 #include "plugin/provider/ddl/driver.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/statement.h"
+#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -14,56 +21,114 @@
 
 #define LOOK_US 20000
 
-void ls_clearance_start(struct ls_provider *p)
+void ls_ddl_connect(struct ls_provider *p)
 {
     ls_mutex_lock(&p->lock);
-    ls_clearances_clear(&p->apply->clearances);
+    ls_ddls_clear(&p->apply->ddls);
+    atomic_store(&p->apply->seen_upto, 0);
     ls_mutex_unlock(&p->lock);
 }
 
-void ls_clearance_open(struct ls_provider *p, const struct ls_entry *e, uint32_t flags)
+void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, uint32_t flags, bool own)
 {
+    int64_t applied = ls_monitor_position(&p->apply_order);
+
     ls_mutex_lock(&p->lock);
-    ls_clearances_open(&p->apply->clearances, e, (flags & LS_WS_CLAIMS) != 0, ls_clock_us());
+    ls_ddls_add(&p->apply->ddls, ls_ddl_of(e, flags, own, ls_clock_us()), applied);
     ls_mutex_unlock(&p->lock);
 }
 
-static void leave_contradicted(struct ls_provider *p, int64_t seqno)
+static bool is_primary(const struct ls_provider *p)
 {
+    return atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY && !atomic_load(&p->state.inconsistent);
+}
+
+static void act(struct ls_provider *p, int64_t seqno, const struct ls_ddl_actions *a)
+{
+    struct ls_engine *e = a->says != LS_WORD_NONE ? ls_node_use_engine(p) : NULL;
+    uint8_t bytes[LS_CLEARANCE_SIZE];
     char why[160];
 
-    snprintf(why, sizeof(why),
-             "the DDL statement with seqno %lld has ended otherwise on this node than the cluster "
-             "has decided",
-             (long long)seqno);
-    ls_fatal_diverge(p, why);
-}
-
-void ls_clearance_deliver(struct ls_provider *p, const struct ls_clearance *c)
-{
-    ls_mutex_lock(&p->lock);
-    enum ls_clearance_effect effect = ls_clearances_take(&p->apply->clearances, c, ls_clock_us());
-    ls_cond_broadcast(&p->changed);
-    ls_mutex_unlock(&p->lock);
-    if (effect == LS_EFFECT_CONTRADICTS) {
-        leave_contradicted(p, c->seqno);
+    if (e != NULL) {
+        ls_clearance_encode(&(struct ls_clearance){seqno, a->says}, bytes);
+        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
+        ls_node_drop_engine(p);
     }
-    if (effect != LS_EFFECT_NONE) {
+    if (a->leaves) {
+        snprintf(why, sizeof(why),
+                 "the DDL statement with seqno %lld has ended otherwise on this node than the "
+                 "cluster has decided",
+                 (long long)seqno);
+        ls_fatal_overruled(p, why);
+    }
+    if (a->releases) {
         ls_ddl_mark_release(p);
     }
+    if (a->closes) {
+        ls_server_close_connection();
+    }
 }
 
-void ls_clearance_gap(struct ls_provider *p)
+/* `lock` is held, and is released while there is something to do; d is not valid afterwards. */
+static enum ls_ddl_next step(struct ls_provider *p, struct ls_ddl *d, struct ls_ddl_event *ev)
 {
-    const struct ls_clearances *all = &p->apply->clearances;
+    const int64_t seqno = d->seqno;
+
+    ev->members = is_primary(p) ? &p->cluster.config : NULL;
+    ev->turn.seen_upto = atomic_load(&p->apply->seen_upto);
+    const struct ls_ddl_actions a = ls_ddl_step(d, ev);
+    if (a.says != LS_WORD_NONE || a.leaves || a.releases || a.closes) {
+        ls_mutex_unlock(&p->lock);
+        act(p, seqno, &a);
+        ls_mutex_lock(&p->lock);
+    }
+    return a.next;
+}
+
+/* `lock` is held. */
+static int64_t note_time(struct ls_provider *p, bool is_tick)
+{
+    int64_t now_us = ls_clock_us();
+
+    ls_ddls_note_time(&p->apply->ddls, now_us, is_tick);
+    return now_us;
+}
+
+void ls_ddl_deliver(struct ls_provider *p, const struct ls_clearance *c)
+{
+    struct ls_ddl_event ev = {.type = LS_DDL_WORD, .word = c->word};
+
+    ls_mutex_lock(&p->lock);
+    struct ls_ddl *d = ls_ddls_find(&p->apply->ddls, c->seqno);
+    if (d != NULL) {
+        ev.now_us = note_time(p, false);
+        step(p, d, &ev);
+    }
+    ls_cond_broadcast(&p->changed);
+    ls_mutex_unlock(&p->lock);
+}
+
+/* A record that moves while the lock is released gets the next tick. */
+void ls_ddl_tick(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_ddl_event ev = {.type = LS_DDL_TICK, .now_us = note_time(p, true)};
+    for (size_t i = 0; i < p->apply->ddls.count; i++) {
+        step(p, &p->apply->ddls.at[i], &ev);
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_ddl_gap(struct ls_provider *p)
+{
     int64_t applied = ls_monitor_position(&p->apply_order);
     bool needed = false;
 
     ls_mutex_lock(&p->lock);
-    for (size_t i = 0; i < all->count; i++) {
-        const struct ls_held *h = &all->held[i];
-        needed = needed || (!ls_clearance_is_final(h->state) &&
-                            (h->left_open || (applied >= 0 && h->seqno > applied)));
+    for (size_t i = 0; i < p->apply->ddls.count; i++) {
+        const struct ls_ddl *d = &p->apply->ddls.at[i];
+        needed = needed || d->left_open ||
+                 (d->state <= LS_CLEARANCE_CLAIMED && applied >= 0 && d->seqno > applied);
     }
     ls_mutex_unlock(&p->lock);
     if (needed) {
@@ -72,47 +137,9 @@ void ls_clearance_gap(struct ls_provider *p)
     }
 }
 
-static bool is_primary(const struct ls_provider *p)
-{
-    return atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY;
-}
-
-void ls_clearance_send_due(struct ls_provider *p)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-    struct ls_clearance c;
-    uint8_t bytes[LS_CLEARANCE_SIZE];
-
-    if (e == NULL) {
-        return;
-    }
-    ls_mutex_lock(&p->lock);
-    int64_t now_us = ls_clock_us();
-    ls_clearances_tick(&p->apply->clearances, now_us);
-    while (ls_clearances_next_due(&p->apply->clearances, is_primary(p) ? &p->cluster.config : NULL,
-                                  now_us, &c)) {
-        ls_mutex_unlock(&p->lock);
-        ls_clearance_encode(&c, bytes);
-        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
-        ls_mutex_lock(&p->lock);
-    }
-    ls_mutex_unlock(&p->lock);
-    ls_node_drop_engine(p);
-}
-
-void ls_clearance_say(struct ls_provider *p, int64_t seqno, enum ls_clearance_word word,
-                      int64_t in_us)
-{
-    ls_mutex_lock(&p->lock);
-    ls_clearances_say(&p->apply->clearances, &(struct ls_clearance){seqno, word},
-                      in_us > 0 ? ls_clock_us() + in_us : 0);
-    ls_mutex_unlock(&p->lock);
-    ls_clearance_send_due(p);
-}
-
-/* Takes the statement's clearances from the committed log behind *index. A pause or a dump parks
- * the delivery thread and then waits for the appliers. If delivery continued instead, as it does
- * for a vote, clients that keep sending DDL could put the pause off for ever. */
+/* Takes the statement's words from the committed log behind *index. A pause or a dump parks the
+ * delivery thread and then waits for the appliers. If delivery continued instead, as it does for a
+ * vote, clients that keep sending DDL could put the pause off for ever. */
 static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
 {
     struct ls_engine *e = ls_node_use_engine(p);
@@ -131,111 +158,124 @@ static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
         ls_log_unpin(pin);
         ++*index;
         if (found) {
-            ls_clearance_deliver(p, &c);
+            ls_ddl_deliver(p, &c);
         }
     }
     ls_node_drop_engine(p);
 }
 
-/* Waits a moment for news. *index: 0 at first. `lock` is held, and released meanwhile. */
-static void wait_for_news(struct ls_provider *p, int64_t seqno, uint64_t *index)
-{
-    ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LOOK_US);
-    const struct ls_held *h = ls_clearances_find(&p->apply->clearances, seqno);
-    if (p->gate.parked && h != NULL) {
-        *index = *index > h->index ? *index : h->index;
-        ls_mutex_unlock(&p->lock);
-        read_ahead(p, seqno, index);
-        ls_mutex_lock(&p->lock);
-    }
-}
-
-/* `lock` is held. */
-static enum ls_clearance_state await(struct ls_provider *p, int64_t seqno,
-                                     enum ls_clearance_state least)
-{
-    uint64_t index = 0;
-
-    while (ls_clearances_state(&p->apply->clearances, seqno) < least && is_primary(p) &&
-           !atomic_load(&p->state.inconsistent)) {
-        wait_for_news(p, seqno, &index);
-    }
-    return ls_clearances_state(&p->apply->clearances, seqno);
-}
-
-enum ls_clearance_state ls_clearance_await(struct ls_provider *p, int64_t seqno,
-                                           enum ls_clearance_state least)
-{
-    ls_server_wait_begin();
-    ls_mutex_lock(&p->lock);
-    enum ls_clearance_state state = await(p, seqno, least);
-    ls_mutex_unlock(&p->lock);
-    ls_server_wait_end();
-    return state;
-}
-
-enum ls_clearance_state ls_clearance_report(struct ls_provider *p, int64_t seqno,
-                                            struct ls_ddl_report *report)
-{
-    struct ls_clearances *all = &p->apply->clearances;
-
-    ls_ddl_mark_hold(p, seqno);
-    ls_mutex_lock(&p->lock);
-    ls_ddl_report(all, seqno, report);
-    ls_mutex_unlock(&p->lock);
-    ls_clearance_send_due(p);
-    ls_server_wait_begin();
-    ls_mutex_lock(&p->lock);
-    enum ls_clearance_state state = await(p, seqno, LS_CLEARANCE_EXECUTE);
-    if (!ls_clearance_is_final(state)) {
-        ls_clearances_leave_open(all, seqno, report->matches);
-    }
-    ls_mutex_unlock(&p->lock);
-    ls_server_wait_end();
-    if (ls_clearance_is_final(state)) {
-        if (state != report->matches) {
-            leave_contradicted(p, seqno);
-        }
-        ls_ddl_mark_release(p);
-    }
-    return state;
-}
-
 /* The server's shutdown waits for its clients' commits before it disconnects. */
 static bool is_ending(struct ls_provider *p, int64_t seqno)
 {
-    return atomic_load(&p->state.phase) == LS_PHASE_CLOSED ||
+    return atomic_load(&p->state.phase) == LS_PHASE_CLOSED || atomic_load(&p->state.inconsistent) ||
            (!is_primary(p) && atomic_load(&p->delivered_own) > seqno &&
             ls_server_is_shutting_down());
 }
 
-enum ls_clearance_state ls_clearance_await_final(struct ls_provider *p, void *recv_ctx,
-                                                 int64_t seqno)
+/* `lock` is held. A statement of an earlier connection has no record any more, and no word. */
+static struct ls_ddl *record_of(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_clearances *all = &p->apply->clearances;
-    uint64_t index = 0;
-    bool shown = false;
+    struct ls_ddl *d = ls_ddls_find(&p->apply->ddls, seqno);
+
+    return d != NULL ? d
+                     : ls_ddls_add(&p->apply->ddls,
+                                   ls_ddl_of(&(struct ls_entry){.seqno = seqno}, 0, false, 0), 0);
+}
+
+enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_ddl_event ev,
+                              void *recv_ctx)
+{
+    enum ls_ddl_next next;
+    bool shows = ev.type == LS_DDL_APPLIER_TURN;
 
     ls_mutex_lock(&p->lock);
-    ls_clearances_await(all, seqno, ls_clock_us());
-    while (!ls_clearance_is_final(ls_clearances_state(all, seqno)) && !is_ending(p, seqno) &&
-           !atomic_load(&p->state.inconsistent)) {
-        if (!is_primary(p) && !shown) {
-            shown = true;
-            ls_mutex_unlock(&p->lock);
+    for (uint64_t index = record_of(p, seqno)->index;;) {
+        ev.now_us = note_time(p, false);
+        enum ls_clearance_state state = record_of(p, seqno)->state;
+        next = step(p, record_of(p, seqno), &ev);
+        if (next != LS_NEXT_WAIT || (ev.type == LS_DDL_APPLIER_TURN && is_ending(p, seqno))) {
+            break;
+        }
+        if (state == record_of(p, seqno)->state) { /* else the answer has come already */
+            ls_cond_wait_until(&p->changed, &p->lock, ev.now_us + LOOK_US);
+        }
+        bool parked = p->gate.parked;
+        ls_mutex_unlock(&p->lock);
+        if (shows && ev.members == NULL) {
+            shows = false;
             ls_info("The DDL statement with seqno %lld waits for the cluster's decision, and with "
                     "it all later commits. It goes on when this node has quorum again",
                     (long long)seqno);
             p->apply->show_cut_off(p, recv_ctx);
-            ls_mutex_lock(&p->lock);
-        } else {
-            wait_for_news(p, seqno, &index);
+        } else if (parked) {
+            read_ahead(p, seqno, &index);
         }
+        ls_mutex_lock(&p->lock);
     }
-    enum ls_clearance_state state = ls_clearances_state(all, seqno);
     ls_mutex_unlock(&p->lock);
-    if (!ls_clearance_is_final(state)) {
+    if (next == LS_NEXT_WAIT) {
         ls_fatal_halt(p, seqno);
     }
-    return state;
+    return next;
+}
+
+/* ---- around the execution ---- */
+
+static struct ls_definitions read_definitions(const struct ls_provider *p,
+                                              const struct ls_ddl_run *r)
+{
+    struct ls_definitions d;
+
+    ls_definitions_read(p->server.data_dir, r->note.ptr, r->note.len, &d);
+    return d;
+}
+
+/* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
+ * But a binary log must not get it twice. */
+void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compares)
+{
+    bool idle = !ls_server_has_binlog() &&
+                ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
+
+    if (compares || idle || ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
+        r->before = read_definitions(p, r);
+    }
+    r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
+    r->marked = compares || !idle || !r->before.first_exists;
+    if (r->marked) {
+        ls_ddl_mark_begin(p, r->seqno, ls_definitions_fingerprint(&r->before));
+    }
+}
+
+void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    if (r->uses_table) {
+        ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len, false);
+    }
+    ls_table_cache_begin_statement(r->events.ptr, r->events.len, r->note.ptr, r->note.len);
+    ls_compare_statement(p, r->seqno, r->events.ptr, r->events.len, r->note.ptr, r->note.len);
+}
+
+enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
+                                const struct ls_ddl_ending *e)
+{
+    ls_table_cache_end_statement();
+    if (!r->marked && r->before.first_exists && read_definitions(p, r).first != r->before.first) {
+        r->marked = true; /* the table was dropped meanwhile, without replication */
+        ls_ddl_mark_begin(p, r->seqno, LS_FINGERPRINT_NONE);
+    }
+    if (r->uses_table) {
+        ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len,
+                             e->error != 0 ? ls_refusal_misses_table(e->error) : e->passed);
+    }
+    enum ls_ddl_next next =
+        ls_ddl_drive(p, r->seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = *e}, NULL);
+    if (next == LS_NEXT_SUCCEEDED) {
+        ls_streams_statement_succeeded(&p->streams, r->seqno);
+    } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {
+        ls_outcome_unknown(p, r->seqno);
+    } else {
+        ls_outcome_failed(p, r->seqno, e->error, next == LS_NEXT_REPORT);
+    }
+    return next;
 }

@@ -1,47 +1,46 @@
-/* Sends and awaits the clearances of held TOI statements. ddl/rules/clearances.h has the rules. */
+/* Runs rules/step.h for the provider's threads: keeps the records under the provider's lock, waits,
+ * submits words, and does around a statement what origin and applier do alike. */
 #ifndef LS_PROVIDER_DDL_DRIVER_H
 #define LS_PROVIDER_DDL_DRIVER_H
 
-#include "plugin/provider/ddl/rules/clearances.h"
-#include "plugin/provider/ddl/rules/decisions.h"
+#include "plugin/provider/ddl/rules/step.h"
+#include "plugin/provider/mariadb/definitions.h"
 
 struct ls_provider;
 
 /* At each connection. */
-void ls_clearance_start(struct ls_provider *p);
-
-/* [D] A statement with LS_WS_HELD has passed certification. */
-void ls_clearance_open(struct ls_provider *p, const struct ls_entry *e, uint32_t flags);
+void ls_ddl_connect(struct ls_provider *p);
+/* [D] A TOI statement has passed certification. */
+void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, uint32_t flags, bool own);
 /* [D] */
-void ls_clearance_deliver(struct ls_provider *p, const struct ls_clearance *c);
-/* [D] The stream does not continue where it ended, and may lack a clearance that this node needs.
- * If so, the node leaves. */
-void ls_clearance_gap(struct ls_provider *p);
-
-/* ---- the origin ---- */
-
-/* Says the word in in_us, unless it has said a final one. Does not wait. */
-void ls_clearance_say(struct ls_provider *p, int64_t seqno, enum ls_clearance_word word,
-                      int64_t in_us);
-/* Waits until the log has brought the statement at least this far, or the node has lost the primary
- * component. Returns its state. */
-enum ls_clearance_state ls_clearance_await(struct ls_provider *p, int64_t seqno,
-                                           enum ls_clearance_state least);
-/* The statement has ended here: reports that, and waits as above for a final state. If the log
- * contradicts the report, now or later, the node leaves the cluster. *report becomes what counts.
- */
-enum ls_clearance_state ls_clearance_report(struct ls_provider *p, int64_t seqno,
-                                            struct ls_ddl_report *report);
-
-/* ---- an applier ---- */
-
-/* The statement's turn has come. Waits for a final state, also without a primary component, and has
- * the server shown that loss meanwhile. If the connection ends first, the node applies nothing
- * more, and keeps its position. */
-enum ls_clearance_state ls_clearance_await_final(struct ls_provider *p, void *recv_ctx,
-                                                 int64_t seqno);
-
+void ls_ddl_deliver(struct ls_provider *p, const struct ls_clearance *c);
+/* [D] The stream does not continue where it ended, and may lack a word that this node needs. If so,
+ * the node leaves. */
+void ls_ddl_gap(struct ls_provider *p);
 /* Five times a second, [loop]. */
-void ls_clearance_send_due(struct ls_provider *p);
+void ls_ddl_tick(struct ls_provider *p);
+
+/* Repeats the event until the statement need not wait, and acts on all else that the steps say.
+ * An applier waits also without a primary component, and shows the server that loss through
+ * recv_ctx. It gets LS_NEXT_WAIT if the connection ends first, and the node applies nothing more.
+ */
+enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_ddl_event ev,
+                              void *recv_ctx);
+
+/* A statement whose turn has come on this node. */
+struct ls_ddl_run {
+    int64_t seqno;
+    wsrep_buf_t events, note; /* as they are in its write-set */
+    struct ls_definitions before;
+    bool marked;     /* the caller ends the mark when the seqno has passed */
+    bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */
+};
+
+/* Sets the mark of rule 22. compares: the caller needs `before`. */
+void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compares);
+/* Around the execution. The end comes before the seqno passes, and notes the outcome. */
+void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r);
+enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
+                                const struct ls_ddl_ending *e);
 
 #endif

@@ -2,6 +2,7 @@
  * for the appliers. It never waits for an applier; only the gate stops it. */
 #include "plugin/provider/delivery/delivery.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/compare.h"
@@ -209,6 +210,9 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
         return ws;
     }
     ws.header = view.header;
+    if (ws.header.last_seen > atomic_load_explicit(&p->apply->seen_upto, memory_order_relaxed)) {
+        atomic_store_explicit(&p->apply->seen_upto, ws.header.last_seen, memory_order_relaxed);
+    }
     certify(p, e, &view, &ws.result);
     count_certified(p, e, &view, &ws.result);
     if (!ws.result.pass) {
@@ -219,10 +223,8 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
         return ws;
     }
     ws.passed_keys = view.key_count;
-    if ((ws.header.flags & LS_WS_HELD) != 0) {
-        ls_clearance_open(p, e, ws.header.flags);
-    }
     if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
+        ls_ddl_ordered(p, e, ws.header.flags, is_of_this_connection(p, e));
         ls_streams_statement(&p->streams, e->seqno, &view);
         atomic_store(&p->delivered_toi_seqno, e->seqno);
     }
@@ -275,7 +277,7 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         ls_votes_deliver(p, e, &r.vote);
         break;
     case LS_RESULT_CLEARANCE:
-        ls_clearance_deliver(p, &r.clearance);
+        ls_ddl_deliver(p, &r.clearance);
         break;
     case LS_RESULT_OUTCOME:
         ls_outcome_deliver(p, e, &r.outcome);

@@ -242,7 +242,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     /* Entries between the last delivered one and the base are not in the stream. */
     bool missed = !join->continues && ev->base.seqno > atomic_load(&p->delivered_seqno);
     if (!join->continues) {
-        ls_clearance_gap(p);
+        ls_ddl_gap(p);
     }
     start_index(p, ev, join->continues);
     join->base = ev->base;
@@ -316,7 +316,7 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     bool fault = ev->failed && p->link.connected; /* a start that fails reports it itself */
     p->link.state = ls_link_next(p->link.state, fault ? LS_LINK_ON_FAULT : LS_LINK_ON_LEFT);
     bool failed = p->link.state == LS_LINK_FAILED;
-    bool ends_full = p->link.ends_full && p->link.connected;
+    const char *ends_for = p->link.connected ? p->link.ends_for : NULL;
     ls_state_shift(p, LS_PHASE_ON_LEFT);
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
@@ -326,7 +326,7 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     ls_monitor_kick_all(&p->apply_order);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_FINAL,
                                               .seqno = atomic_load(&p->delivered_seqno)});
-    if (failed || ends_full) {
-        ls_fatal_end_failed(p, failed ? ev->text : "the data disk is full");
+    if (failed || ends_for != NULL) {
+        ls_fatal_end_failed(p, failed ? ev->text : ends_for);
     }
 }

@@ -229,10 +229,3 @@ bool ls_refuse_creates_child(void)
 
     return text != NULL && ls_statement_names_parent(text->str, text->length);
 }
-
-bool ls_refuse_drops_tables(void)
-{
-    const struct ls_server_text *text = statement();
-
-    return text != NULL && ls_statement_drops_tables(text->str, text->length);
-}

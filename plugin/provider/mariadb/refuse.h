@@ -27,7 +27,5 @@ bool ls_refuse_reads_definitions(void);
 bool ls_refuse_checks_other_table(void);
 /* Whether it is a CREATE TABLE that may define a foreign key. */
 bool ls_refuse_creates_child(void);
-/* Whether it is DROP TABLE. */
-bool ls_refuse_drops_tables(void);
 
 #endif

@@ -187,6 +187,14 @@ bool ls_statement_drops_tables(const char *text, size_t len)
     return ls_statement_locks(text, len) == LS_LOCKS_NONE_FOR_READ;
 }
 
+bool ls_statement_creates_if_absent(const char *text, size_t len)
+{
+    struct words w = {text, text + len, ""};
+
+    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "TABLE") &&
+           next_word(&w) && is(&w, "IF") && next_word(&w) && is(&w, "NOT");
+}
+
 /* A keyword needs no blank after a number such as 1e1, or after \N. */
 static bool may_begin_keyword(const char *text, const char *at)
 {

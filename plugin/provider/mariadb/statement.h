@@ -27,6 +27,8 @@ bool ls_statement_opens_others(const char *text, size_t len);
 
 /* Whether it is DROP TABLE or DROP SEQUENCE, which go on past a missing one. */
 bool ls_statement_drops_tables(const char *text, size_t len);
+/* Whether it is CREATE TABLE IF NOT EXISTS. */
+bool ls_statement_creates_if_absent(const char *text, size_t len);
 
 /* Whether it can succeed although the server raises an error (hidden_error.h). */
 bool ls_statement_tolerates_errors(const char *text, size_t len);

@@ -315,16 +315,16 @@ bool ls_summary_statement(const void *events, size_t size, struct ls_query *quer
     return true;
 }
 
-bool ls_summary_drops_tables(const void *events, size_t size)
+bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *text, size_t len))
 {
     struct ls_reader r = ls_reader_init(events, size);
     struct ls_binlog_event e;
     struct ls_query q = {0};
-    bool drops = false;
+    bool found = false;
 
-    while (!drops && ls_events_next(&r, &e)) {
-        drops = ls_events_query(&e, &q) && ls_statement_drops_tables(q.text, q.len);
+    while (!found && ls_events_next(&r, &e)) {
+        found = ls_events_query(&e, &q) && matches(q.text, q.len);
         free(q.inflated);
     }
-    return drops;
+    return found;
 }

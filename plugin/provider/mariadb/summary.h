@@ -24,7 +24,7 @@ void ls_subject_of(const void *events, size_t size, struct ls_subject *out);
 /* The statement of a TOI write-set, without its checksum. False: it has none. */
 bool ls_summary_statement(const void *events, size_t size, struct ls_query *query,
                           struct ls_query_session *session);
-/* Whether the statement in these events is DROP TABLE. */
-bool ls_summary_drops_tables(const void *events, size_t size);
+/* Whether their statement is of a kind that statement.h can tell. */
+bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *text, size_t len));
 
 #endif

@@ -3,6 +3,7 @@
 #include "plugin/provider/node/fatal.h"
 
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/exit_position.h"
@@ -44,36 +45,32 @@ static void mark_corrupt(struct ls_provider *p)
     }
 }
 
-/* text: what operators and MariaDB's suites search for. */
-static void leave_different(struct ls_provider *p, const char *text)
+/* text: what operators and MariaDB's suites search for. restarts: the data need no inspection. */
+static void leave_different(struct ls_provider *p, const char *text, bool restarts)
 {
     mark_corrupt(p); /* before anything else can go wrong (trap 40) */
+    if (!atomic_load(&p->state.storage_up)) {
+        ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
+    }
     ls_exit_position_forget();
     ls_timeline_add(
         &p->timeline, "vote", LS_TIMELINE_WARNING,
         "This node is inconsistent, and leaves the cluster. Restart it: it will receive an SST");
+    ls_server_notify_manager("Inconsistent, and out of the cluster. Restart it for an SST");
     bool full = ls_engine_disk_is_low(p->server.data_dir);
     ls_error_log("%s. %s", text,
                  full ? "The server aborts, because its disk is full. Free disk space: after a "
                         "restart this node waits for that, and then receives an SST."
-                      : "The server keeps running, disconnected. Restart it: this node will "
-                        "receive an SST.");
+                 : restarts ? "The server aborts. After a restart this node receives an SST."
+                            : "The server keeps running, disconnected. Restart it: this node will "
+                              "receive an SST.");
     ls_mutex_lock(&p->lock);
-    p->link.ends_full = full;
+    p->link.ends_for = full ? "the data disk is full" : restarts ? "it needs an SST" : NULL;
     ls_mutex_unlock(&p->lock);
     leave(p);
 }
 
-static void leave_or_abort(struct ls_provider *p, const char *text)
-{
-    if (!atomic_load(&p->state.storage_up)) {
-        mark_corrupt(p);
-        ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
-    }
-    leave_different(p, text);
-}
-
-void ls_fatal_diverge(struct ls_provider *p, const char *why)
+static void diverge(struct ls_provider *p, const char *why, bool restarts)
 {
     char text[512];
 
@@ -83,8 +80,18 @@ void ls_fatal_diverge(struct ls_provider *p, const char *why)
                  "cluster",
                  LS_UUID_STR(&p->cluster.group), (long long)ls_monitor_position(&p->apply_order),
                  why);
-        leave_or_abort(p, text);
+        leave_different(p, text, restarts);
     }
+}
+
+void ls_fatal_diverge(struct ls_provider *p, const char *why)
+{
+    diverge(p, why, false);
+}
+
+void ls_fatal_overruled(struct ls_provider *p, const char *why)
+{
+    diverge(p, why, true);
 }
 
 void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
@@ -96,7 +103,7 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
                  "Vote %llx%s on %s:%lld is inconsistent with group. Leaving cluster",
                  (unsigned long long)vote, vote == 0 ? " (success)" : "",
                  LS_UUID_STR(&p->cluster.group), (long long)seqno);
-        leave_or_abort(p, text);
+        leave_different(p, text, false);
     }
 }
 

@@ -9,7 +9,10 @@ struct ls_provider;
 
 /* This node is inconsistent: marks grastate.dat and leaves the cluster. */
 void ls_fatal_diverge(struct ls_provider *p, const char *why);
-/* The same after a lost vote. vote: the hash of this node's error; 0: success. */
+/* The same if the cluster has gone on without waiting for this node. The process then aborts, so
+ * that its service manager restarts it. */
+void ls_fatal_overruled(struct ls_provider *p, const char *why);
+/* ls_fatal_diverge() after a lost vote. vote: the hash of this node's error; 0: success. */
 void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote);
 /* Leaves with the mark of rule 22, which the caller keeps. Unlike an inconsistent database, this
  * one can still be the recovery source if no other is left. */

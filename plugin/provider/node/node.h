@@ -102,8 +102,8 @@ struct ls_link {
     _Atomic(struct ls_engine *) engine;
     _Atomic int engine_users;
     enum ls_link_state state;
-    bool connected; /* as the server sees it: from the end of connect to the final view */
-    bool ends_full; /* a full disk made the node inconsistent: the process aborts */
+    bool connected;       /* as the server sees it: from the end of connect to the final view */
+    const char *ends_for; /* why the process aborts when it has left; NULL: it keeps running */
 };
 
 /* The cluster as the log has ordered it. Guarded by `lock`; written by the delivery thread. */
@@ -162,13 +162,13 @@ struct ls_data {
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;
     int64_t ddl_seqno;
-    /* Statements whose outcome the log has yet to confirm, and the last of them (ddl_mark.h).
+    /* Statements whose outcome the log has yet to confirm, and the last of them (ddl/mark.h).
      * Guarded by `lock`. */
     unsigned unconfirmed;
     int64_t unconfirmed_seqno;
     _Atomic int64_t synced_at; /* the applied seqno at the last sync for DDL */
     atomic_bool sync_failed;
-    struct ls_replacement *replacements; /* replacements.h; guarded by `lock` */
+    struct ls_replacement *replacements; /* ddl/dropped_tables.h; guarded by `lock` */
     /* The database has commits that the cluster has not. grastate.dat shows no position until an
      * SST has replaced it. */
     atomic_bool diverged;

@@ -83,6 +83,9 @@ static void *run(void *arg)
                 n = (struct notes){.seen = none, .known = none};
             }
             busy = atomic_load(&p->state.storage_up) && sample(p, &n);
+            if (atomic_load(&p->state.storage_up)) {
+                ls_saved_state_sync(p->data.saved);
+            }
             ls_mutex_lock(&p->lock);
         }
     }

@@ -24,6 +24,9 @@ static const struct {
     [PLANT_UNMARKED_DROP] = {"unmarked-drop", "table"},
     [PLANT_LOCAL_DROP] = {"local-drop", "table"},
     [PLANT_FORGET_MISMATCH] = {"forget-mismatch", "source"},
+    [PLANT_HASTY] = {"hasty", "hiccup"},
+    [PLANT_EARLY_ANSWER] = {"early-answer", "abandoned"},
+    [PLANT_NEVER_LONG] = {"never-long", "runaway"},
 };
 
 static struct world world;

@@ -1,11 +1,12 @@
 /* A cluster that executes TOI statements, above a log that is taken for granted: ls-sim proves
- * that. The nodes run the provider's own rules (plugin/provider/order, order/ballot.c) and mirror
- * its threads. Every entry has a seqno here, which is its index. */
+ * that. The nodes run the provider's step function and its other rules (plugin/provider/ddl/rules,
+ * order/ballot.c). Every entry has a seqno here, which is its index. */
 #ifndef LS_TEST_SIM_DDL_MODEL_H
 #define LS_TEST_SIM_DDL_MODEL_H
 
-#include "plugin/provider/ddl/rules/decisions.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
+#include "plugin/provider/ddl/rules/replacement.h"
+#include "plugin/provider/ddl/rules/step.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/provider/order/streams.h"
 
@@ -30,6 +31,9 @@ enum plant {
     PLANT_UNMARKED_DROP,   /* a replacement drops its table without the mark */
     PLANT_LOCAL_DROP,      /* a failed replacement orders nothing */
     PLANT_FORGET_MISMATCH, /* a restart forgets the mismatches */
+    PLANT_HASTY,           /* the other nodes skip a statement after a second of silence */
+    PLANT_EARLY_ANSWER,    /* a long statement's client is answered before "finish" is ordered */
+    PLANT_NEVER_LONG,      /* the origin does not say "long" */
     PLANTS,
 };
 
@@ -84,6 +88,8 @@ struct entry {
     int ticks;                /* of one execution */
     bool ran_long;            /* its origin said "execute" before it had ended */
     bool acknowledged;
+    bool runaway; /* it does not end, and an operator kills all nodes */
+    int64_t sent_us;
     struct ls_ballot ballot;
     int64_t asked_us; /* first */
     int64_t asked_at; /* last: the seqno before that vote */
@@ -104,7 +110,7 @@ struct disk {
 };
 
 /* Where the statement behind `position` is. */
-enum step { IDLE, CLAIMING, AWAITING, MARKING, RUNNING, REPORTED, VOTING, UNMARKING };
+enum step { IDLE, MARKING, DECIDING, RUNNING, ENDING, VOTING, UNMARKING };
 
 /* What a crash takes. */
 struct process {
@@ -115,14 +121,14 @@ struct process {
     enum step step;
     int ticks;
     bool own; /* the statement is its client's */
-    enum ls_clearance_state state;
-    struct ls_ddl_report report;
+    enum ls_ddl_next next;
+    struct ls_ddl_ending ending;
     enum replacing replacing;
     int64_t replaced; /* the table before */
     bool superseded;
     uint64_t vote[ENTRIES_MAX];
     bool voting[ENTRIES_MAX], judged[ENTRIES_MAX], recovery[ENTRIES_MAX];
-    struct ls_clearances clearances;
+    struct ls_ddls ddls;
     struct ls_outcomes outcomes;
     struct ls_streams streams;
 };
@@ -131,7 +137,9 @@ struct node {
     int index;
     uint64_t incarnation;
     bool cut, admitted;
-    int64_t stalled_until_us, away_since_us;
+    int64_t stalled_until_us; /* its appliers and clients */
+    int64_t frozen_until_us;  /* the whole process */
+    int64_t away_since_us;
     struct ls_mismatches saved; /* on its disk, but no SST copies them */
     int64_t reported; /* for the oracle: the last mismatch of its own that it has delivered */
     struct disk disk;
@@ -143,6 +151,8 @@ struct world {
     enum plant plant;
     const char *failed; /* the oracle that has found something */
     bool verbose, claims, recovered, faulted;
+    bool hiccups;   /* the only faults are short freezes */
+    uint32_t flags; /* for DDL, of the cluster format */
     int64_t now_us;
     int count;
     struct node nodes[NODES_MAX];
@@ -181,7 +191,7 @@ bool server_has_changed_nothing(const struct entry *e);
 
 /* oracle.c */
 void oracle_fail(struct world *w, const char *oracle, const char *what, int64_t seqno);
-void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_clearance_state as);
+void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_ddl_next as);
 void oracle_step(struct world *w);
 void oracle_end(struct world *w);
 

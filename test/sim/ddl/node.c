@@ -43,6 +43,9 @@ void node_leave(struct world *w, struct node *n, int64_t seqno)
     if (w->verbose) {
         printf("n%d leaves over %lld\n", n->index, (long long)seqno);
     }
+    if (w->hiccups) {
+        oracle_fail(w, "hiccup", "a short freeze has made a node leave", seqno);
+    }
     n->disk.corrupt = n->p.left = true;
     n->p.synced = false;
 }
@@ -82,7 +85,7 @@ void node_crash(struct node *n, bool power)
 {
     if (n->p.up) {
         n->saved = n->p.outcomes.mismatches;
-        ls_clearances_clear(&n->p.clearances);
+        ls_ddls_clear(&n->p.ddls);
         ls_outcomes_clear(&n->p.outcomes);
         ls_streams_destroy(&n->p.streams);
     }
@@ -152,26 +155,60 @@ static void commit_stream(struct world *w, struct node *n, int64_t seqno)
 
 /* ---- delivery and timers ---- */
 
+/* What the provider's driver does with the step function. */
+static enum ls_ddl_next drive(struct world *w, struct node *n, int64_t seqno,
+                              struct ls_ddl_event ev)
+{
+    struct ls_ddl *d = ls_ddls_find(&n->p.ddls, seqno);
+    struct entry *s = &w->log[seqno];
+
+    if (d == NULL) {
+        return LS_NEXT_WAIT;
+    }
+    ev.now_us = w->now_us;
+    ev.members = is_primary(w, n) ? &w->members : NULL;
+    ls_ddls_note_time(&n->p.ddls, w->now_us, false);
+    if (w->plant == PLANT_HASTY && d->stage == LS_STAGE_AWAITING &&
+        w->now_us - d->since_us > LS_DDL_LATE_US) {
+        d->since_us -= LS_DDL_PATIENCE_US;
+    }
+    d->may_be_long &= w->plant != PLANT_NEVER_LONG;
+    struct ls_ddl_actions a = ls_ddl_step(d, &ev);
+    s->ran_long |= a.says == LS_WORD_EXECUTE && d->stage == LS_STAGE_RUNNING && n->p.own;
+    if (a.says < LS_WORD_LONG && w->plant == PLANT_IMPATIENT && s->origin != n->index) {
+        a.says = LS_WORD_EXECUTE;
+    }
+    if (a.says != LS_WORD_NONE) {
+        submit(w, n, (struct entry){.type = E_CLEARANCE, .clearance = {seqno, a.says}});
+    }
+    if (a.leaves) {
+        node_leave(w, n, seqno);
+    }
+    if (a.releases) {
+        release(n);
+    }
+    if (ev.type == LS_DDL_END && n->p.own && ev.ending.error == 0) {
+        s->acknowledged |= (a.next != LS_NEXT_WAIT && !a.closes) ||
+                           (w->plant == PLANT_EARLY_ANSWER && d->says == LS_WORD_FINISH);
+    }
+    return a.next;
+}
+
 static void deliver(struct world *w, struct node *n, int64_t seqno)
 {
     const struct entry *e = &w->log[seqno];
     struct process *p = &n->p;
 
     if (e->type == E_STATEMENT) {
-        struct ls_entry held = {.seqno = seqno, .sub = {id_of(e->origin), e->incarnation, 0}};
-        if (e->held) {
-            ls_clearances_open(&p->clearances, &held, w->claims, w->now_us);
-        }
+        const struct ls_entry at = {.seqno = seqno, .sub = {id_of(e->origin), e->incarnation, 0}};
+        bool own = e->origin == n->index && e->incarnation == n->incarnation;
+        ls_ddls_add(&p->ddls,
+                    ls_ddl_of(&at, w->flags & (e->held ? ~0U : LS_WS_PROMPT), own, w->now_us),
+                    p->passed);
         note_statement(n, seqno);
     } else if (e->type == E_CLEARANCE) {
-        enum ls_clearance_effect effect =
-            ls_clearances_take(&p->clearances, &e->clearance, w->now_us);
-        if (effect == LS_EFFECT_CONTRADICTS) {
-            node_leave(w, n, e->clearance.seqno);
-        }
-        if (effect != LS_EFFECT_NONE) {
-            release(n);
-        }
+        drive(w, n, e->clearance.seqno,
+              (struct ls_ddl_event){.type = LS_DDL_WORD, .word = e->clearance.word});
     } else if (e->type == E_OUTCOME &&
                ls_outcomes_take(&p->outcomes, &e->outcome, seqno, &w->members) &&
                e->outcome.kind == LS_OUTCOME_RECOVERED) {
@@ -269,31 +306,18 @@ static void follow_votes(struct world *w, struct node *n)
 static void send_due(struct world *w, struct node *n)
 {
     bool primary = is_primary(w, n);
-    struct entry e = {.type = E_CLEARANCE};
+    struct entry e = {.type = E_OUTCOME};
 
-    ls_clearances_tick(&n->p.clearances, w->now_us);
-    while (ls_clearances_next_due(&n->p.clearances, primary ? &w->members : NULL, w->now_us,
-                                  &e.clearance)) {
-        struct entry *s = &w->log[e.clearance.seqno];
-        s->ran_long |= e.clearance.word == LS_WORD_EXECUTE && n->p.step == RUNNING && n->p.own;
-        if (w->plant == PLANT_IMPATIENT && s->origin != n->index) {
-            e.clearance.word = LS_WORD_EXECUTE;
-        }
-        submit(w, n, e);
+    ls_ddls_note_time(&n->p.ddls, w->now_us, true);
+    for (size_t i = 0; i < n->p.ddls.count; i++) {
+        drive(w, n, n->p.ddls.at[i].seqno, (struct ls_ddl_event){.type = LS_DDL_TICK});
     }
-    e = (struct entry){.type = E_OUTCOME};
     while (primary && ls_outcomes_next_due(&n->p.outcomes, n->p.passed, w->now_us, &e.outcome)) {
         submit(w, n, e);
     }
 }
 
 /* ---- the statement whose turn it is ---- */
-
-static void say(struct world *w, struct node *n, int64_t seqno, enum ls_clearance_word word,
-                int64_t in_us)
-{
-    ls_clearances_say(&n->p.clearances, &(struct ls_clearance){seqno, word}, w->now_us + in_us);
-}
 
 static void pass(struct world *w, struct node *n, int64_t seqno, bool marked)
 {
@@ -306,147 +330,111 @@ static void pass(struct world *w, struct node *n, int64_t seqno, bool marked)
     }
 }
 
-static void compare(struct world *w, struct node *n, int64_t seqno, unsigned error)
+static void conclude(struct world *w, struct node *n, int64_t seqno)
 {
+    const unsigned error = n->p.ending.error;
     struct ls_outcome o = {.kind = LS_OUTCOME_FAILED, .seqno = seqno, .error = error};
-    bool again = n->p.interrupted && seqno <= n->p.excused;
+    enum ls_ddl_next next =
+        drive(w, n, seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = n->p.ending});
 
-    if (error == 0 && !again) {
+    if (next == LS_NEXT_WAIT) {
+        return;
+    }
+    if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&n->p.streams, seqno);
     } else {
         ls_outcomes_note(&n->p.outcomes, seqno, error != 0 ? error : ERROR_LOCAL);
     }
-    if (error == ERROR_REFUSED && w->plant != PLANT_NO_VOTE) {
+    if (next == LS_NEXT_VOTE && w->plant != PLANT_NO_VOTE) {
         hold(n, seqno);
         n->p.vote[seqno] = error;
         n->p.voting[seqno] = true;
         n->p.step = VOTING;
         return;
     }
-    if (error != 0 && !again && w->claims && w->plant != PLANT_NO_REPORT) {
+    if (next == LS_NEXT_REPORT && w->claims && w->plant != PLANT_NO_REPORT) {
         snprintf(o.node, sizeof(o.node), "n%d", n->index);
         ls_outcomes_say(&n->p.outcomes, &o);
     }
-    pass(w, n, seqno, true);
+    pass(w, n, seqno, n->p.next != LS_NEXT_SKIP);
 }
 
 static void finish(struct world *w, struct node *n, int64_t seqno)
 {
-    struct entry *e = &w->log[seqno];
-    unsigned error = server_finish(n, e, seqno, n->p.own);
+    unsigned error = server_finish(n, &w->log[seqno], seqno, n->p.own);
     enum effect effect = n->disk.effect[seqno];
-    struct ls_ddl_ending ending = {.refused = error == ERROR_REFUSED,
-                                   .change = effect == ABSENT || w->plant == PLANT_TRUST_ERROR
-                                                 ? LS_CHANGE_NOTHING
-                                             : effect == DROPPED ? LS_CHANGE_DROPPED
-                                                                 : LS_CHANGE_UNKNOWN,
-                                   .claims = w->claims};
 
-    n->p.ticks = (int)error;
+    n->p.ending = (struct ls_ddl_ending){.error = error,
+                                         .refused = error == ERROR_REFUSED,
+                                         .change = effect == ABSENT || w->plant == PLANT_TRUST_ERROR
+                                                       ? LS_CHANGE_NOTHING
+                                                   : effect == DROPPED ? LS_CHANGE_DROPPED
+                                                                       : LS_CHANGE_UNKNOWN};
     if (draw(w, 2) == 0) { /* the position is written at any time from here on */
         n->disk.position = seqno;
     }
-    if (n->p.own && e->held) {
+    if (n->p.own && w->log[seqno].held) {
         hold(n, seqno);
-        n->p.report = ls_ddl_conclude(&ending);
-        ls_ddl_report(&n->p.clearances, seqno, &n->p.report);
     }
-    n->p.step = REPORTED;
+    n->p.step = ENDING;
 }
 
-static void conclude(struct world *w, struct node *n, int64_t seqno)
+/* A stream's commit is the only write-set here that depends on a statement. */
+static int64_t seen_upto(const struct world *w, const struct node *n)
 {
-    struct entry *e = &w->log[seqno];
-    enum ls_clearance_state state = ls_clearances_state(&n->p.clearances, seqno);
-    unsigned error = (unsigned)n->p.ticks;
+    int64_t upto = 0;
 
-    if (!n->p.own || !e->held) {
-        e->acknowledged |= n->p.own && error == 0;
-        compare(w, n, seqno, error);
-        return;
+    for (int64_t seqno = 1; seqno <= n->p.delivered; seqno++) {
+        const struct entry *e = &w->log[seqno];
+        upto = e->type == E_COMMIT && e->about > upto ? e->about : upto;
     }
-    if (ls_clearance_is_final(state)) {
-        if (state != n->p.report.matches) {
-            node_leave(w, n, seqno);
-        }
-        e->acknowledged = error == 0 && !n->p.left;
-        release(n);
-    } else if (is_primary(w, n)) {
-        return;
-    } else {
-        ls_clearances_leave_open(&n->p.clearances, seqno, n->p.report.matches);
-    }
-    if (n->p.report.compares && !n->p.left) {
-        compare(w, n, seqno, error);
-    } else {
-        pass(w, n, seqno, true);
-    }
+    return upto;
 }
 
-static void run(struct node *n, const struct entry *e)
-{
-    n->p.step = RUNNING;
-    n->p.ticks = e->ticks;
-}
-
-static void await_claim(struct world *w, struct node *n, int64_t seqno)
-{
-    enum ls_clearance_state state = ls_clearances_state(&n->p.clearances, seqno);
-
-    if (state == LS_CLEARANCE_CLAIMED || !w->claims) {
-        say(w, n, seqno, LS_WORD_EXECUTE, LS_CLEARANCE_RUNNING_US);
-        run(n, &w->log[seqno]);
-    } else if (state != LS_CLEARANCE_OPEN || !is_primary(w, n)) { /* an applier takes it over */
-        say(w, n, seqno, LS_WORD_SKIP, 0);
-        unmark(w, n);
-        n->p.own = false;
-        n->p.step = AWAITING;
-    }
-}
-
-static void await_clearance(struct world *w, struct node *n, int64_t seqno)
-{
-    enum ls_clearance_state state = ls_clearances_state(&n->p.clearances, seqno);
-
-    if (!ls_clearance_is_final(state) && w->plant == PLANT_GUESS && !is_primary(w, n)) {
-        state = LS_CLEARANCE_EXECUTE;
-    }
-    if (!ls_clearance_is_final(state)) {
-        return;
-    }
-    oracle_acts(w, n, seqno, state);
-    n->p.state = state;
-    if (state != LS_CLEARANCE_EXECUTE) {
-        ls_outcomes_note(&n->p.outcomes, seqno, ERROR_LOCAL);
-    }
-    if (state == LS_CLEARANCE_SKIP) {
-        pass(w, n, seqno, false);
-    } else {
-        n->p.step = MARKING;
-    }
-}
-
+/* The origin has its mark before this, an applier after it. */
 static void begin(struct world *w, struct node *n, int64_t seqno)
 {
-    const struct entry *e = &w->log[seqno];
-    bool again = n->p.interrupted && seqno <= n->p.excused;
-    uint64_t before = seqno == n->disk.marked ? n->disk.fingerprint : LS_FINGERPRINT_NONE;
+    struct process *p = &n->p;
 
-    mark(n, seqno);
-    if (n->p.own && e->held) {
-        if (w->claims) {
-            say(w, n, seqno, LS_WORD_CLAIM, 0);
-        }
-        n->p.step = CLAIMING;
-    } else if (n->p.state == LS_CLEARANCE_DROP) {
+    p->ending = (struct ls_ddl_ending){0};
+    p->ticks = w->log[seqno].runaway ? INT32_MAX : w->log[seqno].ticks;
+    p->step = p->next == LS_NEXT_EXECUTE ? RUNNING : ENDING;
+    if (p->next == LS_NEXT_DROP) {
         n->disk.effect[seqno] = DROPPED;
         n->disk.stream_gone[seqno] = true;
-        pass(w, n, seqno, true);
-    } else if (again && w->plant != PLANT_REPEAT &&
-               !ls_ddl_repeats(e->repeat, before, fingerprint(n, seqno))) {
-        compare(w, n, seqno, 0);
+    }
+}
+
+static void decide(struct world *w, struct node *n, int64_t seqno)
+{
+    const struct entry *e = &w->log[seqno];
+    struct process *p = &n->p;
+    const struct ls_ddl_event ev = {
+        .type = p->own ? LS_DDL_ORIGIN_TURN : LS_DDL_APPLIER_TURN,
+        .turn = {.repeat = w->plant == PLANT_REPEAT ? LS_REPEAT_ALWAYS : e->repeat,
+                 .sent_us = e->sent_us,
+                 .again = p->interrupted && seqno <= p->excused,
+                 .before = seqno == n->disk.marked ? n->disk.fingerprint : LS_FINGERPRINT_NONE,
+                 .now = fingerprint(n, seqno),
+                 .seen_upto = seen_upto(w, n)}};
+
+    p->next = drive(w, n, seqno, ev);
+    if (p->next == LS_NEXT_WAIT && w->plant == PLANT_GUESS && !p->own && !is_primary(w, n)) {
+        p->next = LS_NEXT_EXECUTE;
+    }
+    if (p->next == LS_NEXT_WAIT) {
+        return;
+    }
+    if (!p->own) {
+        oracle_acts(w, n, seqno, p->next);
+    }
+    if (p->own && p->next != LS_NEXT_EXECUTE) { /* an applier takes it over */
+        unmark(w, n);
+        p->own = false;
+    } else if (p->own || p->next == LS_NEXT_SKIP) {
+        begin(w, n, seqno);
     } else {
-        run(n, e);
+        p->step = MARKING;
     }
 }
 
@@ -498,11 +486,7 @@ static void take_next(struct world *w, struct node *n, int64_t seqno)
 
     if (e->type == E_STATEMENT) {
         n->p.own = e->origin == n->index && e->incarnation == n->incarnation && seqno > n->p.view;
-        n->p.state = LS_CLEARANCE_EXECUTE;
-        n->p.step = e->held && !n->p.own ? AWAITING : MARKING;
-        if (n->p.step == AWAITING) {
-            ls_clearances_await(&n->p.clearances, seqno, w->now_us);
-        }
+        n->p.step = n->p.own ? MARKING : DECIDING;
         return;
     }
     if (seqno == n->p.view && !take_own_view(w, n, seqno)) {
@@ -533,21 +517,22 @@ static void step(struct world *w, struct node *n)
             }
         }
         break;
-    case AWAITING:
-        await_clearance(w, n, seqno);
-        break;
     case MARKING:
-        begin(w, n, seqno);
+        mark(n, seqno);
+        n->p.step = DECIDING;
+        if (!n->p.own) {
+            begin(w, n, seqno);
+        }
         break;
-    case CLAIMING:
-        await_claim(w, n, seqno);
+    case DECIDING:
+        decide(w, n, seqno);
         break;
     case RUNNING:
         if (n->p.ticks-- == 0) {
             finish(w, n, seqno);
         }
         break;
-    case REPORTED:
+    case ENDING:
         conclude(w, n, seqno);
         break;
     case VOTING:
@@ -566,7 +551,7 @@ void node_tick(struct world *w, struct node *n)
 {
     struct process *p = &n->p;
 
-    if (!p->up || p->left || p->needs_sst) {
+    if (!p->up || p->left || p->needs_sst || w->now_us < n->frozen_until_us) {
         return;
     }
     while (is_primary(w, n) && p->delivered < w->last && draw(w, 8) > 0) {

@@ -30,18 +30,36 @@ static enum ls_clearance_word decision(const struct world *w, int64_t seqno, int
     return LS_WORD_NONE;
 }
 
-void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_clearance_state as)
+static bool has_word(const struct world *w, int64_t seqno, enum ls_clearance_word word)
+{
+    for (int64_t i = seqno + 1; i <= w->last; i++) {
+        const struct ls_clearance *c = &w->log[i].clearance;
+        if (w->log[i].type == E_CLEARANCE && c->seqno == seqno && c->word == word) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_ddl_next as)
 {
     const struct entry *e = &w->log[seqno];
-    enum ls_clearance_word word = as == LS_CLEARANCE_EXECUTE ? LS_WORD_EXECUTE
-                                  : as == LS_CLEARANCE_SKIP  ? LS_WORD_SKIP
-                                                             : LS_WORD_DROP;
+    enum ls_clearance_word word = as == LS_NEXT_SKIP   ? LS_WORD_SKIP
+                                  : as == LS_NEXT_DROP ? LS_WORD_DROP
+                                                       : LS_WORD_EXECUTE;
 
-    if (decision(w, seqno, n->p.delivered) != word) {
+    if (as == LS_NEXT_EXECUTE && e->runaway && n->p.interrupted) {
+        oracle_fail(w, "runaway", "a statement that never ends holds the restart up", seqno);
+    }
+    if (as == LS_NEXT_ABANDON && (e->acknowledged || !has_word(w, seqno, LS_WORD_LONG))) {
+        oracle_fail(w, "abandoned", "a client may have seen an abandoned statement succeed", seqno);
+    }
+    if (e->held && decision(w, seqno, n->p.delivered) != word) {
         oracle_fail(w, "guess", "a node acts on a statement that its log has not decided so",
                     seqno);
     }
-    if (w->claims && word == LS_WORD_EXECUTE && server_has_changed_nothing(e) && !e->ran_long) {
+    if (e->held && w->claims && word == LS_WORD_EXECUTE && server_has_changed_nothing(e) &&
+        !e->ran_long) {
         oracle_fail(w, "refused", "a statement that was refused in time is executed", seqno);
     }
 }
@@ -98,6 +116,13 @@ void oracle_end(struct world *w)
 
         if (!is_settled(n) || n->p.passed != w->last || n->disk.marks > 0) {
             oracle_fail(w, "live", "a node is not Synced after the faults", n->p.passed + 1);
+        }
+        for (int64_t seqno = 1; seqno <= w->last && w->recovered && w->claims; seqno++) {
+            const struct entry *e = &w->log[seqno];
+            if (e->acknowledged && e->behaviour == SUCCEEDS &&
+                has_word(w, seqno, LS_WORD_ABANDON) && n->disk.effect[seqno] != WHOLE) {
+                oracle_fail(w, "abandoned", "a statement that succeeded is lost", seqno);
+            }
         }
         for (int64_t seqno = 1; seqno <= w->last && !w->recovered; seqno++) {
             const struct entry *e = &w->log[seqno];

@@ -1,6 +1,8 @@
 /* The log, the membership, the clients and the faults. */
 #include "test/sim/ddl/model.h"
 
+#include "plugin/provider/ddl/rules/old_formats.h"
+
 #include <stdio.h>
 
 #define FAULTS_US INT64_C(20000000)
@@ -8,6 +10,8 @@
 #define REMOVAL_US 3000000
 #define SOURCE_US 4000000 /* the wait for a node without the mark */
 #define STATEMENTS 8
+#define HICCUP_US 2500000
+#define OPERATOR_US 5000000 /* with a runaway statement */
 
 uint32_t draw(struct world *w, uint32_t below)
 {
@@ -220,9 +224,13 @@ static void send_statement(struct world *w, const struct node *n)
                       .repeat = (enum ls_ddl_repeat)draw(w, 3),
                       .victim = (int)draw(w, (uint32_t)w->count),
                       .stream_owner = (int)draw(w, (uint32_t)w->count),
-                      .ticks = (int)(draw(w, 4) == 0 ? draw(w, 40) : draw(w, 4))};
+                      .ticks = (int)(draw(w, 4) == 0 ? draw(w, 80) : draw(w, 4)),
+                      .sent_us = w->now_us};
 
     e.held = draw(w, e.behaviour >= REFUSES ? 8 : 2) > 0;
+    if (w->hiccups && (e.behaviour >= REFUSES || !e.held)) { /* nothing for which a node leaves */
+        e.behaviour = e.held && e.ticks < 4 ? REFUSES : SUCCEEDS;
+    }
     if (e.repeat == LS_REPEAT_IF_UNCHANGED && e.behaviour != SUCCEEDS &&
         e.behaviour != FAILS_ON_ONE && !server_has_changed_nothing(&e)) {
         e.repeat = LS_REPEAT_NEVER; /* it is not atomic */
@@ -236,6 +244,38 @@ static void crash(struct world *w, struct node *n, bool power)
         server_half_way(n, &w->log[n->p.passed + 1], n->p.passed + 1);
     }
     node_crash(n, power);
+}
+
+/* One node at a time. */
+static void freeze(struct world *w)
+{
+    for (int i = 0; i < w->count; i++) {
+        if (w->now_us < w->nodes[i].frozen_until_us + LS_DDL_LATE_US) {
+            return;
+        }
+    }
+    w->nodes[draw(w, (uint32_t)w->count)].frozen_until_us = w->now_us + draw(w, HICCUP_US);
+}
+
+/* A run without other faults begins with a statement that never ends. Its operator kills all nodes.
+ */
+static void run_away(struct world *w, int64_t *sent_us)
+{
+    if (*sent_us == 0 && w->nodes[0].p.synced && w->now_us > LS_DDL_LATE_US) {
+        *sent_us = w->now_us;
+        submit(w, &w->nodes[0],
+               (struct entry){.type = E_STATEMENT,
+                              .repeat = LS_REPEAT_IF_UNCHANGED,
+                              .held = draw(w, 2) == 0,
+                              .stream_owner = -1,
+                              .runaway = true,
+                              .sent_us = w->now_us});
+    } else if (*sent_us != 0 && w->now_us == *sent_us + OPERATOR_US) {
+        w->faulted = true;
+        for (int i = 0; i < w->count; i++) {
+            crash(w, &w->nodes[i], draw(w, 2) == 0);
+        }
+    }
 }
 
 static void strike(struct world *w)
@@ -291,8 +331,13 @@ void world_run(struct world *w)
 {
     w->random = w->seed * UINT64_C(0x9e3779b97f4a7c15);
     w->count = 2 + (int)draw(w, NODES_MAX - 1);
-    w->claims = draw(w, 4) > 0;
-    const uint32_t fault_one_in = draw(w, 5) == 0 ? 0 : 20 + draw(w, 100);
+    const unsigned format = draw(w, 2) == 0 ? 5 : 3 + draw(w, 2);
+    w->flags = ls_ddl_flags_of_format(format);
+    w->claims = (w->flags & LS_WS_CLAIMS) != 0;
+    const uint32_t fault_one_in = draw(w, 4) == 0 ? 0 : 20 + draw(w, 100);
+    w->hiccups = fault_one_in == 0 && w->claims && draw(w, 2) == 0;
+    const bool runaway = fault_one_in == 0 && format == 5 && !w->hiccups && draw(w, 2) == 0;
+    int64_t runaway_us = 0;
     int statements = 0;
 
     for (int i = 0; i < w->count; i++) {
@@ -304,11 +349,18 @@ void world_run(struct world *w)
          w->now_us += TICK_US) {
         bool faults = w->now_us < FAULTS_US;
         struct node *client = &w->nodes[draw(w, (uint32_t)w->count)];
-        if (faults && statements < STATEMENTS && client->p.synced && draw(w, 20) == 0) {
+        if (runaway) {
+            run_away(w, &runaway_us);
+        }
+        if (faults && w->hiccups && draw(w, 10) == 0) {
+            freeze(w);
+        }
+        if (faults && (!runaway || w->now_us > OPERATOR_US) && statements < STATEMENTS &&
+            client->p.synced && draw(w, 20) == 0) {
             send_statement(w, client);
             statements++;
         }
-        if (faults && client->p.synced && draw(w, 150) == 0) {
+        if (faults && !runaway && client->p.synced && draw(w, 150) == 0) {
             replace_begin(w, client);
         }
         if (faults && fault_one_in > 0 && draw(w, fault_one_in) == 0) {

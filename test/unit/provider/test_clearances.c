@@ -1,4 +1,4 @@
-/* Clearances of TOI statements: which one counts, when one is sent, and what counts as refused. */
+/* The bytes around a TOI statement: clearances, outcomes, notes and rewritten events. */
 #include "plugin/binlog/events.h"
 #include "plugin/provider/ddl/rules/clearances.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
@@ -13,144 +13,6 @@
 #include <stdlib.h>
 
 #include <cmocka.h>
-
-static const struct ls_uuid origin = {.b = {1}};
-static struct ls_clearances all;
-
-static int clear(void **state)
-{
-    (void)state;
-    ls_clearances_clear(&all);
-    return 0;
-}
-
-static void deliver(int64_t seqno, bool claims)
-{
-    struct ls_entry e = {.seqno = seqno, .sub = {.origin = origin, .incarnation = 1}};
-
-    ls_clearances_open(&all, &e, claims, 0);
-}
-
-static enum ls_clearance_state after(int64_t seqno, enum ls_clearance_word word)
-{
-    assert_int_equal(ls_clearances_take(&all, &(struct ls_clearance){seqno, word}, 0),
-                     LS_EFFECT_NONE);
-    return ls_clearances_state(&all, seqno);
-}
-
-static struct ls_config with_origin(uint64_t incarnation)
-{
-    struct ls_config c = {0};
-
-    assert_true(ls_config_add(&c, &(struct ls_member){.id = origin, .incarnation = incarnation}));
-    return c;
-}
-
-static enum ls_clearance_word due(const struct ls_config *members, int64_t now_us)
-{
-    struct ls_clearance c;
-
-    return ls_clearances_next_due(&all, members, now_us, &c) ? c.word : LS_WORD_NONE;
-}
-
-static void test_the_first_final_word_counts(void **state)
-{
-    (void)state;
-    for (int64_t seqno = 5; seqno <= 7; seqno++) {
-        deliver(seqno, true);
-    }
-    assert_int_equal(after(5, LS_WORD_EXECUTE), LS_CLEARANCE_EXECUTE);
-    assert_int_equal(after(5, LS_WORD_SKIP), LS_CLEARANCE_EXECUTE);
-    assert_int_equal(after(6, LS_WORD_WITHDRAW), LS_CLEARANCE_SKIP);
-    assert_int_equal(after(6, LS_WORD_CLAIM), LS_CLEARANCE_SKIP);
-    assert_int_equal(after(7, LS_WORD_CLAIM), LS_CLEARANCE_CLAIMED);
-    assert_int_equal(after(7, LS_WORD_WITHDRAW), LS_CLEARANCE_CLAIMED);
-    assert_int_equal(after(7, LS_WORD_DROP), LS_CLEARANCE_DROP);
-    assert_int_equal(after(7, LS_WORD_EXECUTE), LS_CLEARANCE_DROP);
-}
-
-static void test_refusals_are_kept_until_long_applied(void **state)
-{
-    const int64_t count = 100;
-
-    (void)state;
-    for (int64_t seqno = 1; seqno <= count; seqno++) {
-        deliver(seqno, true);
-        assert_int_equal(after(seqno, LS_WORD_SKIP), LS_CLEARANCE_SKIP);
-    }
-    ls_clearances_await(&all, LS_CLEARANCES_KEPT + count, 0);
-    assert_int_equal(all.count, 1);
-    assert_int_equal(ls_clearances_state(&all, count), LS_CLEARANCE_SKIP);
-    deliver(count, true);
-    assert_int_equal(ls_clearances_state(&all, count), LS_CLEARANCE_OPEN);
-}
-
-static void test_a_word_is_repeated_until_the_log_decides(void **state)
-{
-    const struct ls_config members = with_origin(1);
-
-    (void)state;
-    deliver(5, true);
-    assert_int_equal(due(&members, 1000), LS_WORD_NONE);
-    assert_true(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_EXECUTE}, 9000));
-    assert_true(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_SKIP}, 2000));
-    assert_int_equal(due(&members, 1999), LS_WORD_NONE);
-    assert_int_equal(due(&members, 2000), LS_WORD_SKIP);
-    assert_int_equal(due(&members, 2000), LS_WORD_NONE);
-    assert_false(ls_clearances_say(&all, &(struct ls_clearance){5, LS_WORD_EXECUTE}, 0));
-    assert_int_equal(due(&members, 2000 + LS_CLEARANCE_REPEAT_US), LS_WORD_SKIP);
-    after(5, LS_WORD_SKIP);
-    assert_int_equal(due(&members, 99000000), LS_WORD_NONE);
-}
-
-static void test_a_stalled_origin_is_waited_for_once(void **state)
-{
-    const struct ls_config members = with_origin(1);
-    const int64_t late_us = LS_CLEARANCE_UNCLAIMED_US;
-
-    (void)state;
-    deliver(5, true);
-    deliver(6, true);
-    ls_clearances_await(&all, 5, 0);
-    assert_int_equal(due(&members, late_us - 1), LS_WORD_NONE);
-    assert_int_equal(due(&members, late_us), LS_WORD_WITHDRAW);
-    after(5, LS_WORD_WITHDRAW);
-    ls_clearances_await(&all, 6, late_us);
-    assert_int_equal(due(&members, late_us), LS_WORD_WITHDRAW);
-}
-
-static void test_a_stall_of_this_node_is_not_the_origins(void **state)
-{
-    const struct ls_config members = with_origin(1);
-    const int64_t resumed_us = 3000000;
-    int64_t now_us = resumed_us;
-
-    (void)state;
-    deliver(5, true);
-    assert_int_equal(after(5, LS_WORD_CLAIM), LS_CLEARANCE_CLAIMED);
-    ls_clearances_await(&all, 5, 0);
-    ls_clearances_tick(&all, 100000);
-    for (; now_us < resumed_us + LS_CLEARANCE_CLAIMED_US; now_us += 100000) {
-        ls_clearances_tick(&all, now_us);
-        assert_int_equal(due(&members, now_us), LS_WORD_NONE);
-    }
-    ls_clearances_tick(&all, now_us);
-    assert_int_equal(due(&members, now_us), LS_WORD_SKIP);
-}
-
-static void test_an_origin_that_is_gone_is_not_waited_for(void **state)
-{
-    const struct ls_config gone[] = {{.count = 0}, with_origin(2)};
-
-    (void)state;
-    for (size_t claims = 0; claims < 2; claims++) {
-        deliver(5, claims);
-        assert_int_equal(due(&gone[claims], 0), LS_WORD_NONE);
-        ls_clearances_await(&all, 5, 0);
-        assert_int_equal(due(NULL, 0), LS_WORD_NONE);
-        assert_int_equal(due(&gone[claims], 0), claims ? LS_WORD_WITHDRAW : LS_WORD_EXECUTE);
-    }
-}
 
 static void test_bytes(void **state)
 {
@@ -273,12 +135,6 @@ static void test_a_time_zone_is_added_and_dropped(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(test_the_first_final_word_counts, clear),
-        cmocka_unit_test_teardown(test_refusals_are_kept_until_long_applied, clear),
-        cmocka_unit_test_teardown(test_a_word_is_repeated_until_the_log_decides, clear),
-        cmocka_unit_test_teardown(test_a_stalled_origin_is_waited_for_once, clear),
-        cmocka_unit_test_teardown(test_an_origin_that_is_gone_is_not_waited_for, clear),
-        cmocka_unit_test_teardown(test_a_stall_of_this_node_is_not_the_origins, clear),
         cmocka_unit_test(test_bytes),
         cmocka_unit_test(test_outcome_bytes),
         cmocka_unit_test(test_notes),

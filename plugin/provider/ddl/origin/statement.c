@@ -1,4 +1,4 @@
-/* Orders a local TOI statement, waits for its turn, and has its outcome compared. */
+/* Orders a local TOI statement, waits for its turn, and lets the server execute it. */
 #include "plugin/provider/ddl/origin/statement.h"
 
 #include "plugin/provider/apply/progress.h"
@@ -6,21 +6,19 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/ddl/compare.h"
-#include "plugin/provider/ddl/driver.h"
-#include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
-#include "plugin/provider/ddl/origin/held.h"
+#include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/accounts.h"
+#include "plugin/provider/mariadb/backup_lock.h"
 #include "plugin/provider/mariadb/carried.h"
-#include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/table_cache.h"
+#include "plugin/provider/node/backup_hold.h"
+#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/order/ballot.h"
@@ -43,6 +41,7 @@ struct request {
 
 /* The server calls start and end on one thread, with no other TOI statement between them. */
 static _Thread_local struct ls_local_toi local;
+static _Thread_local bool delays_pause;
 
 /* An applier keeps a statement's time zone until another one names its own. Older releases name
  * none, so while they may be members, a session's zone would leak into their statements. */
@@ -84,13 +83,18 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
     return rc;
 }
 
+static void pass(struct ls_provider *p, int64_t seqno)
+{
+    ls_monitor_pass(&p->commit_order, seqno);
+    ls_monitor_pass(&p->apply_order, seqno);
+}
+
 /* The server does not call to_execute_end for it: its seqno passes here. */
 static wsrep_status_t fail_start(struct ls_provider *p, struct ls_trx *toi, enum ls_rc why)
 {
     if (toi->state == LS_TRX_FAILED) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
-        ls_monitor_pass(&p->commit_order, toi->seqno);
-        ls_monitor_pass(&p->apply_order, toi->seqno);
+        pass(p, toi->seqno);
         ls_progress_applied(p);
         return WSREP_TRX_FAIL;
     }
@@ -122,6 +126,18 @@ static bool hand_over(struct ls_provider *p, const struct ls_trx *toi)
     return ok;
 }
 
+/* The same if this thread cannot keep it. False: the connection has ended, and its seqno has
+ * passed. */
+static bool leave_to_applier(struct ls_provider *p, const struct ls_trx *toi)
+{
+    bool handed = hand_over(p, toi);
+
+    if (!handed) {
+        pass(p, toi->seqno);
+    }
+    return handed;
+}
+
 int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
                                   const wsrep_buf_t *event, const wsrep_buf_t *note, bool locked)
 {
@@ -147,11 +163,8 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
     }
     if (rc != LS_OK || toi->state != LS_TRX_CERTIFIED) {
         (void)fail_start(p, toi, rc);
-    } else if (hand_over(p, toi)) {
+    } else if (leave_to_applier(p, toi)) {
         seqno = toi->seqno;
-    } else { /* the connection has ended */
-        ls_monitor_pass(&p->commit_order, toi->seqno);
-        ls_monitor_pass(&p->apply_order, toi->seqno);
     }
     ls_trx_remove(&p->client->tois, toi);
     return seqno;
@@ -162,120 +175,100 @@ static bool is_held(void)
     return (local.flags & LS_WS_HELD) != 0;
 }
 
-/* What becomes of a statement that was handed over. A held one is skipped, because the server has
- * not checked it. With claims no other node can have it executed. */
-static enum ls_clearance_state clear_handed(struct ls_provider *p, const struct ls_trx *toi)
+static enum ls_ddl_next drive(struct ls_provider *p, int64_t seqno, struct ls_ddl_event ev)
 {
-    if (!is_held()) {
-        return LS_CLEARANCE_EXECUTE;
-    }
-    ls_clearance_say(p, toi->seqno, LS_WORD_SKIP, 0);
-    return (local.flags & LS_WS_CLAIMS) != 0
-               ? LS_CLEARANCE_SKIP
-               : ls_clearance_await(p, toi->seqno, LS_CLEARANCE_EXECUTE);
-}
-
-static void fail_handed(int64_t seqno, enum ls_clearance_state fate)
-{
-    if (fate == LS_CLEARANCE_SKIP) {
-        ls_server_fail_statement(
-            "Killed while it waited for its turn. No node executes the statement");
-    } else if (fate != LS_CLEARANCE_EXECUTE) {
-        ls_server_fail_statement("Killed while it waited for its turn. The statement was already "
-                                 "replicated: all nodes may execute it");
-    } else {
-        ls_info(
-            "The client of the DDL statement with seqno %lld was killed while it waited for its "
-            "turn. The statement was already replicated: an applier executes it, as on all nodes",
-            (long long)seqno);
-        ls_server_fail_statement("Killed while it waited for its turn. The statement was already "
-                                 "replicated: all nodes execute it, this one too");
-    }
-}
-
-/* Some statements lock tables before they come here (CREATE VIEW, all beside LOCK TABLES), and an
- * earlier seqno may need those: the server then kills this session, and waits for its locks. So a
- * killed session does not wait for its turn, nor does one in a deadlock with its LOCK TABLES
- * (locked.h). False: an applier has the statement, and the client's error is set. */
-static bool wait_turn(struct ls_provider *p, const struct ls_trx *toi)
-{
-    bool handed = false, deadlock = false;
-    int64_t waiter = 0;
-
     ls_server_wait_begin();
-    while (!handed &&
-           ls_monitor_wait(&p->apply_order, toi->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
-                           NULL, NULL) == LS_E_TIMEOUT) {
-        deadlock = ls_locked_is_deadlock(p, toi->seqno, &waiter);
-        handed = (deadlock || ls_server_is_killed()) && hand_over(p, toi);
-    }
+    enum ls_ddl_next next = ls_ddl_drive(p, seqno, ev, NULL);
     ls_server_wait_end();
-    if (!handed) {
-        return true;
-    }
-    enum ls_clearance_state fate = clear_handed(p, toi);
-    if (deadlock) {
-        ls_locked_yield(waiter, fate == LS_CLEARANCE_SKIP
-                                    ? "was withdrawn, and is executed on no node"
-                                : fate == LS_CLEARANCE_EXECUTE
+    return next;
+}
+
+/* The client has given up its statement. waiter: the seqno with which it was in a deadlock, or 0.
+ */
+static void fail_waiting(enum ls_ddl_next fate, int64_t waiter)
+{
+    if (waiter != 0) {
+        ls_locked_yield(waiter, fate == LS_NEXT_SKIP ? "was withdrawn, and is executed on no node"
+                                : fate == LS_NEXT_EXECUTE
                                     ? "was already replicated, and is executed on all nodes"
                                     : "was already replicated, and may be executed on all nodes");
     }
-    fail_handed(toi->seqno, fate);
+    ls_server_fail_statement(
+        fate == LS_NEXT_SKIP ? "Killed while it waited for its turn. No node executes the statement"
+        : fate == LS_NEXT_EXECUTE
+            ? "Killed while it waited for its turn. The statement was already "
+              "replicated: all nodes execute it, this one too"
+            : "Killed while it waited for its turn. The statement was already "
+              "replicated: all nodes may execute it");
+}
+
+/* Waits until this node has applied `upto`. Some statements lock tables before they come here
+ * (CREATE VIEW, all beside LOCK TABLES), and an earlier seqno may need those: the server then kills
+ * this session, and waits for its locks. So a killed session does not wait, nor does one in a
+ * deadlock with its LOCK TABLES (locked.h). False: the client's error is set, and an applier has
+ * toi, unless that is NULL because nothing is ordered yet. */
+static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_trx *toi)
+{
+    bool yields = false, deadlock = false;
+    int64_t waiter = 0;
+
+    ls_server_wait_begin();
+    while (!yields && (toi != NULL || atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY) &&
+           ls_monitor_wait(&p->apply_order, upto, ls_clock_us() + LS_LOCKED_CHECK_US, NULL, NULL) ==
+               LS_E_TIMEOUT) {
+        deadlock =
+            ls_locked_is_deadlock(p, toi != NULL ? toi->seqno : LS_LOCKED_UNORDERED, &waiter);
+        yields = (deadlock || ls_server_is_killed()) && (toi == NULL || hand_over(p, toi));
+    }
+    ls_server_wait_end();
+    if (!yields) {
+        return true;
+    }
+    enum ls_ddl_next fate = toi != NULL
+                                ? drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_YIELD})
+                                : LS_NEXT_SKIP;
+    if (fate == LS_NEXT_EXECUTE) {
+        ls_info(
+            "The client of the DDL statement with seqno %lld was killed while it waited for its "
+            "turn. The statement was already replicated: an applier executes it, as on all nodes",
+            (long long)toi->seqno);
+    }
+    fail_waiting(fate, deadlock ? waiter : 0);
     return false;
 }
 
-/* The other nodes have withdrawn it, or this node was cut off before its claim counted. An applier
- * skips it, which takes its GTID. WSREP_WARNING: it is to be ordered again. */
-static wsrep_status_t skip_unclaimed(struct ls_provider *p, const struct ls_trx *toi,
-                                     enum ls_clearance_state state)
-{
-    ls_ddl_mark_end(p);
-    if (!hand_over(p, toi)) { /* the connection has ended, and no node can execute it */
-        ls_monitor_pass(&p->commit_order, toi->seqno);
-        ls_monitor_pass(&p->apply_order, toi->seqno);
-    } else if (state == LS_CLEARANCE_SKIP) {
-        return WSREP_WARNING;
-    }
-    ls_server_fail_statement("This node has lost quorum. No node executes the statement");
-    return WSREP_CONN_FAIL;
-}
-
-/* A held statement that this node has not claimed. An applier skips it, which takes its GTID. */
-static wsrep_status_t withdraw(struct ls_provider *p, const struct ls_trx *toi)
-{
-    ls_clearance_say(p, toi->seqno, LS_WORD_SKIP, 0);
-    if (!hand_over(p, toi)) {
-        ls_monitor_pass(&p->commit_order, toi->seqno);
-        ls_monitor_pass(&p->apply_order, toi->seqno);
-    }
-    return WSREP_NOT_ALLOWED;
-}
-
+/* WSREP_WARNING: it was withdrawn, and is to be ordered again. */
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const struct request *r,
-                            wsrep_trx_meta_t *meta)
+                            int64_t sent_us, wsrep_trx_meta_t *meta)
 {
-    enum ls_clearance_state state = LS_CLEARANCE_OPEN;
+    const struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts), .sent_us = sent_us};
 
-    if (!wait_turn(p, toi)) {
+    if (!await_earlier(p, toi->seqno - 1, toi)) {
         return WSREP_NOT_ALLOWED;
     }
-    if (local.may_become_unsafe && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, NULL)) {
-        return withdraw(p, toi);
+    if (local.facts.may_become_unsafe &&
+        ls_unsafe_refuses(p, r->keys, r->key_count, r->action, NULL)) {
+        drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_YIELD});
+        leave_to_applier(p, toi);
+        return WSREP_NOT_ALLOWED;
     }
-    if (is_held() || local.repeat == LS_REPEAT_IF_UNCHANGED) {
-        ls_definitions_read(p->server.data_dir, local.note, local.note_size, &local.before);
-    }
-    ls_ddl_mark_begin(p, toi->seqno, ls_definitions_fingerprint(&local.before));
-    if (is_held() && !ls_held_begin(p, &local, toi->seqno, &state)) {
-        return skip_unclaimed(p, toi, state);
+    local.run.seqno = toi->seqno;
+    ls_ddl_run_prepare(p, &local.run, is_held());
+    enum ls_ddl_next next =
+        drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_ORIGIN_TURN, .turn = turn});
+    if (next != LS_NEXT_EXECUTE) {
+        ls_ddl_mark_end(p);
+        if (leave_to_applier(p, toi) && next == LS_NEXT_SKIP) {
+            return WSREP_WARNING;
+        }
+        ls_server_fail_statement("This node has lost quorum. No node executes the statement");
+        return WSREP_CONN_FAIL;
     }
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
-    if (!ls_refuse_drops_tables()) {
-        ls_replacements_meet(p, toi->seqno, local.note, local.note_size, false);
-    }
+    ls_ddl_run_begin(p, &local.run);
+    ls_accounts_begin_statement(local.run.events.ptr, local.run.events.len);
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
@@ -292,7 +285,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 
 static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
-    if (is_held() && !ls_held_catch_up(p)) {
+    /* The other nodes would wait for that too. */
+    if (is_held() && !await_earlier(p, atomic_load(&p->delivered_seqno), NULL)) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *toi = ls_trx_create(&p->client->tois, r->conn);
@@ -304,39 +298,55 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
         return WSREP_NOT_ALLOWED;
     }
     toi->conn = r->conn;
+    const int64_t sent_us = ls_clock_us();
     enum ls_rc rc = build(p, toi, r);
     if (rc == LS_OK) {
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
                                 WSREP_UNDEFINED_TRX_ID, LS_SUBMIT_UNTIL_SENT);
     }
-    wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, toi, r, meta)
-                                                                          : fail_start(p, toi, rc);
+    wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED
+                                ? enter(p, toi, r, sent_us, meta)
+                                : fail_start(p, toi, rc);
     if (status != WSREP_OK) {
         ls_trx_remove(&p->client->tois, toi);
     }
     return status;
 }
 
-static void forget_local(void)
+static void forget_local(struct ls_provider *p)
 {
     free(local.note);
-    local.note = NULL;
     free(local.shared_text);
-    local.shared_text = NULL;
+    local = (struct ls_local_toi){0};
+    if (delays_pause) {
+        delays_pause = false;
+        ls_gate_statement_end(p);
+    }
 }
 
-wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
-                            size_t keys_num, const wsrep_buf_t *action, size_t count,
-                            uint32_t flags, wsrep_trx_meta_t *meta)
+/* On a donor a statement waits for the backup (rule 37). Elsewhere a backup pauses the node, and
+ * waits for a statement that has its lock. False: the client's error is set. */
+static bool await_backup(struct ls_provider *p)
 {
-    struct ls_provider *p = ls_node_of(self);
-    const struct request r = {conn, keys, keys_num, action, count, flags};
+    if (ls_backup_lock_is_held()) {
+        delays_pause = ls_gate_statement_begin(p);
+        if (!delays_pause) {
+            ls_server_fail_statement("This node is being paused. No node executes the statement");
+            return false;
+        }
+    }
+    if (!ls_backup_hold_unordered(p)) {
+        ls_server_fail_statement(
+            "Killed while it waited for the backup of an SST. No node executes the statement");
+        return false;
+    }
+    return true;
+}
 
-    ls_submit_clear_meta(meta);
-    if ((flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0) {
-        ls_error_log("Non-blocking DDL (wsrep_OSU_method=NBO) is not supported. The statement was "
-                     "not executed. Use wsrep_OSU_method=TOI or RSU");
-        return WSREP_NOT_IMPLEMENTED;
+static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
+{
+    if (!await_backup(p)) {
+        return WSREP_NOT_ALLOWED;
     }
     if (atomic_load(&p->state.inconsistent)) {
         return WSREP_NODE_FAIL;
@@ -344,115 +354,116 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
     }
-    if (ls_trx_find(&p->client->tois, conn) != NULL) {
-        return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
-    }
     bool again = false;
-    if (count > 0 && ls_unsafe_refuses(p, keys, keys_num, action,
-                                       ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
+    if (r->action_count > 0 &&
+        ls_unsafe_refuses(p, r->keys, r->key_count, r->action,
+                          ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
         return WSREP_NOT_ALLOWED;
     }
-    ls_held_examine(p, keys, keys_num, &local);
-    if (again) {
-        local.may_become_unsafe = true;
-        local.flags = LS_WS_HELD | LS_WS_CLAIMS;
-    }
+    ls_evidence_before(p, r->keys, r->key_count, again, &local);
+    local.run.note = (wsrep_buf_t){local.note, local.note_size};
+    local.run.events = r->action_count > 0 ? r->action[0] : (wsrep_buf_t){"", 0};
     wsrep_status_t status =
-        ls_refuse_statement(keys, keys_num, is_held()) ? WSREP_NOT_ALLOWED : WSREP_WARNING;
+        ls_refuse_statement(r->keys, r->key_count, is_held()) ? WSREP_NOT_ALLOWED : WSREP_WARNING;
     while (status == WSREP_WARNING) {
-        status = order(p, &r, meta);
-    }
-    if (status != WSREP_OK) {
-        forget_local();
-    } else if (count > 0) {
-        ls_table_cache_begin_statement(action[0].ptr, action[0].len, local.note, local.note_size);
-        ls_accounts_begin_statement(action[0].ptr, action[0].len);
-        ls_compare_statement(p, meta->gtid.seqno, action[0].ptr, action[0].len, local.note,
-                             local.note_size);
+        status = order(p, r, meta);
     }
     return status;
 }
 
-/* An error that the server hides is still put to the vote if no applier can be expected to have it:
- * then this node alone has changed, or has not. */
-static void compare_outcome(struct ls_provider *p, int64_t seqno, unsigned code,
-                            const wsrep_buf_t *error)
+wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
+                            size_t keys_num, const wsrep_buf_t *action, size_t count,
+                            uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    enum ls_refusal refusal = ls_refusal_of(code);
-    bool passed = error != NULL && error->len > 0;
-    bool own = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && is_held()) ||
-               ls_server_kill_error() != 0;
-    char text[LS_VOTE_HIDDEN_SIZE];
-    wsrep_buf_t hidden = {text, ls_vote_hidden_text(code, text)};
+    struct ls_provider *p = ls_node_of(self);
 
-    if (code != 0) {
-        ls_outcome_failed(p, seqno, code, !passed && !own);
-    } else if (ls_held_may_have_cleared_error(p, &local)) {
-        ls_outcome_unknown(p, seqno);
-    } else if (!passed) {
-        ls_outcome_acknowledged(p, seqno);
-        ls_streams_statement_succeeded(&p->streams, seqno);
+    ls_submit_clear_meta(meta);
+    if ((flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0) {
+        ls_error_log("Non-blocking DDL (wsrep_OSU_method=NBO) is not supported. The statement was "
+                     "not executed. Use wsrep_OSU_method=TOI or RSU");
+        return WSREP_NOT_IMPLEMENTED;
     }
-    if (passed || own) {
-        /* A lost vote is logged. The client gets the statement's error. */
-        ls_votes_accept(p, &(struct ls_failure){.seqno = seqno,
-                                                .error = passed ? error : &hidden,
-                                                .statement = true});
+    if (ls_trx_find(&p->client->tois, conn) != NULL) {
+        return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    if (own && is_held() && atomic_load(&p->state.inconsistent)) {
+    wsrep_status_t status =
+        start(p, &(struct request){conn, keys, keys_num, action, count, flags}, meta);
+    local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
+    if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
+        ls_backup_hold_ordered(p, meta->gtid.seqno);
+    } else {
+        ls_backup_hold_end();
+        forget_local(p);
+    }
+    return status;
+}
+
+/* An error that the server hides is put to the vote too if no applier can be expected to have it:
+ * then this node alone has changed, or has not. A lost vote is logged. */
+static void vote(struct ls_provider *p, const struct ls_ddl_ending *e, const wsrep_buf_t *error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(e->error, text)};
+
+    ls_votes_accept(p, &(struct ls_failure){.seqno = local.run.seqno,
+                                            .error = e->passed ? error : &hidden,
+                                            .statement = true});
+    if ((e->refused || e->killed) && is_held() && atomic_load(&p->state.inconsistent)) {
         ls_server_close_connection(); /* its error would say that no node has changed */
     }
 }
 
-/* The other nodes begin a held statement only now. A client that turns to one of them next finds it
- * there, as it would any other statement. */
-static void await_appliers(struct ls_provider *p, int64_t seqno)
+/* The other nodes begin a held statement only at its end. A client that turns to one of them next
+ * finds it there, as it would any other statement. They are asked first, so that their answers take
+ * no round trip of their own. */
+static void follow_appliers(struct ls_provider *p, struct ls_engine *e, int64_t seqno)
 {
-    struct ls_engine *e = ls_node_use_engine(p);
-
-    if (e != NULL) {
-        ls_server_wait_begin();
-        ls_engine_await_applied_once(e, seqno);
-        ls_server_wait_end();
-        ls_node_drop_engine(p);
-    }
+    ls_server_wait_begin();
+    ls_engine_await_applied_once(e, seqno);
+    ls_server_wait_end();
+    ls_node_drop_engine(p);
 }
 
 wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
 {
     struct ls_provider *p = ls_node_of(self);
     struct ls_trx *toi = ls_trx_find(&p->client->tois, conn);
-    unsigned code = ls_session_error();
 
+    ls_backup_hold_end(); /* the server has stored the position */
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
-    code = ls_accounts_end_statement(code);
-    ls_table_cache_end_statement();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
-    if (!ls_refuse_drops_tables()) {
-        ls_replacements_meet(p, toi->seqno, local.note, local.note_size,
-                             ls_refusal_misses_table(code));
+    const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
+    struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;
+    if (e != NULL) {
+        ls_engine_ask_applied_once(e, toi->seqno);
     }
-    bool compares = !is_held() || ls_held_end(p, &local, toi->seqno, code);
-    if (compares) {
-        compare_outcome(p, toi->seqno, code, error);
-    } else {
-        ls_outcome_unknown(p, toi->seqno);
+    if (is_held()) {
+        ls_ddl_mark_hold(p, toi->seqno);
+    }
+    ls_server_wait_begin();
+    enum ls_ddl_next next = ls_ddl_run_end(p, &local.run, &ending);
+    ls_server_wait_end();
+    if (next == LS_NEXT_SUCCEEDED) {
+        ls_outcome_acknowledged(p, toi->seqno);
+    } else if (next == LS_NEXT_VOTE) {
+        vote(p, &ending, error);
     }
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
-    ls_monitor_pass(&p->commit_order, toi->seqno);
-    ls_monitor_pass(&p->apply_order, toi->seqno);
+    pass(p, toi->seqno);
     ls_votes_applied(p);
-    ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
+    if (local.run.marked) {
+        ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
+    }
     ls_progress_committed(p, toi->seqno);
-    if (compares && is_held()) {
-        await_appliers(p, toi->seqno);
+    if (e != NULL) {
+        follow_appliers(p, e, toi->seqno);
     }
     ls_trx_remove(&p->client->tois, toi);
-    forget_local();
+    forget_local(p);
     return WSREP_OK;
 }

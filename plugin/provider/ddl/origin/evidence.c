@@ -1,0 +1,90 @@
+/* See evidence.h. */
+#include "plugin/provider/ddl/origin/evidence.h"
+
+#include "plugin/provider/ddl/rules/old_formats.h"
+#include "plugin/provider/mariadb/accounts.h"
+#include "plugin/provider/mariadb/refusals.h"
+#include "plugin/provider/mariadb/refuse.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+static bool may_use_sequences(const struct ls_provider *p, const struct ls_local_toi *t)
+{
+    struct ls_definitions d;
+
+    ls_definitions_read(p->server.data_dir, t->note, t->note_size, &d);
+    return !d.known || d.uses_sequences || ls_refuse_names_sequence();
+}
+
+void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+                        bool may_become_unsafe, struct ls_local_toi *t)
+{
+    const enum ls_command command = ls_session_command();
+    const unsigned format = ls_node_format(p);
+    struct ls_ddl_facts *f = &t->facts;
+
+    *t = (struct ls_local_toi){.facts = {.command = command,
+                                         .under_lock_tables = ls_server_holds_table_locks(),
+                                         .may_become_unsafe = may_become_unsafe},
+                               .statement = ls_session_statement()};
+    if (command == LS_COMMAND_ALTER_TABLE) {
+        t->shared_text = format >= LS_FORMAT_OUTCOMES ? ls_session_shared_text() : NULL;
+        f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
+        f->names_second_table = ls_refuse_checks_other_table();
+        f->exchanges = ls_refuse_exchanges();
+    }
+    if (command != LS_COMMAND_UNKNOWN) {
+        t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
+    }
+    f->may_use_sequence =
+        (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
+         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) &&
+        may_use_sequences(p, t);
+    t->flags = ls_ddl_flags_of_format(format) & (ls_ddl_needs_holding(f) ? ~0U : LS_WS_PROMPT);
+}
+
+static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls_local_toi *t)
+{
+    const struct ls_definitions *before = &t->run.before;
+    struct ls_definitions now;
+    char drop[LS_DROP_TEXT_SIZE];
+
+    if (ls_accounts_may_have_changed() ||
+        (t->facts.command == LS_COMMAND_ROWS && ls_session_may_have_changed_rows(t->statement))) {
+        return LS_CHANGE_UNKNOWN;
+    }
+    ls_definitions_read(p->server.data_dir, t->note, t->note_size, &now);
+    if (!before->known || !now.known || before->others != now.others) {
+        return LS_CHANGE_UNKNOWN;
+    }
+    if (before->first == now.first) {
+        return LS_CHANGE_NOTHING;
+    }
+    return t->facts.command == LS_COMMAND_CREATE_TABLE && before->first_exists &&
+                   !now.first_exists && ls_note_drop_text(t->note, t->note_size, drop)
+               ? LS_CHANGE_DROPPED
+               : LS_CHANGE_UNKNOWN;
+}
+
+/* An applier sees some errors that the server clears (mariadb/hidden_error.h). */
+static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_local_toi *t)
+{
+    return t->facts.command == LS_COMMAND_MAINTAIN ||
+           (t->facts.command == LS_COMMAND_ALTER_TABLE && !t->run.before.first_exists &&
+            change_of(p, t) == LS_CHANGE_NOTHING);
+}
+
+struct ls_ddl_ending ls_evidence_after(const struct ls_provider *p, const struct ls_local_toi *t,
+                                       const wsrep_buf_t *error)
+{
+    struct ls_ddl_ending e = {.error = ls_accounts_end_statement(ls_session_error()),
+                              .passed = error != NULL && error->len > 0,
+                              .killed = ls_server_kill_error() != 0};
+    enum ls_refusal refusal = ls_refusal_of(e.error);
+    bool held = (t->flags & LS_WS_HELD) != 0;
+
+    e.refused = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && held);
+    e.change = e.refused && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+    e.unsure = e.error == 0 && may_have_cleared_error(p, t);
+    return e;
+}

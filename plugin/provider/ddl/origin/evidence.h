@@ -1,0 +1,24 @@
+/* Asks the server what rules/facts.h and rules/step.h need to know about the TOI statement of this
+ * thread's connection: once before it is ordered, and once when it has ended. */
+#ifndef LS_PROVIDER_DDL_ORIGIN_EVIDENCE_H
+#define LS_PROVIDER_DDL_ORIGIN_EVIDENCE_H
+
+#include "plugin/provider/ddl/driver.h"
+
+struct ls_local_toi {
+    struct ls_ddl_facts facts;
+    const void *statement; /* only to be compared */
+    uint32_t flags;        /* for its write-set */
+    void *note;            /* for free(); NULL: the server does not expose its command */
+    size_t note_size;
+    char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
+    struct ls_ddl_run run;
+};
+
+void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+                        bool may_become_unsafe, struct ls_local_toi *t);
+/* error: what the server has passed to the provider. */
+struct ls_ddl_ending ls_evidence_after(const struct ls_provider *p, const struct ls_local_toi *t,
+                                       const wsrep_buf_t *error);
+
+#endif

@@ -1,0 +1,338 @@
+/* See step.h. */
+#include "plugin/provider/ddl/rules/step.h"
+
+#include "plugin/provider/ddl/rules/old_formats.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool has(const struct ls_ddl *d, uint32_t flag)
+{
+    return (d->flags & flag) != 0;
+}
+
+static bool is_decided(const struct ls_ddl *d)
+{
+    return d->state > LS_CLEARANCE_CLAIMED;
+}
+
+static bool is_contradicted(const struct ls_ddl *d)
+{
+    return d->matches != (d->state < LS_CLEARANCE_EXECUTE ? d->state : LS_CLEARANCE_EXECUTE);
+}
+
+static void say(struct ls_ddl *d, enum ls_clearance_word word)
+{
+    d->due_us = d->says == word ? d->due_us : 0;
+    d->says = word;
+}
+
+static enum ls_ddl_next decision(const struct ls_ddl *d)
+{
+    return !is_decided(d)                  ? LS_NEXT_WAIT
+           : d->state == LS_CLEARANCE_SKIP ? LS_NEXT_SKIP
+           : d->state == LS_CLEARANCE_DROP ? LS_NEXT_DROP
+                                           : LS_NEXT_EXECUTE;
+}
+
+struct ls_ddl ls_ddl_of(const struct ls_entry *e, uint32_t flags, bool own, int64_t now_us)
+{
+    return (struct ls_ddl){.seqno = e->seqno,
+                           .index = e->index,
+                           .origin = e->sub.origin,
+                           .incarnation = e->sub.incarnation,
+                           .flags = flags,
+                           .own = own,
+                           .state =
+                               (flags & LS_WS_HELD) != 0 ? LS_CLEARANCE_OPEN : LS_CLEARANCE_EXECUTE,
+                           .since_us = now_us,
+                           .says = LS_WORD_NONE};
+}
+
+/* ---- its turn ---- */
+
+/* A statement that has only just been sent needs no claim: no node withdraws it that early. */
+static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    bool prompt = d->state == LS_CLEARANCE_OPEN && d->says == LS_WORD_NONE && ev->members != NULL &&
+                  ev->now_us - ev->turn.sent_us < LS_DDL_LATE_US;
+
+    if (!has(d, LS_WS_HELD) || d->state == LS_CLEARANCE_CLAIMED ||
+        (has(d, LS_WS_PROMPT) ? prompt : ls_ddl_old_begins_unclaimed(d->flags))) {
+        d->stage = LS_STAGE_RUNNING;
+        d->since_us = ev->now_us;
+        d->for_client = d->executes = true;
+        d->may_be_long = has(d, LS_WS_PROMPT) && ev->turn.repeat == LS_REPEAT_IF_UNCHANGED;
+        return LS_NEXT_EXECUTE;
+    }
+    d->stage = LS_STAGE_CLAIMING;
+    bool waits = !is_decided(d) && ev->members != NULL;
+    say(d, waits ? LS_WORD_CLAIM : LS_WORD_SKIP);
+    return waits ? LS_NEXT_WAIT : is_decided(d) ? LS_NEXT_SKIP : LS_NEXT_CUT_OFF;
+}
+
+/* A held statement is skipped, because its server has not checked it. */
+static enum ls_ddl_next yield(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    say(d, LS_WORD_SKIP);
+    if (is_decided(d)) {
+        return decision(d);
+    }
+    if (!ls_ddl_old_begins_unclaimed(d->flags)) {
+        return LS_NEXT_SKIP;
+    }
+    return ev->members != NULL ? LS_NEXT_WAIT : LS_NEXT_CUT_OFF;
+}
+
+/* The log arbitrates between "abandon" and the "finish" for which an origin waits. A write-set that
+ * has seen the statement may depend on it. */
+static enum ls_ddl_next resume(struct ls_ddl *d, const struct ls_ddl_turn *t)
+{
+    if (t->repeat != LS_REPEAT_IF_UNCHANGED) {
+        return t->repeat == LS_REPEAT_ALWAYS ? LS_NEXT_EXECUTE : LS_NEXT_OMIT;
+    }
+    if (t->before == LS_FINGERPRINT_NONE || t->before != t->now) {
+        return LS_NEXT_OMIT;
+    }
+    if (has(d, LS_WS_PROMPT) && d->state < LS_CLEARANCE_FINISHED) {
+        say(d, LS_WORD_ABANDON);
+        return LS_NEXT_WAIT;
+    }
+    return d->state == LS_CLEARANCE_ABANDONED && t->seen_upto < d->seqno ? LS_NEXT_ABANDON
+                                                                         : LS_NEXT_EXECUTE;
+}
+
+static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    enum ls_ddl_next next = decision(d);
+
+    /* A stalled origin is waited for once, however many statements it has ordered. */
+    if (d->stage != LS_STAGE_AWAITING &&
+        (d->state != LS_CLEARANCE_OPEN || ls_ddl_old_begins_unclaimed(d->flags))) {
+        d->since_us = ev->now_us;
+    }
+    next = next == LS_NEXT_EXECUTE && ev->turn.again ? resume(d, &ev->turn) : next;
+    d->stage = next == LS_NEXT_WAIT ? LS_STAGE_AWAITING : LS_STAGE_RUNNING;
+    d->executes = next == LS_NEXT_EXECUTE && !ev->turn.again;
+    return next;
+}
+
+/* ---- its end ---- */
+
+/* "Execute" stands if it was said while the statement ran. */
+static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
+{
+    bool refused = e->refused && d->says != LS_WORD_EXECUTE && d->says != LS_WORD_LONG &&
+                   d->state < LS_CLEARANCE_EXECUTE;
+    bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CLAIMS);
+    enum ls_clearance_word word = !refused  ? LS_WORD_EXECUTE
+                                  : dropped ? LS_WORD_DROP
+                                            : LS_WORD_SKIP;
+
+    d->matches = ls_clearance_next(LS_CLEARANCE_OPEN, word);
+    say(d, d->says == LS_WORD_LONG ? LS_WORD_FINISH : word);
+}
+
+/* If the origin was refused after some change, no other node can do what it has done. It loses the
+ * vote on its error, and takes an SST. If it has the only data it wins, and later nodes lose. */
+static enum ls_ddl_next outcome(const struct ls_ddl *d, const struct ls_ddl_ending *e)
+{
+    if (d->for_client && (d->matches == LS_CLEARANCE_DROP ||
+                          (d->matches == LS_CLEARANCE_SKIP && e->change == LS_CHANGE_NOTHING))) {
+        return LS_NEXT_UNKNOWN;
+    }
+    if (e->passed || e->refused || e->killed) {
+        return d->executes ? LS_NEXT_VOTE : LS_NEXT_UNKNOWN;
+    }
+    if (e->error != 0 && d->executes) {
+        return LS_NEXT_REPORT;
+    }
+    return d->executes && !e->unsure ? LS_NEXT_SUCCEEDED : LS_NEXT_UNKNOWN;
+}
+
+static void end(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls_ddl_actions *out)
+{
+    if (d->for_client && d->stage == LS_STAGE_RUNNING) {
+        report(d, &ev->ending);
+    }
+    d->stage = LS_STAGE_REPORTED;
+    bool unfinished = d->says == LS_WORD_FINISH && d->state != LS_CLEARANCE_FINISHED;
+    if (d->for_client && ev->members != NULL &&
+        (!is_decided(d) || (unfinished && d->state != LS_CLEARANCE_ABANDONED))) {
+        return;
+    }
+    d->stage = LS_STAGE_ENDED;
+    if (d->for_client) {
+        d->left_open = !is_decided(d);
+        out->releases = has(d, LS_WS_HELD) && is_decided(d);
+        out->leaves = is_decided(d) && is_contradicted(d);
+        /* Where only the origin can say "execute", a refusal without a change is certain. */
+        bool harmless = d->state == LS_CLEARANCE_SKIP ||
+                        (d->left_open && d->matches == LS_CLEARANCE_SKIP && has(d, LS_WS_CLAIMS) &&
+                         ev->ending.change == LS_CHANGE_NOTHING);
+        out->closes = unfinished || (is_contradicted(d) && !(ev->ending.refused && harmless));
+    }
+    out->next = out->leaves ? LS_NEXT_UNKNOWN : outcome(d, &ev->ending);
+}
+
+/* ---- words ---- */
+
+static void take_word(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls_ddl_actions *out)
+{
+    enum ls_clearance_state next = ls_clearance_next(d->state, ev->word);
+
+    if (next != d->state && d->stage != LS_STAGE_RUNNING) {
+        d->since_us = ev->now_us;
+    }
+    d->state = next;
+    if (d->left_open && is_decided(d)) {
+        d->left_open = false;
+        out->releases = true;
+        out->leaves = is_contradicted(d);
+    }
+}
+
+/* What a node says of a statement that it has not begun. Only the origin knows that nothing has
+ * begun there either. So another node that ends the wait may cost the origin an SST, and does that
+ * only when the origin is gone, or has been silent for much longer than any hiccup. */
+static enum ls_clearance_word impatient_word(const struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    const struct ls_member *m = ls_config_find(ev->members, &d->origin);
+    bool gone = m == NULL || m->incarnation != d->incarnation;
+    int64_t waited_us = gone ? INT64_MAX : ev->now_us - d->since_us;
+
+    if (d->state != LS_CLEARANCE_OPEN) {
+        return waited_us >= LS_DDL_PATIENCE_US ? LS_WORD_SKIP : LS_WORD_NONE;
+    }
+    if (!has(d, LS_WS_PROMPT)) {
+        return d->stage == LS_STAGE_AWAITING ? ls_ddl_old_word(d->flags, waited_us) : LS_WORD_NONE;
+    }
+    return waited_us >= (d->own ? LS_DDL_LATE_US : LS_DDL_PATIENCE_US) ? LS_WORD_WITHDRAW
+                                                                       : LS_WORD_NONE;
+}
+
+static enum ls_clearance_word due_word(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    int64_t running_us =
+        d->for_client && d->stage == LS_STAGE_RUNNING ? ev->now_us - d->since_us : 0;
+    bool late = d->stage == LS_STAGE_QUEUED && d->own && ev->members->count > 1;
+
+    if (!is_decided(d) && running_us >= LS_DDL_RUNNING_US) {
+        say(d, LS_WORD_EXECUTE);
+    } else if (d->state == LS_CLEARANCE_EXECUTE && d->may_be_long && running_us >= LS_DDL_LONG_US) {
+        say(d, LS_WORD_LONG);
+    } else if (d->state == LS_CLEARANCE_LONG && d->executes && d->stage > LS_STAGE_RUNNING) {
+        say(d, LS_WORD_FINISH);
+    } else if (!is_decided(d) && d->says != LS_WORD_SKIP &&
+               (late || d->stage == LS_STAGE_AWAITING)) {
+        enum ls_clearance_word word = impatient_word(d, ev);
+        /* The origin must remember that it has withdrawn a statement. */
+        say(d, word == LS_WORD_NONE && late ? d->says : word);
+    }
+    if (d->due_us > ev->now_us || ls_clearance_next(d->state, d->says) == d->state) {
+        return LS_WORD_NONE;
+    }
+    d->due_us = ev->now_us + LS_DDL_REPEAT_US;
+    return d->says;
+}
+
+struct ls_ddl_actions ls_ddl_step(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    struct ls_ddl_actions out = {.next = LS_NEXT_WAIT, .says = LS_WORD_NONE};
+
+    switch (ev->type) {
+    case LS_DDL_TICK:
+        break;
+    case LS_DDL_WORD:
+        take_word(d, ev, &out);
+        break;
+    case LS_DDL_ORIGIN_TURN:
+        out.next = origin_turn(d, ev);
+        break;
+    case LS_DDL_YIELD:
+        out.next = yield(d, ev);
+        break;
+    case LS_DDL_APPLIER_TURN:
+        out.next = applier_turn(d, ev);
+        break;
+    case LS_DDL_END:
+        end(d, ev, &out);
+        break;
+    }
+    if (ev->members != NULL) {
+        out.says = due_word(d, ev);
+    } else {
+        d->since_us = ev->now_us; /* no node can speak meanwhile */
+    }
+    return out;
+}
+
+/* ---- the records of a node ---- */
+
+void ls_ddls_clear(struct ls_ddls *all)
+{
+    free(all->at);
+    *all = (struct ls_ddls){0};
+}
+
+/* The first record at or above the seqno. */
+static size_t place_of(const struct ls_ddls *all, int64_t seqno)
+{
+    size_t low = 0, high = all->count;
+
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        low = all->at[middle].seqno < seqno ? middle + 1 : low;
+        high = all->at[middle].seqno < seqno ? high : middle;
+    }
+    return low;
+}
+
+struct ls_ddl *ls_ddls_find(const struct ls_ddls *all, int64_t seqno)
+{
+    size_t i = place_of(all, seqno);
+
+    return i < all->count && all->at[i].seqno == seqno ? &all->at[i] : NULL;
+}
+
+static void make_room(struct ls_ddls *all, int64_t applied)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (all->at[i].seqno >= applied - LS_DDL_KEPT || all->at[i].left_open) {
+            all->at[kept++] = all->at[i];
+        }
+    }
+    all->count = kept;
+    all->capacity = 2 * kept + 8;
+    all->at = realloc(all->at, all->capacity * sizeof(*all->at));
+    LS_ASSERT(all->at != NULL);
+}
+
+/* After an SST from another cluster state a seqno can come a second time. */
+struct ls_ddl *ls_ddls_add(struct ls_ddls *all, struct ls_ddl d, int64_t applied)
+{
+    if (all->count == all->capacity) {
+        make_room(all, applied);
+    }
+    size_t i = place_of(all, d.seqno);
+    if (i == all->count || all->at[i].seqno != d.seqno) {
+        memmove(&all->at[i + 1], &all->at[i], (all->count++ - i) * sizeof(d));
+    }
+    all->at[i] = d;
+    return &all->at[i];
+}
+
+void ls_ddls_note_time(struct ls_ddls *all, int64_t now_us, bool is_tick)
+{
+    bool stalled = all->tick_us != 0 && now_us - all->tick_us > LS_DDL_STALL_US;
+
+    for (size_t i = 0; stalled && i < all->count; i++) {
+        all->at[i].since_us = now_us;
+    }
+    all->tick_us = is_tick ? now_us : all->tick_us;
+}
