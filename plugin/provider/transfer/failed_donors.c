@@ -71,10 +71,10 @@ void ls_failed_donors_clear(struct ls_provider *p)
     ls_file_unlink(path_of(p, path), NULL);
 }
 
-/* The member that wsrep_sst_donor leads to, without those that have failed or have a mismatch;
- * either list may be NULL. LS_E_BUSY: it is not ready yet. */
+/* The member that wsrep_sst_donor leads to, without those that have failed, have a mismatch or, if
+ * `equal`, a definition that differs; either list may be NULL. LS_E_BUSY: it is not ready yet. */
 static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_donors *failed,
-                         const struct ls_mismatches *mismatches, const char **name)
+                         const struct ls_mismatches *mismatches, bool equal, const char **name)
 {
     struct ls_sst_request r = {.joiner = p->cluster.self};
     struct ls_config c = p->cluster.config;
@@ -85,8 +85,8 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_don
     for (uint32_t i = 0; i < c.count; i++) {
         struct ls_member *m = &c.members[i];
         m->no_data |= (failed != NULL && has_failed(failed, &m->id)) ||
-                      (mismatches != NULL &&
-                       (ls_mismatches_lists(mismatches, m->name) || ls_compare_names(p, m)));
+                      (mismatches != NULL && ls_mismatches_lists(mismatches, m->name)) ||
+                      (equal && ls_compare_names(p, m));
     }
     if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) != LS_OK) {
         for (uint32_t i = 0; i < c.count; i++) {
@@ -110,7 +110,7 @@ enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t 
     if (f->count == 0) {
         return LS_OK;
     }
-    enum ls_rc rc = choose(p, f, NULL, &name);
+    enum ls_rc rc = choose(p, f, NULL, false, &name);
     if (rc == LS_OK) {
         snprintf(out, size, "%s,%s", name, p->transfer->donor_list);
     }
@@ -129,8 +129,9 @@ enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *
     if (!any) {
         return LS_OK;
     }
-    enum ls_rc rc = choose(p, &p->transfer->failed, mismatches, &name);
-    rc = rc != LS_E_NOTFOUND ? rc : choose(p, NULL, mismatches, &name);
+    enum ls_rc rc = choose(p, &p->transfer->failed, mismatches, true, &name);
+    rc = rc != LS_E_NOTFOUND ? rc : choose(p, &p->transfer->failed, mismatches, false, &name);
+    rc = rc != LS_E_NOTFOUND ? rc : choose(p, NULL, mismatches, false, &name);
     if (rc != LS_E_NOTFOUND) {
         snprintf(list, size, "%s", name);
         return rc;
