@@ -277,16 +277,18 @@ static void take_noted(const struct scan *s, enum ls_object_kind kind)
 
 /* ---- statements ---- */
 
-/* Moves behind the word that names the kind. A definer's names may be the same words. */
-static void seek_kind(struct scan *s, const char *kind)
+/* Moves behind the word that names the kind. A definer's names may be the same words. grants: the
+ * server may give the definer privileges on the object (automatic_sp_privileges). */
+static void seek_kind(struct scan *s, const char *kind, bool grants)
 {
-    char name[LS_OBJECT_NAME_SIZE];
+    char user[LS_OBJECT_NAME_SIZE], host[LS_OBJECT_SCOPE_SIZE];
 
     while (s->token.kind != LS_SQL_END && !skip(s, WORDS(kind))) {
         if (!skip(s, WORDS("DEFINER"))) {
             advance(s, s->token.size);
-        } else if (skip(s, WORDS("=")) && take_name(s, name, sizeof(name)) && skip(s, WORDS("@"))) {
-            (void)take_host(s, name);
+        } else if (skip(s, WORDS("=")) && take_name(s, user, sizeof(user)) && skip(s, WORDS("@")) &&
+                   take_host(s, host) && grants) {
+            found(s, LS_OBJECT_ACCOUNT, host, user);
         }
     }
 }
@@ -305,7 +307,7 @@ static void take_definition(struct scan *s, const struct ls_statement_subject *s
         take_noted(s, LS_OBJECT_TRIGGERS);
         return;
     }
-    seek_kind(s, kind);
+    seek_kind(s, kind, strcmp(kind, "PROCEDURE") == 0 || strcmp(kind, "FUNCTION") == 0);
     if (strcmp(kind, "VIEW") == 0) {
         do {
             take_qualified(s, LS_OBJECT_TABLE);

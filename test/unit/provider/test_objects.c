@@ -65,6 +65,7 @@ static void test_names_in_the_text(void **state)
     check("CREATE DATABASE /*!32312 IF NOT EXISTS*/ `e`", "database e");
     check("ALTER SCHEMA CHARACTER SET latin1", "database d");
     check("CREATE OR REPLACE AGGREGATE FUNCTION f RETURNS INT SONAME 'x'", "routine d.f");
+    check("CREATE DEFINER=`a`@`h` PROCEDURE `p`() DO 1", "account a@h; routine d.p");
     check("DROP PACKAGE BODY IF EXISTS e.g", "routine e.g");
     check("ALTER EVENT a RENAME TO e.b DO RENAME TABLE x TO y", "event d.a; event e.b");
     check("CREATE EVENT a ON SCHEDULE EVERY 1 DAY DO RENAME TABLE x TO y", "event d.a");
