@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -198,4 +199,18 @@ void ls_listen_answer(int connection, const char *text, size_t size)
 void ls_listen_break(int connection)
 {
     shutdown(connection, SHUT_RDWR);
+}
+
+/* Probes are sent only while nothing is in flight; the last option covers the other case. A failure
+ * leaves the system's much longer times. */
+void ls_listen_keep_alive(int connection)
+{
+    static const int options[][3] = {{SOL_SOCKET, SO_KEEPALIVE, 1},
+                                     {IPPROTO_TCP, TCP_KEEPIDLE, 10},
+                                     {IPPROTO_TCP, TCP_KEEPINTVL, 5},
+                                     {IPPROTO_TCP, TCP_USER_TIMEOUT, 30000}};
+
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+        (void)setsockopt(connection, options[i][0], options[i][1], &options[i][2], sizeof(int));
+    }
 }

@@ -31,6 +31,10 @@ int ls_listen_accept(int fd, int timeout_ms);
 /* Sends the text to a fresh connection, as far as it takes it at once, and closes it. */
 void ls_listen_answer(int connection, const char *text, size_t size);
 
+/* Makes a library's TCP connection fail within half a minute if the peer's machine vanishes. A peer
+ * that is merely slow to answer keeps it. */
+void ls_listen_keep_alive(int connection);
+
 /* Shuts down a connection that another thread or library owns and will close. */
 void ls_listen_break(int connection);
 

@@ -28,6 +28,8 @@ enum ls_service_signal {
 /* Blocks these signals and starts the thread that takes them; PIPE is ignored. fn runs there. */
 enum ls_rc ls_service_signals_start(void (*fn)(void *ctx, enum ls_service_signal signal), void *ctx,
                                     struct ls_error *err);
+/* The process was started with HUP ignored, as by nohup. fn gets that signal all the same. */
+bool ls_service_ignores_hangup(void);
 
 /* ---- background ---- */
 

@@ -48,3 +48,10 @@ enum ls_rc ls_service_signals_start(void (*fn)(void *ctx, enum ls_service_signal
     }
     return LS_OK; /* it ends with the process */
 }
+
+bool ls_service_ignores_hangup(void)
+{
+    struct sigaction action;
+
+    return sigaction(SIGHUP, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
+}

@@ -42,14 +42,25 @@ bool ls_ctl_sleep(int64_t us)
     return !ls_ctl_interrupted();
 }
 
+/* A closed terminal sends SIGHUP twice, from the shell and from the kernel, and the end of a login
+ * session may add SIGTERM. None of that is a user who insists. */
 static void on_signal(void *ctx, enum ls_service_signal signal)
 {
+    static bool asked_to_end;
     int64_t deadline = ls_clock_us() + GRACE_US;
+    bool hangup = signal == LS_SERVICE_RELOAD;
 
-    if (atomic_exchange(&interrupted, true) || atomic_load(&exits_at_once)) {
+    if (hangup && ls_service_ignores_hangup()) {
+        return;
+    }
+    if ((!hangup && asked_to_end) || atomic_load(&exits_at_once)) {
         ls_terminal_restore();
         fputc('\n', stderr);
         _Exit(LS_CTL_STOPPED);
+    }
+    asked_to_end = asked_to_end || !hangup;
+    if (atomic_exchange(&interrupted, true)) {
+        return;
     }
     ls_mutex_lock(&lock);
     for (struct ls_ctl_guard *g = guards; g != NULL; g = g->next) {

@@ -2,7 +2,8 @@
  *
  * The first signal only sets a flag: a command checks it in its loops, cleans up and returns
  * LS_CTL_STOPPED. A query in flight gets one more second, then its connection is broken; queries
- * that begin later run as usual. The second signal exits at once. */
+ * that begin later run as usual. A second Ctrl-C or SIGTERM exits at once. SIGHUP never does, and
+ * under nohup it does nothing. */
 #ifndef LS_CTL_INTERRUPT_H
 #define LS_CTL_INTERRUPT_H
 

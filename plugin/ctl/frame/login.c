@@ -9,6 +9,7 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/listen.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
 #include "wsrep/service/sql_login.h"
@@ -238,6 +239,9 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
     if (mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
                            account->user, account->password, NULL, to != NULL ? to->port : 0,
                            to == NULL ? a->address : NULL, 0) != NULL) {
+        if (to != NULL) {
+            ls_listen_keep_alive((int)mysql_get_socket(mysql));
+        }
         a->mysql = mysql;
         return 0;
     }

@@ -32,7 +32,8 @@ static const char introduction[] =
     "    password = secret\n\n"
     "A TIME is in seconds, or ends with `ms`, `s`, `m`, `h` or `d`. Colours appear only on a "
     "terminal, and not if `NO_COLOR` is set. Control characters and bytes that are not UTF-8 are "
-    "printed as `\\xNN`. After Ctrl-C a command cleans up; a second Ctrl-C ends it at once.";
+    "printed as `\\xNN`. After Ctrl-C a command cleans up; a second Ctrl-C ends it at once. "
+    "When its terminal is closed it cleans up too, and under `nohup` it goes on.";
 
 static const char exit_codes[] =
     "- `0`: success.\n"
