@@ -32,13 +32,15 @@ is_copying() {
     [ "$(ask "$1" "SELECT phase FROM t.$(our_tables "$1" _job) WHERE id = 1" 2>/dev/null)" = copy ] && [ "$(shadow_rows "$1")" -gt 0 ]
 }
 
-# alter_launch NODE ARG...: in the background. One at a time; ALTER_USER is its account.
+# alter_launch NODE ARG...: in the background. One at a time; ALTER_USER is its account, and ALTER_UNDER
+# a program that runs it.
 alter_launch() {
     local node=$1
     shift
     : >"$LS_WORK/alter.out" # or a check could read the last run's
     : >"$LS_WORK/alter.err"
-    setsid env --default-signal=INT ${STOP_BEFORE:+LD_PRELOAD="$(tool_preload "$LS_WORK/stop_before.so")"} "$(ctl_program)" \
+    ${LS_SPACE[$node]:+nsenter "--net=/run/netns/${LS_SPACE[$node]}"} setsid env --default-signal=INT,HUP \
+        ${STOP_BEFORE:+LD_PRELOAD="$(tool_preload "$LS_WORK/stop_before.so")"} ${ALTER_UNDER:+"$ALTER_UNDER"} "$(ctl_program)" \
         --no-defaults --user="${ALTER_USER:-app}" --socket="$(node_dir "$node")/sock" \
         alter "$@" </dev/null >"$LS_WORK/alter.out" 2>"$LS_WORK/alter.err" 9>&- &
     LS_PID[alter]=$!
@@ -55,6 +57,12 @@ alter_until() {
     alter_is_stopped || { cat "$LS_WORK/alter.out" "$LS_WORK/alter.err" && return 1; }
 }
 alter_is_stopped() { grep -qs '^State:.T' "/proc/${LS_PID[alter]}/status"; }
+
+# no_change_open NODE...
+no_change_open() {
+    local i
+    for i in "$@"; do is_silent status "$i" wsrep_schema_change >/dev/null || return 1; done
+}
 
 alter_signal() { kill "-$1" "${LS_PID[alter]}"; }
 alter_says() { grep -qE -- "$1" "$LS_WORK/alter.out" "$LS_WORK/alter.err"; }

@@ -4,6 +4,7 @@
 #include "wsrep/base/hash.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -169,6 +170,11 @@ bool ls_listen_is_claimed(const char *kind, const char *name)
 
     ls_listen_close(fd);
     return fd >= 0;
+}
+
+int ls_listen_duplicate(int fd)
+{
+    return fcntl(fd, F_DUPFD_CLOEXEC, 0);
 }
 
 void ls_listen_close(int fd)

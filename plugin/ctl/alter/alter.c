@@ -9,7 +9,9 @@
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/shadow.h"
 #include "plugin/ctl/alter/triggers.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
 
@@ -277,7 +279,12 @@ static void print_local_plan(const struct alter *a)
         print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
-    ls_ctl_say(LS_CTL_PLAIN, "A node that is down or restarts meanwhile will need an SST");
+    ls_ctl_say(LS_CTL_PLAIN, "%s",
+               ls_alter_format(a->run.node) >= LS_ALTER_FORMAT_SETTLES
+                   ? "A node that is down makes the change in its IST. One that restarts "
+                     "meanwhile will need an SST"
+                   : "Below cluster format 5, a node that is down or restarts meanwhile will need "
+                     "an SST");
 }
 
 static bool run_local(struct alter *a)
@@ -315,7 +322,7 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
         return false;
     }
     ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
-               a->local.changed ? "most nodes had made it already, so it stands"
+               a->local.changed ? "it had been made already, so it stands"
                                 : "the definition is unchanged");
     if (!a->local.changed) {
         ls_ctl_warn("if it was a plain rebuild, only some nodes may have made it: run it again");
@@ -323,11 +330,25 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
     return true;
 }
 
-/* The options of a copy ask for one, and so does an earlier copy that could be resumed. */
+static bool would_strand_node(const struct ls_alter_run *r)
+{
+    json_t *missing = ls_ctl_missing(&r->cluster);
+    int64_t format = ls_alter_format(r->node);
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        found = found || !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
+    }
+    json_decref(missing);
+    return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;
+}
+
+/* The options of a copy ask for one, and so does an earlier copy that could be resumed. A node that
+ * is down can follow a copy by IST at any cluster format. */
 static bool run_slow(struct alter *a)
 {
     bool copy_first = chunk_us != CHUNK_US || chunk_rows > 0 || pause_us > 0 ||
-                      (a->job.owned && is_same_change(a));
+                      (a->job.owned && is_same_change(a)) || would_strand_node(&a->run);
 
     if (a->only == LS_ALTER_BY_INSTANT) {
         return ls_alter_stop(
@@ -348,7 +369,17 @@ static bool work(struct alter *a)
     }
     struct ls_alter_open open = ls_alter_open_of(r, r->node);
     if (open.seqno != 0 && open.ours) {
-        return take_over_local(a, &open);
+        bool ok = take_over_local(a, &open);
+        if (!ok || cancel || ls_ctl_common.dry_run || a->local.changed) {
+            return ok;
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "The change of an earlier run has ended; starting again");
+        ls_alter_local_free(&a->local);
+        a->local = (struct ls_alter_local){.run = r};
+        a->resumed = false;
+        if (!ls_alter_nodes_refresh(r)) {
+            return false;
+        }
     }
     if (!ls_alter_job_has_remains(r, &a->remains)) {
         return false;
@@ -440,6 +471,11 @@ static const char *state_text(const struct alter *a)
 {
     if (a->run.end == LS_ALTER_REPLACED) {
         return "This run has left the table to it";
+    }
+    if (a->local.began && a->local.open && a->local.settles) {
+        return "The cluster ends the change by itself once its statements have ended: all nodes get "
+               "it if one has made it. Run the same command again to wait for that, or with "
+               "--cancel to end it now";
     }
     if (a->local.began && a->local.open) {
         return "The change is still open, unless another run has ended it. Run the same command "
@@ -596,8 +632,8 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
         "\n"
-        "After Ctrl-C or a crash the table is whole. The same command, on any node, finishes the "
-        "change, and `--cancel` ends it. Only one run at a time works on a table.\n"
+        "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. The "
+        "same command, on any node, finishes the change, and `--cancel` ends it. Only one run at a time works on a table.\n"
         "\n"
         "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
         "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "

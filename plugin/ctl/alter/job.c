@@ -351,7 +351,7 @@ static bool sweep_node(struct ls_alter_run *r, void *ctx)
             continue;
         }
         if (s->dropped++ > 0 && strcmp(s->kind, "TRIGGER") == 0) {
-            (void)ls_ctl_sleep(ls_alter_settle_us(r));
+            (void)ls_ctl_sleep(ls_alter_trigger_pause_us(r));
         }
         ok = ls_alter_exec(r, REMOVE, "DROP %s IF EXISTS `%s`.`%s`", s->kind, r->db,
                            ls_ctl_json_get(object, "name"));

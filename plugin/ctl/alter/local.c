@@ -4,8 +4,10 @@
 
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/settings.h"
+#include "plugin/ctl/alter/settle.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/provider/ddl/rules/change_rule.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
 
@@ -17,9 +19,7 @@
 #define REPEAT_US 1000000 /* a record that has failed certification leaves no trace */
 #define PATIENCE_US 30000000
 #define NAMES_MOST 16384   /* bytes that a record takes */
-#define SHORT_REQUEST 3968 /* of 4096; the option's name, the verb and the note take the rest */
-#define EACH_WORKER(l, w)                                                                          \
-    for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
+#define SHORT_REQUEST 3960 /* of 4096; the option's name, the verb and the note take the rest */
 
 /* A wait that ends after PATIENCE_US. A turn counts for REPEAT_US at most, so a command that was
  * suspended asks the nodes again before it gives up. All zero: it has not begun. */
@@ -113,7 +113,7 @@ static bool lost(struct ls_alter_local *l, const struct ls_alter_worker *w, enum
 static bool prepare_workers(struct ls_alter_local *l)
 {
     add_workers(l);
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         bool got = false;
         if (!is_alive(w) || !ls_alter_worker_lock(w, false, &got) ||
@@ -209,7 +209,7 @@ static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timesta
     char *statement = statement_of(r, fenced);
     struct ls_ctl_buf text = {0};
 
-    ls_ctl_buf_add(&text, "SET STATEMENT ");
+    ls_ctl_buf_add(&text, "SET STATEMENT timestamp=%" PRId64 ", ", timestamp);
     ls_alter_settings_add_for_log(r, &text);
     ls_ctl_buf_add(&text, " FOR %s", statement);
     ls_ctl_buf_add(request, ",");
@@ -223,7 +223,7 @@ bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
     struct ls_ctl_buf event = {0};
     bool ok =
-        write_statement(r, fenced, 0, &event) && check_request(r, event.size + 2 * r->quoted.size);
+        write_statement(r, fenced, INT32_MAX, &event) && check_request(r, event.size + 2 * r->quoted.size);
 
     ls_ctl_buf_free(&event);
     return ok;
@@ -233,7 +233,7 @@ bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_
 {
     struct ls_ctl_buf request = {0};
     bool ok = write_fence(l, &request) &&
-              write_statement(l->run, p->method == LS_ALTER_BY_FENCE, 0, &request) &&
+              write_statement(l->run, p->method == LS_ALTER_BY_FENCE, INT32_MAX, &request) &&
               check_request(l->run, request.size);
 
     ls_ctl_buf_free(&request);
@@ -263,6 +263,7 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
         }
         if (w->open.ours && strcmp(w->open.note, note) == 0) {
             l->seqno = w->open.seqno;
+            l->settles = w->open.settles;
             return true;
         }
     }
@@ -279,9 +280,20 @@ static bool awaits_begin(const struct ls_alter_local *l, struct ls_alter_worker 
            position_of(w) < l->seqno;
 }
 
+static void stay(struct ls_alter_local *l)
+{
+    LS_ALTER_EACH_WORKER(l, w)
+    {
+        if (!l->settles && is_alive(w)) {
+            ls_alter_worker_stay(w);
+        }
+    }
+}
+
 static bool await_nodes(struct ls_alter_local *l)
 {
-    EACH_WORKER(l, w)
+    stay(l);
+    LS_ALTER_EACH_WORKER(l, w)
     {
         for (int64_t report_us = ls_clock_us() + 3 * REPEAT_US; awaits_begin(l, w);) {
             if (ls_clock_us() > report_us) {
@@ -291,6 +303,7 @@ static bool await_nodes(struct ls_alter_local *l)
             if (!ls_alter_sleep(l->run, POLL_US)) {
                 return false;
             }
+            ls_alter_settle_tend(l);
         }
         if (ls_alter_worker_inspect(w) && !w->open.started && w->definition != l->before) {
             return ls_alter_stop(l->run, LS_ALTER_IMPOSSIBLE,
@@ -307,6 +320,7 @@ static void watch_workers(struct ls_alter_local *l)
 
     do {
         ls_thread_sleep(POLL_US);
+        ls_alter_settle_tend(l);
         running = 0;
         for (size_t i = 0; i < l->count; i++) {
             int waits = atomic_load(&l->workers[i].lock_waits);
@@ -331,14 +345,14 @@ static bool run_workers(struct ls_alter_local *l)
 
     (void)write_names(l->related.tables, json_array_size(l->related.tables),
                       takes_long_requests(r) ? NAMES_MOST : SHORT_REQUEST / 2, &near);
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && !is_done(l, w)) {
             ls_alter_worker_start(w, statement, l->timestamp, near.text);
         }
     }
     watch_workers(l);
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         ls_alter_worker_join(w);
     }
@@ -349,12 +363,13 @@ static bool run_workers(struct ls_alter_local *l)
 
 /* ---- the end ---- */
 
-/* Reads every node, and waits until each member is either read or out of the cluster. */
+/* Reads every node, and waits until each member is either read or out of the cluster. A change that
+ * settles needs no wait, and no reason for a failure. */
 static bool survey(struct ls_alter_local *l, bool forced)
 {
     for (struct patience patience = {0};; ls_thread_sleep(10 * POLL_US)) {
         int64_t members = 0, read = 0, alive = 0;
-        EACH_WORKER(l, w)
+        LS_ALTER_EACH_WORKER(l, w)
         {
             alive += is_alive(w);
             if (ls_alter_worker_inspect(w) && takes_part(l, w) && ls_ctl_has_quorum(w->node)) {
@@ -364,6 +379,9 @@ static bool survey(struct ls_alter_local *l, bool forced)
         }
         if (read > 0 && (read >= members || forced)) {
             return true;
+        }
+        if (l->settles) {
+            return false;
         }
         if (alive == 0 || !lasts(&patience)) {
             return ls_alter_stop(l->run, LS_ALTER_CUT_OFF,
@@ -376,7 +394,7 @@ static size_t count_alike(const struct ls_alter_local *l, const struct ls_alter_
 {
     size_t count = 0;
 
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         count += takes_part(l, w) && (like == NULL || is_alike(l, w, like));
     }
@@ -389,7 +407,7 @@ static struct ls_alter_worker *find_winner(const struct ls_alter_local *l)
     struct ls_alter_worker *winner = NULL;
     size_t best = 0;
 
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         size_t score = 2 * count_alike(l, w) + is_done(l, w);
         if (takes_part(l, w) && ls_ctl_has_quorum(w->node) && score > best) {
@@ -406,13 +424,14 @@ static bool close_change(struct ls_alter_local *l, uint64_t definition, const ch
     int64_t sent_us = 0;
 
     for (struct patience patience = {0}; lasts(&patience);) {
-        size_t behind = 0;
-        EACH_WORKER(l, w)
+        size_t behind = 0, asked = 0;
+        LS_ALTER_EACH_WORKER(l, w)
         {
             if (w->definition != definition || !ls_alter_worker_refresh(w) ||
                 !ls_ctl_has_quorum(w->node)) {
                 continue;
             }
+            asked++;
             behind += w->open.seqno == l->seqno;
             l->open = l->open && w->open.seqno == l->seqno;
             if (l->open && ls_clock_us() > sent_us + REPEAT_US &&
@@ -420,13 +439,36 @@ static bool close_change(struct ls_alter_local *l, uint64_t definition, const ch
                 sent_us = ls_clock_us();
             }
         }
-        if (!l->open && behind == 0) {
+        if ((!l->open && behind == 0) || (l->settles && asked == 0)) {
             break;
         }
         ls_thread_sleep(POLL_US);
     }
-    return !l->open ||
+    return !l->open || l->settles ||
            ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "no node has applied the change's end");
+}
+
+static void warn_of_leaving(const struct ls_alter_worker *w)
+{
+    ls_ctl_warn("%s is not known to have the table that the other nodes have (%s). It leaves the "
+                "cluster: restart it, and it receives an SST",
+                w->node->name,
+                w->error != NULL ? w->error
+                : is_alive(w)    ? "its result differs"
+                                 : w->node->error);
+}
+
+/* A node that an end leaves out checks its own table, and makes the change if it has to. */
+static void add_loser(const struct ls_alter_local *l, struct ls_alter_worker *w,
+                      struct ls_ctl_buf *request)
+{
+    if (takes_part(l, w) && (is_done(l, w) || w->error != NULL)) {
+        ls_ctl_buf_add(request, ",-%s", w->uuid);
+        warn_of_leaving(w);
+    } else if (takes_part(l, w)) {
+        ls_ctl_warn("%s makes the change now. Its commits wait meanwhile", w->node->name);
+    }
+    ls_alter_worker_release(w);
 }
 
 /* After survey(). */
@@ -437,31 +479,31 @@ static bool conclude(struct ls_alter_local *l)
     bool made = is_done(l, winner), failed = true;
 
     ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         if (takes_part(l, w) && is_alike(l, w, winner)) {
             ls_ctl_buf_add(&request, ",%s", w->uuid);
             failed = failed && w->error != NULL;
+        } else if (l->settles) {
+            add_loser(l, w, &request);
         } else if (made || w->open.started || w->statement != NULL) {
-            ls_ctl_warn("%s is not known to have the table that the other nodes have (%s). It "
-                        "leaves the cluster: restart it, and it receives an SST",
-                        w->node->name,
-                        w->error != NULL ? w->error
-                        : is_alive(w)    ? "its result differs"
-                                         : w->node->error);
+            warn_of_leaving(w);
         }
     }
     bool ok = close_change(l, winner->definition, request.text);
+    ls_ctl_buf_free(&request);
+    if (ok && l->open) {
+        return ls_alter_settle_await(l);
+    }
     /* If the statement has failed, a new definition is another statement's. */
     l->changed = ok && made && !failed;
-    ls_ctl_buf_free(&request);
     return ok;
 }
 
 /* Ends the statements that run, also those that a broken connection has left behind. */
 static void take_locks(struct ls_alter_local *l, bool only_own)
 {
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         bool got = is_alive(w) && w->locked;
         if (!got && (w->locked || !only_own) && (is_alive(w) || ls_alter_worker_connect(w))) {
@@ -474,9 +516,24 @@ static void take_locks(struct ls_alter_local *l, bool only_own)
     }
 }
 
-/* The run has failed or was interrupted. It ends the change unless that would cost an SST. */
+static bool is_half_made(const struct ls_alter_local *l)
+{
+    size_t count = 0;
+
+    LS_ALTER_EACH_WORKER(l, w)
+    {
+        count += w->succeeded;
+    }
+    return count > 0 && count < l->count;
+}
+
+/* The run has failed or was interrupted. It ends the change unless that would cost an SST. If the
+ * change settles and a node has made it, the other statements are left to run to their end. */
 static bool give_up(struct ls_alter_local *l)
 {
+    if (l->settles && is_half_made(l)) {
+        return false;
+    }
     take_locks(l, true);
     if (survey(l, false) && count_alike(l, find_winner(l)) == count_alike(l, NULL)) {
         (void)conclude(l);
@@ -489,10 +546,10 @@ static bool finish(struct ls_alter_local *l)
     if (!await_nodes(l) || !run_workers(l)) {
         return give_up(l);
     }
-    if (!survey(l, false) || !conclude(l)) {
+    if (!(!l->released && survey(l, false) ? conclude(l) : l->settles && ls_alter_settle_await(l))) {
         return false;
     }
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         if (!l->changed && w->error != NULL) {
             return ls_alter_stop(l->run, LS_ALTER_IMPOSSIBLE, "ALTER TABLE has failed on %s: %s",
@@ -512,7 +569,7 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->before = hash_of(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
     l->settings = hash_settings(l->run);
-    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64, l->change, l->before,
+    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES, l->change, l->before,
                                (uint64_t)l->timestamp, l->settings);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     bool ok = write_fence(l, &request) &&
@@ -532,6 +589,7 @@ static void adopt(struct ls_alter_local *l)
 
     l->seqno = open.seqno;
     l->fenced = open.fenced;
+    l->settles = open.settles;
     l->open = true;
     l->change = strtoull(at, &at, 16);
     l->before = strtoull(at + (*at == ':'), &at, 16);
@@ -548,14 +606,14 @@ static bool renew(struct ls_alter_local *l)
     int64_t seen = 0, sent_us = 0;
 
     snprintf(request, sizeof(request), "renew,%" PRId64, l->seqno);
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         int64_t at = ls_alter_worker_refresh(w) ? position_of(w) : 0;
         seen = at > seen ? at : seen;
     }
     for (struct patience patience = {0}; lasts(&patience);) {
         size_t renewed = 0, behind = 0;
-        EACH_WORKER(l, w)
+        LS_ALTER_EACH_WORKER(l, w)
         {
             if (!ls_alter_worker_refresh(w) || !takes_part(l, w) || !ls_ctl_has_quorum(w->node)) {
                 continue;
@@ -568,7 +626,7 @@ static bool renew(struct ls_alter_local *l)
         }
         if (behind == 0) {
             l->began = l->open = renewed > 0;
-            return l->open ||
+            return l->open || l->settles ||
                    ls_alter_stop(l->run, LS_ALTER_REFUSED,
                                  "another lockstepctl alter has just ended. Check the table");
         }
@@ -585,6 +643,11 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
                              "an earlier run has begun another change of it. Finish that with the "
                              "same command, or end it with --cancel");
     }
+    if (l->settles) {
+        l->began = true;
+        add_workers(l);
+        return ls_alter_settle_await(l);
+    }
     /* Nodes that have run the statement and nodes that still have to would get other values. */
     if (l->settings != hash_settings(l->run)) {
         return ls_alter_stop(l->run, LS_ALTER_REFUSED,
@@ -594,7 +657,8 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
                              l->run->node->name);
     }
     add_workers(l);
-    EACH_WORKER(l, w)
+    stay(l);
+    LS_ALTER_EACH_WORKER(l, w)
     {
         bool got = false;
         for (int i = 0; is_alive(w) && ls_alter_worker_lock(w, false, &got) && !got; i++) {
@@ -615,13 +679,18 @@ bool ls_alter_local_cancel(struct ls_alter_local *l)
 {
     adopt(l);
     add_workers(l);
+    stay(l);
     take_locks(l, false);
-    return renew(l) && survey(l, true) && conclude(l);
+    if (!renew(l)) {
+        return false;
+    }
+    l->began = true;
+    return l->open && survey(l, true) ? conclude(l) : l->settles && ls_alter_settle_await(l);
 }
 
 void ls_alter_local_free(struct ls_alter_local *l)
 {
-    EACH_WORKER(l, w)
+    LS_ALTER_EACH_WORKER(l, w)
     {
         ls_alter_worker_free(w);
     }

@@ -15,6 +15,9 @@ struct ls_alter_local {
     bool began;   /* this run has worked on an open change */
     bool open;    /* which has not ended, or may not have */
     bool changed; /* it has ended with the change made */
+    bool settles;  /* the cluster can end it by itself (settle.h) */
+    bool released; /* and has to: some workers have given up their locks */
+    int64_t tended_us;
 
     struct ls_alter_worker *workers; /* sorted by UUID, the order in which runs take the locks */
     size_t count;
@@ -24,12 +27,16 @@ struct ls_alter_local {
     int64_t timestamp;
 };
 
+#define LS_ALTER_EACH_WORKER(l, w) \
+    for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
+
 /* Refuses a statement that does not fit the record. */
 bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced);
 /* After ls_alter_related_find(); the first refuses tables whose names do not fit. */
 bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p);
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p);
-/* These two take over the change that is open on the run's table. */
+/* These two take over the change that is open on the run's table. If it settles, the first only
+ * waits for its end, and may succeed with the change not made. */
 bool ls_alter_local_resume(struct ls_alter_local *l);
 bool ls_alter_local_cancel(struct ls_alter_local *l);
 void ls_alter_local_free(struct ls_alter_local *l);

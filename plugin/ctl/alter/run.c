@@ -87,7 +87,12 @@ bool ls_alter_has_format_4(const struct ls_ctl_node *n)
            !ls_ctl_status_is(n, "wsrep_schema_change", "unavailable");
 }
 
-int64_t ls_alter_settle_us(const struct ls_alter_run *r)
+int64_t ls_alter_format(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_number(n, "lockstep_format", 0);
+}
+
+int64_t ls_alter_trigger_pause_us(const struct ls_alter_run *r)
 {
     return ls_alter_has_format_4(r->node) ? 0 : SETTLE_US;
 }

@@ -237,7 +237,7 @@ static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body
 
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         int64_t before, after;
-        if (!ls_alter_sleep(r, i > 0 ? ls_alter_settle_us(r) : 0) ||
+        if (!ls_alter_sleep(r, i > 0 ? ls_alter_trigger_pause_us(r) : 0) ||
             !ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &before)) {
             return false;
         }

@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/provider/ddl/rules/change_rule.h"
 #include "wsrep/base/hash.h"
+#include "wsrep/os/listen.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
@@ -14,7 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOCK "'lockstepctl alter'"
+#define LOCK "'" LS_CHANGE_LOCK "'"
+#define SILENCE_S 15 /* above RETRY_MOST_US, and three times the default --connect-timeout */
+#define YEAR_S 31536000
 #define RETRY_US 250000
 #define RETRY_MOST_US 10000000
 #define GUARD_POLL_US 2000
@@ -25,7 +28,7 @@
  * the short timeouts. The other settings make the result the same on every node. */
 static const char session[] =
     "SET SESSION wsrep_on=OFF, lock_wait_timeout=2, innodb_lock_wait_timeout=2, "
-    "max_statement_time=0, wait_timeout=31536000, sql_quote_show_create=1, "
+    "max_statement_time=0, sql_quote_show_create=1, "
     "sql_mode='STRICT_ALL_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
     "auto_increment_increment=1, auto_increment_offset=1, foreign_key_checks=1, unique_checks=1, "
     "check_constraint_checks=1";
@@ -39,6 +42,7 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
         .ours = strcmp(ls_ctl_json_get(o, "schema"), r->db) == 0 &&
                 strcmp(ls_ctl_json_get(o, "table"), r->table) == 0,
         .fenced = strcmp(ls_ctl_json_get(o, "method"), "fenced") == 0,
+        .settles = json_is_true(json_object_get(o, "settles")),
         .member = json_is_true(json_object_get(o, "member")),
         .started = json_is_true(json_object_get(o, "started")),
         .last_record = ls_ctl_json_number(o, "last_record", 0),
@@ -83,10 +87,13 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
     bool has_defaults = json_object_get(r->node->variables, COLLATIONS) != NULL;
     uint16_t defaults[UINT8_MAX][2];
     uint8_t default_count = 0;
-    int64_t connection, server;
+    int64_t connection, server, server_id;
 
     if (!ls_alter_number(r, &connection, what, COLLATION_ID("collation_connection")) ||
         !ls_alter_number(r, &server, what, COLLATION_ID("collation_server")) ||
+        !ls_alter_number(r, &server_id, what,
+                         "SELECT IF(@@wsrep_gtid_mode, SUBSTRING_INDEX(SUBSTRING_INDEX("
+                         "WSREP_LAST_SEEN_GTID(), '-', 2), '-', -1), @@server_id) AS n") ||
         (has_defaults && !read_defaults(r, what, defaults, &default_count))) {
         return false;
     }
@@ -94,7 +101,7 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
         .text = statement,
         .time_zone = ls_ctl_variable(r->node, "time_zone"),
         .time_s = (uint32_t)timestamp,
-        .server_id = (uint32_t)ls_ctl_json_number(r->node->variables, "server_id", 1),
+        .server_id = (uint32_t)server_id,
         .sql_mode = SQL_MODE_BITS,
         .connection = (uint16_t)connection,
         .server = (uint16_t)server,
@@ -126,8 +133,11 @@ bool ls_alter_worker_connect(struct ls_alter_worker *w)
 {
     struct ls_ctl_node *n = w->node;
     struct ls_ctl_buf settings = {0};
+    int64_t silence_s = 3 * (ls_ctl_common.timeout_us / 1000000);
 
     ls_alter_settings_add_all(w->run, &settings);
+    silence_s = silence_s < SILENCE_S ? SILENCE_S : silence_s < YEAR_S ? silence_s : YEAR_S;
+    ls_ctl_buf_add(&settings, ", wait_timeout=%" PRId64, silence_s);
     bool ok = ls_ctl_connect(n) && ls_ctl_exec(n, "%s, %s", session, settings.text);
     ls_ctl_buf_free(&settings);
     if (ok && !ls_ctl_status_is(n, "wsrep_gcomm_uuid", w->uuid)) {
@@ -152,6 +162,19 @@ bool ls_alter_worker_lock(struct ls_alter_worker *w, bool evict, bool *got)
     w->locked = w->locked || *got;
     free(answer);
     return keep(w, ok);
+}
+
+void ls_alter_worker_release(struct ls_alter_worker *w)
+{
+    if (w->locked && w->node->mysql != NULL) {
+        (void)keep(w, ls_ctl_exec(w->node, "DO RELEASE_ALL_LOCKS()"));
+    }
+    w->locked = false;
+}
+
+void ls_alter_worker_stay(struct ls_alter_worker *w)
+{
+    (void)keep(w, ls_ctl_exec(w->node, "SET SESSION wait_timeout=%d", YEAR_S));
 }
 
 bool ls_alter_worker_refresh(struct ls_alter_worker *w)
@@ -227,15 +250,26 @@ void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int
                            const char *near)
 {
     char *request = ls_ctl_format("start,%" PRId64 ",%s", w->open.seqno, near);
-    bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64, timestamp) &&
+    /* The end of a change that settles writes the statement to the binary log. */
+    bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64 "%s", timestamp,
+                          w->open.settles ? ", sql_log_bin = OFF" : "") &&
               ls_ctl_set_provider_option(w->node, "ddl.change", request);
 
     free(request);
     w->statement = statement;
     atomic_store(&w->running, keep(w, ok));
+    w->socket = ok ? ls_listen_duplicate((int)mysql_get_socket(w->node->mysql)) : -1;
     w->threaded = ok && ls_thread_start(&w->thread, "ls-alter", work, w);
     if (ok && !w->threaded) {
+        ls_listen_close(w->socket);
         work(w);
+    }
+}
+
+void ls_alter_worker_abandon(struct ls_alter_worker *w)
+{
+    if (w->threaded && w->socket >= 0) {
+        ls_listen_break(w->socket);
     }
 }
 
@@ -243,6 +277,7 @@ void ls_alter_worker_join(struct ls_alter_worker *w)
 {
     if (w->threaded) {
         ls_thread_join(w->thread);
+        ls_listen_close(w->socket);
     }
     w->threaded = false;
 }

@@ -2,7 +2,8 @@
  *
  * It holds a user lock. So one run at a time has a worker on a node; a run that gets the lock knows
  * that no earlier statement still runs there; and the provider guards the session's statements
- * for as long as it has the lock. */
+ * for as long as it has the lock. The server ends the session if it is silent for some seconds, as
+ * when this machine has vanished. */
 #ifndef LS_CTL_ALTER_WORKER_H
 #define LS_CTL_ALTER_WORKER_H
 
@@ -15,7 +16,7 @@
 struct ls_alter_open {
     int64_t seqno; /* 0: no change is open */
     bool ours;     /* it is of the run's table */
-    bool fenced;
+    bool fenced, settles;
     bool member, started; /* this node takes part; a worker has begun its statement */
     int64_t members;      /* that are still in the cluster */
     int64_t last_record;  /* its seqno */
@@ -34,6 +35,7 @@ struct ls_alter_worker {
     const char *statement;
     ls_thread thread;
     bool threaded;
+    int socket; /* a duplicate, while there is a thread */
     atomic_bool running;
     atomic_int lock_waits; /* attempts that have ended in one */
     bool succeeded;
@@ -46,6 +48,9 @@ struct ls_alter_worker {
 bool ls_alter_worker_connect(struct ls_alter_worker *w);
 /* Tries for a second at most. With `evict`, it first ends the session that has the lock. */
 bool ls_alter_worker_lock(struct ls_alter_worker *w, bool evict, bool *got);
+void ls_alter_worker_release(struct ls_alter_worker *w);
+/* For a change that does not settle: lets the session be silent for any time. */
+void ls_alter_worker_stay(struct ls_alter_worker *w);
 /* Reads `open`; the second one the definition too. */
 bool ls_alter_worker_refresh(struct ls_alter_worker *w);
 bool ls_alter_worker_inspect(struct ls_alter_worker *w);
@@ -54,6 +59,8 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w);
  * value of NOW() on all nodes. near: the related tables, as the provider reads them. */
 void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp,
                            const char *near);
+/* Stops waiting for the answer to the statement. */
+void ls_alter_worker_abandon(struct ls_alter_worker *w);
 void ls_alter_worker_join(struct ls_alter_worker *w);
 void ls_alter_worker_free(struct ls_alter_worker *w);
 

@@ -9,6 +9,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/change_guard.h"
+#include "plugin/provider/ddl/change_statement.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/apply_failure.h"
@@ -230,25 +231,28 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
     return true;
 }
 
-/* A record of a schema change is the provider's; the server only notes its seqno. A write-set near
- * the changed table waits for all earlier ones. If it held the table while it waited for the commit
+/* A record of a schema change is the provider's; the server only notes its seqno, unless this
+ * returns true: then it has had the record as a statement. A write-set near the changed table waits for all earlier ones. If it held the table while it waited for the commit
  * order, the change's ALTER TABLE would wait for it, and the earlier one for that. */
-static void follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
+static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item, struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
     struct ls_ws_view view;
     bool open = atomic_load(&p->change.open);
 
     if (!item->pass || (!open && !item->change) || atomic_load(&p->state.inconsistent) ||
         ls_ws_view_init(&view, item->payload, item->size, NULL) != LS_OK) {
-        return;
+        return false;
     }
     if (item->change) {
-        ls_change_apply(p, item->seqno, &view, item->seqno <= p->apply->reapply_upto);
         item->pass = false;
-    } else if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
+        return ls_change_apply(p, &(struct ls_change_turn){recv_ctx, item, &view, r, exit_loop},
+                               item->seqno <= p->apply->reapply_upto);
+    }
+    if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
         ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
         ls_guard_enter(p->change.guard, item->stream);
     }
+    return false;
 }
 
 /* False: the payload cannot be read. */
@@ -283,8 +287,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     r.pin = item->pin;
     count_start(p, item, waited);
     item->pass = item->pass && !is_voted_down(p, item);
-    follow_change(p, recv_ctx, item);
-    if (!atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
+    if (!follow_change(p, recv_ctx, item, &r, exit_loop) && !atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->state.inconsistent)) { /* else a lost vote has logged it */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");

@@ -444,7 +444,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (r->left) {
         return rc; /* see leave_local() */
     }
-    if (error != NULL && error->len > 0) {
+    if (error != NULL && error->len > 0 && !r->no_vote) {
         struct ls_failure f = {.seqno = r->seqno,
                                .error = error,
                                .writer = r->statement ? ls_uuid_zero : r->writer,

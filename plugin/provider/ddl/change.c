@@ -2,8 +2,12 @@
 #include "plugin/provider/ddl/change.h"
 
 #include "plugin/provider/ddl/change_guard.h"
+#include "plugin/provider/ddl/change_statement.h"
+#include "plugin/provider/ddl/change_table.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/mariadb/table_maps.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -19,9 +23,13 @@
 #include <string.h>
 
 #define REPEAT_US 200000 /* between two records of the timer */
+#define TABLE_POLL_US 20000
 #define UNCHECKED_LOG_US 10000000
 #define START "start,"
 #define RENEW "renew,"
+#define NOT_KNOWN \
+    "lockstepctl alter has ended a schema change, and this node is not known to have the table " \
+    "that the other nodes have"
 
 static void publish(struct ls_open_change *c)
 {
@@ -33,7 +41,11 @@ void ls_change_init(struct ls_provider *p)
 {
     ls_mutex_init(&p->change.lock);
     p->change.guard = ls_guard_create(&p->change.open, &p->delivered_seqno, &p->apply_order);
+    p->change.watch = ls_table_watch_create();
     if (p->data.ddl_seqno == LS_CHANGE_MARK) {
+        /* Without it, the change can only end as orphaned. */
+        (void)ls_table_watch_load(p->change.watch, p->server.data_dir,
+                                  ls_saved_state_dir(p->data.saved), &p->change.begin);
         p->change.state = LS_CHANGE_HEIR;
         p->change.marked = true; /* the mark of rule 22 may go before the change has ended */
         /* The file has this mark already, so a failure loses nothing. */
@@ -46,6 +58,7 @@ void ls_change_init(struct ls_provider *p)
 void ls_change_destroy(struct ls_provider *p)
 {
     ls_guard_destroy(p->change.guard);
+    ls_table_watch_destroy(p->change.watch);
     ls_mutex_destroy(&p->change.lock);
 }
 
@@ -54,6 +67,8 @@ static void close_change(struct ls_provider *p)
 {
     struct ls_open_change *c = &p->change;
 
+    /* A file that stays is read only with the mark, and the next change replaces it. */
+    (void)ls_table_watch_end(c->watch, ls_saved_state_dir(p->data.saved), NULL);
     if (c->marked) {
         ls_ddl_mark_end(p);
     }
@@ -236,6 +251,15 @@ static enum ls_rc submit(struct ls_provider *p, const struct ls_change_record *r
     return rc;
 }
 
+/* A command of an earlier release has each node log the statement by itself. */
+static bool can_settle(const struct ls_change_record *r, uint16_t format)
+{
+    const char *mark = strrchr(r->note, ':');
+
+    return format >= LS_FORMAT_CHANGES_SETTLE && r->statement_size > 0 && mark != NULL &&
+           strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0 && ls_table_locks_known();
+}
+
 /* All must be Synced: an SST that has begun could end at a seqno inside the change. */
 static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r,
                                struct ls_error *err)
@@ -247,13 +271,14 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
     if (c->format < LS_FORMAT_CHANGES) {
         rc = ls_error_set(err, LS_E_INVAL, "ddl.change needs cluster format %d", LS_FORMAT_CHANGES);
     }
+    r->settles = can_settle(r, c->format);
     for (uint32_t i = 0; rc == LS_OK && i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
         if (!m->no_data && m->state != LS_NODE_SYNCED) {
             rc = ls_error_set(err, LS_E_BUSY, "Not beginning a schema change: %s is not Synced",
                               m->name);
         } else if (!m->no_data) {
-            r->members[r->count++] = (struct ls_change_member){m->id, m->incarnation};
+            r->members[r->count++] = (struct ls_change_member){.id = m->id, .incarnation = m->incarnation};
         }
     }
     ls_mutex_unlock(&p->lock);
@@ -285,6 +310,9 @@ static enum ls_rc start(struct ls_provider *p, const char *text, struct ls_chang
     }
     ls_mutex_lock(&c->lock);
     enum ls_rc rc = check_member(c, near->seqno, err);
+    if (rc == LS_OK && !ls_table_watch_admit(c->watch)) {
+        rc = ls_error_set(err, LS_E_BUSY, "This node is ending the schema change by itself");
+    }
     c->state.touched = c->state.touched || rc == LS_OK;
     near->fenced = c->begin.fenced;
     ls_mutex_unlock(&c->lock);
@@ -292,6 +320,27 @@ static enum ls_rc start(struct ls_provider *p, const char *text, struct ls_chang
         ls_guard_start(c->guard, near);
     }
     return rc;
+}
+
+static void repeat_statement(const struct ls_change_record *begin, struct ls_change_record *end)
+{
+    end->settles = true;
+    end->fenced = begin->fenced;
+    memcpy(end->names, begin->names, end->names_size = begin->names_size);
+    memcpy(end->statement, begin->statement, end->statement_size = begin->statement_size);
+}
+
+/* Version 1 cannot exclude a node but by leaving it out. */
+static void drop_wrong(struct ls_change_record *end)
+{
+    size_t count = end->count;
+
+    end->count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (end->members[i].table != LS_CHANGE_TABLE_WRONG) {
+            end->members[end->count++] = end->members[i];
+        }
+    }
 }
 
 static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_change_record *r,
@@ -307,10 +356,14 @@ static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_cha
         r->seqno = strtoll(text + strlen(RENEW), NULL, 10);
     } else if (!ls_change_parse(text, r)) {
         return refuse_text(text, err);
+    } else if (ls_change_is_end(r->kind) && c->begin.settles) {
+        repeat_statement(&c->begin, r);
+    } else {
+        drop_wrong(r);
     }
     if (r->kind != LS_CHANGE_BEGIN) {
         rc = check_member(c, r->seqno, err);
-    } else if (c->state.role != LS_CHANGE_OUT) {
+    } else if (atomic_load(&c->open)) {
         rc = ls_error_set(err, LS_E_BUSY, "Not beginning a schema change: another one is open");
     } else {
         rc = name_members(p, r, err);
@@ -346,20 +399,20 @@ static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_re
 {
     const struct ls_open_change *c = &p->change;
     const struct ls_config *config = &p->cluster.config;
+    struct ls_change_member self = {.id = p->cluster.self, .incarnation = p->cluster.incarnation};
 
-    if (atomic_load(&p->state.phase) < LS_PHASE_JOINED || applied < p->cluster.joined_seqno) {
+    if (atomic_load(&p->state.phase) < LS_PHASE_JOINED || applied < p->cluster.joined_seqno ||
+        !atomic_load(&p->state.storage_up)) {
         return false;
     }
-    if (c->state.role == LS_CHANGE_MEMBER && config->view_seqno > c->last_seqno) {
-        *r = c->begin;
-        r->kind = LS_CHANGE_OPEN;
-        return applied >= config->view_seqno;
+    bool is_member = c->state.role == LS_CHANGE_MEMBER;
+    if (c->begin.settles && (is_member || c->state.touched) &&
+        !ls_table_watch_result(c->watch, &self.table) && !is_member) {
+        return false;
     }
-    *r = (struct ls_change_record){.kind = LS_CHANGE_ORPHANED,
-                                   .seqno = c->begin.seqno,
-                                   .count = 1,
-                                   .members = {{p->cluster.self, 0}}};
-    return c->state.role == LS_CHANGE_BYSTANDER && ls_change_members_left(&c->begin, config) == 0;
+    *r = c->begin;
+    return applied >= config->view_seqno &&
+           ls_change_next(&c->state, &self, config, config->view_seqno > c->last_seqno, r);
 }
 
 static void send_due(struct ls_provider *p, int64_t applied)
@@ -403,11 +456,13 @@ static const char *table_of(const struct ls_change_record *r)
     return r->names_size > 0 ? r->names + strlen(r->names) + 1 : "";
 }
 
-/* False if grastate.dat cannot be marked. The change's lock is held. */
+/* False if the files cannot be written. The change's lock is held. */
 static bool open_change(struct ls_provider *p, int64_t seqno, const struct ls_change_record *r,
                         const struct ls_uuid *group)
 {
     struct ls_open_change *c = &p->change;
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_error err = {0};
 
     c->begin = *r;
     c->begin.seqno = r->kind == LS_CHANGE_BEGIN ? seqno : r->seqno;
@@ -420,71 +475,173 @@ static bool open_change(struct ls_provider *p, int64_t seqno, const struct ls_ch
                                                    "until it ends"
             : r->fenced                          ? "writes to its tables get error 1213"
                                                  : "writes go on");
+    enum ls_rc rc = r->settles && r->kind == LS_CHANGE_BEGIN
+                        ? ls_table_watch_begin(c->watch, p->server.data_dir, dir, &c->begin, &err)
+                        : ls_table_watch_end(c->watch, dir, &err);
+    if (rc != LS_OK) {
+        ls_error_log("Cannot store the schema change: %s", err.text);
+        return false;
+    }
     return ls_saved_state_mark_ddl(p->data.saved, &(struct ls_gtid){*group, LS_CHANGE_MARK},
                                    NULL) == LS_OK;
 }
 
-/* Returns why this node must leave, or NULL. The change's lock is held. */
-static const char *follow(struct ls_provider *p, int64_t seqno, const struct ls_change_record *r,
-                          bool again)
+/* One record on its way through this node. */
+struct passage {
+    const struct ls_change_turn *turn;
+    struct ls_change_record record;
+    struct ls_change_member self;
+    struct ls_uuid group;
+    bool passed;    /* as for ls_change_step() */
+    bool presented; /* to the server */
+};
+
+static bool was_passed(struct ls_provider *p, const struct ls_uuid *group, int64_t seqno)
+{
+    struct ls_gtid last_end;
+
+    return ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED, &last_end,
+                                 NULL) == LS_OK &&
+           ls_uuid_equal(&last_end.uuid, group) && seqno <= last_end.seqno;
+}
+
+/* The end does not name this node, whose own statement may even be running still. */
+static enum ls_change_table await_table(struct ls_provider *p)
+{
+    enum ls_change_table table;
+
+    if (!ls_table_watch_result(p->change.watch, &table)) {
+        ls_info("The schema change has ended on the other nodes. Waiting until the session of "
+                "lockstepctl alter has ended on this node");
+    }
+    while (!ls_table_watch_result(p->change.watch, &table) && !ls_server_is_shutting_down()) {
+        ls_thread_sleep(TABLE_POLL_US);
+    }
+    return table;
+}
+
+/* Takes the step. A session may be admitted until then, so the need is checked under the lock. */
+static enum ls_change_verdict step(struct ls_provider *p, struct passage *g)
 {
     struct ls_open_change *c = &p->change;
 
-    ls_mutex_lock(&p->lock);
-    struct ls_change_member self = {p->cluster.self, p->cluster.incarnation};
-    struct ls_uuid group = p->cluster.group;
-    ls_mutex_unlock(&p->lock);
-    const char *dir = ls_saved_state_dir(p->data.saved);
-    struct ls_gtid last_end;
-    bool passed = again && ls_recovery_mark_read(dir, LS_MARK_CHANGED, &last_end, NULL) == LS_OK &&
-                  ls_uuid_equal(&last_end.uuid, &group) && seqno <= last_end.seqno;
+    ls_mutex_lock(&c->lock);
+    if (!g->passed && ls_change_needs_table(&c->state, &g->record, &g->self)) {
+        ls_mutex_unlock(&c->lock);
+        g->self.table = await_table(p);
+        ls_mutex_lock(&c->lock);
+    }
+    c->last_seqno = g->turn->item->seqno;
+    enum ls_change_verdict verdict = ls_change_step(&c->state, &g->record, &g->self, g->passed);
+    ls_mutex_unlock(&c->lock);
+    return verdict;
+}
 
-    c->last_seqno = seqno;
-    if (!ls_change_step(&c->state, r, &self, passed)) {
-        return "lockstepctl alter has ended a schema change, and this node is not known to have "
-               "the table that the other nodes have";
+/* Returns why this node must leave, or NULL; like the next two. */
+static const char *execute(struct ls_provider *p, struct passage *g)
+{
+    struct ls_table_watch *w = p->change.watch;
+
+    if (ls_table_watch_look(w) != LS_CHANGE_TABLE_OLD) {
+        return NOT_KNOWN;
     }
-    if (passed) {
-        return NULL;
+    ls_info("Altering %s.%s, as the other nodes have done in the schema change. Later write-sets "
+            "wait for that",
+            g->record.names, table_of(&g->record));
+    ls_change_statement_execute(p, g->turn, &g->record);
+    g->presented = true;
+    return ls_table_watch_look(w) == LS_CHANGE_TABLE_NEW
+               ? NULL
+               : "lockstepctl alter has ended a schema change, and its statement has failed on "
+                 "this node";
+}
+
+static const char *follow_end(struct ls_provider *p, struct passage *g, bool executes)
+{
+    struct ls_open_change *c = &p->change;
+    const struct ls_change_record *r = &g->record;
+    int64_t seqno = g->turn->item->seqno;
+    const char *fault = executes ? execute(p, g) : NULL;
+
+    if (fault != NULL) {
+        return fault;
     }
-    if (ls_change_is_end(r->kind)) {
-        /* Without this file, a crash before the storage engine's next flush costs an SST. */
-        (void)ls_recovery_mark_set(dir, LS_MARK_CHANGED, &(struct ls_gtid){group, seqno}, NULL);
-        ls_info("The schema change has ended at seqno %lld: %s", (long long)seqno,
-                r->kind == LS_CHANGE_MADE       ? "it was made"
-                : r->kind == LS_CHANGE_NOT_MADE ? "the definition is unchanged"
-                                                : "no node that took part is left, and this node's "
-                                                  "table counts. Check its definition");
-        ls_compare_table(p, seqno, c->begin.names, c->begin.names + strlen(c->begin.names) + 1);
-        atomic_store(&c->ended_at, seqno);
-        close_change(p);
-    } else if (!c->marked && !open_change(p, seqno, r, &group)) {
-        return "grastate.dat cannot be marked for a schema change";
+    if (!executes && r->settles && r->kind == LS_CHANGE_MADE) {
+        ls_change_statement_log(p, g->turn, r);
+        g->presented = true;
     }
-    set_checked(p);
+    /* Without this file, a crash before the storage engine's next flush costs an SST. */
+    (void)ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED,
+                               &(struct ls_gtid){g->group, seqno}, NULL);
+    ls_info("The schema change has ended at seqno %lld: %s", (long long)seqno,
+            r->kind == LS_CHANGE_MADE       ? "it was made"
+            : r->kind == LS_CHANGE_NOT_MADE ? "the definition is unchanged"
+                                            : "no node that took part is left, and this node's "
+                                              "table counts. Check its definition");
+    ls_mutex_lock(&c->lock);
+    ls_compare_table(p, seqno, c->begin.names, table_of(&c->begin));
+    atomic_store(&c->ended_at, seqno);
+    close_change(p);
+    ls_mutex_unlock(&c->lock);
     return NULL;
 }
 
-void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view,
-                     bool again)
+static const char *follow_open(struct ls_provider *p, const struct passage *g)
 {
-    struct ls_change_record *r = malloc(sizeof(*r));
+    struct ls_open_change *c = &p->change;
+    bool ok = true;
+
+    ls_mutex_lock(&c->lock);
+    if (!c->marked) {
+        ok = open_change(p, g->turn->item->seqno, &g->record, &g->group);
+    } else if (c->state.role == LS_CHANGE_MEMBER) { /* for their reports */
+        memcpy(c->begin.members, g->record.members, sizeof(c->begin.members));
+    }
+    ls_mutex_unlock(&c->lock);
+    return ok ? NULL : "grastate.dat cannot be marked for a schema change";
+}
+
+static const char *follow(struct ls_provider *p, struct passage *g, bool again)
+{
+    ls_mutex_lock(&p->lock);
+    g->self = (struct ls_change_member){.id = p->cluster.self, .incarnation = p->cluster.incarnation};
+    g->group = p->cluster.group;
+    ls_mutex_unlock(&p->lock);
+    g->passed = again && was_passed(p, &g->group, g->turn->item->seqno);
+
+    enum ls_change_verdict verdict = step(p, g);
+    if (verdict == LS_CHANGE_LEAVES || g->passed) {
+        return g->passed ? NULL : NOT_KNOWN;
+    }
+    const char *fault = ls_change_is_end(g->record.kind)
+                            ? follow_end(p, g, verdict == LS_CHANGE_EXECUTES)
+                            : follow_open(p, g);
+    if (fault == NULL) {
+        set_checked(p);
+    }
+    return fault;
+}
+
+bool ls_change_apply(struct ls_provider *p, const struct ls_change_turn *turn, bool again)
+{
+    struct passage *g = calloc(1, sizeof(*g));
     const char *fault = NULL;
 
-    LS_ASSERT(r != NULL);
-    if (ls_change_decode(view->data, view->data_size, r)) {
-        ls_mutex_lock(&p->change.lock);
-        fault = follow(p, seqno, r, again);
-        ls_mutex_unlock(&p->change.lock);
+    LS_ASSERT(g != NULL);
+    g->turn = turn;
+    if (ls_change_decode(turn->view->data, turn->view->data_size, &g->record)) {
+        fault = follow(p, g, again);
     } else {
         ls_error_log("The schema change record with seqno %lld is malformed. Every node ignores "
                      "it. Report this as a bug, with this log",
-                     (long long)seqno);
+                     (long long)turn->item->seqno);
     }
     if (fault != NULL) {
         ls_fatal_diverge(p, fault);
     }
-    free(r);
+    bool presented = g->presented;
+    free(g);
+    return presented;
 }
 
 bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size)
@@ -509,17 +666,17 @@ void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE])
     snprintf(out, LS_CHANGE_TEXT_SIZE, "%s",
              ls_node_format(p) < LS_FORMAT_CHANGES ? "unavailable" : "");
     ls_mutex_lock(&c->lock);
-    if (c->state.role != LS_CHANGE_OUT) {
+    if (atomic_load(&c->open)) {
         ls_mutex_lock(&p->lock);
         size_t members = ls_change_members_left(&c->begin, &p->cluster.config);
         ls_mutex_unlock(&p->lock);
         json_t *o = json_pack(
-            "{s:I, s:o?, s:o?, s:s, s:b, s:b, s:b, s:I, s:I, s:s}", "seqno",
+            "{s:I, s:o?, s:o?, s:s, s:b, s:b, s:b, s:I, s:I, s:s, s:b}", "seqno",
             (json_int_t)c->begin.seqno, "schema", json_string(c->begin.names), "table",
             json_string(table_of(&c->begin)), "method", c->begin.fenced ? "fenced" : "online",
             "member", c->state.role == LS_CHANGE_MEMBER, "started", c->state.touched, "starting",
             ls_guard_is_starting(c->guard), "members", (json_int_t)members, "last_record",
-            (json_int_t)c->last_seqno, "note", c->begin.note);
+            (json_int_t)c->last_seqno, "note", c->begin.note, "settles", c->begin.settles);
         size_t size = json_dumpb(o, out, LS_CHANGE_TEXT_SIZE - 1, JSON_COMPACT);
         out[size < LS_CHANGE_TEXT_SIZE ? size : 0] = '\0';
         json_decref(o);

@@ -8,6 +8,7 @@
 
 #define LS_CHANGE_TEXT_SIZE 1024
 
+struct ls_change_turn;
 struct ls_provider;
 
 /* After the start position is known. */
@@ -30,14 +31,14 @@ int64_t ls_change_calm_at(struct ls_provider *p);
  * component; wsrep_schema_change shows what has come of it. */
 enum ls_rc ls_change_request(struct ls_provider *p, const char *text, struct ls_error *err);
 
-/* An applier, when all earlier seqnos are applied. again: the last process may have applied it. */
-void ls_change_apply(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view,
-                     bool again);
+/* An applier, when all earlier seqnos are applied. again: the last process may have applied it.
+ * True: the server has had this seqno (change_statement.h). */
+bool ls_change_apply(struct ls_provider *p, const struct ls_change_turn *turn, bool again);
 
 /* Whether these row events open a table that the open change names. */
 bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size);
 
-/* A timer: ends an orphaned change, and repeats an open one for a node that has joined. True: this
+/* A timer: ends a change without its command, and repeats an open one for a node that has joined. True: this
  * node has just learned that its database is not from the middle of one. */
 bool ls_change_watch(struct ls_provider *p);
 

@@ -173,6 +173,8 @@ static int visit(void *ticket, void *arg, bool granted)
         lock.db = name + 1;
         lock.table = lock.db + strlen(lock.db) + 1;
         lock.type = type_of(ticket);
+    } else {
+        lock.name = name + 1;
     }
     w->fn(w->ctx, &lock);
     return 0;

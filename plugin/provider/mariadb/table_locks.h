@@ -17,6 +17,7 @@ struct ls_table_lock {
     void *connection;
     unsigned long connection_id; /* 0: a thread of the server or the provider */
     const char *db, *table;      /* NULL: the lock is not a table's */
+    const char *name;            /* of any other lock, as that of GET_LOCK(); else NULL */
     enum ls_table_lock_type type;
     bool granted; /* or else awaited */
 };

@@ -47,6 +47,7 @@
 #define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of client/pad_space.h */
 #define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
 #define LS_FORMAT_CHANGES 4
+#define LS_FORMAT_CHANGES_SETTLE 5
 /* The seqno with which grastate.dat is marked during a change: no database is ever past it. */
 #define LS_CHANGE_MARK (INT64_MAX - 1)
 
@@ -232,7 +233,7 @@ struct ls_long_ddl {
 struct ls_open_change {
     ls_mutex lock;
     struct ls_change_state state;
-    struct ls_change_record begin;    /* unless the role is OUT; empty if a restart has lost it */
+    struct ls_change_record begin;    /* with the last reports; empty if a restart has lost it */
     int64_t last_seqno;               /* of the last record that was applied */
     bool marked;                      /* by this process */
     int64_t watched_us;               /* the timer's */
@@ -243,6 +244,7 @@ struct ls_open_change {
     _Atomic int64_t unchecked;        /* the position of ls_change_admitted(); 0: it is checked */
     int64_t checked_at, unchecked_us; /* the timer's; see ls_change_checked_at() */
     struct ls_guard *guard;           /* change_guard.h */
+    struct ls_table_watch *watch;     /* change_table.h */
     /* [D] The log is between a change's two records, and these donations wait for its end. */
     atomic_bool delivering;
     struct ls_item donations[LS_MAX_MEMBERS];

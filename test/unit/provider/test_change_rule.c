@@ -1,5 +1,6 @@
 /* Rule 39: the bytes of its records, and seeded histories in which nodes crash, lose their last
- * positions, or come back from a backup between any two steps. */
+ * positions, or come back from a backup between any two steps. In half of them the changes settle,
+ * and the command may vanish. */
 #include "plugin/provider/ddl/rules/change_rule.h"
 #include "wsrep/base/prng.h"
 
@@ -13,7 +14,7 @@
 #define NODES 3
 #define STEPS 400
 #define LOG_SIZE 2048
-#define SEEDS 3000
+#define SEEDS 6000
 
 static struct ls_change_record record, decoded;
 
@@ -58,6 +59,26 @@ static void test_requests_and_bytes(void **state)
     assert_string_equal(db, "e");
     assert_string_equal(table, "u");
     assert_false(ls_change_next_table(&decoded, &at, &db, &table));
+}
+
+static void test_bytes_of_a_change_that_settles(void **state)
+{
+    static uint8_t bytes[LS_CHANGE_RECORD_MAX];
+    struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+
+    assert_true(ls_change_parse("made,7,-00000000-0000-0000-0000-000000000001", &record));
+    assert_int_equal(record.members[0].table, LS_CHANGE_TABLE_WRONG);
+    record.settles = true;
+    memcpy(record.names, "d\0t", record.names_size = 4);
+    assert_true(ls_change_encode(&record, &w));
+    assert_true(ls_change_decode(bytes, (size_t)(w.pos - bytes), &decoded));
+    assert_memory_equal(&record, &decoded, sizeof(record));
+    bytes[4 + 24]++; /* the member's table */
+    assert_false(ls_change_decode(bytes, (size_t)(w.pos - bytes), &decoded));
+
+    struct ls_change_state s = {LS_CHANGE_MEMBER, true};
+    const struct ls_change_member self = {record.members[0].id, 1, LS_CHANGE_TABLE_NEW};
+    assert_int_equal(ls_change_step(&s, &record, &self, false), LS_CHANGE_LEAVES);
 }
 
 static void test_start(void **state)
@@ -114,6 +135,8 @@ struct node {
     int flushed;  /* the position that a crash leaves at least */
     int last_end; /* at which it has stayed */
     bool up, marked, corrupt;
+    bool session; /* the command's */
+    int began;    /* the BEGIN whose table it has stored; 0: none */
 };
 
 struct world {
@@ -125,6 +148,8 @@ struct world {
     int begin; /* of the change that is open there; 0: none */
     struct data backup;
     uint8_t ids;
+    bool settles;
+    int executed, ended_alone;
     int left[LS_CHANGE_ORPHANED + 1], stayed[LS_CHANGE_ORPHANED + 1];
 };
 
@@ -165,9 +190,28 @@ static bool has_member(const struct world *w)
     return false;
 }
 
+static void load_record(const struct world *w, const struct entry *e)
+{
+    record.kind = e->kind;
+    record.settles = w->settles && e->kind != LS_CHANGE_ORPHANED;
+    record.count = e->count;
+    memcpy(record.members, e->members, sizeof(e->members));
+}
+
+static struct ls_change_member with_table(const struct node *n)
+{
+    struct ls_change_member self = n->self;
+
+    self.table = n->session || n->began == 0      ? LS_CHANGE_TABLE_UNKNOWN
+                 : n->data.definition == n->began ? LS_CHANGE_TABLE_NEW
+                                                  : LS_CHANGE_TABLE_OLD;
+    return self;
+}
+
 static void apply(struct world *w, struct node *n)
 {
     const struct entry *e = &w->log[++n->data.position];
+    bool passed = n->data.position <= n->last_end, out = n->state.role == LS_CHANGE_OUT;
 
     if (e->kind == 0) {
         if (e->definition != n->data.definition) {
@@ -175,20 +219,31 @@ static void apply(struct world *w, struct node *n)
         }
         return;
     }
-    record.kind = e->kind;
-    record.count = e->count;
-    memcpy(record.members, e->members, sizeof(e->members));
-    if (ls_change_step(&n->state, &record, &n->self, n->data.position <= n->last_end)) {
-        if (ls_change_is_end(e->kind) && n->data.position > n->last_end) {
-            n->last_end = n->data.position;
-        }
-        n->marked = n->state.role != LS_CHANGE_OUT;
-        w->stayed[e->kind]++;
-    } else {
+    load_record(w, e);
+    n->session = n->session && !ls_change_needs_table(&n->state, &record, &n->self);
+    const struct ls_change_member self = with_table(n);
+    enum ls_change_verdict verdict = ls_change_step(&n->state, &record, &self, passed);
+    if (verdict == LS_CHANGE_LEAVES) {
         n->corrupt = true;
         n->up = false;
         w->left[e->kind]++;
+        return;
     }
+    if (verdict == LS_CHANGE_EXECUTES) {
+        assert_int_not_equal(n->began, 0);
+        assert_int_not_equal(n->data.definition, n->began);
+        n->data.definition = n->began;
+        n->flushed = n->data.position;
+        w->executed++;
+    }
+    if (ls_change_is_end(e->kind) && !passed) {
+        n->last_end = n->data.position;
+        n->began = 0;
+    } else if (out && !passed) {
+        n->began = e->kind == LS_CHANGE_BEGIN ? n->data.position : 0;
+    }
+    n->marked = n->state.role != LS_CHANGE_OUT;
+    w->stayed[e->kind]++;
 }
 
 static void begin(struct world *w)
@@ -199,9 +254,10 @@ static void begin(struct world *w)
         }
     }
     struct entry *e = append(w, LS_CHANGE_BEGIN);
-    for (const struct node *n = w->nodes; n < w->nodes + NODES; n++) {
+    for (struct node *n = w->nodes; n < w->nodes + NODES; n++) {
         if (n->up) {
             e->members[e->count++] = n->self;
+            n->session = true;
         }
     }
 }
@@ -216,14 +272,14 @@ static void finish(struct world *w, const struct node *winner)
         if (n == winner ||
             (n->up && n->state.role == LS_CHANGE_MEMBER && n->data.position >= opened &&
              n->data.definition == definition && draw(w, 4) > 0)) {
-            e->members[e->count++] = (struct ls_change_member){n->self.id, 0};
+            e->members[e->count++] = (struct ls_change_member){.id = n->self.id};
         }
     }
 }
 
 static void crash(struct world *w, struct node *n)
 {
-    n->up = false;
+    n->up = n->session = false;
     n->data.position = n->flushed += draw(w, n->data.position - n->flushed + 1);
 }
 
@@ -247,6 +303,16 @@ static void restart(struct world *w, struct node *n)
     }
 }
 
+static const struct entry *last_record(const struct world *w)
+{
+    const struct entry *e = &w->log[w->end];
+
+    while (e->kind == 0) {
+        e--;
+    }
+    return e;
+}
+
 /* A member repeats the open change for the node. */
 static void restore(struct world *w, struct node *n)
 {
@@ -254,8 +320,31 @@ static void restore(struct world *w, struct node *n)
         *n = (struct node){
             .self.id.b[0] = ++w->ids, .data = w->backup, .flushed = w->backup.position, .up = true};
         if (w->begin != 0) {
-            append(w, LS_CHANGE_OPEN);
+            const struct entry *last = last_record(w);
+            struct entry *e = append(w, LS_CHANGE_OPEN);
+            memcpy(e->members, last->members, sizeof(e->members));
+            e->count = last->count;
         }
+    }
+}
+
+static void send_next(struct world *w, const struct node *n)
+{
+    static struct ls_config config;
+    const struct ls_change_member self = with_table(n);
+
+    config.count = 0;
+    for (const struct node *o = w->nodes; o < w->nodes + NODES; o++) {
+        config.members[config.count].id = o->self.id;
+        config.members[config.count].incarnation = o->self.incarnation;
+        config.count += o->up;
+    }
+    load_record(w, w->begin != 0 ? last_record(w) : &(struct entry){.kind = LS_CHANGE_ORPHANED});
+    if (ls_change_next(&n->state, &self, &config, false, &record)) {
+        struct entry *e = append(w, record.kind);
+        memcpy(e->members, record.members, sizeof(e->members));
+        e->count = record.count;
+        w->ended_alone += record.kind == LS_CHANGE_MADE;
     }
 }
 
@@ -266,15 +355,14 @@ static void go_on(struct world *w, struct node *n)
         restart(w, n);
     } else if (n->data.position < w->end) {
         apply(w, n);
-    } else if (n->state.role == LS_CHANGE_BYSTANDER && !has_member(w)) {
-        struct entry *e = append(w, LS_CHANGE_ORPHANED);
-        e->members[e->count++].id = n->self.id;
+    } else if (n->state.role != LS_CHANGE_OUT) {
+        send_next(w, n);
     }
 }
 
 static void step(struct world *w, struct node *n, bool backups)
 {
-    bool member = is_current(w, n) && n->state.role == LS_CHANGE_MEMBER;
+    bool member = is_current(w, n) && n->state.role == LS_CHANGE_MEMBER && n->session;
     int dice = draw(w, 40);
 
     if (dice < 2 && n->up) {
@@ -289,6 +377,8 @@ static void step(struct world *w, struct node *n, bool backups)
         append(w, 0)->definition = n->data.definition;
     } else if (dice < 7 && member) {
         finish(w, n);
+    } else if (dice < 10 && member && w->settles) {
+        n->session = false;
     } else if (dice < 18 && member) {
         n->data.definition = n->state.touched ? w->begin : n->data.definition;
         n->flushed = n->state.touched ? n->data.position : n->flushed;
@@ -324,6 +414,7 @@ static void run_history(struct world *w, uint64_t seed)
     ls_prng_seed(&w->prng, w->seed = seed);
     w->end = w->begin = w->ids = 0;
     w->backup = (struct data){0};
+    w->settles = seed % 4 >= 2;
     for (size_t i = 0; i < NODES; i++) {
         w->nodes[i] = (struct node){.self.id.b[0] = ++w->ids, .up = true};
     }
@@ -336,7 +427,8 @@ static void run_history(struct world *w, uint64_t seed)
         if (i == LOG_SIZE) {
             fail_msg("seed %llu: the cluster does not recover", (unsigned long long)seed);
         }
-        if (is_current(w, n) && n->state.role == LS_CHANGE_MEMBER) {
+        n->session = false;
+        if (!w->settles && is_current(w, n) && n->state.role == LS_CHANGE_MEMBER) {
             finish(w, n);
         }
         go_on(w, n);
@@ -353,13 +445,14 @@ static void test_histories(void **state)
     for (int kind = LS_CHANGE_MADE; kind <= LS_CHANGE_ORPHANED; kind++) {
         assert_true(w->left[kind] > 100 && w->stayed[kind] > 100);
     }
+    assert_true(w->executed > 100 && w->ended_alone > 100);
     free(w);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_requests_and_bytes), cmocka_unit_test(test_start),
+        cmocka_unit_test(test_requests_and_bytes), cmocka_unit_test(test_bytes_of_a_change_that_settles), cmocka_unit_test(test_start),
         cmocka_unit_test(test_database_from_a_backup), cmocka_unit_test(test_histories)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);

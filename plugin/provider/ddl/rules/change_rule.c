@@ -5,17 +5,21 @@
 #include <string.h>
 
 #define VERSION 1
+#define VERSION_SETTLES 2
 #define NOTE_BYTES "0123456789abcdefghijklmnopqrstuvwxyz:."
 
 bool ls_change_encode(const struct ls_change_record *r, struct ls_writer *w)
 {
-    ls_put_u8(w, VERSION);
+    ls_put_u8(w, r->settles ? VERSION_SETTLES : VERSION);
     ls_put_u8(w, (uint8_t)r->kind);
     ls_put_u8(w, r->fenced);
     ls_put_u8(w, (uint8_t)r->count);
     for (size_t i = 0; i < r->count; i++) {
         ls_put_bytes(w, r->members[i].id.b, sizeof(r->members[i].id.b));
         ls_put_u64(w, r->members[i].incarnation);
+        if (r->settles) {
+            ls_put_u8(w, (uint8_t)r->members[i].table);
+        }
     }
     ls_put_i64(w, r->seqno);
     ls_put_u16(w, (uint16_t)strlen(r->note));
@@ -27,7 +31,8 @@ bool ls_change_encode(const struct ls_change_record *r, struct ls_writer *w)
     return !w->failed;
 }
 
-/* Whole pairs of names, none of them empty; at least one unless the record is an end. */
+/* Whole pairs of names, none of them empty; at least one unless the record is an end of version
+ * 1. */
 static bool has_valid_texts(const struct ls_change_record *r)
 {
     size_t names = 0;
@@ -39,7 +44,7 @@ static bool has_valid_texts(const struct ls_change_record *r)
         names += r->names[i] == '\0';
     }
     return r->note[strspn(r->note, NOTE_BYTES)] == '\0' && names % 2 == 0 &&
-           (r->names_size == 0 ? ls_change_is_end(r->kind) : r->names[r->names_size - 1] == '\0');
+           (r->names_size == 0 ? ls_change_is_end(r->kind) && !r->settles : r->names[r->names_size - 1] == '\0');
 }
 
 bool ls_change_decode(const void *data, size_t size, struct ls_change_record *out)
@@ -50,7 +55,8 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
     memset(out, 0, sizeof(*out));
     out->fenced = ls_get_u8(&r) != 0;
     out->count = ls_get_u8(&r);
-    if (version != VERSION || kind < LS_CHANGE_BEGIN || kind > LS_CHANGE_ORPHANED ||
+    out->settles = version == VERSION_SETTLES;
+    if ((version != VERSION && !out->settles) || kind < LS_CHANGE_BEGIN || kind > LS_CHANGE_ORPHANED ||
         out->count > LS_MAX_MEMBERS) {
         return false;
     }
@@ -58,6 +64,11 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
     for (size_t i = 0; i < out->count; i++) {
         ls_get_bytes(&r, out->members[i].id.b, sizeof(out->members[i].id.b));
         out->members[i].incarnation = ls_get_u64(&r);
+        uint8_t table = out->settles ? ls_get_u8(&r) : LS_CHANGE_TABLE_UNKNOWN;
+        if (table > LS_CHANGE_TABLE_WRONG) {
+            return false;
+        }
+        out->members[i].table = (enum ls_change_table)table;
     }
     out->seqno = ls_get_i64(&r);
     size_t note_size = ls_get_u16(&r);
@@ -129,10 +140,13 @@ static bool parse_end(const char *text, struct ls_change_record *out)
         return false;
     }
     while (*text != '\0') {
+        bool wrong = *text == '-';
+        text += wrong;
         if (out->count == LS_MAX_MEMBERS || !take_word(&text, word, sizeof(word)) ||
-            !ls_uuid_parse(word, &out->members[out->count++].id)) {
+            !ls_uuid_parse(word, &out->members[out->count].id)) {
             return false;
         }
+        out->members[out->count++].table = wrong ? LS_CHANGE_TABLE_WRONG : LS_CHANGE_TABLE_UNKNOWN;
     }
     return out->count > 0;
 }
@@ -206,41 +220,66 @@ static const struct ls_change_member *find(const struct ls_change_record *r,
     return NULL;
 }
 
-static bool stays(const struct ls_change_state *s, enum ls_change_record_kind end, bool listed)
+/* A node that is OUT at an end has a backup from the middle of the change. */
+static bool is_excluded(const struct ls_change_state *s, const struct ls_change_member *listed)
 {
-    if (s->role == LS_CHANGE_OUT) {
-        return false; /* its database is a backup from the middle of the change */
-    }
-    switch (end) {
-    case LS_CHANGE_MADE:
-        return listed && s->touched;
-    case LS_CHANGE_NOT_MADE:
-        return listed || !s->touched;
-    default:
-        return listed;
-    }
+    return s->role == LS_CHANGE_OUT || (listed != NULL && listed->table == LS_CHANGE_TABLE_WRONG);
 }
 
-bool ls_change_step(struct ls_change_state *s, const struct ls_change_record *r,
-                    const struct ls_change_member *self, bool passed)
+bool ls_change_needs_table(const struct ls_change_state *s, const struct ls_change_record *r,
+                           const struct ls_change_member *self)
+{
+    return r->settles && ls_change_is_end(r->kind) && s->touched && find(r, &self->id) == NULL;
+}
+
+static enum ls_change_verdict judge(const struct ls_change_state *s,
+                                    const struct ls_change_record *end,
+                                    const struct ls_change_member *self)
+{
+    const struct ls_change_member *listed = find(end, &self->id);
+    enum ls_change_table own = !s->touched    ? LS_CHANGE_TABLE_OLD
+                               : end->settles ? self->table
+                                              : LS_CHANGE_TABLE_UNKNOWN;
+
+    if (is_excluded(s, listed)) {
+        return LS_CHANGE_LEAVES;
+    }
+    if (end->kind != LS_CHANGE_MADE) {
+        bool unchanged = end->kind == LS_CHANGE_NOT_MADE && own == LS_CHANGE_TABLE_OLD;
+        return listed != NULL || unchanged ? LS_CHANGE_STAYS : LS_CHANGE_LEAVES;
+    }
+    if ((listed != NULL && s->touched) || own == LS_CHANGE_TABLE_NEW) {
+        return LS_CHANGE_STAYS;
+    }
+    return end->settles && own == LS_CHANGE_TABLE_OLD ? LS_CHANGE_EXECUTES : LS_CHANGE_LEAVES;
+}
+
+enum ls_change_verdict ls_change_step(struct ls_change_state *s, const struct ls_change_record *r,
+                                      const struct ls_change_member *self, bool passed)
 {
     const struct ls_change_member *me = find(r, &self->id);
+    enum ls_change_verdict verdict = LS_CHANGE_STAYS;
 
     if (passed) {
-        return true;
+        return verdict;
     }
     if (ls_change_is_end(r->kind)) {
-        if (!stays(s, r->kind, me != NULL)) {
-            return false;
-        }
-        *s = (struct ls_change_state){LS_CHANGE_OUT, false};
+        verdict = judge(s, r, self);
+        *s = verdict == LS_CHANGE_LEAVES ? *s : (struct ls_change_state){LS_CHANGE_OUT, false};
     } else if (s->role == LS_CHANGE_OUT) {
         bool member =
             r->kind == LS_CHANGE_BEGIN && me != NULL && me->incarnation == self->incarnation;
         *s = (struct ls_change_state){member ? LS_CHANGE_MEMBER : LS_CHANGE_BYSTANDER,
                                       r->kind == LS_CHANGE_OPEN};
     }
-    return true;
+    return verdict;
+}
+
+static bool is_present(const struct ls_change_member *member, const struct ls_config *c)
+{
+    const struct ls_member *m = ls_config_find(c, &member->id);
+
+    return m != NULL && m->incarnation == member->incarnation;
 }
 
 size_t ls_change_members_left(const struct ls_change_record *begin, const struct ls_config *c)
@@ -248,10 +287,86 @@ size_t ls_change_members_left(const struct ls_change_record *begin, const struct
     size_t count = 0;
 
     for (size_t i = 0; i < begin->count; i++) {
-        const struct ls_member *m = ls_config_find(c, &begin->members[i].id);
-        count += m != NULL && m->incarnation == begin->members[i].incarnation;
+        count += is_present(&begin->members[i], c);
     }
     return count;
+}
+
+static size_t count_reports(const struct ls_change_record *r, const struct ls_config *c,
+                            enum ls_change_table table)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < r->count; i++) {
+        count += is_present(&r->members[i], c) && r->members[i].table == table;
+    }
+    return count;
+}
+
+/* One new table is enough: the old ones can follow it, whereas it could go back only by an SST. */
+static void end_by_reports(struct ls_change_record *r, const struct ls_config *c)
+{
+    bool made = count_reports(r, c, LS_CHANGE_TABLE_NEW) > 0;
+    size_t count = r->count;
+
+    r->kind = made ? LS_CHANGE_MADE : LS_CHANGE_NOT_MADE;
+    r->count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (r->members[i].table == (made ? LS_CHANGE_TABLE_NEW : LS_CHANGE_TABLE_OLD)) {
+            r->members[r->count++] = (struct ls_change_member){.id = r->members[i].id};
+        }
+    }
+}
+
+static bool next_of_member(const struct ls_change_member *self, const struct ls_config *c,
+                           struct ls_change_record *r)
+{
+    bool news = false;
+
+    for (size_t i = 0; i < r->count; i++) {
+        if (ls_uuid_equal(&r->members[i].id, &self->id) &&
+            r->members[i].table == LS_CHANGE_TABLE_UNKNOWN) {
+            r->members[i].table = self->table;
+            news = self->table != LS_CHANGE_TABLE_UNKNOWN;
+        }
+    }
+    if (!is_present(self, c) || count_reports(r, c, LS_CHANGE_TABLE_UNKNOWN) > 0) {
+        return news;
+    }
+    end_by_reports(r, c);
+    return true;
+}
+
+/* This node has outlived all members, so its table counts. */
+static void end_alone(const struct ls_change_state *s, const struct ls_change_member *self,
+                      struct ls_change_record *r)
+{
+    enum ls_change_table own = s->touched ? self->table : LS_CHANGE_TABLE_OLD;
+
+    if (r->settles && own != LS_CHANGE_TABLE_UNKNOWN) {
+        r->kind = own == LS_CHANGE_TABLE_NEW ? LS_CHANGE_MADE : LS_CHANGE_NOT_MADE;
+    } else {
+        int64_t seqno = r->seqno;
+        memset(r, 0, sizeof(*r));
+        r->kind = LS_CHANGE_ORPHANED;
+        r->seqno = seqno;
+    }
+    r->count = 1;
+    r->members[0] = (struct ls_change_member){.id = self->id};
+}
+
+bool ls_change_next(const struct ls_change_state *s, const struct ls_change_member *self,
+                    const struct ls_config *c, bool new_view, struct ls_change_record *r)
+{
+    if (s->role == LS_CHANGE_MEMBER) {
+        r->kind = LS_CHANGE_OPEN;
+        return (r->settles && next_of_member(self, c, r)) || new_view;
+    }
+    if (s->role == LS_CHANGE_OUT || ls_change_members_left(r, c) > 0) {
+        return false;
+    }
+    end_alone(s, self, r);
+    return true;
 }
 
 int64_t ls_change_checked_at(int64_t position, const struct ls_config *c,

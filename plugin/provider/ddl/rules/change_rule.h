@@ -7,11 +7,20 @@
  *
  * Outside OUT, grastate.dat is marked, so a restart costs an SST (rule 22).
  *
+ * A change that *settles* (cluster format 5) needs no command to end it. A member whose session of
+ * the command is gone looks at its table, and repeats the last record with that report added. No
+ * record passes certification unless it has seen the one before, so no report is lost. The member
+ * that finds the reports complete sends the end. An end that says MADE is DDL at its seqno: a node
+ * that still has the old table executes the statement there.
+ *
  * A record is the ordered data of a write-set with LS_WS_CHANGE. Version 1, little endian:
  *
  *     u8 version, u8 kind, u8 fenced, u8 number of members, each a UUID and a u64 incarnation,
  *     i64 seqno of the BEGIN (0 in that one), u16 size and the note, u16 size and the names,
- *     u16 size and the statement */
+ *     u16 size and the statement
+ *
+ * Version 2 is that of a change that settles. Each member ends with a u8 enum ls_change_table, and
+ * the end repeats the names and the statement. */
 #ifndef LS_PROVIDER_DDL_RULES_CHANGE_RULE_H
 #define LS_PROVIDER_DDL_RULES_CHANGE_RULE_H
 
@@ -19,11 +28,15 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 
+/* The user lock that the command holds on each member from before BEGIN. */
+#define LS_CHANGE_LOCK "lockstepctl alter"
+/* Ends the note of a command that can work with a change that settles. */
+#define LS_CHANGE_NOTE_SETTLES ":settles"
 #define LS_CHANGE_NOTE_SIZE 160
 #define LS_CHANGE_NAMES_SIZE 16384
 #define LS_CHANGE_STATEMENT_SIZE 32768
 #define LS_CHANGE_RECORD_MAX                                                                       \
-    (18 + 24 * LS_MAX_MEMBERS + LS_CHANGE_NOTE_SIZE + LS_CHANGE_NAMES_SIZE +                       \
+    (18 + 25 * LS_MAX_MEMBERS + LS_CHANGE_NOTE_SIZE + LS_CHANGE_NAMES_SIZE +                       \
      LS_CHANGE_STATEMENT_SIZE)
 
 enum ls_change_record_kind {
@@ -35,14 +48,24 @@ enum ls_change_record_kind {
     LS_CHANGE_ORPHANED, /* that of a bystander, which has outlived all members */
 };
 
+/* What a node's table is, once no statement of the command can change it any more. */
+enum ls_change_table {
+    LS_CHANGE_TABLE_UNKNOWN,
+    LS_CHANGE_TABLE_OLD,
+    LS_CHANGE_TABLE_NEW,
+    LS_CHANGE_TABLE_WRONG, /* only in an end: the statement has given another result there */
+};
+
 struct ls_change_member {
     struct ls_uuid id;
-    uint64_t incarnation; /* 0 in an end */
+    uint64_t incarnation;       /* 0 in an end */
+    enum ls_change_table table; /* its report in an OPEN */
 };
 
 struct ls_change_record {
     enum ls_change_record_kind kind;
     bool fenced; /* its tables take no writes; DDL they never take */
+    bool settles;
     int64_t seqno;
     size_t count;
     struct ls_change_member members[LS_MAX_MEMBERS];
@@ -51,7 +74,7 @@ struct ls_change_record {
      * locks. */
     char names[LS_CHANGE_NAMES_SIZE];
     size_t names_size;
-    /* The ALTER TABLE as a query event, for readers of the log. No node applies it. */
+    /* The ALTER TABLE as a query event. Unless the change settles, only for readers of the log. */
     char statement[LS_CHANGE_STATEMENT_SIZE];
     size_t statement_size;
 };
@@ -61,7 +84,7 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
 /* Reads a value of the option ddl.change. Its words are separated by commas:
  *
  *     online|fenced,NOTE,NAMES[,STATEMENT]     the last two as in the record, in hexadecimal
- *     made|not_made,SEQNO,UUID...
+ *     made|not_made,SEQNO,UUID...              a minus before a UUID: its table is WRONG
  *
  * A BEGIN has no members yet. */
 bool ls_change_parse(const char *text, struct ls_change_record *out);
@@ -89,11 +112,24 @@ struct ls_change_state {
 /* The state of a node that restarts with the mark, and is the recovery source. */
 #define LS_CHANGE_HEIR ((struct ls_change_state){LS_CHANGE_BYSTANDER, true})
 
-/* A node applies a record. passed: it has stayed at this end or a later one, and a crash has set
- * its position back. False: the node cannot prove that it has the definition that counts, and must
- * receive an SST. */
-bool ls_change_step(struct ls_change_state *s, const struct ls_change_record *r,
-                    const struct ls_change_member *self, bool passed);
+enum ls_change_verdict {
+    LS_CHANGE_STAYS,
+    LS_CHANGE_EXECUTES, /* it stays if the statement succeeds now */
+    LS_CHANGE_LEAVES,   /* it cannot prove that it has the definition that counts: it needs an SST */
+};
+
+/* Whether the step depends on self->table, which may take long to find out. */
+bool ls_change_needs_table(const struct ls_change_state *s, const struct ls_change_record *r,
+                           const struct ls_change_member *self);
+/* A node applies a record. self->table: its own. passed: it has stayed at this end or a later one,
+ * and a crash has set its position back. */
+enum ls_change_verdict ls_change_step(struct ls_change_state *s, const struct ls_change_record *r,
+                                      const struct ls_change_member *self, bool passed);
+
+/* Turns *r, the last record that this node has applied, into the one that it should send. False:
+ * none is due. new_view: a view has come after that record. */
+bool ls_change_next(const struct ls_change_state *s, const struct ls_change_member *self,
+                    const struct ls_config *c, bool new_view, struct ls_change_record *r);
 
 /* The processes that the BEGIN names and that are in the configuration. 0: it is orphaned. */
 size_t ls_change_members_left(const struct ls_change_record *begin, const struct ls_config *c);
