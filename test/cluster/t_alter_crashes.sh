@@ -5,6 +5,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/alter.sh"
 test_begin
+NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must cluster_start 3
 must model_start 600
 must sql 1 "CREATE TABLE t.a (id INT PRIMARY KEY, f FLOAT, g FLOAT, h FLOAT, i FLOAT, j FLOAT); INSERT INTO t.a VALUES (1, 1.1, 1.1, 1.1, 1.1, 1.1)"
@@ -30,14 +31,22 @@ must node_wait 1
 expect "all nodes have the new table" all_alike 'f. varchar'
 
 must node_stop 3
-expect "a change while a node is away" ctl_exits 0 1 alter t.a "ADD INDEX (g)"
 log_mark 3
-must node_launch 3
-expect "makes that node leave" wait_until 120 log_adds 3 "lockstepctl alter has ended a schema change"
-expect "before it is Synced" eval '! log_adds 3 "Shifting JOINED -> SYNCED"'
-node_kill 3
+expect "an index while a node is away" ctl_exits 0 1 alter t.a "ADD INDEX (id, g)"
 must node_start 3
-expect "until it has received an SST" all_alike 'KEY .g'
+expect "is built by a method that the node follows by IST" came_back_by_ist 3
+expect "to the same table" all_alike 'KEY .id'
+if [ "${FORMAT:-}" = 4 ]; then
+    must node_stop 3
+    expect "an online change while a node is away" ctl_exits 0 1 alter t.a "ADD INDEX (g)" --method=online
+    log_mark 3
+    must node_launch 3
+    expect "makes that node leave" wait_until 120 log_adds 3 "lockstepctl alter has ended a schema change"
+    expect "before it is Synced" eval '! log_adds 3 "Shifting JOINED -> SYNCED"'
+    node_kill 3
+    must node_start 3
+    expect "until it has received an SST" all_alike 'KEY .g'
+fi
 
 must node_stop 3
 expect "a change that fails while a node is away" ctl_exits 1 1 alter t.a "MODIFY f INT"
@@ -60,15 +69,22 @@ expect "with the same table" all_alike 'h. varchar'
 must hold_open "MODIFY i VARCHAR(30)" 3
 must wait_until 60 defined 2 t.a 'i. varchar'
 must wait_until 60 defined 1 t.a 'i. varchar'
+must alter_signal STOP
+log_mark 3
+expect "--cancel, after most nodes have made the change" ctl_exits 0 2 alter t.a --cancel
+if [ "${FORMAT:-}" = 4 ]; then
+    expect "says which node leaves" ctl_said "node3 is not known to have the table"
+    expect "as it does" cluster_wait_size 2 1 2
+    node_kill 3
+    must node_start 3
+else
+    expect "says which node follows" ctl_said "node3 makes the change now"
+    expect "as it does" wait_until 60 log_adds 3 "The schema change has ended"
+fi
+session_close reader
 must alter_signal KILL
 must alter_ends 137
-expect "--cancel, after most nodes have made the change" ctl_exits 0 2 alter t.a --cancel
-expect "says which node leaves" ctl_said "node3 is not known to have the table"
-expect "as it does" cluster_wait_size 2 1 2
-session_close reader
-node_kill 3
-must node_start 3
-expect "until it has received an SST" all_alike 'i. varchar'
+expect "all nodes have the change" all_alike 'i. varchar'
 
 must hold_open "MODIFY j VARCHAR(30)" 3
 must alter_signal STOP # or it may notice the crashes, and end by itself

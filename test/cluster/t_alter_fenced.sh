@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # lockstepctl alter with the server's own ALTER TABLE on every node: tables with foreign keys and triggers, what other
-# statements notice meanwhile, failures, and the ways out of a change that a killed command has left open.
+# statements notice meanwhile, failures, and the ways out of a change that a command has left open.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/alter.sh"
 test_begin
+NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must cluster_start 3
 must model_start 600
 must sql 1 "USE t; CREATE TABLE top (id INT PRIMARY KEY); CREATE TABLE log (id INT AUTO_INCREMENT PRIMARY KEY);
@@ -27,7 +28,7 @@ expect "a value that ALTER TABLE refuses" ctl_exits 1 3 alter t.a "MODIFY v INT"
 expect "fails the change" ctl_said "ALTER TABLE has failed on .*19.99.*The table is unchanged"
 expect "a foreign key is dropped by its constraint's name" ctl_exits 0 1 alter t.a "DROP CONSTRAINT up"
 expect "and added" ctl_exits 0 1 alter t.a "ADD CONSTRAINT up FOREIGN KEY (mid) REFERENCES t.mid (id) ON DELETE CASCADE"
-expect "a default that differs between nodes is refused" ctl_exits 4 1 alter t.a "ADD u UUID DEFAULT (UUID()), FORCE"
+expect "a random default beside an UPDATE trigger is refused" ctl_exits 4 1 alter t.a "ADD u UUID DEFAULT (UUID()), FORCE"
 expect "new times and numbers" ctl_exits 0 1 alter t.a "ADD at DATETIME(6) DEFAULT NOW(6), ADD k INT AUTO_INCREMENT UNIQUE"
 expect "are the same on all nodes" tables_equal "1 2 3" t.a
 
@@ -71,14 +72,19 @@ expect "other grants go on" sql 2 "GRANT SELECT ON t.a TO app@'%'"
 expect "verify finds no difference" ctl_exits 3 2 verify t.a t.top --json
 expect "and names the table as being changed" ctl_json \
     'j["tables"] == 1 and [n["name"] for n in j["not_compared"] if "alter is changing it" in n["reason"]] == ["a"]'
-must alter_signal KILL
-must alter_ends 137
+if [ "${FORMAT:-}" = 4 ]; then
+    must alter_signal KILL
+else
+    must alter_signal STOP # or the cluster would end the change at once
+fi
 expect "status names the way out" ctl_exits 1 2 status
 expect "with its command" ctl_said "writes to the table are refused.*lockstepctl alter .*--cancel"
 expect "another change is refused" ctl_exits 4 2 alter t.a "ADD z INT"
 must let_go 3
 expect "the same command finishes it" ctl_exits 0 2 alter t.a "MODIFY f VARCHAR(30)" --json
 expect "as such" ctl_json 'j["resumed"] and j["changed"] and j["method"] == "fenced"'
+alter_signal KILL 2>/dev/null
+must alter_ends 137
 expect_same "with the values of ALTER TABLE" "1.1 2" "$(ask 3 "SELECT f FROM t.a ORDER BY id")"
 
 must hold_open "MODIFY v CHAR(9)" 1 2 3

@@ -36,16 +36,14 @@ expect "a rebuild that was killed half way is finished" ctl_exits 0 2 alter t.b 
 expect_same "on both nodes" "Dynamic Dynamic" "$(row_format 1 b) $(row_format 2 b)"
 
 must alter_until "ddl.change.*start," 2 1 t.b FORCE
-alter_signal KILL
-must alter_ends 137
 must ctl_exits 0 2 alter t.b --cancel --json
 expect "one that is cancelled is reported as uncertain" ctl_said "only some nodes may have made it"
+alter_signal KILL
+must alter_ends 137
 
 must node_stop 2
 must ctl_exits 0 1 alter t.c FORCE
 log_mark 2
-node_launch 2
-expect "a node that was down leaves" wait_until 60 log_adds 2 "not known to have the table that the other nodes have"
-node_kill 2
 must node_start 2
-expect_same "and returns with the rebuilt table" Dynamic "$(row_format 2 c)"
+expect "a node that was down returns by IST" came_back_by_ist 2
+expect_same "with the rebuilt table" Dynamic "$(row_format 2 c)"

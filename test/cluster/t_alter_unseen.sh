@@ -48,7 +48,7 @@ must node_stop 2
 
 is_refused() { ctl_exits 4 1 alter "$@" && ctl_said "may not show which nodes have made it"; }
 made_by() { ctl_exits 0 1 alter "${@:2}" --json && ctl_json "j['method'] == '$1'"; }
-is_planned() { ctl_exits 0 1 alter "$@" --dry-run && ctl_said "is down or restarts meanwhile will need an SST"; }
+is_planned() { ctl_exits 0 1 alter "$@" --dry-run && ctl_said "is altered on every node at once"; }
 parent="(p) REFERENCES t.post (id)"
 expect "a rebuild that computes a stored column is refused" is_refused t.texts FORCE
 expect "so is the same column again" is_refused t.dated "MODIFY d DATE AS (DATE(ts)) STORED, FORCE"
@@ -61,7 +61,7 @@ expect "also if it is dropped first" is_refused t.child "DROP KEY up, ADD KEY up
 expect "once the foreign key is gone, a copy replaces its index" made_by copy t.orphan "ADD INDEX former (p)"
 expect "another index shows" is_planned t.r "ADD INDEX (v)"
 expect "a copy sets the counter" made_by copy t.counted "AUTO_INCREMENT=100000, FORCE"
-expect "a rebuild announces the SST" is_planned t.dated FORCE
+expect "a rebuild needs no other change" is_planned t.dated FORCE
 expect "a new foreign key shows, whatever its name" is_planned t.child "ADD CONSTRAINT fk_default FOREIGN KEY $parent"
 expect "also without one" is_planned t.child "ADD FOREIGN KEY $parent"
 expect "or in place of another" is_planned t.child "DROP FOREIGN KEY up, ADD CONSTRAINT other FOREIGN KEY $parent"

@@ -158,10 +158,12 @@ for i in 1 2; do must wait_until 30 test -e "$(node_dir "$i")/data/hold_ddl.reac
 must outage
 expect "DDL that an outage has interrupted" needs_ruling "may have interrupted" --accept
 
-must alter_until "ddl.change.*start," 1 1 t.a "ADD INDEX (made)" --method online
+must alter_until "ddl.change.*start," 1 1 t.a "ADD INDEX (made)" --method online --connect-timeout=600s
+for i in 1 2; do must wait_until 30 test -e "$(node_dir "$i")/data/lockstep-change.dat"; done
+must rm "$LS_WORK"/n?/data/lockstep-change.dat # with it, the recovery source would know how the change has ended
+must outage
 alter_signal KILL
 must alter_ends 137
-must outage
 expect "a change whose nodes have all crashed" needs_ruling "none of its nodes has survived" --skip
 expect "the user's decisions let the restore go on" restores 0 "${rulings[@]}"
 expect "to the cluster's state" equals_cluster

@@ -8,6 +8,7 @@
 #include "plugin/ctl/alter/method.h"
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/shadow.h"
+#include "plugin/ctl/alter/steps.h"
 #include "plugin/ctl/alter/triggers.h"
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -49,6 +50,7 @@ struct alter {
     struct ls_alter_instant instant;
     struct ls_alter_copy copy;
     struct ls_alter_local local;
+    struct ls_alter_steps steps;
     enum ls_alter_method only; /* --method */
     bool remains;              /* an earlier run has left objects, and they are still there */
     bool began;                /* this run works on a copy */
@@ -279,6 +281,13 @@ static void print_local_plan(const struct alter *a)
         print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
+    if (p->in_steps) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "One statement would give each node other values, so the change is made in "
+                   "steps, with invisible helper columns. The table is rebuilt %s",
+                   ls_alter_steps_add_key(p) ? "three times, each behind that fence"
+                                                  : "once, after UPDATEs have filled them");
+    }
     ls_ctl_say(LS_CTL_PLAIN, "%s",
                ls_alter_format(a->run.node) >= LS_ALTER_FORMAT_SETTLES
                    ? "A node that is down makes the change in its IST. One that restarts "
@@ -296,9 +305,13 @@ static bool run_local(struct alter *a)
         !ls_alter_local_check_fence(&a->local, &a->plan)) {
         return false;
     }
-    print_local_plan(a);
+    if (r->change.step_of == NULL) {
+        print_local_plan(a);
+    }
     return ls_ctl_common.dry_run ||
-           ((!a->remains || remove_earlier(a, true)) && ls_alter_local_make(&a->local, &a->plan));
+           ((!a->remains || remove_earlier(a, true)) &&
+            (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
+                              : ls_alter_local_make(&a->local, &a->plan)));
 }
 
 /* The provider has an open change of this table. */
@@ -355,9 +368,45 @@ static bool run_slow(struct alter *a)
             &a->run, LS_ALTER_REFUSED,
             "the change cannot be made instantly. Run it without --method=instant");
     }
-    return ls_alter_method_choose(&a->run, &a->plan, a->only, copy_first) &&
+    enum ls_alter_method only = a->run.change.step_of != NULL ? LS_ALTER_BY_FENCE : a->only;
+    return ls_alter_method_choose(&a->run, &a->plan, only, copy_first) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
            (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
+}
+
+static void forget_local(struct alter *a)
+{
+    ls_alter_local_free(&a->local);
+    a->local = (struct ls_alter_local){.run = &a->run};
+}
+
+/* Makes the run's change, which may be one of several steps. */
+static bool make(void *alter)
+{
+    struct alter *a = alter;
+    struct ls_alter_run *r = &a->run;
+
+    forget_local(a);
+    ls_alter_plan_free(&a->plan);
+    json_decref(a->instant.not_compared);
+    a->instant = (struct ls_alter_instant){0};
+    return ls_alter_plan_try(r, &a->plan) &&
+           (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
+           (a->plan.algorithm == NULL || run_instant(a)) &&
+           (a->plan.algorithm != NULL || run_slow(a));
+}
+
+static bool take_over_steps(struct alter *a)
+{
+    if (ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is altering %s.%s in steps, or has left helper columns. The change "
+                   "would be %s",
+                   a->run.db, a->run.table, cancel ? "ended" : "finished");
+        return true;
+    }
+    a->resumed = !cancel;
+    return cancel ? ls_alter_steps_cancel(&a->steps) : ls_alter_steps_make(&a->steps);
 }
 
 static bool work(struct alter *a)
@@ -369,17 +418,22 @@ static bool work(struct alter *a)
     }
     struct ls_alter_open open = ls_alter_open_of(r, r->node);
     if (open.seqno != 0 && open.ours) {
-        bool ok = take_over_local(a, &open);
-        if (!ok || cancel || ls_ctl_common.dry_run || a->local.changed) {
-            return ok;
+        if (!take_over_local(a, &open) || ls_ctl_common.dry_run) {
+            return r->end == LS_ALTER_GOING;
         }
-        ls_ctl_say(LS_CTL_PLAIN, "The change of an earlier run has ended; starting again");
-        ls_alter_local_free(&a->local);
-        a->local = (struct ls_alter_local){.run = r};
-        a->resumed = false;
         if (!ls_alter_nodes_refresh(r)) {
             return false;
         }
+    }
+    if (!ls_alter_steps_find(&a->steps) || a->steps.remains) {
+        return r->end == LS_ALTER_GOING && take_over_steps(a);
+    }
+    if (a->local.began && (cancel || a->local.changed)) {
+        return true;
+    }
+    if (a->local.began) {
+        ls_ctl_say(LS_CTL_PLAIN, "The change of an earlier run has ended; starting again");
+        a->resumed = false;
     }
     if (!ls_alter_job_has_remains(r, &a->remains)) {
         return false;
@@ -393,13 +447,7 @@ static bool work(struct alter *a)
     } else if (cancel && !a->job.run) {
         ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished change", r->db, r->table);
     }
-    if (cancel || a->changed) {
-        return true;
-    }
-    return ls_alter_plan_try(r, &a->plan) &&
-           (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
-           (a->plan.algorithm == NULL || run_instant(a)) &&
-           (a->plan.algorithm != NULL || run_slow(a));
+    return cancel || a->changed || make(a);
 }
 
 /* A statement that fails in the middle of a copy has often met DDL or a faulty write. */
@@ -464,6 +512,12 @@ static void clean_up(struct alter *a)
         a->changed = a->local.changed;
         a->in_doubt = a->local.began && a->local.open;
     }
+    if (a->steps.began) {
+        a->plan.method = LS_ALTER_BY_FENCE;
+        a->remains = a->steps.remains;
+        a->changed = a->steps.changed;
+        r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_IMPOSSIBLE : r->end;
+    }
     ls_alter_job_release(j);
 }
 
@@ -471,6 +525,11 @@ static const char *state_text(const struct alter *a)
 {
     if (a->run.end == LS_ALTER_REPLACED) {
         return "This run has left the table to it";
+    }
+    if (a->steps.began) {
+        return a->changed ? "The table has been changed. Run the same command again to clean up"
+                          : "The table is usable, but may have helper columns. Run the same command "
+                            "again, on any node, to finish, or with --cancel to remove them";
     }
     if (a->local.began && a->local.open && a->local.settles) {
         return "The cluster ends the change by itself once its statements have ended: all nodes get "
@@ -513,7 +572,7 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began || a->local.began || a->instant.unequal ? LS_CTL_PROBLEM : LS_CTL_FAILED;
+        return a->began || a->local.began || a->steps.began || a->instant.unequal ? LS_CTL_PROBLEM : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -531,7 +590,7 @@ static enum ls_ctl_exit report(const struct alter *a)
     } else if (a->changed && a->began) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
                    ls_ctl_duration(took_us).text, a->copy.compared);
-    } else if (a->changed && a->local.began) {
+    } else if (a->changed && (a->local.began || a->steps.began)) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s", r->db, r->table,
                    ls_ctl_duration(took_us).text);
     } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
@@ -592,6 +651,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     enum ls_ctl_exit code = read_arguments(a, arguments);
 
     a->local.run = r;
+    a->steps = (struct ls_alter_steps){.run = r, .make = make, .ctx = a};
     a->began_us = ls_clock_us();
     if (code == LS_CTL_OK) {
         ls_ctl_cluster_open(&r->cluster);

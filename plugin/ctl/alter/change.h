@@ -21,6 +21,9 @@ struct ls_alter_change {
     /* What it does to foreign keys if it succeeds: */
     json_t *adds_foreign; /* names of those that it is sure to add; "" if the server chooses one */
     bool drops_foreign, may_drop_foreign;
+    /* Set by steps.c: */
+    const char *step_of; /* the text of the user's change; NULL: this is that change */
+    bool sorts;          /* it numbers the rows in the order of their content */
 };
 
 enum ls_alter_reading { LS_ALTER_READ, LS_ALTER_INVALID, LS_ALTER_UNSUPPORTED };

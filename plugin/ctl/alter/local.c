@@ -19,7 +19,7 @@
 #define REPEAT_US 1000000 /* a record that has failed certification leaves no trace */
 #define PATIENCE_US 30000000
 #define NAMES_MOST 16384   /* bytes that a record takes */
-#define SHORT_REQUEST 3960 /* of 4096; the option's name, the verb and the note take the rest */
+#define SHORT_REQUEST 3940 /* of 4096; the option's name, the verb and the note take the rest */
 
 /* A wait that ends after PATIENCE_US. A turn counts for REPEAT_US at most, so a command that was
  * suspended asks the nodes again before it gives up. All zero: it has not begun. */
@@ -566,11 +566,12 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
 
     l->fenced = p->method == LS_ALTER_BY_FENCE;
     l->change = hash_of(l->run->change.text.text);
+    l->asked = l->run->change.step_of != NULL ? hash_of(l->run->change.step_of) : l->change;
     l->before = hash_of(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
     l->settings = hash_settings(l->run);
-    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES, l->change, l->before,
-                               (uint64_t)l->timestamp, l->settings);
+    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES, l->change, l->before,
+                               (uint64_t)l->timestamp, l->settings, l->asked);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     bool ok = write_fence(l, &request) &&
               write_statement(l->run, l->fenced, l->timestamp, &request) && prepare_workers(l) &&
@@ -594,7 +595,8 @@ static void adopt(struct ls_alter_local *l)
     l->change = strtoull(at, &at, 16);
     l->before = strtoull(at + (*at == ':'), &at, 16);
     l->timestamp = (int64_t)strtoull(at + (*at == ':'), &at, 16);
-    l->settings = strtoull(at + (*at == ':'), NULL, 16);
+    l->settings = strtoull(at + (*at == ':'), &at, 16);
+    l->asked = strtoull(at + (*at == ':'), NULL, 16);
 }
 
 /* An end that the earlier run has sent may still be in flight, and must not come after this run's
@@ -638,7 +640,7 @@ static bool renew(struct ls_alter_local *l)
 bool ls_alter_local_resume(struct ls_alter_local *l)
 {
     adopt(l);
-    if (l->change != hash_of(l->run->change.text.text)) {
+    if ((l->settles ? l->asked : l->change) != hash_of(l->run->change.text.text)) {
         return ls_alter_stop(l->run, LS_ALTER_REFUSED,
                              "an earlier run has begun another change of it. Finish that with the "
                              "same command, or end it with --cancel");

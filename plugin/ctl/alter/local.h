@@ -25,6 +25,7 @@ struct ls_alter_local {
     /* The record's note: */
     uint64_t change, before, settings; /* hashes of the clauses, old definition and settings.h */
     int64_t timestamp;
+    uint64_t asked; /* the hash of the change that the user has asked for; see steps.h */
 };
 
 #define LS_ALTER_EACH_WORKER(l, w) \

@@ -6,6 +6,7 @@
 #include "plugin/ctl/alter/local.h"
 #include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/alter/settings.h"
+#include "plugin/ctl/alter/steps.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -141,14 +142,11 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
 
 static bool has_children(struct ls_alter_run *r, bool *found)
 {
-    int64_t count;
-    bool ok =
-        ls_alter_number(r, &count, "look for foreign keys",
-                        "SELECT COUNT(*) AS n FROM information_schema.REFERENTIAL_CONSTRAINTS "
-                        "WHERE UNIQUE_CONSTRAINT_SCHEMA = '%s' AND REFERENCED_TABLE_NAME = '%s'",
-                        r->db, r->table);
+    char *key;
+    bool ok = ls_alter_foreign_key(r, r->table, true, &key);
 
-    *found = count > 0;
+    *found = key != NULL;
+    free(key);
     return ok;
 }
 
@@ -199,25 +197,9 @@ static bool moves_counter(const struct ls_alter_plan *p)
     return gives && takes;
 }
 
-/* The statement must give every node the same rows. */
+/* The statement must give every node the same rows, unless it is made in steps. */
 static bool check_values(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
-        if (ls_alter_is_unrepeatable(c)) {
-            return REFUSE(r,
-                          "the default of %s may give each node other values. Add the column "
-                          "without it, and fill it with UPDATE",
-                          c->name);
-        }
-        if (c->counter && (c->source == NULL || !c->source->counter) &&
-            !ls_alter_has_primary_key(&p->original)) {
-            return REFUSE(r,
-                          "without a primary key, each node would number the rows of %s in its own "
-                          "order. 'lockstepctl doctor --key-sql' prints a safe way",
-                          c->name);
-        }
-    }
     if (moves_counter(p) && !r->change.sets_counter) {
         return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
                          "AUTO_INCREMENT=N to the change");
@@ -227,7 +209,11 @@ static bool check_values(struct ls_alter_run *r, const struct ls_alter_plan *p)
 
 static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    return check_values(r, p) && check_outcome(r, p, false) && check_cluster(r, p) &&
+    p->in_steps = ls_alter_steps_needed(p) && !r->change.sorts;
+    if (p->in_steps && r->change.step_of != NULL) {
+        return REFUSE(r, "another statement has altered the table meanwhile");
+    }
+    return (!p->in_steps || ls_alter_steps_check(r, p)) && check_values(r, p) && check_outcome(r, p, false) && check_cluster(r, p) &&
            ls_alter_local_check_statement(r, true);
 }
 
@@ -242,7 +228,8 @@ static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
         return REFUSE(r, "only InnoDB tables can be altered under writes, not %s. %s", engine,
                       LS_ALTER_ALTERNATIVE);
     }
-    if (ls_alter_has_primary_key(&p->original) && !ls_alter_has_primary_key(&p->changed)) {
+    if (ls_alter_has_primary_key(&p->original) && !ls_alter_has_primary_key(&p->changed) &&
+        r->change.step_of == NULL) {
         return REFUSE(r, "the changed table would have no primary key, which replication needs. "
                          "Add one in the same change");
     }
@@ -256,7 +243,7 @@ static bool refuse_all(struct ls_alter_run *r, const struct ls_alter_plan *p)
     bool same_rows = !ls_alter_has_column(&p->changed, ls_alter_takes_session) &&
                      !ls_alter_has_column(&p->changed, ls_alter_takes_fraction) &&
                      !ls_alter_has_column(&p->changed, ls_alter_stores_session) &&
-                     check_values(r, p);
+                     !ls_alter_steps_needed(p) && check_values(r, p);
 
     r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_GOING : r->end;
     return REFUSE(r, "no method can make the change. %s%s", p->passed_over.text,

@@ -1,6 +1,8 @@
 /* Follows foreign keys from the altered table; see related.h. */
 #include "plugin/ctl/alter/related.h"
 
+#include "plugin/ctl/alter/table.h"
+
 #include <string.h>
 
 static bool is_table(const json_t *pair, const char *db, const char *table)
@@ -94,11 +96,7 @@ static json_t *find_affected(json_t *fenced, const json_t *keys)
 
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
 {
-    json_t *keys = ls_alter_rows(
-        r, "look for foreign keys",
-        "SELECT CONSTRAINT_SCHEMA AS db, TABLE_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS "
-        "parent_db, REFERENCED_TABLE_NAME AS parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP "
-        "'CASCADE|SET' AS cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
+    json_t *keys = ls_alter_foreign_keys(r);
     const json_t *named;
     size_t i;
 

@@ -126,7 +126,7 @@ static bool carry_counter(struct ls_alter_run *r)
 static bool has_no_foreign_key(struct ls_alter_run *r, const char *name)
 {
     char *key = NULL;
-    bool ok = ls_alter_foreign_key(r, name, &key) &&
+    bool ok = ls_alter_foreign_key(r, name, false, &key) &&
               (key == NULL ||
                ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                              "another statement has added the foreign key %s meanwhile", key));

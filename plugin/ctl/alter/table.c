@@ -31,11 +31,14 @@ static void take_columns(struct ls_alter_table *t, const json_t *rows)
             .nullable = strcmp(ls_ctl_json_get(row, "IS_NULLABLE"), "YES") == 0,
             .generated = strcmp(ls_ctl_json_get(row, "IS_GENERATED"), "ALWAYS") == 0,
             .counter = strstr(ls_ctl_json_get(row, "EXTRA"), "auto_increment") != NULL,
+            .invisible = strstr(ls_ctl_json_get(row, "EXTRA"), "INVISIBLE") != NULL,
+            .in_key = strcmp(ls_ctl_json_get(row, "COLUMN_KEY"), "PRI") == 0,
+            .follows_update = strstr(ls_ctl_json_get(row, "EXTRA"), "on update") != NULL,
         };
     }
 }
 
-static const struct ls_alter_column *column_named(const struct ls_alter_table *t, const char *name)
+const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t, const char *name)
 {
     for (size_t i = 0; i < t->column_count; i++) {
         if (strcmp(t->columns[i].name, name) == 0) {
@@ -55,7 +58,7 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
     for (size_t i = 0; i < count; i++) {
         const json_t *row = json_array_get(rows, i);
         const char *name = ls_ctl_json_get(row, "INDEX_NAME");
-        const struct ls_alter_column *c = column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
+        const struct ls_alter_column *c = ls_alter_column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
         if (c == NULL) {
             continue;
         }
@@ -222,20 +225,55 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
     return ok;
 }
 
-bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, char **found)
-{
-    json_t *rows = ls_alter_rows(
-        r, "look for foreign keys",
-        "SELECT CONCAT(CONSTRAINT_NAME, ' from ', CONSTRAINT_SCHEMA, '.', TABLE_NAME, ' to ', "
-        "UNIQUE_CONSTRAINT_SCHEMA, '.', REFERENCED_TABLE_NAME) AS text "
-        "FROM information_schema.REFERENTIAL_CONSTRAINTS "
-        "WHERE (BINARY CONSTRAINT_SCHEMA = '%s' AND BINARY TABLE_NAME = '%s') OR "
-        "(BINARY UNIQUE_CONSTRAINT_SCHEMA = '%s' AND BINARY REFERENCED_TABLE_NAME = '%s') LIMIT 1",
-        r->db, name, r->db, name);
-    const json_t *row = json_array_get(rows, 0);
-    bool ok = rows != NULL;
+/* InnoDB spells names as files do. */
+#define PART(column, n)                                                                            \
+    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
+    ") AS BINARY) USING filename) USING utf8mb4)"
 
-    *found = row != NULL ? ls_ctl_format("%s", ls_ctl_json_get(row, "text")) : NULL;
-    json_decref(rows);
+/* The standard view opens every table of the server, so it is only for an account without the
+ * privilege PROCESS. The low bits of TYPE are CASCADE and SET NULL. */
+json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
+{
+    /* clang-format off */
+    json_t *keys = ls_ctl_rows(r->node,
+        "SELECT SUBSTRING(ID, LOCATE('/', ID) + 1) AS id, "
+        PART("FOR_NAME", "1") " AS db, " PART("FOR_NAME", "-1") " AS name, "
+        PART("REF_NAME", "1") " AS parent_db, " PART("REF_NAME", "-1") " AS parent, "
+        "TYPE & 15 AS cascades FROM information_schema.INNODB_SYS_FOREIGN "
+        "WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
+    /* clang-format on */
+
+    return keys != NULL
+               ? keys
+               : ls_alter_rows(r, "look for foreign keys",
+                               "SELECT CONSTRAINT_NAME AS id, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS "
+                               "name, UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
+                               "parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET' AS "
+                               "cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
+}
+
+static bool names(const json_t *key, const char *db_field, const char *db, const char *field,
+                  const char *name)
+{
+    return strcmp(ls_ctl_json_get(key, db_field), db) == 0 &&
+           strcmp(ls_ctl_json_get(key, field), name) == 0;
+}
+
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found)
+{
+    json_t *keys = ls_alter_foreign_keys(r);
+    bool ok = keys != NULL;
+
+    *found = NULL;
+    for (size_t i = 0; *found == NULL && i < json_array_size(keys); i++) {
+        const json_t *k = json_array_get(keys, i);
+        if (names(k, "parent_db", r->db, "parent", name) ||
+            (!only_to && names(k, "db", r->db, "name", name))) {
+            *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "id"),
+                                   ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "name"),
+                                   ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));
+        }
+    }
+    json_decref(keys);
     return ok;
 }

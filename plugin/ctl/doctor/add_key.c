@@ -10,13 +10,13 @@
 #include <string.h>
 #include <strings.h>
 
-#define DIGEST "lockstep_row_order"
+#define DIGEST LS_DOCTOR_DIGEST
 #define INDEX "lockstep_row_id"
 #define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
 
 struct keyless {
     char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
-    json_t *columns, *statements;
+    json_t *columns, *clauses, *answer;
     const json_t *facts; /* kind, partitioning */
 };
 
@@ -50,11 +50,10 @@ static LS_CTL_PRINTF(2, 3) void add_alter(struct keyless *t, const char *fmt, ..
     struct ls_ctl_buf b = {0};
     va_list args;
 
-    ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` ", t->db, t->name);
     va_start(args, fmt);
     ls_ctl_buf_vsql(&b, fmt, args);
     va_end(args);
-    json_array_append_new(t->statements, ls_ctl_json_text(b.text));
+    json_array_append_new(t->clauses, ls_ctl_json_text(b.text));
     ls_ctl_buf_free(&b);
 }
 
@@ -99,21 +98,18 @@ static void add_numbering(struct keyless *t, const char *id)
               ls_ctl_buf_text(&values));
     add_alter(t,
               "ADD COLUMN `%s` BIGINT UNSIGNED NOT NULL INVISIBLE AUTO_INCREMENT, ADD KEY " INDEX
-              " (`%s`), DROP COLUMN " DIGEST ", ALGORITHM=COPY, ORDER BY " DIGEST,
+              " (`%s`), DROP COLUMN " DIGEST LS_DOCTOR_SORT,
               id, id);
     ls_ctl_buf_free(&values);
 }
 
-static void add_statements(struct keyless *t)
+static void add_statements(struct keyless *t, const char *id)
 {
     const json_t *counter = find_column(t, "counts", "1"), *column;
     struct ls_ctl_buf key = {0};
-    char id[32] = "row_id";
     size_t i;
 
-    for (int suffix = 2; find_column(t, "name", id) != NULL; suffix++) {
-        snprintf(id, sizeof(id), "row_id_%d", suffix);
-    }
+    t->clauses = json_array();
     if (counter == NULL) {
         add_numbering(t, id);
     }
@@ -128,57 +124,110 @@ static void add_statements(struct keyless *t)
     ls_ctl_buf_free(&key);
 }
 
-static enum ls_ctl_exit check_table(const struct keyless *t)
+/* Why the table cannot get a key in this way, for free(); NULL if it can. */
+static char *find_obstacle(const struct keyless *t)
 {
     const json_t *column;
     size_t i;
 
-    if (t->facts == NULL || json_array_size(t->columns) == 0) {
-        return ls_ctl_fail(LS_CTL_USAGE, "There is no table %s.%s", t->db, t->name);
-    }
     if (find_column(t, "in_key", "PRI") != NULL) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "%s.%s has a key already", t->db, t->name);
+        return ls_ctl_format("%s.%s has a key already", t->db, t->name);
     }
     if (has(t->facts, "kind", "SYSTEM VERSIONED in InnoDB")) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
+        return ls_ctl_format(
             "%s.%s is system-versioned, and its history cannot be numbered alike on "
             "all nodes. Make existing columns the key: SET STATEMENT "
             "system_versioning_alter_history=KEEP FOR ALTER TABLE ... ADD PRIMARY KEY",
             t->db, t->name);
     }
     if (!has(t->facts, "kind", "BASE TABLE in InnoDB")) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "%s.%s is no InnoDB table, but %s", t->db, t->name,
+        return ls_ctl_format("%s.%s is no InnoDB table, but %s", t->db, t->name,
                            ls_ctl_json_get(t->facts, "kind"));
     }
     json_array_foreach(t->columns, i, column)
     {
         if (partitions_by(t, column) && has(column, "nullable", "YES")) {
-            return ls_ctl_fail(LS_CTL_REFUSED,
-                               "The key of %s.%s must include %s, by which the table is "
+            return ls_ctl_format("The key of %s.%s must include %s, by which the table is "
                                "partitioned. Make that a plain NOT NULL column first",
                                t->db, t->name, ls_ctl_json_get(column, "name"));
         }
     }
-    return LS_CTL_OK;
+    return NULL;
 }
 
-static void print_statements(struct keyless *t)
+static bool read_table(struct ls_ctl_node *n, struct keyless *t)
 {
-    t->statements = json_pack("[s]", "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', "
+    t->columns =
+        ls_ctl_rows(n,
+                    "SELECT COLUMN_NAME name, DATA_TYPE type, IS_GENERATED is_generated,"
+                    " IS_NULLABLE nullable, COLUMN_KEY in_key,"
+                    " LOCATE('auto_increment', EXTRA) > 0 counts"
+                    " FROM information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
+                    t->db, t->name);
+    if (t->columns != NULL) {
+        t->answer = ls_ctl_rows(n,
+                            "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
+                            " (SELECT CONCAT_WS(' ', PARTITION_EXPRESSION, SUBPARTITION_EXPRESSION)"
+                            " FROM information_schema.PARTITIONS" OF_TABLE " LIMIT 1) partitioning"
+                            " FROM information_schema.TABLES" OF_TABLE,
+                            t->db, t->name, t->db, t->name);
+    }
+    t->facts = json_array_get(t->answer, 0);
+    return t->answer != NULL;
+}
+
+json_t *ls_doctor_key_clauses(struct ls_ctl_node *n, const char *db, const char *table,
+                              const char *id, char **why)
+{
+    struct keyless t = {0};
+
+    snprintf(t.db, sizeof(t.db), "%s", db);
+    snprintf(t.name, sizeof(t.name), "%s", table);
+    *why = NULL;
+    if (read_table(n, &t) && (*why = find_obstacle(&t)) == NULL) {
+        add_statements(&t, id);
+    }
+    json_decref(t.answer);
+    json_decref(t.columns);
+    return t.clauses;
+}
+
+static enum ls_ctl_exit print_statements(struct keyless *t)
+{
+    char id[32] = "row_id", *why;
+
+    if (t->facts == NULL || json_array_size(t->columns) == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "There is no table %s.%s", t->db, t->name);
+    }
+    if ((why = find_obstacle(t)) != NULL) {
+        ls_ctl_fail(LS_CTL_REFUSED, "%s", why);
+        free(why);
+        return LS_CTL_REFUSED;
+    }
+    for (int suffix = 2; find_column(t, "name", id) != NULL; suffix++) {
+        snprintf(id, sizeof(id), "row_id_%d", suffix);
+    }
+    add_statements(t, id);
+    json_t *statements = json_pack("[s]", "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', "
                                      "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
                                      "auto_increment_offset = 1");
-    add_statements(t);
-    for (size_t i = 0; i < json_array_size(t->statements); i++) {
-        ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(json_array_get(t->statements, i)));
+    for (size_t i = 0; i < json_array_size(t->clauses); i++) {
+        struct ls_ctl_buf b = {0};
+        ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name,
+                       json_string_value(json_array_get(t->clauses, i)));
+        json_array_append_new(statements, ls_ctl_json_text(b.text));
+        ls_ctl_buf_free(&b);
     }
-    ls_ctl_print_json(json_pack("{s:o}", "statements", t->statements));
+    for (size_t i = 0; i < json_array_size(statements); i++) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(json_array_get(statements, i)));
+    }
+    ls_ctl_print_json(json_pack("{s:o}", "statements", statements));
+    return LS_CTL_OK;
 }
 
 enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table)
 {
     struct keyless t = {0};
-    json_t *facts = NULL;
 
     ls_tables_split(table, t.db, t.name);
     if (t.db[0] == '\0') {
@@ -192,28 +241,10 @@ enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *tabl
         return ls_ctl_fail(LS_CTL_FAILED,
                            "This account may not see all columns. Grant it REFERENCES ON *.*");
     }
-    t.columns =
-        ls_ctl_rows(n,
-                    "SELECT COLUMN_NAME name, DATA_TYPE type, IS_GENERATED is_generated,"
-                    " IS_NULLABLE nullable, COLUMN_KEY in_key,"
-                    " LOCATE('auto_increment', EXTRA) > 0 counts"
-                    " FROM information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
-                    t.db, t.name);
-    if (t.columns != NULL) {
-        facts = ls_ctl_rows(n,
-                            "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
-                            " (SELECT CONCAT_WS(' ', PARTITION_EXPRESSION, SUBPARTITION_EXPRESSION)"
-                            " FROM information_schema.PARTITIONS" OF_TABLE " LIMIT 1) partitioning"
-                            " FROM information_schema.TABLES" OF_TABLE,
-                            t.db, t.name, t.db, t.name);
-    }
-    t.facts = json_array_get(facts, 0);
     enum ls_ctl_exit code =
-        facts != NULL ? check_table(&t) : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
-    if (code == LS_CTL_OK) {
-        print_statements(&t);
-    }
-    json_decref(facts);
+        read_table(n, &t) ? print_statements(&t) : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+    json_decref(t.clauses);
+    json_decref(t.answer);
     json_decref(t.columns);
     return code;
 }

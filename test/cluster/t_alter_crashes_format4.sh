@@ -1,0 +1,5 @@
+# shellcheck shell=bash
+# The test alter_crashes at cluster format 4, where only lockstepctl alter can end a change.
+FORMAT=4
+# shellcheck source=test/cluster/t_alter_crashes.sh
+. "$(dirname "$0")/t_alter_crashes.sh"
