@@ -5,6 +5,9 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
 
+#define DRAINED 1
+#define NO_REPLICA 2
+
 static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t)
 {
     ls_put_u8(w, t->phase);
@@ -41,7 +44,7 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u16(&w, r->sql_port);
     ls_put_u16(&w, r->health_port);
     ls_put_u16(&w, r->format);
-    ls_put_u8(&w, r->drained);
+    ls_put_u8(&w, (r->drained ? DRAINED : 0) | (r->no_replica ? NO_REPLICA : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
     if (r->transfer.phase != 0 || r->job_size > 0) {
@@ -68,7 +71,9 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->sql_port = ls_get_u16(&r);
     out->health_port = ls_get_u16(&r);
     out->format = ls_get_u16(&r);
-    out->drained = ls_get_u8(&r) != 0;
+    uint8_t flags = ls_get_u8(&r);
+    out->drained = (flags & DRAINED) != 0;
+    out->no_replica = (flags & NO_REPLICA) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
     out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
     struct ls_reader later = r;

@@ -1,5 +1,5 @@
 /* The REPORT frame (wire version 3): what a node sends its peers about itself once a second. Except
- * for the seqno after the version, it is only shown to operators.
+ * for the seqno after the version, it is only shown to operators and their tools.
  *
  *   offset size
  *        0    8  seqno that the node has applied; -1: none
@@ -7,7 +7,7 @@
  *       12    2  its SQL port; 0: unknown
  *       14    2  its health port; 0: unknown
  *       16    2  the newest cluster format that it supports
- *       18    1  1 if it is drained
+ *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica
  *       19       its version, a string
  *             8  from wire version 4: a seqno at which no schema change was open (rule 39); 0: none
  *
@@ -45,7 +45,7 @@ struct ls_report {
     uint32_t sync_us;
     uint16_t sql_port, health_port;
     uint16_t format;
-    bool drained;
+    bool drained, no_replica;
     char version[LS_REPORT_VERSION_SIZE];
     struct ls_report_transfer transfer;
     /* Not terminated, and below LS_REPORT_JOB_SIZE. When decoded, it points into the body. */

@@ -159,6 +159,8 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     }
     out->calm_at = ls_change_calm_at(p);
     out->drained = p->root->disabled || ls_server_rejects_queries();
+    out->no_replica =
+        ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_server_replicas() == LS_REPLICAS_NONE;
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
     out->transfer = ls_transfer_report(p);

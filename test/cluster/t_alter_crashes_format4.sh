@@ -1,5 +1,4 @@
-# shellcheck shell=bash
-# The test alter_crashes at cluster format 4, where only lockstepctl alter can end a change.
+# alter_crashes at cluster format 4, where only lockstepctl alter can end a change.
+# shellcheck shell=bash source=test/cluster/t_alter_crashes.sh
 FORMAT=4
-# shellcheck source=test/cluster/t_alter_crashes.sh
 . "$(dirname "$0")/t_alter_crashes.sh"

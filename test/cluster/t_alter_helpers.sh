@@ -39,7 +39,7 @@ value_is() { values_are '=' "$2" "$(ask 3 "SELECT $1 FROM t.a")"; }
 numbers="ADD id INT AUTO_INCREMENT PRIMARY KEY FIRST"
 must keyless
 expect "a dry run" ctl_exits 0 1 alter t.a "$numbers" --dry-run
-expect "announces the steps" ctl_said "made in steps.*rebuilt three times"
+expect "announces the steps" ctl_said "made in steps.*three times"
 expect "a table without a key is numbered" made "$numbers"
 expect "from 1, without a gap" value_is "COUNT(*), MIN(id), MAX(id)" "300 1 300"
 

@@ -24,7 +24,7 @@ int ls_listen_claim(const char *kind, const char *name);
 bool ls_listen_is_claimed(const char *kind, const char *name);
 
 int ls_listen_duplicate(int fd); /* -1: there is no descriptor */
-void ls_listen_close(int fd); /* -1 is allowed */
+void ls_listen_close(int fd);    /* -1 is allowed */
 
 /* A connection, non-blocking, or -1: none within timeout_ms (or it went away). */
 int ls_listen_accept(int fd, int timeout_ms);

@@ -286,7 +286,7 @@ static void print_local_plan(const struct alter *a)
                    "One statement would give each node other values, so the change is made in "
                    "steps, with invisible helper columns. The table is rebuilt %s",
                    ls_alter_steps_add_key(p) ? "three times, each behind that fence"
-                                                  : "once, after UPDATEs have filled them");
+                                             : "once, after UPDATEs have filled them");
     }
     ls_ctl_say(LS_CTL_PLAIN, "%s",
                ls_alter_format(a->run.node) >= LS_ALTER_FORMAT_SETTLES
@@ -308,10 +308,9 @@ static bool run_local(struct alter *a)
     if (r->change.step_of == NULL) {
         print_local_plan(a);
     }
-    return ls_ctl_common.dry_run ||
-           ((!a->remains || remove_earlier(a, true)) &&
-            (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
-                              : ls_alter_local_make(&a->local, &a->plan)));
+    return ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
+                                     (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
+                                                       : ls_alter_local_make(&a->local, &a->plan)));
 }
 
 /* The provider has an open change of this table. */
@@ -527,12 +526,14 @@ static const char *state_text(const struct alter *a)
         return "This run has left the table to it";
     }
     if (a->steps.began) {
-        return a->changed ? "The table has been changed. Run the same command again to clean up"
-                          : "The table is usable, but may have helper columns. Run the same command "
-                            "again, on any node, to finish, or with --cancel to remove them";
+        return a->changed
+                   ? "The table has been changed. Run the same command again to clean up"
+                   : "The table is usable, but may have helper columns. Run the same command "
+                     "again, on any node, to finish, or with --cancel to remove them";
     }
     if (a->local.began && a->local.open && a->local.settles) {
-        return "The cluster ends the change by itself once its statements have ended: all nodes get "
+        return "The cluster ends the change by itself once its statements have ended: all nodes "
+               "get "
                "it if one has made it. Run the same command again to wait for that, or with "
                "--cancel to end it now";
     }
@@ -572,7 +573,8 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began || a->local.began || a->steps.began || a->instant.unequal ? LS_CTL_PROBLEM : LS_CTL_FAILED;
+        return a->began || a->local.began || a->steps.began || a->instant.unequal ? LS_CTL_PROBLEM
+                                                                                  : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -693,7 +695,8 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
         "\n"
         "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. The "
-        "same command, on any node, finishes the change, and `--cancel` ends it. Only one run at a time works on a table.\n"
+        "same command, on any node, finishes the change, and `--cancel` ends it. Only one run at a "
+        "time works on a table.\n"
         "\n"
         "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
         "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "

@@ -1,6 +1,7 @@
 /* Disk space, replicas and duplicates; see checks.h. */
 #include "plugin/ctl/alter/checks.h"
 
+#include "plugin/ctl/alter/nodes.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/frame/privileges.h"
 #include "wsrep/os/file.h"
@@ -83,6 +84,25 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
                          "nor held back. Change the table on that server, or STOP SLAVE until this "
                          "command has ended",
                          n->name);
+}
+
+static bool check_unseen(struct ls_alter_run *r, int64_t needed)
+{
+    char *replica = ls_alter_nodes_unseen_replica(r);
+    bool ok =
+        replica == NULL ||
+        ls_alter_stop(r, LS_ALTER_REFUSED,
+                      "%s cannot be asked, and may be a replica of another server, whose "
+                      "writes would not be copied. STOP SLAVE there until this command has ended",
+                      replica);
+
+    if (ok && !ls_alter_nodes_has_all(r)) {
+        ls_ctl_warn("not all nodes accept this account: check yourself that each has %s of free "
+                    "disk space",
+                    ls_ctl_bytes(needed).text);
+    }
+    free(replica);
+    return ok;
 }
 
 /* The original has a unique key that this one cannot be stricter than. */
@@ -191,6 +211,9 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
                                  (p->method != LS_ALTER_BY_ONLINE && !check_replica(r, n)))) {
             return false;
         }
+    }
+    if (!check_unseen(r, needed)) {
+        return false;
     }
     for (size_t i = 0; i < p->changed.key_count; i++) {
         if (is_new(p, &p->changed.keys[i]) && !check_unique(r, &p->changed.keys[i])) {

@@ -377,7 +377,7 @@ static bool sweep_triggers(struct ls_alter_job *j)
             return false;
         }
     }
-    return true;
+    return ls_alter_nodes_agree_on_triggers(j->run);
 }
 
 /* Deleting a large file takes long, and all commits would wait for that in a replicated DROP TABLE.

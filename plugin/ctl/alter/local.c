@@ -222,8 +222,8 @@ static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timesta
 bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
     struct ls_ctl_buf event = {0};
-    bool ok =
-        write_statement(r, fenced, INT32_MAX, &event) && check_request(r, event.size + 2 * r->quoted.size);
+    bool ok = write_statement(r, fenced, INT32_MAX, &event) &&
+              check_request(r, event.size + 2 * r->quoted.size);
 
     ls_ctl_buf_free(&event);
     return ok;
@@ -546,7 +546,8 @@ static bool finish(struct ls_alter_local *l)
     if (!await_nodes(l) || !run_workers(l)) {
         return give_up(l);
     }
-    if (!(!l->released && survey(l, false) ? conclude(l) : l->settles && ls_alter_settle_await(l))) {
+    if (!(!l->released && survey(l, false) ? conclude(l)
+                                           : l->settles && ls_alter_settle_await(l))) {
         return false;
     }
     LS_ALTER_EACH_WORKER(l, w)
@@ -570,8 +571,9 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->before = hash_of(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
     l->settings = hash_settings(l->run);
-    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES, l->change, l->before,
-                               (uint64_t)l->timestamp, l->settings, l->asked);
+    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64
+                               ":%" PRIx64 LS_CHANGE_NOTE_SETTLES,
+                               l->change, l->before, (uint64_t)l->timestamp, l->settings, l->asked);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     bool ok = write_fence(l, &request) &&
               write_statement(l->run, l->fenced, l->timestamp, &request) && prepare_workers(l) &&

@@ -12,9 +12,9 @@ struct ls_alter_local {
     struct ls_alter_run *run;
     struct ls_alter_related related;
     bool fenced;
-    bool began;   /* this run has worked on an open change */
-    bool open;    /* which has not ended, or may not have */
-    bool changed; /* it has ended with the change made */
+    bool began;    /* this run has worked on an open change */
+    bool open;     /* which has not ended, or may not have */
+    bool changed;  /* it has ended with the change made */
     bool settles;  /* the cluster can end it by itself (settle.h) */
     bool released; /* and has to: some workers have given up their locks */
     int64_t tended_us;
@@ -28,7 +28,7 @@ struct ls_alter_local {
     uint64_t asked; /* the hash of the change that the user has asked for; see steps.h */
 };
 
-#define LS_ALTER_EACH_WORKER(l, w) \
+#define LS_ALTER_EACH_WORKER(l, w)                                                                 \
     for (struct ls_alter_worker * (w) = (l)->workers; (w) < (l)->workers + (l)->count; (w)++)
 
 /* Refuses a statement that does not fit the record. */

@@ -57,7 +57,8 @@ static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
             return false;
         }
     }
-    return p->super || REFUSE(r, "it needs the SUPER privilege");
+    return (p->super || REFUSE(r, "it needs the SUPER privilege")) &&
+           ls_alter_nodes_need_all(r, LS_ALTER_REFUSED);
 }
 
 /* Sorts the lines of a definition, without their commas, into keys that are not unique and the
@@ -213,7 +214,8 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
     if (p->in_steps && r->change.step_of != NULL) {
         return REFUSE(r, "another statement has altered the table meanwhile");
     }
-    return (!p->in_steps || ls_alter_steps_check(r, p)) && check_values(r, p) && check_outcome(r, p, false) && check_cluster(r, p) &&
+    return (!p->in_steps || ls_alter_steps_check(r, p)) && check_values(r, p) &&
+           check_outcome(r, p, false) && check_cluster(r, p) &&
            ls_alter_local_check_statement(r, true);
 }
 

@@ -246,8 +246,8 @@ static bool check_dependents(struct ls_alter_run *r)
 {
     char *trigger = NULL, *key = NULL;
     int ours;
-    bool ok =
-        ls_alter_triggers(r, r->table, &ours, &trigger) && ls_alter_foreign_key(r, r->table, false, &key);
+    bool ok = ls_alter_triggers(r, r->table, &ours, &trigger) &&
+              ls_alter_foreign_key(r, r->table, false, &key);
 
     if (ok && key != NULL) {
         ok =

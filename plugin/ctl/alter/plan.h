@@ -25,7 +25,7 @@ struct ls_alter_plan {
     bool without_lock;      /* the server accepts it with ALGORITHM=INPLACE, LOCK=NONE */
     bool super;             /* the account has that privilege */
     enum ls_alter_method method;
-    bool in_steps; /* steps.h; the method is that of the slow ones */
+    bool in_steps;                 /* steps.h; the method is that of the slow ones */
     struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
 
     /* For a copy: */

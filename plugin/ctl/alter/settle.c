@@ -104,8 +104,9 @@ bool ls_alter_settle_await(struct ls_alter_local *l)
             return true;
         }
         if (polls == REPORT_POLLS && p.ended == NULL) {
-            ls_ctl_warn("waiting for the statement or the session of a run. The cluster then ends the "
-                        "change; --cancel would end it now");
+            ls_ctl_warn(
+                "waiting for the statement or the session of a run. The cluster then ends the "
+                "change; --cancel would end it now");
         }
         silent = p.ended == NULL && p.open == 0 ? silent + 1 : 0;
         if (!ls_alter_sleep(l->run, POLL_US + (int64_t)(silent > 1) * 5 * TEND_US)) {

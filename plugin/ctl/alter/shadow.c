@@ -78,7 +78,7 @@ static bool compare_nodes(struct ls_alter_run *r)
     struct definitions own;
     int64_t view;
     bool ok = read_definitions(r, &own) && ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &view) &&
-              ls_alter_nodes_each(r, compare_node, &own);
+              ls_alter_nodes_each(r, compare_node, &own) && ls_alter_nodes_agree(r);
 
     free(own.original);
     free(own.shadow);

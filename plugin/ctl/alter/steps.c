@@ -208,10 +208,11 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
         struct ls_ctl_buf range = {0};
         bool ok = ls_ctl_chunk_end(r->node, layout, &after, NULL, rows, &end);
         ls_ctl_chunk_where(&range, layout, &after, &end);
-        ok = ok && (rows > 1 ? ls_ctl_exec(r->node, "UPDATE %s SET %s WHERE %s AND (%s)",
-                                           r->quoted.text, set, range.text, unfilled)
-                             : ls_alter_exec(r, "fill the rows", "UPDATE %s SET %s WHERE %s AND (%s)",
-                                             r->quoted.text, set, range.text, unfilled));
+        ok = ok &&
+             (rows > 1 ? ls_ctl_exec(r->node, "UPDATE %s SET %s WHERE %s AND (%s)", r->quoted.text,
+                                     set, range.text, unfilled)
+                       : ls_alter_exec(r, "fill the rows", "UPDATE %s SET %s WHERE %s AND (%s)",
+                                       r->quoted.text, set, range.text, unfilled));
         ls_ctl_buf_free(&range);
         if (ok) {
             more = end.count > 0;
@@ -293,9 +294,9 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
         ls_ctl_buf_add(&set, "%s%s = IFNULL(%s, %s)", comma(&set), h.text, h.text, c->fallback);
         ls_ctl_buf_add(&unfilled, "%s%s IS NULL", unfilled.size > 0 ? " OR " : "", h.text);
     }
-    bool ok = set.size == 0 ||
-              (step(s, "Adding a helper for each random column", &add) &&
-               step(s, "Filling the helpers", &defaults) && fill(r, &p->original, &set, unfilled.text));
+    bool ok = set.size == 0 || (step(s, "Adding a helper for each random column", &add) &&
+                                step(s, "Filling the helpers", &defaults) &&
+                                fill(r, &p->original, &set, unfilled.text));
     ls_ctl_buf_free(&add);
     ls_ctl_buf_free(&defaults);
     ls_ctl_buf_free(&set);
@@ -372,8 +373,9 @@ static bool finish(struct ls_alter_steps *s)
         if (h != NULL) {
             ls_ctl_buf_sql(&sql, "%sALTER COLUMN `%s` SET DEFAULT (%s), DROP COLUMN `%s`",
                            comma(&sql), c->name, h->fallback, h->name);
-            s->changed = s->changed ||
-                         strcmp(h->name, helper_of(ls_ctl_buf_text(&r->change.text), c->name).text) == 0;
+            s->changed =
+                s->changed ||
+                strcmp(h->name, helper_of(ls_ctl_buf_text(&r->change.text), c->name).text) == 0;
         }
     }
     ok = ok && step(s, "Removing the helpers", &sql) && ls_alter_steps_find(s);
@@ -389,8 +391,8 @@ bool ls_alter_steps_find(struct ls_alter_steps *s)
     bool ok = ls_alter_number(r, &count, "look for helper columns",
                               "SELECT COUNT(*) AS n FROM information_schema.COLUMNS WHERE "
                               "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND EXTRA LIKE "
-                              "'%%INVISIBLE%%' AND (COLUMN_NAME IN ('" NUMBER "', '" LS_DOCTOR_DIGEST
-                              "') OR LOCATE('" FILL "', COLUMN_NAME) = 1)",
+                              "'%%INVISIBLE%%' AND (COLUMN_NAME IN ('" NUMBER
+                              "', '" LS_DOCTOR_DIGEST "') OR LOCATE('" FILL "', COLUMN_NAME) = 1)",
                               r->db, r->table);
 
     s->remains = count > 0;
@@ -431,8 +433,7 @@ bool ls_alter_steps_make(struct ls_alter_steps *s)
         ok = REFUSE(r, "an earlier run has begun another change of it. Finish that with the same "
                        "command, or end it with --cancel");
     }
-    ok = ok && ls_alter_steps_check(r, &p) &&
-         (!ls_alter_steps_add_key(&p) || add_key(s)) &&
+    ok = ok && ls_alter_steps_check(r, &p) && (!ls_alter_steps_add_key(&p) || add_key(s)) &&
          add_fills(s, &p) && make_change(s, &p) && finish(s);
     ls_alter_plan_free(&p);
     return ok;

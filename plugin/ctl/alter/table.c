@@ -38,7 +38,8 @@ static void take_columns(struct ls_alter_table *t, const json_t *rows)
     }
 }
 
-const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t, const char *name)
+const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t,
+                                                    const char *name)
 {
     for (size_t i = 0; i < t->column_count; i++) {
         if (strcmp(t->columns[i].name, name) == 0) {
@@ -58,7 +59,8 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
     for (size_t i = 0; i < count; i++) {
         const json_t *row = json_array_get(rows, i);
         const char *name = ls_ctl_json_get(row, "INDEX_NAME");
-        const struct ls_alter_column *c = ls_alter_column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
+        const struct ls_alter_column *c =
+            ls_alter_column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
         if (c == NULL) {
             continue;
         }
@@ -245,11 +247,12 @@ json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
 
     return keys != NULL
                ? keys
-               : ls_alter_rows(r, "look for foreign keys",
-                               "SELECT CONSTRAINT_NAME AS id, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS "
-                               "name, UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
-                               "parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET' AS "
-                               "cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
+               : ls_alter_rows(
+                     r, "look for foreign keys",
+                     "SELECT CONSTRAINT_NAME AS id, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS "
+                     "name, UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
+                     "parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET' AS "
+                     "cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
 }
 
 static bool names(const json_t *key, const char *db_field, const char *db, const char *field,

@@ -49,7 +49,8 @@ bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alt
 void ls_alter_table_free(struct ls_alter_table *t);
 bool ls_alter_has_column(const struct ls_alter_table *t,
                          bool (*is)(const struct ls_alter_column *c));
-const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t, const char *name);
+const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t,
+                                                    const char *name);
 bool ls_alter_has_primary_key(const struct ls_alter_table *t);
 
 /* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is

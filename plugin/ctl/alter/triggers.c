@@ -227,7 +227,7 @@ bool ls_alter_triggers_check(struct ls_alter_run *r)
     int64_t view;
 
     return take_census(r, &c, LS_ALTER_TRIGGERS, &view) &&
-           (c.lacks[0] == '\0' || stop_lacking(r, &c));
+           (c.lacks[0] == '\0' || stop_lacking(r, &c)) && ls_alter_nodes_agree(r);
 }
 
 /* DDL can fail on one node without an error here, so every node is read. */
@@ -250,10 +250,14 @@ static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body
             !ls_alter_undecided(r->node)) {
             return ls_alter_failed(r, "create a trigger");
         }
-        if (!take_census(r, &c, (int)i + 1, &after)) {
+        if (!take_census(r, &c, (int)i + 1, &after) ||
+            (c.lacks[0] == '\0' && !ls_alter_nodes_agree(r))) {
             return false;
         }
-        if (after != before) { /* a node that has left cannot be asked, and may come back */
+        if (after != before ||
+            before != ls_ctl_status_number(
+                          r->node, "wsrep_cluster_conf_id",
+                          -1)) { /* a node that has left cannot be asked, and may come back */
             return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                                  "a node has left or joined while a trigger was created, and may "
                                  "lack it. Start again");

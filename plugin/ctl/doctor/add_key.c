@@ -142,14 +142,14 @@ static char *find_obstacle(const struct keyless *t)
     }
     if (!has(t->facts, "kind", "BASE TABLE in InnoDB")) {
         return ls_ctl_format("%s.%s is no InnoDB table, but %s", t->db, t->name,
-                           ls_ctl_json_get(t->facts, "kind"));
+                             ls_ctl_json_get(t->facts, "kind"));
     }
     json_array_foreach(t->columns, i, column)
     {
         if (partitions_by(t, column) && has(column, "nullable", "YES")) {
             return ls_ctl_format("The key of %s.%s must include %s, by which the table is "
-                               "partitioned. Make that a plain NOT NULL column first",
-                               t->db, t->name, ls_ctl_json_get(column, "name"));
+                                 "partitioned. Make that a plain NOT NULL column first",
+                                 t->db, t->name, ls_ctl_json_get(column, "name"));
         }
     }
     return NULL;
@@ -165,12 +165,13 @@ static bool read_table(struct ls_ctl_node *n, struct keyless *t)
                     " FROM information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
                     t->db, t->name);
     if (t->columns != NULL) {
-        t->answer = ls_ctl_rows(n,
-                            "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
-                            " (SELECT CONCAT_WS(' ', PARTITION_EXPRESSION, SUBPARTITION_EXPRESSION)"
-                            " FROM information_schema.PARTITIONS" OF_TABLE " LIMIT 1) partitioning"
-                            " FROM information_schema.TABLES" OF_TABLE,
-                            t->db, t->name, t->db, t->name);
+        t->answer =
+            ls_ctl_rows(n,
+                        "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
+                        " (SELECT CONCAT_WS(' ', PARTITION_EXPRESSION, SUBPARTITION_EXPRESSION)"
+                        " FROM information_schema.PARTITIONS" OF_TABLE " LIMIT 1) partitioning"
+                        " FROM information_schema.TABLES" OF_TABLE,
+                        t->db, t->name, t->db, t->name);
     }
     t->facts = json_array_get(t->answer, 0);
     return t->answer != NULL;
@@ -209,8 +210,8 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
     }
     add_statements(t, id);
     json_t *statements = json_pack("[s]", "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', "
-                                     "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
-                                     "auto_increment_offset = 1");
+                                          "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
+                                          "auto_increment_offset = 1");
     for (size_t i = 0; i < json_array_size(t->clauses); i++) {
         struct ls_ctl_buf b = {0};
         ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name,
@@ -241,8 +242,9 @@ enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *tabl
         return ls_ctl_fail(LS_CTL_FAILED,
                            "This account may not see all columns. Grant it REFERENCES ON *.*");
     }
-    enum ls_ctl_exit code =
-        read_table(n, &t) ? print_statements(&t) : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+    enum ls_ctl_exit code = read_table(n, &t)
+                                ? print_statements(&t)
+                                : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
     json_decref(t.clauses);
     json_decref(t.answer);
     json_decref(t.columns);

@@ -120,13 +120,13 @@ static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node 
         ls_ctl_buf_shell(&word, name.text);
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_OPEN_ALTER, NULL,
                         "lockstepctl alter has a change of %s open", name.text);
-        ls_problems_detail(p,
-                           "%sSSTs wait. %s: lockstepctl alter %s --cancel",
-                           fenced ? "writes to the table are refused, and " : "",
-                           ls_ctl_member_is(change, "settles")
-                               ? "It ends with its statements, also without that command. To end it now"
-                               : "If that command has ended, run it again, or",
-                           word.text);
+        ls_problems_detail(
+            p, "%sSSTs wait. %s: lockstepctl alter %s --cancel",
+            fenced ? "writes to the table are refused, and " : "",
+            ls_ctl_member_is(change, "settles")
+                ? "It ends with its statements, also without that command. To end it now"
+                : "If that command has ended, run it again, or",
+            word.text);
     }
     ls_ctl_buf_free(&name);
     ls_ctl_buf_free(&word);

@@ -232,9 +232,11 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
 }
 
 /* A record of a schema change is the provider's; the server only notes its seqno, unless this
- * returns true: then it has had the record as a statement. A write-set near the changed table waits for all earlier ones. If it held the table while it waited for the commit
- * order, the change's ALTER TABLE would wait for it, and the earlier one for that. */
-static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item, struct ls_remote *r, wsrep_bool_t *exit_loop)
+ * returns true: then it has had the record as a statement. A write-set near the changed table waits
+ * for all earlier ones. If it held the table while it waited for the commit order, the change's
+ * ALTER TABLE would wait for it, and the earlier one for that. */
+static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
+                          struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
     struct ls_ws_view view;
     bool open = atomic_load(&p->change.open);
@@ -245,6 +247,7 @@ static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item 
     }
     if (item->change) {
         item->pass = false;
+        r->no_vote = true;
         return ls_change_apply(p, &(struct ls_change_turn){recv_ctx, item, &view, r, exit_loop},
                                item->seqno <= p->apply->reapply_upto);
     }
@@ -287,7 +290,8 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     r.pin = item->pin;
     count_start(p, item, waited);
     item->pass = item->pass && !is_voted_down(p, item);
-    if (!follow_change(p, recv_ctx, item, &r, exit_loop) && !atomic_load(&p->state.inconsistent) && !call_server(p, recv_ctx, item, &r, exit_loop) &&
+    if (!follow_change(p, recv_ctx, item, &r, exit_loop) && !atomic_load(&p->state.inconsistent) &&
+        !call_server(p, recv_ctx, item, &r, exit_loop) &&
         !atomic_load(&p->state.inconsistent)) { /* else a lost vote has logged it */
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");

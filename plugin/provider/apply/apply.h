@@ -25,8 +25,8 @@ struct ls_remote {
     bool after_crash; /* rows that ls_reapply_covers() */
     struct ls_remote_toi toi;
     bool no_vote; /* an error is the caller's to deal with */
-    bool voted; /* the server has passed an error */
-    bool left;  /* commit order was left */
+    bool voted;   /* the server has passed an error */
+    bool left;    /* commit order was left */
 };
 
 /* Releases what the item holds, also of the log. */

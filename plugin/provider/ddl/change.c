@@ -27,8 +27,8 @@
 #define UNCHECKED_LOG_US 10000000
 #define START "start,"
 #define RENEW "renew,"
-#define NOT_KNOWN \
-    "lockstepctl alter has ended a schema change, and this node is not known to have the table " \
+#define NOT_KNOWN                                                                                  \
+    "lockstepctl alter has ended a schema change, and this node is not known to have the table "   \
     "that the other nodes have"
 
 static void publish(struct ls_open_change *c)
@@ -278,7 +278,8 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
             rc = ls_error_set(err, LS_E_BUSY, "Not beginning a schema change: %s is not Synced",
                               m->name);
         } else if (!m->no_data) {
-            r->members[r->count++] = (struct ls_change_member){.id = m->id, .incarnation = m->incarnation};
+            r->members[r->count++] =
+                (struct ls_change_member){.id = m->id, .incarnation = m->incarnation};
         }
     }
     ls_mutex_unlock(&p->lock);
@@ -604,7 +605,8 @@ static const char *follow_open(struct ls_provider *p, const struct passage *g)
 static const char *follow(struct ls_provider *p, struct passage *g, bool again)
 {
     ls_mutex_lock(&p->lock);
-    g->self = (struct ls_change_member){.id = p->cluster.self, .incarnation = p->cluster.incarnation};
+    g->self =
+        (struct ls_change_member){.id = p->cluster.self, .incarnation = p->cluster.incarnation};
     g->group = p->cluster.group;
     ls_mutex_unlock(&p->lock);
     g->passed = again && was_passed(p, &g->group, g->turn->item->seqno);

@@ -38,8 +38,8 @@ bool ls_change_apply(struct ls_provider *p, const struct ls_change_turn *turn, b
 /* Whether these row events open a table that the open change names. */
 bool ls_change_names_events(struct ls_provider *p, const void *data, size_t size);
 
-/* A timer: ends a change without its command, and repeats an open one for a node that has joined. True: this
- * node has just learned that its database is not from the middle of one. */
+/* A timer: ends a change without its command, and repeats an open one for a node that has joined.
+ * True: this node has just learned that its database is not from the middle of one. */
 bool ls_change_watch(struct ls_provider *p);
 
 /* The value of wsrep_schema_change; empty if a change could be opened and none is. */

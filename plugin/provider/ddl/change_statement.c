@@ -6,6 +6,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/writeset/writeset.h"
 
 static bool present(struct ls_provider *p, const struct ls_change_turn *t, wsrep_buf_t events)
 {
@@ -20,12 +21,11 @@ static bool present(struct ls_provider *p, const struct ls_change_turn *t, wsrep
     ls_mutex_lock(&p->lock);
     meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);
     ls_mutex_unlock(&p->lock);
-    t->remote->statement = t->remote->no_vote = true;
     ls_running_apply(item->seqno);
     ls_running_set_statement(true);
-    bool ok = p->server.apply(t->recv_ctx, &handle,
-                              LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION, &events, &meta,
-                              t->exit_loop) == WSREP_CB_SUCCESS;
+    bool ok =
+        p->server.apply(t->recv_ctx, &handle, LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION,
+                        &events, &meta, t->exit_loop) == WSREP_CB_SUCCESS;
     ls_running_set_statement(false);
     return ok;
 }

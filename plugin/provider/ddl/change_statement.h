@@ -4,15 +4,20 @@
 #ifndef LS_PROVIDER_DDL_CHANGE_STATEMENT_H
 #define LS_PROVIDER_DDL_CHANGE_STATEMENT_H
 
-#include "plugin/provider/apply/apply.h"
 #include "plugin/provider/ddl/rules/change_rule.h"
+#include "wsrep/api/wsrep_api.h"
+
+struct ls_item;
+struct ls_provider;
+struct ls_remote;
+struct ls_ws_view;
 
 /* An applier's turn with a record. */
 struct ls_change_turn {
     void *recv_ctx;
     const struct ls_item *item;
     const struct ls_ws_view *view;
-    struct ls_remote *remote;
+    struct ls_remote *remote; /* with no_vote */
     wsrep_bool_t *exit_loop;
 };
 

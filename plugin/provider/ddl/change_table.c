@@ -70,7 +70,8 @@ enum ls_change_table ls_table_watch_look(struct ls_table_watch *w)
 
 static void find_session(void *found, const struct ls_table_lock *lock)
 {
-    *(bool *)found = *(bool *)found || (lock->name != NULL && strcmp(lock->name, LS_CHANGE_LOCK) == 0);
+    *(bool *)found =
+        *(bool *)found || (lock->name != NULL && strcmp(lock->name, LS_CHANGE_LOCK) == 0);
 }
 
 /* False: the change has ended first. */

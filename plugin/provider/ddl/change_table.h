@@ -15,7 +15,8 @@ struct ls_table_watch;
 struct ls_table_watch *ls_table_watch_create(void);
 void ls_table_watch_destroy(struct ls_table_watch *w);
 
-/* At BEGIN, on an applier: notes the table's file, and stores that and the record in `dir` for a restart. */
+/* At BEGIN, on an applier: notes the table's file, and stores that and the record in `dir` for a
+ * restart. */
 enum ls_rc ls_table_watch_begin(struct ls_table_watch *w, const char *data_dir, const char *dir,
                                 const struct ls_change_record *begin, struct ls_error *err);
 /* At a start with the change's mark. False: nothing is stored. */

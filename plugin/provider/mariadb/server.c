@@ -68,7 +68,10 @@ bool ls_server_shows_replicas(void)
 
 enum ls_replicas ls_server_replicas(void)
 {
-    if (!ls_server_shows_replicas() || !ls_mutex_try_lock(ls_symbols.replicas_lock)) {
+    bool starting =
+        ls_symbols.started != NULL && *ls_symbols.started == 0; /* it builds their list */
+
+    if (starting || !ls_server_shows_replicas() || !ls_mutex_try_lock(ls_symbols.replicas_lock)) {
         return LS_REPLICAS_UNKNOWN;
     }
     unsigned running = ls_symbols.running_replicas(true);

@@ -48,6 +48,7 @@
 #define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
 #define LS_FORMAT_CHANGES 4
 #define LS_FORMAT_CHANGES_SETTLE 5
+#define LS_FORMAT_REPLICA_REPORT 5 /* an older node would read that flag as "drained" */
 /* The seqno with which grastate.dat is marked during a change: no database is ever past it. */
 #define LS_CHANGE_MARK (INT64_MAX - 1)
 

@@ -124,6 +124,9 @@ static void set_report(json_t *row, const struct ls_member *m, const struct ls_r
     if (!m->no_data) {
         json_object_set_new(row, "drained", json_boolean(r->drained));
     }
+    if (r->no_replica) {
+        json_object_set_new(row, "no_replica", json_true());
+    }
     if (r->health_port != 0) {
         ls_rows_set_number(row, "health_port", r->health_port);
     }

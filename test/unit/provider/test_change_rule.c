@@ -452,7 +452,8 @@ static void test_histories(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_requests_and_bytes), cmocka_unit_test(test_bytes_of_a_change_that_settles), cmocka_unit_test(test_start),
+        cmocka_unit_test(test_requests_and_bytes),
+        cmocka_unit_test(test_bytes_of_a_change_that_settles), cmocka_unit_test(test_start),
         cmocka_unit_test(test_database_from_a_backup), cmocka_unit_test(test_histories)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);

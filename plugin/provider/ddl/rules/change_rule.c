@@ -44,7 +44,8 @@ static bool has_valid_texts(const struct ls_change_record *r)
         names += r->names[i] == '\0';
     }
     return r->note[strspn(r->note, NOTE_BYTES)] == '\0' && names % 2 == 0 &&
-           (r->names_size == 0 ? ls_change_is_end(r->kind) && !r->settles : r->names[r->names_size - 1] == '\0');
+           (r->names_size == 0 ? ls_change_is_end(r->kind) && !r->settles
+                               : r->names[r->names_size - 1] == '\0');
 }
 
 bool ls_change_decode(const void *data, size_t size, struct ls_change_record *out)
@@ -56,8 +57,8 @@ bool ls_change_decode(const void *data, size_t size, struct ls_change_record *ou
     out->fenced = ls_get_u8(&r) != 0;
     out->count = ls_get_u8(&r);
     out->settles = version == VERSION_SETTLES;
-    if ((version != VERSION && !out->settles) || kind < LS_CHANGE_BEGIN || kind > LS_CHANGE_ORPHANED ||
-        out->count > LS_MAX_MEMBERS) {
+    if ((version != VERSION && !out->settles) || kind < LS_CHANGE_BEGIN ||
+        kind > LS_CHANGE_ORPHANED || out->count > LS_MAX_MEMBERS) {
         return false;
     }
     out->kind = (enum ls_change_record_kind)kind;

@@ -115,7 +115,7 @@ struct ls_change_state {
 enum ls_change_verdict {
     LS_CHANGE_STAYS,
     LS_CHANGE_EXECUTES, /* it stays if the statement succeeds now */
-    LS_CHANGE_LEAVES,   /* it cannot prove that it has the definition that counts: it needs an SST */
+    LS_CHANGE_LEAVES, /* it cannot prove that it has the definition that counts: it needs an SST */
 };
 
 /* Whether the step depends on self->table, which may take long to find out. */
