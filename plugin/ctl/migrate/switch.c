@@ -228,7 +228,8 @@ static bool is_provider_file(const char *name)
         "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",  "lockstep-no-quorum.dat",
         "lockstep-reported.dat",      "lockstep-gtid-domain.dat", "lockstep-changed.dat",
         "lockstep-recovery.sock",     "lockstep-recovery.pid",    "lockstep-view.err",
-        "lockstep-view.sql",          "lockstep-view.txt", "lockstep-change.dat",        "lockstep-binlog.dat"};
+        "lockstep-view.sql",          "lockstep-view.txt",        "lockstep-change.dat",
+        "lockstep-binlog.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {
