@@ -37,15 +37,35 @@ static void publish(struct ls_open_change *c)
     atomic_store(&c->open, c->state.role != LS_CHANGE_OUT);
 }
 
+static bool was_passed(struct ls_provider *p, const struct ls_uuid *group, int64_t seqno)
+{
+    struct ls_gtid last_end;
+
+    return ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED, &last_end,
+                                 NULL) == LS_OK &&
+           ls_uuid_equal(&last_end.uuid, group) && seqno <= last_end.seqno;
+}
+
+/* Without the file, the change can only end as orphaned. A power cut can bring it back with the
+ * mark; its change must not be made, and logged, a second time. */
+static void load_change(struct ls_provider *p)
+{
+    struct ls_open_change *c = &p->change;
+
+    if (ls_table_watch_load(c->watch, p->server.data_dir, ls_saved_state_dir(p->data.saved),
+                            &c->begin) &&
+        was_passed(p, &p->data.history, c->begin.seqno)) {
+        memset(&c->begin, 0, sizeof(c->begin));
+    }
+}
+
 void ls_change_init(struct ls_provider *p)
 {
     ls_mutex_init(&p->change.lock);
     p->change.guard = ls_guard_create(&p->change.open, &p->delivered_seqno, &p->apply_order);
     p->change.watch = ls_table_watch_create();
     if (p->data.ddl_seqno == LS_CHANGE_MARK) {
-        /* Without it, the change can only end as orphaned. */
-        (void)ls_table_watch_load(p->change.watch, p->server.data_dir,
-                                  ls_saved_state_dir(p->data.saved), &p->change.begin);
+        load_change(p);
         p->change.state = LS_CHANGE_HEIR;
         p->change.marked = true; /* the mark of rule 22 may go before the change has ended */
         /* The file has this mark already, so a failure loses nothing. */
@@ -496,15 +516,6 @@ struct passage {
     bool passed;    /* as for ls_change_step() */
     bool presented; /* to the server */
 };
-
-static bool was_passed(struct ls_provider *p, const struct ls_uuid *group, int64_t seqno)
-{
-    struct ls_gtid last_end;
-
-    return ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED, &last_end,
-                                 NULL) == LS_OK &&
-           ls_uuid_equal(&last_end.uuid, group) && seqno <= last_end.seqno;
-}
 
 /* The end does not name this node, whose own statement may even be running still. */
 static enum ls_change_table await_table(struct ls_provider *p)
