@@ -39,6 +39,7 @@ must filled keyless "n INT"
 sent=$(status 1 wsrep_replicated)
 expect "a default from UUID()" is_refused 1 "ALTER TABLE keyed ADD u CHAR(36) DEFAULT (UUID())" "column u of t.keyed .* UUID"
 expect "from RAND(), in a list" is_refused 1 "ALTER TABLE keyed RENAME moved, ADD (a INT, r DOUBLE DEFAULT (1 + rand()))" RAND
+expect "set in the statement that adds it" is_refused 1 "ALTER TABLE keyed ADD u UUID, ALTER u SET DEFAULT UUID()" UUID
 expect "numbers without a key" is_refused 1 "ALTER TABLE keyless ADD id INT AUTO_INCREMENT PRIMARY KEY" "no primary key"
 expect "a parameter" is_refused 1 "EXECUTE IMMEDIATE 'ALTER TABLE keyed ADD p INT DEFAULT ?' USING 3" "Write the values"
 expect "the accounts' table" is_refused 1 "DROP TABLE IF EXISTS mysql.global_priv" --ignore-database=mysql

@@ -193,7 +193,7 @@ static struct column read_column(struct scan *s)
 struct walk {
     bool (*fn)(void *ctx, const struct ls_fill *fill);
     void *ctx;
-    bool ordered, ended;
+    bool ordered, adds, ended;
 };
 
 static void found(struct walk *w, struct ls_fill fill, enum ls_fill_kind kind, const char *source)
@@ -231,6 +231,7 @@ static void read_addition(struct scan *s, struct walk *w)
 {
     bool if_missing = skip_condition(s);
 
+    w->adds = true;
     if (!is_mark(s, '(')) {
         read_new_column(s, w, if_missing);
         return;
@@ -241,16 +242,21 @@ static void read_addition(struct scan *s, struct walk *w)
     } while (is_mark(s, ','));
 }
 
+/* The column may be one that the statement has added, and then gets this default. */
 static void read_change(struct scan *s, struct walk *w, bool renames)
 {
     skip_condition(s);
-    const struct ls_fill fill = {.column = s->at, .column_len = s->size};
+    struct ls_fill fill = {.column = s->at, .column_len = s->size};
 
     if (renames) {
         next(s);
     }
-    if (read_column(s).numbered && !w->ordered) {
+    const struct column c = read_column(s);
+    if (c.numbered && !w->ordered) {
         found(w, fill, LS_FILL_GAPS, "AUTO_INCREMENT");
+    } else if (c.unrepeatable != NULL && w->adds) {
+        fill.if_missing = true;
+        found(w, fill, LS_FILL_UNREPEATABLE, c.unrepeatable);
     }
 }
 
@@ -287,7 +293,8 @@ void ls_clauses_each_fill(const struct ls_sql_text *text,
             read_addition(&s, &w);
         } else if (skip(&s, "CHANGE")) {
             read_change(&s, &w, true);
-        } else if (skip(&s, "MODIFY") && !is_mark(&s, ',')) { /* or else a column of that name */
+        } else if ((skip(&s, "ALTER") || skip(&s, "MODIFY")) &&
+                   !is_mark(&s, ',')) { /* or else a column of that name */
             read_change(&s, &w, false);
         }
     }

@@ -25,7 +25,7 @@ struct ls_fill {
     const char *column; /* in the text, with its quotes; the old name if it is renamed */
     size_t column_len;
     const char *source; /* what the default calls, such as "UUID" */
-    bool if_missing;    /* ADD COLUMN IF NOT EXISTS */
+    bool if_missing;    /* only if the table does not have the column yet */
 };
 
 /* Calls fn for each such column of an ALTER TABLE, until it returns false. Numbers that follow the

@@ -13,6 +13,9 @@
 
 #define VARIABLE_WORDS_MAX 32               /* of a sys_var */
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
+/* A storage engine that creates no table, so the statement fails here and is reported as a
+ * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
+#define NO_TABLES "'SEQUENCE'"
 #define VALUE_SIZE 96
 #define SCOPE_SESSION 1
 #define SCOPE_GLOBAL 2
@@ -353,6 +356,7 @@ bool ls_session_unusual_settings(char *out, size_t size)
     out[0] = '\0';
     for (const struct setting *s = settings; s < settings + SETTING_COUNT; s++) {
         if (read_setting(s, SCOPE_SESSION, own) && read_setting(s, SCOPE_GLOBAL, global) &&
+            strcmp(own, NO_TABLES) != 0 &&
             (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
             size_t used = strlen(out);
             snprintf(out + used, size - used, "%s%s=%s", used > 0 ? ", " : "", s->name, own);

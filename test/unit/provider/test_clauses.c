@@ -53,6 +53,9 @@ static void test_fills(void **state)
                  "a:time");
     assert_fills("ALTER TABLE t DROP modify, CHANGE a b INT AUTO_INCREMENT, MODIFY COLUMN c SERIAL",
                  "a:gaps c:gaps");
+    assert_fills("ALTER TABLE t ADD a TEXT, ADD b TEXT, ALTER a SET DEFAULT (UUID()), MODIFY b "
+                 "TEXT DEFAULT USER()",
+                 "a?:other b?:other");
     assert_fills("ALTER TABLE modify ADD a INT AUTO_INCREMENT", "a:numbers");
     assert_fills("SET STATEMENT a = 1 FOR ALTER TABLE IF EXISTS t NOWAIT ADD a SERIAL, ORDER BY b",
                  "a:numbers");
