@@ -56,6 +56,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_OTHER_CLUSTER] = "other-cluster",
     [LS_PROBLEM_RECOVER] = "recover",
     [LS_PROBLEM_ARCHIVE] = "archive",
+    [LS_PROBLEM_EVENT] = "event",
     [LS_PROBLEM_OLD_FORMAT] = "old-format",
     [LS_PROBLEM_OPEN_ALTER] = "open-alter",
 };

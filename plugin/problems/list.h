@@ -65,6 +65,7 @@ enum ls_problem_code {
     LS_PROBLEM_ARCHIVE,
     LS_PROBLEM_OLD_FORMAT,
     LS_PROBLEM_OPEN_ALTER,
+    LS_PROBLEM_EVENT,
     LS_PROBLEM_CODES
 };
 

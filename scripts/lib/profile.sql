@@ -49,6 +49,6 @@ BEGIN
 END//
 DELIMITER ;
 
--- It is not due during a test, because tests count seqnos.
-CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO CALL trade(1);
+-- It is disabled: tests count seqnos, and each SST would enable it on one more node, which `lockstepctl status` reports.
+CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DISABLE DO CALL trade(1);
 CALL trade(50);

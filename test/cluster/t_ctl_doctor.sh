@@ -54,7 +54,7 @@ expect "exactly the differences, and no other spelling of one period" ctl_json '
     if f["check"] == "differences"} == {"log.sync", "evs.suspect_timeout", "sql_mode", "wsrep_sst_method"}'
 expect "exactly the tables that need a change" ctl_json '{f["check"]: [t.replace(chr(96), "|") for t in f["tables"]]
     for f in j["findings"] if "tables" in f}
-    == {"primary-key": ["|d|.|T|", "|d|.|it" + chr(39) + "s ü|||"], "storage-engine": ["|d|.|m|"], "hash-key": ["|d|.|h|"]}'
+    == {"primary-key": ["|d|.|T|", "|d|.|it" + chr(39) + "s ü|||"], "storage-engine": ["|d|.|m|"]}'
 expect "errors come first" ctl_json 'j["findings"][0]["severity"] == "error" and j["findings"][-1]["severity"] == "note"'
 
 must tables_equal "1 2" d.t

@@ -90,15 +90,6 @@ expect_same "the other node has the rows of the dump" 5 "$(sql 1 "SELECT SUM(a) 
 for i in 1 2; do must sql $i "SET GLOBAL wsrep_mode=REPLICATE_MYISAM"; done
 must sql 1 "CREATE TABLE d.r (a CHAR(36) PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.r VALUES (UUID())"
 follow storage-engine wsrep_mode "run ALTER TABLE ... ENGINE=InnoDB" convert r
-must sql 1 "CREATE TABLE d.h (a INT PRIMARY KEY, col TEXT UNIQUE); INSERT INTO d.h VALUES (1, 'x')"
-follow hash-key "" "Make a prefix of the column unique" sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col(100))"
-must sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col)"
-digest="BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE"
-follow hash-key "" "$digest" sql 1 "ALTER TABLE d.h DROP KEY col, ADD digest $digest"
-must session_open a 2
-must is_silent session a "SET wsrep_sync_wait=15; BEGIN; INSERT INTO d.h (a, col) VALUES (2, 'y')"
-must sql 1 "INSERT INTO d.h (a, col) VALUES (3, 'y')"
-expect "two nodes then cannot accept one value" grep -q "ERROR 1213" <<<"$(session a COMMIT)"
 
 arguments=(--timeout 1ms)
 consult() { examine 1 "${arguments[@]}"; }

@@ -1,12 +1,15 @@
 /* Runs checks, collects their findings, and reads values for them. */
 #include "plugin/ctl/doctor/check.h"
 
+#include "plugin/ctl/frame/output.h"
 #include "wsrep/base/options.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#define LINE_BYTES 92
 
 bool ls_doctor_examines(const struct ls_ctl_node *n)
 {
@@ -102,6 +105,46 @@ json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
         free(label);
     }
     return finding;
+}
+
+/* Breaks the text at blanks. */
+static void say_indented(const char *lead, const char *text)
+{
+    for (bool first = true; *text != '\0'; first = false) {
+        size_t size = strcspn(text, " ");
+        while (text[size] != '\0' &&
+               strlen(lead) + size + 1 + strcspn(text + size + 1, " ") <= LINE_BYTES) {
+            size += 1 + strcspn(text + size + 1, " ");
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "    %-*s%.*s", (int)strlen(lead), first ? lead : "", (int)size,
+                   text);
+        text += size + (text[size] != '\0');
+    }
+}
+
+void ls_doctor_print_finding(const json_t *f)
+{
+    const char *severity = ls_ctl_json_get(f, "severity");
+    const enum ls_ctl_style style = strcmp(severity, "error") == 0     ? LS_CTL_BAD
+                                    : strcmp(severity, "warning") == 0 ? LS_CTL_WARN
+                                                                       : LS_CTL_DIM;
+    const json_t *sql = json_object_get(f, "sql");
+    const json_t *nodes = json_object_get(f, "nodes");
+    struct ls_ctl_buf on = {0};
+
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        ls_ctl_buf_add(&on, "%s%s", i == 0 ? " on " : ", ",
+                       json_string_value(json_array_get(nodes, i)));
+    }
+    ls_ctl_blank_line();
+    ls_ctl_put(style, "%s", severity);
+    ls_ctl_say(LS_CTL_BOLD, ": %s%s", ls_ctl_json_get(f, "check"), ls_ctl_buf_text(&on));
+    say_indented("", ls_ctl_json_get(f, "problem"));
+    say_indented("Fix: ", ls_ctl_json_get(f, "fix"));
+    for (size_t i = 0; i < json_array_size(sql); i++) {
+        ls_ctl_say(LS_CTL_PLAIN, "         %s;", json_string_value(json_array_get(sql, i)));
+    }
+    ls_ctl_buf_free(&on);
 }
 
 bool ls_doctor_variable_is(const struct ls_ctl_node *n, const char *name, const char *value)

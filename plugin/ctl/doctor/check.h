@@ -15,6 +15,7 @@ struct ls_doctor {
     int64_t timeout_us;                   /* for queries that read all table definitions */
     const char *check;                    /* the name of the running check */
     json_t *findings;
+    enum ls_ctl_provider target; /* the one that is about to be used; none for `doctor` */
 };
 
 /* Exactly one function is set. The first is called for each connected node that has a provider. */
@@ -33,6 +34,8 @@ void ls_doctor_run(struct ls_doctor *d, const struct ls_doctor_check *checks,
 json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
                          enum ls_doctor_severity severity, const char *fix, const char *problem,
                          ...) LS_CTL_PRINTF(5, 6);
+/* With its fix, and its member "sql" if it has one: statements that carry the fix out. */
+void ls_doctor_print_finding(const json_t *finding);
 const char *ls_doctor_severity_name(enum ls_doctor_severity severity);
 
 /* The node's name, with its address if another node has that name; for free(). */

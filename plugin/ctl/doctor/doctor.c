@@ -15,8 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LINE_BYTES 92
-
 static struct ls_ctl_list ignored;
 static const char *key_table;
 static int64_t timeout_us = 60000000;
@@ -120,41 +118,8 @@ static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
     return row;
 }
 
-/* Breaks the text at blanks. */
-static void say_indented(const char *lead, const char *text)
-{
-    for (bool first = true; *text != '\0'; first = false) {
-        size_t size = strcspn(text, " ");
-        while (text[size] != '\0' &&
-               strlen(lead) + size + 1 + strcspn(text + size + 1, " ") <= LINE_BYTES) {
-            size += 1 + strcspn(text + size + 1, " ");
-        }
-        ls_ctl_say(LS_CTL_PLAIN, "    %-*s%.*s", (int)strlen(lead), first ? lead : "", (int)size,
-                   text);
-        text += size + (text[size] != '\0');
-    }
-}
-
-static void say_finding(const json_t *f, enum ls_ctl_style style)
-{
-    const json_t *nodes = json_object_get(f, "nodes");
-    struct ls_ctl_buf on = {0};
-
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        ls_ctl_buf_add(&on, "%s%s", i == 0 ? " on " : ", ",
-                       json_string_value(json_array_get(nodes, i)));
-    }
-    ls_ctl_blank_line();
-    ls_ctl_put(style, "%s", ls_ctl_json_get(f, "severity"));
-    ls_ctl_say(LS_CTL_BOLD, ": %s%s", ls_ctl_json_get(f, "check"), ls_ctl_buf_text(&on));
-    say_indented("", ls_ctl_json_get(f, "problem"));
-    say_indented("Fix: ", ls_ctl_json_get(f, "fix"));
-    ls_ctl_buf_free(&on);
-}
-
 static enum ls_ctl_exit print(const struct ls_doctor *d)
 {
-    static const enum ls_ctl_style styles[] = {LS_CTL_BAD, LS_CTL_WARN, LS_CTL_DIM};
     struct ls_ctl_table *t = ls_ctl_table_new(
         "NODE|PROVIDER|SERVER|>ROUND TRIP|>LOG SYNC|>COMMIT|>CAUSAL READ|>LOG HOLDS|>CERTIFICATE");
     json_t *nodes = json_array();
@@ -169,7 +134,7 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
         for (size_t i = 0; i < json_array_size(d->findings); i++) {
             json_t *f = json_array_get(d->findings, i);
             if (strcmp(ls_ctl_json_get(f, "severity"), ls_doctor_severity_name(s)) == 0) {
-                say_finding(f, styles[s]);
+                ls_doctor_print_finding(f);
                 json_array_append(sorted, f);
                 counts[s]++;
             }
@@ -224,6 +189,7 @@ const struct ls_ctl_command ls_ctl_doctor_command = {
     .description =
         "Checks every node of a Lockstep or Galera cluster, and changes nothing. It looks at "
         "settings, differences between the nodes, tables without a primary key or not in InnoDB, "
+        "sequences, events, "
         "round trips, the sync time and reach of the write-set log, TLS and certificates, and "
         "server features that Lockstep did not find.\n\n"
         "To see all tables, the account needs `REFERENCES` or `SELECT` on `*.*`. Exits with 1 if "

@@ -215,6 +215,8 @@ static const struct shared {
     {VARIABLE, LS_DOCTOR_WARNING, "character_set_server", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "collation_server", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "character_set_collations", "", DDL_DIFFERS},
+    {VARIABLE, LS_DOCTOR_WARNING, "div_precision_increment", NULL, DDL_DIFFERS},
+    {VARIABLE, LS_DOCTOR_WARNING, "old_mode", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_strict_mode", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_default_row_format", NULL, DDL_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "explicit_defaults_for_timestamp", NULL, DDL_DIFFERS},

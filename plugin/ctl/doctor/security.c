@@ -167,21 +167,34 @@ static void check_sst_encryption(struct ls_doctor *d, const struct ls_ctl_node *
     }
 }
 
-static void check_log_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
+static bool encrypts_data(const struct ls_ctl_node *n)
 {
-    bool encrypts = ls_doctor_variable_is_not(n, "innodb_encrypt_tables", "OFF") ||
-                    ls_doctor_variable_is(n, "innodb_encrypt_log", "ON") ||
-                    ls_doctor_variable_is(n, "encrypt_binlog", "ON");
+    return ls_doctor_variable_is_not(n, "innodb_encrypt_tables", "OFF") ||
+           ls_doctor_variable_is(n, "innodb_encrypt_log", "ON") ||
+           ls_doctor_variable_is(n, "encrypt_binlog", "ON");
+}
+
+bool ls_doctor_encrypts_log(const struct ls_ctl_node *n)
+{
     char *key_file = ls_ctl_provider_option(n, "log.key_file");
     bool has_key =
         key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
 
     free(key_file);
-    if (encrypts && !has_key) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         n->provider == LS_CTL_LOCKSTEP
-                             ? "Set log.key_file, on arbitrators too, or encrypt the file system."
-                             : "Encrypt the file system of galera.cache.",
+    return has_key;
+}
+
+const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider)
+{
+    return provider == LS_CTL_LOCKSTEP
+               ? "Set log.key_file, on arbitrators too, or encrypt the file system."
+               : "Encrypt the file system of galera.cache.";
+}
+
+static void check_log_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    if (encrypts_data(n) && !ls_doctor_encrypts_log(n)) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, ls_doctor_log_encryption_fix(n->provider),
                          "The server encrypts its data at rest, but the write-set log has recent "
                          "rows in clear text.");
     }

@@ -1,15 +1,46 @@
 /* lockstepctl migrate check: prints the findings for a running cluster. */
 #include "plugin/ctl/migrate/check.h"
 
+#include "plugin/ctl/doctor/schema.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/findings.h"
 #include "plugin/ctl/migrate/plan.h"
 #include "plugin/ctl/migrate/steps.h"
 
+#include <string.h>
+
 static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
      .text = &ls_migrate_to},
     {0}};
+
+/* The switch changes no table, so nothing in the schema is a blocker. */
+static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
+                       enum ls_ctl_provider target)
+{
+    json_t *found = ls_doctor_schema_findings(c, target), *f, *statement;
+    size_t i, k;
+
+    json_array_foreach(found, i, f)
+    {
+        bool note = strcmp(ls_ctl_json_get(f, "severity"), "note") == 0;
+        struct ls_ctl_buf text = {0};
+
+        ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
+        json_array_foreach(json_object_get(f, "sql"), k, statement)
+        {
+            ls_ctl_buf_add(&text, " %s;", json_string_value(statement));
+        }
+        text.text[text.size - 1] = '\0'; /* the full stop is added when it is printed */
+        json_array_insert_new(
+            findings, json_array_size(findings) - (note ? 0 : ls_migrate_count(findings, "note")),
+            json_pack("{s:s, s:o, s:[], s:O, s:O*}", "level", note ? "note" : "warning", "text",
+                      ls_ctl_json_text(text.text), "nodes", "check", json_object_get(f, "check"),
+                      "sql", json_object_get(f, "sql")));
+        ls_ctl_buf_free(&text);
+    }
+    json_decref(found);
+}
 
 static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
 {
@@ -18,6 +49,9 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
     bool in_turn =
         ls_migrate_stops_in_turn(c, ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0));
 
+    if (ls_ctl_is_synced(c->nodes[0])) {
+        add_schema(findings, c, target);
+    }
     ls_ctl_say(LS_CTL_BOLD, "Switching %zu node%s to %s:", c->count, c->count == 1 ? "" : "s",
                ls_migrate_name(target));
     ls_migrate_print(findings, true);
@@ -58,13 +92,14 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .name = "migrate check",
     .summary = "Show what a switch between Galera and Lockstep would change",
-    .description = "Reads the settings of every node, and lists what prevents the switch, what "
-                   "needs attention, and what will behave differently. Towards Lockstep it times a "
-                   "sync of the local data disk and a round trip, and says what commits and causal "
-                   "reads will cost. Then it lists the steps that "
-                   "`migrate fence` will print. It changes nothing. The exit "
-                   "code is 1 if there is a blocker.\n\n"
-                   "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
+    .description =
+        "Reads the settings of every node and the schema, and lists what prevents the switch, what "
+        "needs attention, and what will behave differently. Towards Lockstep it times a "
+        "sync of the local data disk and a round trip, and says what commits and causal "
+        "reads will cost. Then it lists the steps that "
+        "`migrate fence` will print. It changes nothing. The exit "
+        "code is 1 if there is a blocker.\n\n"
+        "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

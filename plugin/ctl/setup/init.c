@@ -9,6 +9,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/setup/arbitrator.h"
+#include "plugin/ctl/setup/schema.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
@@ -150,6 +151,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
         code = ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
     }
     code = code != LS_CTL_OK ? code : check_not_dialled(m);
+    code = code != LS_CTL_OK ? code : ls_setup_schema_check(n);
     if (code == LS_CTL_OK) {
         ls_ctl_disconnect(n);
         ls_ctl_say(LS_CTL_BOLD, "New cluster %s, with %s at %s:", m->cluster, m->name,
@@ -245,6 +247,8 @@ const struct ls_ctl_command ls_ctl_init_command = {
         "Creates a CA and this node's certificate, writes `62-lockstep-node.cnf` beside MariaDB's "
         "other option files, restarts the server as a cluster of one node, and creates the admin "
         "login. The server keeps its databases. Run it as root; then add nodes with `invite`.\n\n"
+        "Before it stops the server, it prints what `doctor` would find in the schema, with the "
+        "fixes. On a terminal it then asks whether to go on.\n\n"
         "After an interruption, repeat it. On a node of that cluster it changes nothing and never "
         "bootstraps again; it then exits with 1 unless the node is `Synced`. It exits with 4 if "
         "the server belongs to another cluster.",

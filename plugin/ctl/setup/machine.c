@@ -28,6 +28,10 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "
      "0 turns both off. Default: 9200.",
      .number = &O.health_port},
+    {"fix-schema", NULL,
+     "For `init`: first run the statements that its check of the schema offers. They convert "
+     "MyISAM and Aria tables to InnoDB, and give sequences `INCREMENT BY 0`.",
+     .flag = &O.fix_schema},
     {"provider", "FILE", "The provider. Default: `/usr/lib/lockstep/liblockstep.so`.",
      .text = &O.provider},
     {"start-command", "COMMAND",
@@ -181,10 +185,18 @@ void ls_setup_show_file(const char *text)
     }
 }
 
+static json_t *schema_findings;
+
+void ls_setup_add_findings(json_t *findings)
+{
+    schema_findings = findings;
+}
+
 void ls_setup_print_result(const struct ls_setup_member *m, const char *path, bool changed)
 {
-    ls_ctl_print_json(json_pack(
-        "{s:o,s:o,s:o,s:s,s:b,s:b}", "cluster", ls_ctl_json_text(m->cluster), "node",
-        ls_ctl_json_text(m->name), "address", ls_ctl_json_text(ls_setup_address(&m->address).text),
-        "file", path, "changed", changed, "dry_run", ls_ctl_common.dry_run));
+    ls_ctl_print_json(json_pack("{s:o,s:o,s:o,s:s,s:b,s:b,s:O*}", "cluster",
+                                ls_ctl_json_text(m->cluster), "node", ls_ctl_json_text(m->name),
+                                "address", ls_ctl_json_text(ls_setup_address(&m->address).text),
+                                "file", path, "changed", changed, "dry_run", ls_ctl_common.dry_run,
+                                "findings", schema_findings));
 }

@@ -6,11 +6,14 @@
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/setup/invitation.h"
 
+#include <jansson.h>
+
 #define LS_SETUP_PORT 4567
 
 struct ls_setup_options {
     const char *name, *address, *provider, *start_command, *stop_command;
     int64_t health_port;
+    bool fix_schema;
 };
 extern struct ls_setup_options ls_setup_options;
 extern const struct ls_ctl_option ls_setup_option_table[];
@@ -44,6 +47,8 @@ enum ls_ctl_exit ls_setup_failed(const struct ls_error *err);
 bool ls_setup_go_ahead(enum ls_ctl_exit *code);
 /* With --dry-run, prints the text of a file. */
 void ls_setup_show_file(const char *text);
+/* Takes what the check of the schema has found, for the next function. */
+void ls_setup_add_findings(json_t *findings);
 /* For --json. */
 void ls_setup_print_result(const struct ls_setup_member *m, const char *path, bool changed);
 

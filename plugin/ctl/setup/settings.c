@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/identity.h"
+#include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
@@ -134,6 +135,23 @@ static void add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m, c
     free(options);
 }
 
+/* At its start, a node disables the events that were created under another server_id. With a binary
+ * log the id is part of each GTID, and is left to the operator. */
+static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
+{
+    char *id = ls_ctl_server_setting("server-id"), *binlog = ls_ctl_server_setting("log-bin");
+    const struct ls_setup_address_text own = ls_setup_address(&m->address);
+
+    if (id == NULL && binlog == NULL) {
+        uint64_t hash = ls_hash128_seeded(own.text, strlen(own.text), 0).lo;
+        ls_ctl_buf_add(
+            b, "\n# Its own, so that it does not run the events of its donor too.\n%-32s = %u\n",
+            "server_id", (unsigned)(2 + hash % (INT32_MAX - 2)));
+    }
+    free(binlog);
+    free(id);
+}
+
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
     char *bound = ls_ctl_server_setting("bind-address");
@@ -151,6 +169,9 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
                    "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
     ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
                    "innodb_flush_log_at_trx_commit", "0");
+    if (!bootstraps) {
+        add_server_id(&b, m);
+    }
     char *appliers = ls_ctl_server_setting("wsrep-slave-threads");
     if (appliers == NULL) {
         ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");

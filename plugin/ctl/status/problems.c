@@ -3,6 +3,7 @@
 #include "plugin/ctl/status/problems.h"
 
 #include "plugin/ctl/backup/health.h"
+#include "plugin/ctl/doctor/events.h"
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
@@ -80,6 +81,20 @@ static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witne
     json_decref(findings);
 }
 
+static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
+{
+    json_t *findings = ls_doctor_event_findings(c), *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+                        LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
+        ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
+    }
+    json_decref(findings);
+}
+
 static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
                           const struct ls_ctl_node *witness, const json_t *rows)
 {
@@ -100,6 +115,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     ls_problems_of_expected(p, &best);
     ls_ctl_check_unmatched(p, c);
     check_archive(p, witness);
+    check_events(p, c);
     if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_OLD_FORMAT, NULL,
                         "'lockstepctl upgrade-format' would enable %s",

@@ -1,0 +1,12 @@
+/* Finds the events that run on several nodes, or on none. Whether a node runs an event is its own
+ * state, which an SST copies from the donor. */
+#ifndef LS_CTL_DOCTOR_EVENTS_H
+#define LS_CTL_DOCTOR_EVENTS_H
+
+#include "plugin/ctl/frame/cluster.h"
+
+/* An array for json_decref(), of {"warning", "text", "fix", "sql"}. "warning" is false if no node
+ * has a scheduler. "sql" has a statement for each event, to be run on one node. */
+json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c);
+
+#endif
