@@ -3,7 +3,6 @@
 
 #include "plugin/binlog/events.h"
 #include "plugin/provider/mariadb/definitions.h"
-#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/mariadb/symbols.h"
@@ -378,24 +377,24 @@ void ls_objects_of_text(const struct ls_object_source *source, ls_object_fn *fn,
 }
 
 /* The text in the server's own character set, for free(). NULL: it is to be read as it is. */
-static char *convert(const char *text, size_t *len)
+static char *convert(const char *text, size_t *len, unsigned collation)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void *connection = ls_server_connection();
     bool ascii = true;
     unsigned errors = 0;
 
     for (size_t i = 0; i < *len && ascii; i++) {
         ascii = (text[i] & 0x80) == 0;
     }
-    if (ascii || *len > UINT32_MAX / UTF8MB3_BYTES || connection == NULL || s->convert == NULL ||
-        s->utf8mb3 == NULL || s->client_charset == NULL) {
+    const void *charset = ascii || s->charset == NULL ? NULL : s->charset(collation, 0);
+    if (charset == NULL || *len > UINT32_MAX / UTF8MB3_BYTES || s->convert == NULL ||
+        s->utf8mb3 == NULL) {
         return NULL;
     }
     char *copy = malloc(UTF8MB3_BYTES * *len);
     LS_ASSERT(copy != NULL);
     *len = s->convert(copy, (unsigned)(UTF8MB3_BYTES * *len), s->utf8mb3, text, (unsigned)*len,
-                      s->client_charset(connection), &errors);
+                      charset, &errors);
     return copy;
 }
 
@@ -410,7 +409,7 @@ void ls_objects_of_events(const void *events, size_t size, const void *note, siz
         return;
     }
     snprintf(db, sizeof(db), "%.*s", (int)q.db_len, q.db);
-    char *converted = convert(q.text, &q.len);
+    char *converted = convert(q.text, &q.len, session.client);
     ls_objects_of_text(&(struct ls_object_source){converted != NULL ? converted : q.text, q.len, db,
                                                   session.user, session.host, note, note_size},
                        fn, ctx);

@@ -52,8 +52,7 @@ struct ls_object_source {
 
 /* An object may come more than once. */
 void ls_objects_of_text(const struct ls_object_source *s, ls_object_fn *fn, void *ctx);
-/* For the events of a TOI write-set, on the thread that executes them: its connection has the
- * statement's character set. */
+/* For the events of a TOI write-set. */
 void ls_objects_of_events(const void *events, size_t size, const void *note, size_t note_size,
                           ls_object_fn *fn, void *ctx);
 

@@ -216,6 +216,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        bool outdates)                                                                              \
     /* the server's SQL service for plugins */                                                     \
     VAR(LS_FOR_OWN_SESSION, sql, "sql_service_handler", const struct ls_sql_service)               \
+    FN(LS_FOR_DIGESTS, charset, "get_charset", const void *, unsigned collation,                   \
+       unsigned long flags)                                                                        \
     /* InnoDB's settings */                                                                        \
     VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
     VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \
