@@ -58,6 +58,33 @@ expect "which is named" ctl_said "does not fit the restored"
 must sql 1 "USE shop; DROP TABLE newer; ALTER TABLE orders DROP code"
 expect_same "nothing has changed" "$ruined" "$(on_second "CHECKSUM TABLE orders; SHOW TABLES")"
 
+# Stopped before each statement that changes the tables, the command is killed at the last of them.
+must cc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" -ldl
+is_stopped() { [ "$(ps -o state= -p "${LS_PID[restore]}")" = T ]; }
+# killed_before REGEX COUNT ARG...
+killed_before() {
+    PATH=$(server_path) LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=$1 STOP_COUNT=$2 setsid "$(ctl_program)" \
+        --defaults-file="$(node_dir 1)/my.cnf" --user=app --socket="$(node_dir 1)/sock" restore "$LS_WORK/archive" \
+        --before "$mistake" --scratch "$LS_WORK/tmp" --yes --replace "${@:3}" >"$LS_WORK/killed" 2>&1 9>&- &
+    LS_PID[restore]=$!
+    disown $!
+    wait_until 120 is_stopped && server_end_session "${LS_PID[restore]}" && unset "LS_PID[restore]"
+}
+drop_work_tables() {
+    on_second "SET foreign_key_checks = 0; $(on_second "SELECT CONCAT('DROP TABLE ', table_name, ';') FROM information_schema.tables
+        WHERE table_schema = 'shop' AND table_name LIKE '_restoring%'") DO 1"
+}
+counts() { on_second "SELECT SUM(price) > 3 FROM orders WHERE id < 9000; SELECT COUNT(*) FROM items; SELECT COUNT(*) FROM
+    information_schema.triggers WHERE event_object_table = 'orders'" | xargs; }
+must killed_before '^RENAME TABLE' 1 --table shop.orders --table shop.items
+expect_same "killed before the swap, it leaves both tables as they were, with their triggers" "0 6 3" "$(counts)"
+must drop_work_tables
+must killed_before '^DROP TABLE ._replaced' 1 --table shop.orders --table shop.items
+expect_same "killed right after it, both are restored" "1 10 3" "$(counts)"
+must killed_before '^RENAME TABLE' 2 --table shop.orders
+expect "a repetition finishes what a kill has left of another table's key" restores 0 --table shop.orders --replace
+expect_same "which cascades again" 0 "$(on_second "DELETE FROM orders WHERE id = 7; SELECT COUNT(*) FROM items WHERE id = 7")"
+
 must restores 0 --table shop.orders --table shop.items --table 'shop.`odd ``.name`' --replace
 expect_same "the other node has the tables as they were, with the rows that a cascade deleted" "$before" "$(state)"
 expect_same "the copying has fired no trigger" 1 "$(on_second "SELECT COUNT(*) FROM audit")"

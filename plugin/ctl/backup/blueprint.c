@@ -2,7 +2,9 @@
 #include "plugin/ctl/backup/blueprint.h"
 
 #include "plugin/ctl/backup/tokens.h"
+#include "wsrep/os/clock.h"
 
+#include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -197,10 +199,15 @@ static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, jso
     return n->error_number == 0;
 }
 
-static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key)
+/* replaced is the name of a key that goes in the same statement, or NULL. */
+static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
+                    const char *replaced)
 {
-    struct ls_ctl_buf parent = {0};
+    struct ls_ctl_buf parent = {0}, drop = {0};
 
+    if (replaced != NULL) {
+        ls_ctl_buf_sql(&drop, "DROP FOREIGN KEY `%s`, ", replaced);
+    }
     if (ls_ctl_json_number(key, "to_itself", 0) != 0) {
         ls_ctl_buf_sql(&parent, "`%s`", table);
     } else {
@@ -208,10 +215,11 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key)
                        ls_ctl_json_get(key, "parent"));
     }
     bool added =
-        ls_ctl_exec(n, "ALTER TABLE `%s` ADD CONSTRAINT `%s` FOREIGN KEY %s REFERENCES %s %s",
-                    table, ls_ctl_json_get(key, "new_name"), ls_ctl_json_get(key, "columns"),
-                    parent.text, ls_ctl_json_get(key, "rest"));
+        ls_ctl_exec(n, "ALTER TABLE `%s` %sADD CONSTRAINT `%s` FOREIGN KEY %s REFERENCES %s %s",
+                    table, ls_ctl_buf_text(&drop), ls_ctl_json_get(key, "new_name"),
+                    ls_ctl_json_get(key, "columns"), parent.text, ls_ctl_json_get(key, "rest"));
     ls_ctl_buf_free(&parent);
+    ls_ctl_buf_free(&drop);
     return added;
 }
 
@@ -234,7 +242,8 @@ bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const ch
 
     json_array_foreach(b->keys, i, part)
     {
-        done = done && choose_name(b, n, part, named_for, KEY_NAMES) && add_key(n, table, part);
+        done =
+            done && choose_name(b, n, part, named_for, KEY_NAMES) && add_key(n, table, part, NULL);
     }
     json_array_foreach(b->triggers, i, part)
     {
@@ -260,4 +269,40 @@ bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, co
         done = done && ls_ctl_exec(n, "DROP TRIGGER `%s`", ls_ctl_json_get(part, "new_name"));
     }
     return done;
+}
+
+/* A part's `alias` is the name that it has in place of its own. */
+static bool rename_parts(struct ls_blueprint *b, struct ls_ctl_node *n, json_t *parts, bool back)
+{
+    const char *table = b->layout.name;
+    bool done = true;
+
+    for (size_t i = 0; done && i < json_array_size(parts); i++) {
+        json_t *part = json_array_get(parts, i);
+        const char *from = ls_ctl_json_get(part, back ? "alias" : "name");
+
+        if (from[0] == '\0') {
+            continue;
+        }
+        json_object_set_new(part, "new_name",
+                            back ? json_incref(json_object_get(part, "name"))
+                                 : json_sprintf("_replaced_%016" PRIx64, ls_os_random()));
+        done = parts == b->keys
+                   ? add_key(n, table, part, from)
+                   : add_trigger(n, table, part) && ls_ctl_exec(n, "DROP TRIGGER `%s`", from);
+        if (done && !back) {
+            json_object_set(part, "alias", json_object_get(part, "new_name"));
+        }
+    }
+    return done;
+}
+
+bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n)
+{
+    return rename_parts(b, n, b->keys, false) && rename_parts(b, n, b->triggers, false);
+}
+
+bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n)
+{
+    return rename_parts(b, n, b->keys, true) && rename_parts(b, n, b->triggers, true);
 }

@@ -21,13 +21,18 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
                              struct ls_blueprint *out, struct ls_error *err);
 void ls_blueprint_free(struct ls_blueprint *b);
 
-/* These two work on a table of n's default database. False: see n->error. */
+/* These work on a table of n's default database. False: see n->error. */
 
 /* Adds the foreign keys and triggers, with names that suit a table called `named_for` and are
  * free. A key of the table to itself stays one; the others keep their parents. */
 bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,
                          const char *named_for);
-/* Drops them again. */
+/* For the table that it was read from: gives the keys and triggers work names, so that another
+ * table can have theirs. Each keeps working; a trigger fires twice between two statements. */
+bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n);
+/* Takes that back, as far as it was done. */
+bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n);
+/* Drops what was attached. */
 bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, const char *table);
 
 #endif

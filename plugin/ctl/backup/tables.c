@@ -1,6 +1,6 @@
-/* See tables.h. Each table is first staged: filled and checked under another name. Only then is
- * the present one dropped. Renaming that aside would take along its triggers, and the foreign keys
- * that point to it. The staged table gets its own before its name, so no write misses them. */
+/* See tables.h. Each table is first staged: filled and checked under another name, and given its
+ * foreign keys and triggers. One RENAME then puts all in place, and the present ones aside. So
+ * every statement of a client finds either all present tables or all restored ones. */
 #include "plugin/ctl/backup/tables.h"
 
 #include "plugin/ctl/alter/change.h"
@@ -17,13 +17,15 @@
 #include <string.h>
 
 #define STAGED "_restoring_"
+#define ASIDE "_replaced_"
 
 struct table {
     char *old_db, *old_name; /* in the backup */
     char *db, *name;         /* in the cluster */
     char *staged;            /* not NULL: a table of this name may exist in db */
+    char *aside; /* the same in every run, so that the next finishes what one has left */
     bool exists;
-    struct ls_blueprint blueprint;
+    struct ls_blueprint blueprint, present;
     int64_t rows;
 };
 
@@ -34,6 +36,7 @@ struct job {
     struct table *tables;
     size_t count;
     json_t *restored, *broken_keys;
+    bool swapped; /* or may be */
 };
 
 typedef enum ls_rc step_fn(struct job *j, struct table *t, struct ls_error *err);
@@ -123,23 +126,32 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
     struct ls_ctl_node *n = j->node;
     json_t *row, *rows = fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_name)
                              ? ls_ctl_rows(n,
-                                           "SELECT TABLE_NAME AS name FROM "
+                                           "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
                                            "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
                                            t->db)
                              : NULL;
     enum ls_rc rc = outcome(rows != NULL, j, t, err);
+    bool is_view = false;
     size_t i;
 
     json_array_foreach(rows, i, row)
     {
         const char *name = ls_ctl_json_get(row, "name");
 
-        t->exists = t->exists || strcmp(name, t->name) == 0;
+        if (strcmp(name, t->name) == 0) {
+            t->exists = true;
+            is_view = strcmp(ls_ctl_json_get(row, "type"), "VIEW") == 0;
+        }
         if (strncmp(name, STAGED, strlen(STAGED)) == 0) {
             ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);
         }
     }
     json_decref(rows);
+    t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
+    if (is_view) {
+        return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", t->db,
+                            t->name);
+    }
     if (find(j, t->db, t->name) != t) {
         return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", t->db, t->name);
     }
@@ -270,30 +282,83 @@ static void drop_staged(struct job *j, const struct table *t)
 /* ---- the change ---- */
 
 /* Other tables may still have the auto-increment values that the present one has given out. */
-static bool drop_present(struct ls_ctl_node *n, const struct table *t)
+static bool raise_counter(struct ls_ctl_node *n, const char *db, const char *table,
+                          const char *model)
 {
     char *next = ls_ctl_value(n,
                               "SELECT MAX(AUTO_INCREMENT) FROM information_schema.TABLES WHERE "
                               "TABLE_SCHEMA = '%s' AND TABLE_NAME IN ('%s', '%s')",
-                              t->db, t->name, t->staged);
-    bool raised = next != NULL
-                      ? ls_ctl_exec(n, "ALTER TABLE `%s` AUTO_INCREMENT = %s", t->staged, next)
-                      : n->error_number == 0;
+                              db, table, model);
+    bool raised = next != NULL ? ls_ctl_exec(n, "ALTER TABLE `%s` AUTO_INCREMENT = %s", table, next)
+                               : n->error_number == 0;
 
     free(next);
-    return raised && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->name);
+    return raised;
 }
 
-static enum ls_rc install(struct job *j, struct table *t, struct ls_error *err)
+/* The present table may be of a kind that has no blueprint. Names that are taken then get a number.
+ */
+static enum ls_rc make_room(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    bool done = ls_ctl_exec(n, "USE `%s`", t->db) && (!t->exists || drop_present(n, t)) &&
-                ls_blueprint_attach(&t->blueprint, n, t->staged, t->name) &&
-                ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`", t->staged, t->name);
+    struct ls_error ignored;
+    bool done =
+        ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
+
+    if (done && t->exists) {
+        done = raise_counter(n, t->db, t->staged, t->name) &&
+               (ls_blueprint_read(n, t->db, t->name, &t->present, &ignored) != LS_OK ||
+                ls_blueprint_yield_names(&t->present, n));
+    }
+    return outcome(done, j, t, err);
+}
+
+/* A key follows its parent through a RENAME, so one to a restored table names the staged one. */
+static enum ls_rc equip(struct job *j, struct table *t, struct ls_error *err)
+{
+    json_t *key;
+    size_t i;
+
+    json_array_foreach(t->blueprint.keys, i, key)
+    {
+        const struct table *parent =
+            find(j, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
+
+        if (parent != NULL) {
+            json_object_set_new(key, "parent", json_string(parent->staged));
+        }
+    }
+    return outcome(ls_ctl_exec(j->node, "USE `%s`", t->db) &&
+                       ls_blueprint_attach(&t->blueprint, j->node, t->staged, t->name),
+                   j, t, err);
+}
+
+static bool swap(struct job *j)
+{
+    struct ls_ctl_buf pairs = {0};
+
+    for (const struct table *t = j->tables; t < j->tables + j->count; t++) {
+        if (t->exists) {
+            ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->name, t->db, t->aside);
+        }
+        ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->staged, t->db, t->name);
+    }
+    bool swapped = ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
+    ls_ctl_buf_free(&pairs);
+    return swapped;
+}
+
+/* The keys of other tables have followed the old one aside. Once that is dropped, they take any
+ * table of its name for their parent, and follow it back. */
+static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
+{
+    struct ls_ctl_node *n = j->node;
+    bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
+                (!t->exists || (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
+                                ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name,
+                                            t->aside, t->aside, t->name)));
 
     if (done) {
-        free(t->staged);
-        t->staged = NULL;
         ls_ctl_say(LS_CTL_GOOD,
                    "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
                    " rows, %zu foreign keys, %zu triggers.",
@@ -332,11 +397,28 @@ static enum ls_ctl_exit change(struct job *j)
         return ls_ctl_fail(rc == LS_E_INVAL ? LS_CTL_REFUSED : LS_CTL_FAILED,
                            "No table was changed: %s", err.text);
     }
-    if (for_each(j, install, &err) != LS_OK) {
-        return ls_ctl_fail(
-            LS_CTL_FAILED,
-            "The restore has stopped at %s. That table may be missing now: repeat the command",
-            err.text);
+    rc = for_each(j, make_room, &err);
+    if (rc != LS_OK || for_each(j, equip, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "No table was replaced: %s", err.text);
+    }
+    if (!swap(j)) {
+        j->swapped = j->node->mysql == NULL;
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s",
+                           j->swapped
+                               ? "Either all tables were replaced or none. Repeat the command"
+                               : "No table was replaced",
+                           j->node->error);
+    }
+    j->swapped = true;
+    if (for_each(j, settle, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The tables are restored, but other tables' foreign keys may still lead "
+                           "to the old ones. Repeat the command: %s",
+                           err.text);
+    }
+    for (struct table *t = j->tables; t < j->tables + j->count; t++) {
+        free(t->staged);
+        t->staged = NULL;
     }
     return for_each(j, check_keys, &err) == LS_OK
                ? LS_CTL_OK
@@ -366,7 +448,9 @@ static enum ls_ctl_exit restore(struct job *j)
     json_object_update_new(result, json_pack("{s:b, s:O, s:O}", "restored", confirmed, "tables",
                                              j->restored, "broken_keys", j->broken_keys));
     ls_ctl_print_json(result);
-    return j->rebuild->suspect || json_array_size(j->broken_keys) > 0 ? LS_CTL_PROBLEM : LS_CTL_OK;
+    return j->rebuild->suspect || json_array_size(j->broken_keys) > 0
+               ? LS_CTL_PROBLEM
+               : LS_CTL_OK;
 }
 
 enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_choice *choice)
@@ -384,6 +468,16 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
         if (t->staged != NULL) {
             drop_staged(&j, t);
         }
+    }
+    for (struct table *t = j.tables; t < j.tables + j.count; t++) {
+        if (!j.swapped && t->present.keys != NULL &&
+            !(ls_ctl_exec(j.node, "USE `%s`", t->db) &&
+              ls_blueprint_reclaim_names(&t->present, j.node))) {
+            ls_ctl_warn("Keys or triggers of %s.%s keep names that begin with " ASIDE ": %s", t->db,
+                        t->name, j.node->error);
+        }
+        ls_blueprint_free(&t->present);
+        free(t->aside);
         ls_blueprint_free(&t->blueprint);
         free(t->old_db);
         free(t->old_name);
