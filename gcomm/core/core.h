@@ -352,6 +352,9 @@ int64_t ls_core_context_cut(const void *context, size_t size);
 struct ls_uuid ls_core_context_group(const void *context, size_t size);
 /* The latest configuration there; false for an empty or unknown context. */
 bool ls_core_context_config(const void *context, size_t size, struct ls_config *out);
+/* A context with only this encoded configuration, for a copy of the log that begins inside a
+ * segment. No node can start from it. Returns its size, or 0 if buf is too small. */
+size_t ls_core_context_for_readers(const void *config, size_t config_size, void *buf, size_t size);
 
 /* For status, tests and oracles; cheap, no copies. */
 struct ls_core_status {

@@ -456,6 +456,21 @@ bool ls_core_context_config(const void *context, size_t size, struct ls_config *
     return ls_config_decode(ls_get_view(&r, len), len, out, NULL) == LS_OK;
 }
 
+size_t ls_core_context_for_readers(const void *config, size_t config_size, void *buf, size_t size)
+{
+    struct ls_writer w = ls_writer_init(buf, size);
+
+    ls_put_u8(&w, CONTEXT_V2);
+    ls_put_i64(&w, 0); /* the cut */
+    ls_put_u64(&w, 0); /* the indexes of both configurations */
+    ls_put_u64(&w, 0);
+    ls_put_u64(&w, 0); /* joined_term */
+    ls_put_u32(&w, (uint32_t)config_size);
+    ls_put_bytes(&w, config, config_size);
+    ls_put_bytes(&w, config, config_size);
+    return w.failed ? 0 : (size_t)(w.pos - (uint8_t *)buf);
+}
+
 static enum ls_rc context_take(struct ls_core *c, const void *data, size_t size,
                                struct ls_error *err)
 {

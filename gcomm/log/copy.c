@@ -181,7 +181,7 @@ static enum ls_rc put_zeros(struct ls_log_copy *c, size_t size, struct ls_error 
 }
 
 /* run is NULL for a segment in clear. */
-static enum ls_rc put_payload(struct ls_log_copy *c, struct ls_log_reader *from, size_t left,
+static enum ls_rc put_payload(struct ls_log_copy *c, const struct ls_log_origin *from, size_t left,
                               struct ls_cipher_run *run, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
@@ -190,7 +190,7 @@ static enum ls_rc put_payload(struct ls_log_copy *c, struct ls_log_reader *from,
         uint8_t *to = c->buffer + c->buffer_size;
         size_t size = BUFFER_BYTES - c->buffer_size < left ? BUFFER_BYTES - c->buffer_size : left;
 
-        rc = ls_log_reader_read(from, to, size, err);
+        rc = from->read(from->ctx, to, size, err);
         if (rc == LS_OK && run != NULL) {
             ls_cipher_update(run, to, to, size);
         }
@@ -198,7 +198,7 @@ static enum ls_rc put_payload(struct ls_log_copy *c, struct ls_log_reader *from,
         left -= size;
         rc = rc == LS_OK && left > 0 ? flush(c, err) : rc;
     }
-    return rc == LS_OK ? ls_log_reader_finish(from, err) : rc;
+    return rc;
 }
 
 static enum ls_rc put_head(struct ls_log_copy *c, const struct ls_entry_head *head, uint64_t offset,
@@ -217,8 +217,8 @@ static enum ls_rc put_head(struct ls_log_copy *c, const struct ls_entry_head *he
     return LS_OK;
 }
 
-static enum ls_rc put_entry(struct ls_log_copy *c, struct ls_log_reader *from, struct ls_entry e,
-                            struct ls_error *err)
+static enum ls_rc put_entry(struct ls_log_copy *c, const struct ls_log_origin *from,
+                            struct ls_entry e, struct ls_error *err)
 {
     uint64_t key = ls_log_segment_key(c->header.log_key, c->header.number);
     uint64_t offset = c->buffer_offset + c->buffer_size;
@@ -251,12 +251,10 @@ static enum ls_rc check_not_cut(const struct ls_log_copy *c, struct ls_error *er
                : rc;
 }
 
-enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
-                              const struct ls_entry *e, struct ls_error *err)
+enum ls_rc ls_log_copy_put(struct ls_log_copy *c, const struct ls_log_origin *from,
+                           const struct ls_entry *e, struct ls_error *err)
 {
-    const void *context;
-    uint64_t end;
-    const struct ls_segment_header *source = ls_log_reader_segment(from, &context, &end);
+    const struct ls_segment_header *source = from->segment;
     enum ls_rc rc = LS_OK;
 
     if (c->fd < 0) {
@@ -276,8 +274,24 @@ enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
     if (c->fd < 0 || c->header.key_id != c->files.keys.newest ||
         (source->base.index == c->pos.index && c->header.base.index != c->pos.index)) {
         rc = ls_log_copy_commit(c, err);
-        rc = rc != LS_OK ? rc : begin_segment(c, source, context, err);
+        rc = rc != LS_OK ? rc : begin_segment(c, source, from->context, err);
     }
     c->pos = ls_entry_pos(e);
     return rc != LS_OK ? rc : put_entry(c, from, *e, err);
+}
+
+static enum ls_rc read_payload(void *reader, void *out, size_t size, struct ls_error *err)
+{
+    return ls_log_reader_read(reader, out, size, err);
+}
+
+enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
+                              const struct ls_entry *e, struct ls_error *err)
+{
+    struct ls_log_origin origin = {.read = read_payload, .ctx = from};
+    uint64_t end;
+
+    origin.segment = ls_log_reader_segment(from, &origin.context, &end);
+    enum ls_rc rc = ls_log_copy_put(c, &origin, e, err);
+    return rc != LS_OK ? rc : ls_log_reader_finish(from, err);
 }

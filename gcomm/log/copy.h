@@ -19,6 +19,18 @@ void ls_log_copy_close(struct ls_log_copy *c);
  * where one of the source does. After an error the copy can only be closed. */
 enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
                               const struct ls_entry *e, struct ls_error *err);
+
+/* An entry that comes from elsewhere: the segment that it was in, and its payload in order. */
+struct ls_log_origin {
+    const struct ls_segment_header *segment;
+    const void *context;
+    enum ls_rc (*read)(void *ctx, void *out, size_t size, struct ls_error *err);
+    void *ctx;
+};
+/* The same for such an entry. Its payload is not checked until the copy is read. */
+enum ls_rc ls_log_copy_put(struct ls_log_copy *c, const struct ls_log_origin *from,
+                           const struct ls_entry *e, struct ls_error *err);
+
 /* Makes what was appended durable and visible to readers, as a whole. */
 enum ls_rc ls_log_copy_commit(struct ls_log_copy *c, struct ls_error *err);
 

@@ -1,12 +1,14 @@
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MARIADB_CLIENT REQUIRED IMPORTED_TARGET libmariadb)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.88)
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
 # Everything but main(), so that unit tests can link it.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
 add_library(ls_ctl STATIC ${sources})
 target_link_libraries(ls_ctl PUBLIC ls_binlog ls_problems ls_provider ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
-                      PkgConfig::JANSSON PkgConfig::MARIADB_CLIENT m)
+                      PkgConfig::JANSSON PkgConfig::MARIADB_CLIENT PkgConfig::CURL PkgConfig::EXPAT m)
 
 add_executable(lockstepctl main.c)
 set_target_properties(lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

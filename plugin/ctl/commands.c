@@ -3,8 +3,10 @@
 #include "plugin/ctl/alter/alter.h"
 #include "plugin/ctl/backup/archive.h"
 #include "plugin/ctl/backup/backup.h"
+#include "plugin/ctl/backup/enable.h"
 #include "plugin/ctl/backup/inventory.h"
 #include "plugin/ctl/backup/restore.h"
+#include "plugin/ctl/backup/routine.h"
 #include "plugin/ctl/backup/trial.h"
 #include "plugin/ctl/doctor/doctor.h"
 #include "plugin/ctl/frame/command.h"
@@ -62,6 +64,8 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_log_export_command,
     &ls_ctl_undo_command,
     &ls_ctl_backup_command,
+    &ls_ctl_backup_setup_command,
+    &ls_ctl_backup_run_command,
     &ls_ctl_backup_list_command,
     &ls_ctl_backup_test_command,
     &ls_ctl_backup_prune_command,

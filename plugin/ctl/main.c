@@ -37,6 +37,7 @@ static enum ls_ctl_exit run(int argc, char **argv)
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
     if ((in.command->flags & LS_CTL_CONNECTS) != 0) {
+        ls_ctl_login.ask_password &= (in.command->flags & LS_CTL_UNATTENDED) == 0;
         code = ls_ctl_login_prepare();
     }
     code = code != LS_CTL_OK ? code : in.command->run(&in.arguments);

@@ -13,6 +13,20 @@ static const struct row {
     enum kind kind;
     const char *help;
 } rows[] = {
+    {"lockstep_backup_age_seconds", "backup", "succeeded", JOB_AGE,
+     "Time since the last backup ended."},
+    {"lockstep_backup_interval_seconds", "backup", "every", JOB_NUMBER,
+     "The planned time between backups."},
+    {"lockstep_backup_failing", "backup", "failing", JOB_NUMBER,
+     "1 if the last attempt at a backup has failed."},
+    {"lockstep_backup_test_age_seconds", "backup_test", "succeeded", JOB_AGE,
+     "Time since a test restore last equalled the cluster."},
+    {"lockstep_backup_test_interval_seconds", "backup_test", "every", JOB_NUMBER,
+     "The planned time between test restores."},
+    {"lockstep_backup_test_failing", "backup_test", "failing", JOB_NUMBER,
+     "1 if the last test restore has failed."},
+    {"lockstep_archive_lag_seconds", "archive", "caught_up", JOB_AGE,
+     "Time since the archive was last known to have every commit."},
     {"lockstep_scrub_equal_age_seconds", "scrub", "equal", JOB_AGE,
      "Time since the start of the last scrub that found all nodes equal."},
 };

@@ -68,6 +68,8 @@ static const struct row {
      "Size up to which the write-set log keeps write-sets for IST."},
     {"lockstep_ist_window_seconds", "gauge", "lockstep_ist_window_seconds", NUMBER,
      "How long ago a node may have left and still rejoin by IST."},
+    {"lockstep_undo_window_seconds", "gauge", "lockstep_log_seconds", NUMBER,
+     "How far back lockstepctl undo reaches on this node."},
     {"lockstep_log_sync_seconds", "gauge", "lockstep_log_sync_ms", MILLISECONDS,
      "Mean time of the recent syncs of the write-set log."},
     {"lockstep_log_disk_full", "gauge", "lockstep_log_disk_full", ON_OFF,

@@ -147,6 +147,7 @@ static void set_details(json_t *o, const struct ls_health_sample *s)
     set_text(o, "flow_control_by", s, "lockstep_flow_control_by");
     set_number(o, "flow_control_paused_ns", s, "wsrep_flow_control_paused_ns");
     set_real(o, "log_sync_ms", s, "lockstep_log_sync_ms");
+    set_real(o, "undo_window_seconds", s, "lockstep_log_seconds");
     set_latency(o, s);
     set_flag(o, "members_stale", s, "lockstep_members_stale");
     set_rows(o, "member_rows", s, "lockstep_member_row");

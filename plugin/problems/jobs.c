@@ -1,6 +1,8 @@
 /* Reads the status of jobs, and passes each to its rules. */
 #include "plugin/problems/jobs.h"
 
+#include "plugin/problems/backup.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -14,6 +16,9 @@ static const struct kind {
     void (*rule)(struct ls_problems *p, const json_t *job);
     json_t *(*summary)(const json_t *job);
 } kinds[] = {
+    {"backup", ls_problems_of_backup, ls_summary_of_backup},
+    {"backup_test", ls_problems_of_backup_test, ls_summary_of_backup_test},
+    {"archive", ls_problems_of_archive, ls_summary_of_archive},
     {"scrub", NULL, NULL},
     {"differences", NULL, NULL},
 };

@@ -57,6 +57,8 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_RECOVER] = "recover",
     [LS_PROBLEM_ARCHIVE] = "archive",
     [LS_PROBLEM_EVENT] = "event",
+    [LS_PROBLEM_BACKUP] = "backup",
+    [LS_PROBLEM_BACKUP_TEST] = "backup-test",
     [LS_PROBLEM_OLD_FORMAT] = "old-format",
     [LS_PROBLEM_OPEN_ALTER] = "open-alter",
 };

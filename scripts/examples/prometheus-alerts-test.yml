@@ -151,3 +151,77 @@ tests:
             exp_annotations:
               summary: "a:9200 reports that DDL has left the nodes with different definitions"
               description: "lockstepctl status names the object and the node."
+  - interval: 5m
+    input_series:
+      - {series: 'lockstep_info{instance="bad:9200",cluster="bad"}', values: "1x13"}
+      - {series: 'lockstep_info{instance="good:9200",cluster="good"}', values: "1x13"}
+      - {series: 'lockstep_info{instance="new:9200",cluster="new"}', values: "1x13"}
+      - {series: 'lockstep_backup_interval_seconds{instance="new:9200"}', values: "86400x13"}
+      - {series: 'lockstep_archive_lag_seconds{instance="bad:9200"}', values: "90x13"}
+      - {series: 'lockstep_archive_lag_seconds{instance="good:9200"}', values: "4x13"}
+      - {series: 'lockstep_backup_age_seconds{instance="bad:9200"}', values: "140000x13"}
+      - {series: 'lockstep_backup_age_seconds{instance="good:9200"}', values: "90000x13"}
+      - {series: 'lockstep_backup_interval_seconds{instance="bad:9200"}', values: "86400x13"}
+      - {series: 'lockstep_backup_interval_seconds{instance="good:9200"}', values: "86400x13"}
+      - {series: 'lockstep_backup_failing{instance="bad:9200"}', values: "1x13"}
+      - {series: 'lockstep_backup_failing{instance="good:9200"}', values: "0x13"}
+      - {series: 'lockstep_backup_test_age_seconds{instance="bad:9200"}', values: "2000x13"}
+      - {series: 'lockstep_backup_test_age_seconds{instance="good:9200"}', values: "2000x13"}
+      - {series: 'lockstep_backup_test_interval_seconds{instance="bad:9200"}', values: "1000x13"}
+      - {series: 'lockstep_backup_test_interval_seconds{instance="good:9200"}', values: "0x13"}
+      - {series: 'lockstep_backup_test_failing{instance="bad:9200"}', values: "1x13"}
+      - {series: 'lockstep_backup_test_failing{instance="good:9200"}', values: "0x13"}
+      - {series: 'lockstep_undo_window_seconds{instance="bad:9200"}', values: "60x13"}
+      - {series: 'lockstep_undo_window_seconds{instance="good:9200"}', values: "60x13"}
+      - {series: 'lockstep_log_first_seqno{instance="bad:9200"}', values: "1+1000x13"}
+      - {series: 'lockstep_log_first_seqno{instance="good:9200"}', values: "1x13"}
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: LockstepArchiveBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "The archive of cluster bad is behind: a restore would lack the latest commits"
+              description: "lockstepctl status says why."
+      - eval_time: 1h
+        alertname: LockstepBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "A backup of cluster bad is overdue"
+              description: "Check that lockstep-backup.timer runs, and see the journal of lockstep-backup.service."
+      - eval_time: 1h
+        alertname: LockstepBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: new}
+            exp_annotations:
+              summary: "Backups of cluster new are set up, but none has been taken"
+              description: "Check that lockstep-backup.timer runs, and see the journal of lockstep-backup.service."
+      - eval_time: 1h
+        alertname: LockstepBackupFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "The last backup of cluster bad has failed"
+              description: "lockstepctl status says why."
+      - eval_time: 1h
+        alertname: LockstepBackupTestFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: bad}
+            exp_annotations:
+              summary: "A test restore of cluster bad has failed: its backups may not restore it"
+              description: "lockstepctl status says why. Nothing is pruned until lockstepctl backup test passes."
+      - eval_time: 1h
+        alertname: LockstepBackupTestOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "A test restore of cluster bad is overdue"
+              description: "See the journal of lockstep-backup.service."
+      - eval_time: 1h
+        alertname: LockstepUndoWindowShort
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "Undo reaches back less than an hour in cluster bad"
+              description: "Remove gcache.size, or give the write-set log more disk."

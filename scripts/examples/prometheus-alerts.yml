@@ -104,6 +104,55 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports that DDL has left the nodes with different definitions"
           description: "lockstepctl status names the object and the node."
+      - alert: LockstepArchiveBehind
+        expr: min by (cluster) (lockstep_archive_lag_seconds * on (instance) group_left (cluster) lockstep:cluster) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of cluster {{ $labels.cluster }} is behind: a restore would lack the latest commits"
+          description: "lockstepctl status says why."
+      - alert: LockstepBackupOverdue
+        expr: min by (cluster) ((lockstep_backup_age_seconds / (lockstep_backup_interval_seconds > 0)) * on (instance) group_left (cluster) lockstep:cluster) > 1.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A backup of cluster {{ $labels.cluster }} is overdue"
+          description: "Check that lockstep-backup.timer runs, and see the journal of lockstep-backup.service."
+      - alert: LockstepBackupMissing
+        expr: max by (cluster) ((lockstep_backup_interval_seconds unless lockstep_backup_age_seconds) * on (instance) group_left (cluster) lockstep:cluster)
+        for: 45m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups of cluster {{ $labels.cluster }} are set up, but none has been taken"
+          description: "Check that lockstep-backup.timer runs, and see the journal of lockstep-backup.service."
+      - alert: LockstepBackupFailed
+        expr: max by (cluster) (lockstep_backup_failing * on (instance) group_left (cluster) lockstep:cluster) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of cluster {{ $labels.cluster }} has failed"
+          description: "lockstepctl status says why."
+      - alert: LockstepBackupTestFailed
+        expr: max by (cluster) (lockstep_backup_test_failing * on (instance) group_left (cluster) lockstep:cluster) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A test restore of cluster {{ $labels.cluster }} has failed: its backups may not restore it"
+          description: "lockstepctl status says why. Nothing is pruned until lockstepctl backup test passes."
+      - alert: LockstepBackupTestOverdue
+        expr: min by (cluster) ((lockstep_backup_test_age_seconds / (lockstep_backup_test_interval_seconds > 0)) * on (instance) group_left (cluster) lockstep:cluster) > 1.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A test restore of cluster {{ $labels.cluster }} is overdue"
+          description: "See the journal of lockstep-backup.service."
+      - alert: LockstepUndoWindowShort
+        expr: max by (cluster) ((lockstep_undo_window_seconds and changes(lockstep_log_first_seqno[1h]) > 1) * on (instance) group_left (cluster) lockstep:cluster) < 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Undo reaches back less than an hour in cluster {{ $labels.cluster }}"
+          description: "Remove gcache.size, or give the write-set log more disk."
       - alert: LockstepCertificateExpires
         expr: lockstep_certificate_days < 14
         labels: {severity: warning}

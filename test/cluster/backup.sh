@@ -33,3 +33,17 @@ packed_table() {
         INSERT INTO t.packed SELECT seq, 0, REPEAT('x', 2000) FROM t.seq_1_to_2000" &&
         node_stop "$1" && node_start "$1" --wsrep-new-cluster && sql "$1" "UPDATE t.packed SET n = 1"
 }
+
+# archiver_start NODE: for the archive of its option file.
+archiver_start() {
+    setsid "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" archive \
+        9>&- 2>>"$LS_WORK/archiver$1" &
+    LS_PID[archiver$1]=$!
+    disown $!
+}
+archiver_kill() {
+    server_end_session "${LS_PID[archiver$1]}"
+    unset "LS_PID[archiver$1]"
+}
+# is_archived NODE SEQNO: the newest backup of that archive reaches so far.
+is_archived() { exits_with 0 on "$1" backup list --json && ctl_json "j['backups'][-1]['reaches'][-1]['seqno'] >= $2"; }

@@ -20,7 +20,7 @@ must archive_all 1
 
 must sql 1 "INSERT INTO t.a VALUES (2); INSERT INTO t.a VALUES (3)"
 must plans 0
-expect "a restore says what the archive lacks of the node's log" ctl_said "The restore lacks seqnos .* run 'lockstepctl archive --once' first"
+expect "a restore takes what the archive lacks from the node's log" ctl_said "The rest is from the log in"
 must archive_all 1
 
 : >"$oldest/backup.json"

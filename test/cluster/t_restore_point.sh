@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/restores.sh"
 test_begin
 RANDOM=${RESTORE_SEED:=$$}
 say "  seed $RESTORE_SEED"
@@ -14,70 +15,9 @@ NODE_OPTIONS="gcache.size=8M;log.key_file=$LS_WORK/keys"
 must cluster_start 3
 printf '[lockstepctl]\narchive-dir=%s\n' "$store" | tee -a "$LS_WORK"/n[123]/my.cnf >/dev/null
 
-# Everything that the load can change.
-state() {
-    local table
-    for table in $(sql "$1" "SET wsrep_sync_wait=15; SELECT table_name FROM information_schema.tables WHERE table_schema = 't' ORDER BY 1"); do
-        echo "SHOW CREATE TABLE t.$table; CHECKSUM TABLE t.$table EXTENDED;"
-    done | client "$1" --batch | sed 's/ AUTO_INCREMENT=[0-9]*//'
-    sql "$1" "SELECT user, host FROM mysql.global_priv ORDER BY 1, 2; SELECT * FROM mysql.roles_mapping ORDER BY 1, 2, 3;
-        SELECT * FROM information_schema.schemata WHERE schema_name = 'other';
-        SELECT name, definer FROM mysql.proc WHERE db = 't' ORDER BY 1;
-        SELECT trigger_name, definer FROM information_schema.triggers WHERE trigger_schema = 't' ORDER BY 1"
-}
-statement() {
-    local table=t.t$((RANDOM % 3)) id=$((RANDOM % 300)) n=$RANDOM
-    case $((RANDOM % 24)) in
-    0) echo "ALTER TABLE $table ADD c$((n % 3)) INT DEFAULT $n;" ;;
-    1) echo "ALTER TABLE $table DROP c$((n % 3));" ;;
-    2) echo "CREATE OR REPLACE TABLE t.copy$((n % 2)) (PRIMARY KEY (id)) SELECT id, n FROM $table;" ;;
-    3) echo "DROP TABLE t.copy0, t.copy1;" ;;
-    4) echo "CREATE USER u$n IDENTIFIED BY 'p'; CREATE PROCEDURE t.p$n() SELECT 1; CREATE OR REPLACE VIEW t.v AS SELECT $n;" ;;
-    5) echo "TRUNCATE t.t2;" ;;
-    6 | 7) echo "SET wsrep_trx_fragment_size=3000; REPLACE $table (id, n, v) SELECT seq, $n, REPEAT('x', 2000) FROM t.seq_${id}_to_$((id + 60));
-        SET wsrep_trx_fragment_size=0;" ;;
-    8) echo "SET wsrep_trx_fragment_size=1; BEGIN; UPDATE $table SET n = -1 WHERE id < 9; ROLLBACK; SET wsrep_trx_fragment_size=0;" ;;
-    9 | 10) echo "DELETE FROM $table WHERE id BETWEEN $id AND $id + 5;" ;;
-    1?) echo "BEGIN; REPLACE $table (id, n, v) VALUES ($id, $n, UUID()); UPDATE t.t0 SET n = n + 1 WHERE id = 1; COMMIT;" ;;
-    *) echo "UPDATE $table SET n = n + RAND() * 100 WHERE id % 7 = $((n % 7));" ;;
-    esac
-}
-# round FAULT...: load on all nodes during the fault, then a checkpoint.
-points=()
-round() {
-    local i writers=()
-    for i in 1 2 3; do
-        for _ in $(seq 40); do statement; done >"$LS_WORK/load$i"
-        # The server can hang if its own CREATE TABLE ... SELECT meets a backup (docs/operating/backup.md).
-        [ "$*" != "back_up $i" ] || sed -i '/^CREATE OR REPLACE TABLE/d' "$LS_WORK/load$i"
-        client "$i" --force <"$LS_WORK/load$i" >/dev/null 2>&1 &
-        writers+=($!)
-    done
-    "$@"
-    wait "${writers[@]}"
-    must cluster_wait_size 3 1 2 3
-    state 1 >"$LS_WORK/state"
-    points+=("$(status 1 wsrep_last_committed)")
-    mv "$LS_WORK/state" "$LS_WORK/state.${points[-1]}"
-}
-crash() { sleep 0.2 && node_kill "$1" && must node_start "$1" && must node_wait "$1"; }
-outage() {
-    local i
-    wait "${writers[@]}"
-    for i in 1 2 3; do node_kill "$i"; done
-    for i in 1 2 3; do node_launch "$i"; done
-    for i in 1 2 3; do must node_wait "$i"; done
-}
 alter_slow() {
     must exits_with 0 connected 2 alter t.slow "ADD INDEX (n)" --method online
     must exits_with 0 connected 3 alter t.slow "MODIFY n BIGINT" --method fenced
-}
-back_up() { must exits_with 0 connected "$1" backup; }
-# restored_equals SEQNO ARG...: a restore with these arguments, started as node 4, has the state taken at the seqno.
-restored_equals() {
-    new_machine 4
-    exits_with 0 on 1 restore --datadir "$(node_dir 4)/data" --yes "${@:2}" && node_start 4 --wsrep-new-cluster &&
-        state 4 | diff "$LS_WORK/state.$1" -
 }
 declines() { exits_with 4 on 1 restore --datadir "$LS_WORK/never" --yes "${@:2}" && ctl_said "$1" && ! test -e "$LS_WORK/never"; }
 
@@ -111,8 +51,7 @@ at_moment=${points[-1]}
 round back_up 2
 round alter_slow
 last=${points[-1]}
-is_archived() { exits_with 0 on 1 backup list --json && ctl_json "j['backups'][-1]['reaches'][0]['seqno'] >= $last"; }
-expect "the archive reaches the last commit" eventually is_archived
+expect "the archive reaches the last commit" eventually is_archived 1 "$last"
 connected 1 status >"$LS_WORK/ctl.out"
 expect "status shows its lag" ctl_said "The archive is at seqno"
 

@@ -83,7 +83,7 @@ if ! wait_until 20 runs; then
     must false
 fi
 
-for unit in garb lockstep-archive lockstep-health; do
+for unit in garb lockstep-archive lockstep-backup lockstep-health; do
     expect_silent "$unit.service is as systemd wants it" \
         inside env "SYSTEMD_UNIT_PATH=$dir/units" "MANPATH=$dir/installed/usr/share/man" systemd-analyze verify --recursive-errors=no $unit.service
 done
@@ -175,6 +175,19 @@ must written
 expect "killed, it is started again" wait_until 60 is_archived
 expect "it is stopped" inside systemctl stop lockstep-archive
 expect_same "in good order" "inactive success" "$(shows lockstep-archive ActiveState) $(shows lockstep-archive Result)"
+
+say "  backup setup"
+must inside rm /etc/mysql/mariadb.conf.d/archive.cnf
+store=file://$LS_WORK/objects
+expect "one command sets backups up" inside_ctl backup setup "$store" --archive-key-file "$LS_WORK/archive.key" --yes
+expect "the timer runs" is lockstep-backup.timer ActiveState active
+must written
+expect "and so does the archiver" wait_until 60 is_archived
+expect "the timer's service tests the backup" inside systemctl start lockstep-backup
+is_shown() { inside_ctl status >"$dir/status"; grep -q "A test restore last" "$dir/status" && grep -q "at most [0-9] s behind" "$dir/status"; }
+expect "status shows the work of both" wait_until 20 is_shown
+expect "it is turned off" inside_ctl backup setup --off --yes
+expect "with its units" is lockstep-archive ActiveState inactive
 
 if [ -n "$(sanitizer_preload)" ]; then # the server's unit knows nothing of what a sanitizer needs
     exit

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -14,6 +15,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define PIPE_BYTES (1 << 20)
 
 /* Ours with the setting in place of any of that name; for free(). */
 static char **environment_with(const char *setting)
@@ -38,7 +41,7 @@ static char **environment_with(const char *setting)
 
 /* In the child. It gets a session of its own, so that Ctrl-C reaches only us. */
 static _Noreturn void execute(char *const argv[], char *const environment[], const char *fallback,
-                              const struct stat *owner, int input, int output)
+                              const struct stat *owner, int input, int output, int errors)
 {
     static const char failed[] = "The program is not installed, or cannot be executed\n";
     sigset_t none;
@@ -53,13 +56,15 @@ static _Noreturn void execute(char *const argv[], char *const environment[], con
     setsid();
     dup2(input, STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
-    dup2(output, STDERR_FILENO);
+    dup2(errors, STDERR_FILENO);
     execvpe(argv[0], argv, environment);
     execve(fallback, argv, environment);
     _exit(write(STDERR_FILENO, failed, sizeof(failed) - 1) < 0 ? 126 : 127);
 }
 
-enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_error *err)
+/* pipe_fd is -1 without a pipe. */
+static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, int *pid,
+                        struct ls_error *err)
 {
     const char *const *argv = plan->argv, *output = plan->output;
     bool changes_user = plan->owner_of != NULL && geteuid() == 0;
@@ -76,7 +81,7 @@ enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_
     *pid = environment != NULL && in >= 0 && out >= 0 ? fork() : -1;
     if (*pid == 0) {
         execute((char *const *)(uintptr_t)argv, environment, fallback, changes_user ? &owner : NULL,
-                in, out);
+                in, pipe_fd >= 0 ? pipe_fd : out, out);
     }
     enum ls_rc rc =
         *pid > 0 ? LS_OK
@@ -85,6 +90,40 @@ enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_
     close(out);
     free(environment);
     return rc;
+}
+
+enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_error *err)
+{
+    return start(plan, -1, pid, err);
+}
+
+enum ls_rc ls_child_start_piped(const struct ls_child_plan *plan, int *pid, int *pipe_fd,
+                                struct ls_error *err)
+{
+    int ends[2];
+
+    *pipe_fd = -1;
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return ls_error_errno(err, errno, "cannot run %s", plan->argv[0]);
+    }
+    (void)fcntl(ends[0], F_SETPIPE_SZ, PIPE_BYTES);
+    enum ls_rc rc = start(plan, ends[1], pid, err);
+    close(ends[1]);
+    *pipe_fd = ends[0];
+    return rc;
+}
+
+enum ls_rc ls_child_read(int pipe_fd, void *out, size_t size, int timeout_ms, size_t *got,
+                         struct ls_error *err)
+{
+    int ready = poll(&(struct pollfd){.fd = pipe_fd, .events = POLLIN}, 1, timeout_ms);
+    ssize_t count = ready > 0 ? read(pipe_fd, out, size) : ready;
+
+    *got = count > 0 ? (size_t)count : 0;
+    if (ready == 0 || (count < 0 && errno == EINTR)) {
+        return LS_E_TIMEOUT;
+    }
+    return count >= 0 ? LS_OK : ls_error_errno(err, errno, "cannot read a program's output");
 }
 
 bool ls_child_has_ended(int pid, bool *succeeded)

@@ -5,6 +5,7 @@
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 
 struct ls_child_plan {
     const char *const *argv; /* ends with NULL; the first is looked up in PATH, then /usr/sbin */
@@ -15,6 +16,12 @@ struct ls_child_plan {
 
 /* It is killed if we exit. */
 enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_error *err);
+/* The same, but its standard output goes into a pipe, which is for ls_file_close(). */
+enum ls_rc ls_child_start_piped(const struct ls_child_plan *plan, int *pid, int *pipe_fd,
+                                struct ls_error *err);
+/* *got is 0 when the pipe has ended. LS_E_TIMEOUT: nothing has come in that time. */
+enum ls_rc ls_child_read(int pipe_fd, void *out, size_t size, int timeout_ms, size_t *got,
+                         struct ls_error *err);
 /* Does not wait. *succeeded: it has exited with 0. Once true, the pid must not be used again. */
 bool ls_child_has_ended(int pid, bool *succeeded);
 /* Asks it to end. */

@@ -6,8 +6,11 @@
 #include "plugin/ctl/backup/archive.h"
 
 #include "gcomm/log/copy.h"
+#include "plugin/ctl/backup/posts.h"
+#include "plugin/ctl/backup/shipper.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/bucket/bucket.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
@@ -34,6 +37,8 @@ struct archiver {
     char *name; /* among the archivers */
     struct ls_source source;
     struct ls_error reported;
+    struct ls_archive_poster poster;
+    struct ls_archive_progress progress;
 
     /* While it has the lock. */
     struct ls_log_files files; /* the node's */
@@ -211,6 +216,7 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
     *more = read == LS_OK;
     if (read == LS_E_NOTFOUND) {
         set_number(a, "caught_up", began_s);
+        a->progress = (struct ls_archive_progress){.caught_up_s = began_s, .seqno = a->end.seqno};
     } else if (read != LS_OK) {
         return ls_error_set(err, read == LS_E_BUSY ? LS_E_CORRUPT : read, "%s", why.text);
     }
@@ -223,6 +229,14 @@ static void note_recovery(struct archiver *a)
         ls_ctl_warn("Archiving continues, at seqno %" PRId64, a->end.seqno);
     }
     a->reported = (struct ls_error){0};
+}
+
+/* The archive's owner may be unable to read the login. */
+static void post_as_self(struct archiver *a)
+{
+    ls_service_act_as_self();
+    ls_archive_post(&a->poster, &a->progress);
+    (void)ls_service_act_as_owner(a->logs, NULL);
 }
 
 static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r,
@@ -239,6 +253,7 @@ static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r
         }
         if ((rc = copy_batch(a, r, copy, &more, err)) == LS_OK) {
             note_recovery(a);
+            post_as_self(a);
         }
         idle = a->end.index == index ? idle + 1 : 0;
     }
@@ -313,6 +328,11 @@ static enum ls_ctl_exit archive(struct archiver *a)
             ls_ctl_warn("Not archiving: %s", err.text);
             a->reported = err;
         }
+        if (rc != LS_OK && rc != LS_E_BUSY) {
+            ls_archive_post(&a->poster,
+                            &(struct ls_archive_progress){.problem = err.text,
+                                                          .needs_backup = rc == LS_E_CLOSED});
+        }
         if (!ls_ctl_sleep(rc == LS_OK ? RETRY_US : ROUND_US)) {
             return LS_CTL_OK;
         }
@@ -341,7 +361,14 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     a.logs = ls_ctl_format("%s/log", a.store);
     a.source = ls_source_find(NULL);
     a.name = ls_ctl_format("%s:%s", a.host != NULL ? a.host : "", a.source.dir);
-    enum ls_ctl_exit code = archive(&a);
+    enum ls_ctl_exit code;
+    if (ls_bucket_is_url(a.store)) {
+        code = ls_shipper_run(a.store, &a.source, a.host, a.name, once);
+    } else {
+        a.poster = ls_archive_poster_open(a.store);
+        code = archive(&a);
+        ls_archive_poster_close(&a.poster);
+    }
     free(a.name);
     ls_source_free(&a.source);
     free(a.logs);
@@ -353,6 +380,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 static const struct ls_ctl_option options[] = {
     {"once", NULL, "Copy what the log has, and exit.", .flag = &once},
     LS_SOURCE_OPTIONS,
+    LS_BUCKET_OPTIONS,
     {0},
 };
 
@@ -363,9 +391,12 @@ const struct ls_ctl_command ls_ctl_archive_command = {
     .summary = "Copy the write-set log to the backups as it grows",
     .description =
         "Runs until it is stopped; `lockstep-archive.service` starts it. It copies committed "
-        "entries once a second, encrypted if the node has `log.key_file`. It reads only files, and "
-        "needs no account. " LS_STORE_HELP "\n\n"
-        "If DIR is shared and supports `flock`, run it on every node. One archiver writes, and "
+        "entries once a second to a directory, encrypted if the node has `log.key_file`, and every "
+        "two seconds to "
+        "`s3://` or `file://`. It reads only files. It logs in to post its lag for `status`, and "
+        "goes on if it cannot. " LS_STORE_HELP "\n\n"
+        "Run it on every node, if DIR is a bucket, or is shared and supports `flock`. One archiver "
+        "writes, and "
         "another continues at the same entry when that node's log stops growing.\n\n"
         "It waits, and reports why, while DIR has no backup or is missing, or while its disk has "
         "less than 1 GiB and less than a quarter free. After a gap or a fork it waits for a new "
@@ -374,5 +405,6 @@ const struct ls_ctl_command ls_ctl_archive_command = {
         "gives the exit code "
         "1, and the JSON has `seqno` and `timeline`.",
     .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_UNATTENDED,
     .run = run,
 };

@@ -1,8 +1,11 @@
 /* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
 #include "plugin/ctl/backup/backup.h"
 
+#include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/digest.h"
 #include "plugin/ctl/backup/mariabackup.h"
+#include "plugin/ctl/backup/omissions.h"
+#include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/scheduled.h"
 #include "plugin/ctl/backup/settings.h"
 #include "plugin/ctl/backup/store.h"
@@ -14,8 +17,8 @@
 #include "plugin/ctl/history/source.h"
 #include "sst/transport/data_size.h"
 #include "wsrep/os/file.h"
-#include "wsrep/service/date.h"
 #include "wsrep/service/folder.h"
+#include "wsrep/service/service.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,14 +27,17 @@
 #define POLL_US 250000
 #define DESCRIBE_US 60000000
 #define POLLS_FOR_LOG 40
-#define OUTPUT_BYTES (1 << 20)
+#define SECOND_US 1000000
 #define ALTERING "an online or fenced 'lockstepctl alter' is in flight. Take the backup after it"
+
+static bool incremental;
 
 struct job {
     struct ls_ctl_node *node;
     const char *store, *datadir;
     struct ls_backup backup;
-    char *output;
+    bool incremental;
+    json_t *result;
     int64_t expected_bytes;
     int64_t before, after; /* the node's positions around the copying */
     bool keeps_owner;      /* the archive's file system has refused chown */
@@ -67,26 +73,6 @@ static enum ls_rc read_state_after(struct job *j, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_scheduled_record(n, j->backup.record, err);
     ls_ctl_node_free(n);
     return rc;
-}
-
-/* The position that InnoDB has in the prepared copy. The *_galera_info files may have the one that
- * the server reported instead. */
-static enum ls_rc read_position(struct job *j, struct ls_error *err)
-{
-    static const char mark[] = "Recovered WSREP position: ";
-    char *output = ls_store_read_tail(j->output, OUTPUT_BYTES), *text = strstr(output, mark);
-    struct ls_gtid position = {.seqno = -1};
-
-    if (text != NULL) {
-        text += strlen(mark);
-        text[strcspn(text, " ,\n")] = '\0';
-    }
-    bool valid = text != NULL && ls_gtid_parse(text, &position) && position.seqno >= 0 &&
-                 ls_ctl_status_is(j->node, "wsrep_cluster_state_uuid", LS_UUID_STR(&position.uuid));
-    j->backup.pos.seqno = position.seqno;
-    free(output);
-    return valid ? LS_OK
-                 : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
 }
 
 /* A copy from between the records of rule 39 may have either definition of the table. */
@@ -150,7 +136,7 @@ static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
 
     rc = rc != LS_OK ? rc : find_created_tables(j, &h, err);
     int64_t seqno = j->backup.pos.seqno;
-    int64_t from = j->backup.log_after < seqno ? j->backup.log_after : seqno;
+    int64_t from = ls_backup_log_start(&j->backup);
 
     rc = rc != LS_OK
              ? rc
@@ -204,29 +190,46 @@ static enum ls_rc finish(struct job *j, struct ls_error *err)
     return rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
 }
 
-static enum ls_rc take(struct job *j, struct ls_error *err)
+static enum ls_rc begin(struct job *j, struct ls_error *err)
 {
-    struct ls_date d = ls_date_utc(ls_moment_now());
-    struct ls_backup *b = &j->backup;
-
-    b->name = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
-                            d.second);
-    b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
-    j->output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
+    j->backup.name = ls_backup_name(ls_moment_now());
     j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
-    enum ls_rc rc = ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
-    rc = rc != LS_OK ? rc : find_log_start(j, err);
-    rc = rc != LS_OK ? rc : describe_server(j, err);
+    enum ls_rc rc = find_log_start(j, err);
+    return rc != LS_OK ? rc : describe_server(j, err);
+}
+
+static enum ls_rc copy(struct job *j, struct ls_error *err)
+{
+    struct ls_backup *b = &j->backup;
+    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
+    char *data = ls_ctl_format("%s/data", b->dir);
+    enum ls_rc rc = ls_mariabackup_copy(b->dir, output, j->node, j->expected_bytes, err);
+
+    rc = rc != LS_OK ? rc : read_state_after(j, err);
+    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(data, output, err);
+    rc = rc != LS_OK ? rc : ls_omissions_check(b, err);
+    b->finished_s = ls_moment_now();
+    rc = rc != LS_OK ? rc
+                     : ls_mariabackup_read_position(
+                           output, ls_ctl_json_get(b->record, "cluster_uuid"), &b->pos.seqno, err);
+    free(output);
+    free(data);
+    return rc;
+}
+
+static enum ls_rc take(struct job *j, struct ls_error *err)
+{
+    struct ls_backup *b = &j->backup;
+    enum ls_rc rc = begin(j, err);
+
+    b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
+    rc = rc != LS_OK ? rc : ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
     rc = rc != LS_OK ? rc : ls_folder_make(b->dir, err);
     if (rc != LS_OK) {
         return rc;
     }
-    rc = ls_mariabackup_copy(b, j->node, j->expected_bytes, err);
-    rc = rc != LS_OK ? rc : read_state_after(j, err);
-    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(b, err);
-    b->finished_s = ls_moment_now();
-    rc = rc != LS_OK ? rc : read_position(j, err);
+    rc = copy(j, err);
     rc = rc != LS_OK ? rc : find_in_log(j, err);
     rc = rc != LS_OK ? rc : finish(j, err);
     if (rc != LS_OK) {
@@ -234,6 +237,113 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
     }
     return rc;
 }
+
+/* ---- into a bucket ---- */
+
+/* Another node's pages differ in nearly all bytes, so its backup would save nothing. */
+static const struct ls_backup *choose_base(const struct job *j, const struct ls_backups *backups)
+{
+    const struct ls_backup *newest = ls_catalog_newest(backups);
+
+    if (j->incremental && newest != NULL &&
+        (!json_equal(json_object_get(newest->record, "node"),
+                     json_object_get(j->backup.record, "node")) ||
+         !json_equal(json_object_get(newest->record, "cluster_uuid"),
+                     json_object_get(j->backup.record, "cluster_uuid")))) {
+        ls_ctl_warn("This is a full backup, since the newest one is of another node");
+        return NULL;
+    }
+    return j->incremental ? newest : NULL;
+}
+
+/* A streamed copy is prepared only by its restore, so its position is the one that the server has
+ * reported. InnoDB's may be lower, as far as no rows were committed in between. The restore
+ * compares it with `rows_until`, and replays from there if it is lower still. */
+static enum ls_rc find_last_rows(struct job *j, struct ls_error *err)
+{
+    struct ls_source source = ls_source_find(j->node);
+    int64_t last = j->before, reported = j->backup.pos.seqno;
+    struct ls_history h;
+    enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
+
+    if (rc == LS_OK && reported > last) {
+        int64_t from = h.files.parts[ls_log_files_find_seqno(&h.files, reported - 1)].seqno;
+
+        last = from > last ? from : last;
+        rc = ls_history_seek(&h, last, err);
+        h.upto = reported;
+        while (rc == LS_OK && (rc = ls_history_next_patiently(&h, err)) == LS_OK) {
+            const struct ls_transaction *t = &h.transaction;
+
+            last = !t->has_statement || (t->flags & LS_WS_ISOLATION) != 0 ? t->seqno : last;
+        }
+        last = h.seqno < reported ? reported : last;
+        rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
+    }
+    json_object_update_new(
+        j->backup.record,
+        json_pack("{s:I, s:I}", "began_at", (json_int_t)j->before, "rows_until", (json_int_t)last));
+    ls_history_close(&h);
+    ls_source_free(&source);
+    return rc;
+}
+
+static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup *base,
+                         struct ls_error *err)
+{
+    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, dir);
+    struct ls_pack *pack = ls_ctl_alloc(sizeof(*pack));
+    struct ls_backup *b = &j->backup;
+    enum ls_rc rc = ls_pack_open(pack, b, base, err);
+
+    rc = rc != LS_OK ? rc
+                     : ls_mariabackup_stream(dir, output, j->node, j->expected_bytes, pack, err);
+    b->finished_s = ls_moment_now();
+    rc = rc != LS_OK ? rc : read_state_after(j, err);
+    rc = rc != LS_OK ? rc
+                     : ls_mariabackup_parse_position(ls_ctl_buf_text(&pack->galera),
+                                                     ls_ctl_json_get(b->record, "cluster_uuid"),
+                                                     &b->pos.seqno, err);
+    rc = rc != LS_OK ? rc : find_in_log(j, err);
+    rc = rc != LS_OK ? rc : find_last_rows(j, err);
+    rc = rc != LS_OK ? rc : ls_pack_finish(pack, err);
+    ls_pack_close(pack, rc != LS_OK);
+    json_object_set_new(b->record, "whole", json_true()); /* see omissions.h */
+    free(pack);
+    free(output);
+    return rc != LS_OK ? rc : ls_catalog_add(b, err);
+}
+
+static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
+{
+    struct ls_source source = ls_source_find(j->node);
+    struct ls_backups backups = {0};
+    char *dir = NULL;
+    enum ls_rc rc = ls_catalog_check_secrecy(j->backup.bucket, source.key_file, err);
+
+    ls_source_free(&source);
+    if (rc == LS_OK && ls_store_path(j->store) != NULL) {
+        rc = ls_store_make_folder(ls_store_path(j->store), j->datadir, err);
+    }
+    rc = rc != LS_OK ? rc : ls_catalog_list(j->backup.bucket, &backups, err);
+    if (rc == LS_OK && backups.count == 0) {
+        ls_ctl_warn("This begins a new archive in %s", j->store);
+    } else if (rc == LS_OK &&
+               ls_backup_name_time(backups.items[backups.count - 1].name) == ls_moment_now()) {
+        ls_ctl_sleep(SECOND_US); /* for a name of its own */
+    }
+    rc = rc != LS_OK ? rc : begin(j, err);
+    rc = rc != LS_OK ? rc : ls_service_temp_dir(&dir, err);
+    rc = rc != LS_OK ? rc : stream(j, dir, choose_base(j, &backups), err);
+    if (dir != NULL) {
+        (void)ls_folder_remove(dir, false, NULL);
+    }
+    free(dir);
+    ls_backups_free(&backups);
+    return rc;
+}
+
+/* ---- the command ---- */
 
 static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
 {
@@ -262,6 +372,26 @@ static enum ls_rc lock_store(struct job *j, int *lock, struct ls_error *err)
     return rc != LS_OK ? rc : ls_store_lock(j->store, "backups", lock, err);
 }
 
+static void report(struct job *j)
+{
+    const struct ls_backup *b = &j->backup;
+    int64_t bytes = ls_ctl_json_number(b->record, "bytes", 0);
+    int64_t stored = ls_ctl_json_number(b->record, "stored", bytes);
+    json_t *base = json_object_get(b->record, "base");
+    char *details = b->bucket == NULL ? ls_ctl_format("%s", "")
+                                      : ls_ctl_format("; %s stored%s%s", ls_ctl_bytes(stored).text,
+                                                      base != NULL ? " on top of " : "",
+                                                      ls_ctl_json_get(b->record, "base"));
+
+    ls_ctl_say(LS_CTL_GOOD, "Backup %s is at seqno %" PRId64 " (%s%s), in %s.", b->name,
+               b->exact_from, ls_ctl_bytes(bytes).text, details, j->store);
+    j->result =
+        json_pack("{s:s, s:I, s:I, s:I, s:O?}", "name", b->name, "seqno", (json_int_t)b->exact_from,
+                  "bytes", (json_int_t)bytes, "stored", (json_int_t)stored, "base", base);
+    ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, json_incref(j->result));
+    free(details);
+}
+
 static enum ls_ctl_exit back_up(struct job *j)
 {
     struct ls_ctl_node *n = j->node;
@@ -279,46 +409,74 @@ static enum ls_ctl_exit back_up(struct job *j)
         return ls_ctl_fail(LS_CTL_REFUSED, "No backup was taken: " ALTERING);
     }
     j->datadir = ls_ctl_variable(n, "datadir");
-    char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(j->store, '/') - j->store), j->store);
-    bool inside = ls_file_is_below(parent, j->datadir) || ls_file_is_same(parent, j->datadir) ||
-                  ls_file_is_same(j->store, j->datadir);
-    free(parent);
-    if (inside) {
+    if (ls_store_is_inside(j->store, j->datadir)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s is in the data directory, which an SST replaces",
                            j->store);
     }
-    enum ls_rc rc = lock_store(j, &lock, &err);
-    rc = rc != LS_OK ? rc : take(j, &err);
+    if (ls_ctl_status_is(n, "lockstep_writer", "ON") &&
+        ls_ctl_status_number(n, "wsrep_cluster_size", 1) > 1 && ls_store_is_configured(j->store)) {
+        ls_ctl_warn("This node is the writer, which the backup may move. A backup on another node "
+                    "leaves the clients' sessions alone");
+    }
+    enum ls_rc rc =
+        j->backup.bucket != NULL ? take_into_bucket(j, &err) : lock_store(j, &lock, &err);
+    rc = rc != LS_OK || j->backup.bucket != NULL ? rc : take(j, &err);
     ls_file_close(lock);
     if (rc != LS_OK) {
+        if (rc != LS_E_BUSY && !ls_ctl_interrupted()) {
+            ls_posts_outcome(j->store, LS_JOB_BACKUP, err.text, NULL);
+        }
         return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
     }
-    ls_ctl_say(LS_CTL_GOOD, "Backup %s is at seqno %" PRId64 " (%s), in %s.", j->backup.name,
-               j->backup.exact_from,
-               ls_ctl_bytes(ls_ctl_json_number(j->backup.record, "bytes", 0)).text, j->store);
-    ls_ctl_print_json(json_pack("{s:s, s:I, s:O}", "name", j->backup.name, "seqno",
-                                (json_int_t)j->backup.exact_from, "bytes",
-                                json_object_get(j->backup.record, "bytes")));
+    report(j);
     return LS_CTL_OK;
+}
+
+enum ls_ctl_exit ls_backup_take(const char *store, bool is_incremental, json_t **result)
+{
+    struct job j = {.store = store, .incremental = is_incremental};
+
+    *result = NULL;
+    if (!ls_bucket_is_url(store) && is_incremental) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "A directory of prepared copies takes no incremental backup. Use an "
+                           "s3:// or file:// archive");
+    }
+    if (ls_bucket_is_url(store) && (j.backup.bucket = ls_catalog_open(store)) == NULL) {
+        return LS_CTL_USAGE;
+    }
+    j.node = ls_ctl_node_new(NULL);
+    enum ls_ctl_exit code = back_up(&j);
+    *result = j.result;
+    ls_bucket_close(j.backup.bucket);
+    json_decref(j.backup.record);
+    free(j.backup.name);
+    free(j.backup.dir);
+    ls_ctl_node_free(j.node);
+    return code;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     char *store = ls_store_choose(arguments);
+    json_t *result = NULL;
+    enum ls_ctl_exit code =
+        store != NULL ? ls_backup_take(store, incremental, &result) : LS_CTL_USAGE;
 
-    if (store == NULL) {
-        return LS_CTL_USAGE;
+    if (result != NULL) {
+        ls_ctl_print_json(result);
     }
-    struct job j = {.node = ls_ctl_node_new(NULL), .store = store};
-    enum ls_ctl_exit code = back_up(&j);
-    json_decref(j.backup.record);
-    free(j.backup.name);
-    free(j.backup.dir);
-    free(j.output);
-    ls_ctl_node_free(j.node);
     free(store);
     return code;
 }
+
+static const struct ls_ctl_option options[] = {
+    {"incremental", NULL,
+     "Store only the blocks that differ from the newest backup, if this node has taken that one.",
+     .flag = &incremental},
+    LS_BUCKET_OPTIONS,
+    {0},
+};
 
 const struct ls_ctl_command ls_ctl_backup_command = {
     .name = "backup",
@@ -326,14 +484,17 @@ const struct ls_ctl_command ls_ctl_backup_command = {
     .max_arguments = 1,
     .summary = "Take a backup that restore can continue from",
     .description =
-        "Copies the local node with `mariabackup`, prepares the copy, and records its position in "
-        "the log, checksums, and the server's settings and time zone. Run it as root on a `Synced` "
+        "Copies the local node with `mariabackup`. A directory gets a prepared copy; `s3://` and "
+        "`file://` get a compressed stream. It records the position in the log, checksums, and the "
+        "server's settings and time zone. Run it as root on a `Synced` "
         "node. A backup that fails is "
         "removed. " LS_STORE_HELP "\n\n"
         "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
         "the options that only tune it, such as `parallel` and `use-memory`; one that would change "
         "the copy is ignored with a warning.\n\n"
-        "The JSON has `name`, `seqno` and `bytes`.",
+        "The JSON has `name`, `seqno`, `bytes`, `stored` (bytes in the archive) and `base` (the "
+        "backup below an incremental one).",
+    .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,
 };

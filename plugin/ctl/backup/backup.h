@@ -4,6 +4,11 @@
 
 #include "plugin/ctl/frame/command.h"
 
+#include <jansson.h>
+
 extern const struct ls_ctl_command ls_ctl_backup_command;
+
+/* The same as the command. *result is its JSON, or NULL after a failure, which it has printed. */
+enum ls_ctl_exit ls_backup_take(const char *store, bool is_incremental, json_t **result);
 
 #endif

@@ -1,12 +1,14 @@
 /* See census.h. */
 #include "plugin/ctl/backup/census.h"
 
+#include "plugin/ctl/backup/tokens.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/verify/align.h"
 #include "plugin/ctl/verify/schema.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>
+#include <string.h>
 
 #define TRIES 5
 
@@ -28,6 +30,32 @@ static json_t *list_objects(struct ls_ctl_node *n)
            " AND LEFT(db, 9) <> '#mysql50#' AND LEFT(name, 10) <> '_lockstep_'");
 }
 
+/* A restore puts every table into its data directory. Takes the reference, which may be NULL. */
+static json_t *without_directories(json_t *definition)
+{
+    const char *text = json_string_value(definition);
+    struct ls_ctl_buf rest = {0};
+
+    if (text == NULL || strstr(text, " DIRECTORY") == NULL) {
+        return definition;
+    }
+    for (struct ls_tokens s = ls_tokens_of(text, strlen(text)); s.size > 0;) {
+        const char *to = ls_tokens_seek(&s, "DATA DIRECTORY = ?", "INDEX DIRECTORY = ?");
+
+        ls_ctl_buf_bytes(&rest, text,
+                         (size_t)(to - text) - (s.size > 0 && to > text && to[-1] == ' '));
+        for (int tokens = 0; tokens < 4; tokens++) {
+            text = s.at + s.size;
+            ls_tokens_advance(&s);
+        }
+    }
+    ls_ctl_buf_add(&rest, "%s", text);
+    json_decref(definition);
+    definition = ls_ctl_json_text(rest.text);
+    ls_ctl_buf_free(&rest);
+    return definition;
+}
+
 static json_t *read_definitions(struct ls_ctl_node *n)
 {
     json_t *objects = list_objects(n), *census = objects != NULL ? json_object() : NULL;
@@ -43,7 +71,8 @@ static json_t *read_definitions(struct ls_ctl_node *n)
             ls_ctl_buf_sql(&key, ".`%s`", o.name);
         }
         json_object_set(census, key.text, row);
-        if (json_object_set_new(row, "definition", ls_verify_definition(n, &o)) != 0) {
+        if (json_object_set_new(row, "definition",
+                                without_directories(ls_verify_definition(n, &o))) != 0) {
             json_decref(census);
             census = NULL;
         }

@@ -23,9 +23,7 @@ struct digest {
     int64_t done, total;
 };
 
-/* Such a table saves its space by holes. Other files keep their blocks, so that a write within them
- * cannot meet a full disk. */
-static bool is_page_compressed(const char *name, const uint8_t *start, size_t size)
+bool ls_digest_is_page_compressed(const char *name, const uint8_t *start, size_t size)
 {
     if (strstr(name, ".ibd") == NULL || size < HOLE_BYTES) {
         return false;
@@ -65,7 +63,7 @@ static enum ls_rc digest_bytes(struct digest *d, const struct ls_folder_entry *e
         }
         rc = ls_file_read_at(from, d->block, BLOCK_BYTES, at, &got, e->path, err);
         if (rc == LS_OK && to >= 0) {
-            sparse = at == 0 ? is_page_compressed(e->relative, d->block, got) : sparse;
+            sparse = at == 0 ? ls_digest_is_page_compressed(e->relative, d->block, got) : sparse;
             rc = sparse ? append_with_holes(d, to, got, at, err)
                         : ls_file_write_at(to, d->block, got, at, d->copy, err);
         }

@@ -11,4 +11,8 @@ enum ls_rc ls_digest_record(const struct ls_backup *b, struct ls_error *err);
 /* Reads all files. With `copy`, which must exist, they are also copied there. */
 enum ls_rc ls_digest_check(const struct ls_backup *b, const char *copy, struct ls_error *err);
 
+/* By the start of the file. Such a table saves its space by holes. Other files keep their blocks,
+ * so that a write within them cannot meet a full disk. */
+bool ls_digest_is_page_compressed(const char *name, const uint8_t *start, size_t size);
+
 #endif

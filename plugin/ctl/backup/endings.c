@@ -18,7 +18,7 @@ static bool is_listed(const struct ls_ctl_list *list, const struct ls_transactio
 {
     int64_t first, last;
 
-    for (size_t i = 0; (t->flags & LS_WS_ISOLATION) != 0 && i < list->count; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         if (ls_seqnos_parse(list->items[i], &first, &last) && first <= t->seqno &&
             t->seqno <= last) {
             return true;
@@ -29,7 +29,12 @@ static bool is_listed(const struct ls_ctl_list *list, const struct ls_transactio
 
 bool ls_rulings_skip(const struct ls_rulings *r, const struct ls_transaction *t)
 {
-    return is_listed(&r->skipped, t);
+    return (t->flags & LS_WS_ISOLATION) != 0 && is_listed(&r->skipped, t);
+}
+
+bool ls_rulings_accept(const struct ls_rulings *r, const struct ls_transaction *t)
+{
+    return is_listed(&r->accepted, t);
 }
 
 static enum ls_rc ask_user(int64_t seqno, const char *why, struct ls_error *err)

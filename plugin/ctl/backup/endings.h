@@ -13,6 +13,8 @@ struct ls_rulings {
 };
 
 bool ls_rulings_skip(const struct ls_rulings *r, const struct ls_transaction *t);
+/* Of any transaction, and not only of DDL. */
+bool ls_rulings_accept(const struct ls_rulings *r, const struct ls_transaction *t);
 
 /* The statements that later entries may call into question. All zero: none. */
 struct ls_endings {

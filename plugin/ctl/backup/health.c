@@ -6,6 +6,7 @@
 #include "gcomm/log/reader.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/bucket/bucket.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/history/moment.h"
 #include "wsrep/os/file.h"
@@ -116,6 +117,11 @@ json_t *ls_archive_findings(const struct ls_ctl_node *n)
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
     char *store = ls_store_configured();
+
+    if (store != NULL && ls_bucket_is_url(store)) { /* see posts.h */
+        free(store);
+        store = NULL;
+    }
     json_t *findings = json_array();
     struct ls_error err = {0};
     json_t *state = store != NULL ? read_state(store, seqno, &err) : NULL;

@@ -1,7 +1,10 @@
 /* lockstepctl backup list and backup prune: what an archive can restore, and what it can spare. */
 #include "plugin/ctl/backup/inventory.h"
 
+#include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/omissions.h"
+#include "plugin/ctl/backup/plan.h"
+#include "plugin/ctl/backup/stock.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/output.h"
@@ -13,7 +16,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-static int64_t keep = 2;
+#define DEFAULT_KEEP 2
+
+static struct {
+    int64_t keep, keep_us;
+} opt = {-1, -1};
 
 struct timeline {
     int number;
@@ -28,6 +35,10 @@ struct inventory {
     struct timeline *timelines;
     size_t count;
     bool newest_is_damaged;
+    struct ls_bucket *bucket; /* not NULL: the stock stands for the timelines */
+    struct ls_stock stock;
+    int64_t keep, keep_us, now_s; /* for a prune; -1: not given */
+    json_t *result;
 };
 
 /* A damaged place must not hide the rest of the archive, or keep it from being pruned. */
@@ -39,8 +50,22 @@ static enum ls_rc pass_damage(const struct timeline *t, enum ls_rc rc, const str
     return rc == LS_E_CORRUPT ? LS_OK : rc;
 }
 
+static enum ls_rc open_bucket(struct inventory *v, struct ls_error *err)
+{
+    enum ls_rc rc = ls_catalog_list(v->bucket, &v->backups, err);
+
+    if (rc == LS_OK && v->backups.count == 0) {
+        return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
+    }
+    v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
+    return rc != LS_OK ? rc : ls_stock_open(&v->stock, v->bucket, &v->backups, err);
+}
+
 static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
 {
+    if (v->bucket != NULL) {
+        return open_bucket(v, err);
+    }
     struct ls_source source = ls_source_find(NULL);
     enum ls_rc rc = ls_backups_list(v->store, true, &v->backups, err);
     int newest = ls_timeline_newest(v->store);
@@ -72,16 +97,10 @@ static void close_inventory(struct inventory *v)
         ls_history_close(&v->timelines[i].history);
     }
     free(v->timelines);
+    ls_stock_close(&v->stock);
+    ls_bucket_close(v->bucket);
     ls_backups_free(&v->backups);
     free(v->store);
-}
-
-static size_t first_part_for(const struct ls_log_files *files, const struct ls_backup *b)
-{
-    size_t by_seqno = ls_log_files_find_seqno(files, b->log_after);
-    size_t by_index = ls_log_files_find_index(files, b->pos.index);
-
-    return by_seqno < by_index ? by_seqno : by_index;
 }
 
 /* ---- list ---- */
@@ -122,9 +141,16 @@ static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct 
 
 static json_t *describe(struct inventory *v, const struct ls_backup *b, struct ls_error *err)
 {
-    json_t *reaches = json_array();
+    json_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
+    enum ls_rc objects = reaches != NULL && v->bucket != NULL ? ls_catalog_check(b, err) : LS_OK;
     enum ls_relation relation;
 
+    if (objects == LS_E_CORRUPT) {
+        ls_ctl_warn("Backup %s cannot be used: %s", b->name, err->text);
+    } else if (reaches == NULL || objects != LS_OK) {
+        json_decref(reaches);
+        return NULL;
+    }
     for (size_t i = 0; i < v->count; i++) {
         struct timeline *t = &v->timelines[i];
         enum ls_rc rc = ls_timeline_relate(&t->history.files, &b->pos, &relation, err);
@@ -136,11 +162,12 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
             return NULL;
         }
     }
-    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b}", "name", ls_ctl_json_text(b->name),
-                     "node", json_object_get(b->record, "node"), "bytes",
-                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
-                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
-                     ls_omissions_warn(b));
+    return json_pack(
+        "{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b, s:b, s:O?, s:O?}", "name", ls_ctl_json_text(b->name),
+        "node", json_object_get(b->record, "node"), "bytes", json_object_get(b->record, "bytes"),
+        "seqno", (json_int_t)b->exact_from, "time", ls_moment_text(b->finished_s).text, "reaches",
+        reaches, "suspect", ls_omissions_warn(b), "objects_missing", objects != LS_OK, "stored",
+        json_object_get(b->record, "stored"), "base", json_object_get(b->record, "base"));
 }
 
 /* Returns whether the backup is whole, and an unbroken log continues it. */
@@ -149,6 +176,8 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
     const json_t *reaches = json_object_get(backup, "reaches"), *reach;
     struct ls_ctl_buf to = {0};
     bool sound = false, suspect = json_is_true(json_object_get(backup, "suspect"));
+    bool lacks = json_is_true(json_object_get(backup, "objects_missing"));
+    int64_t bytes = ls_ctl_json_number(backup, "bytes", 0);
     size_t i;
 
     json_array_foreach(reaches, i, reach)
@@ -163,16 +192,20 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
                        : damaged ? ", then the log is damaged"
                                  : ", then a segment is missing");
     }
-    ls_ctl_cell(table, LS_CTL_PLAIN, "%s", ls_ctl_json_get(backup, "name"));
+    sound = sound && !suspect && !lacks;
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s%s", ls_ctl_json_get(backup, "name"),
+                ls_ctl_json_get(backup, "base")[0] != '\0' ? " (incremental)" : "");
     ls_ctl_cell(table, LS_CTL_PLAIN, "%s",
-                ls_ctl_bytes(ls_ctl_json_number(backup, "bytes", 0)).text);
+                ls_ctl_bytes(ls_ctl_json_number(backup, "stored", bytes)).text);
     ls_ctl_cell(table, LS_CTL_PLAIN, "%s (seqno %" PRId64 ")", ls_ctl_json_get(backup, "time"),
                 ls_ctl_json_number(backup, "seqno", 0));
-    ls_ctl_cell(table, sound && !suspect ? LS_CTL_PLAIN : LS_CTL_BAD, "%s%s",
+    ls_ctl_cell(table, sound ? LS_CTL_PLAIN : LS_CTL_BAD, "%s%s",
                 to.size > 0 ? to.text : "no archived log continues it",
-                suspect ? "; it may have lost commits" : "");
+                suspect ? "; it may have lost commits"
+                : lacks ? "; objects of it are missing"
+                        : "");
     ls_ctl_buf_free(&to);
-    return sound && !suspect;
+    return sound;
 }
 
 static enum ls_ctl_exit list(struct inventory *v)
@@ -204,13 +237,26 @@ static enum ls_ctl_exit list(struct inventory *v)
 
 /* ---- prune ---- */
 
-/* The index of the oldest backup that stays. */
-static size_t first_kept(const struct ls_backups *backups)
+/* The index of the oldest backup that stays. A restore to the oldest time that is kept starts from
+ * the backup before that time, and an incremental backup needs those below it. */
+static size_t first_kept(const struct inventory *v)
 {
+    const struct ls_backups *backups = &v->backups;
+    int64_t keep = v->keep >= 0 ? v->keep : v->keep_us >= 0 ? 1 : DEFAULT_KEEP;
+    int64_t oldest_s = v->keep_us >= 0 ? v->now_s - v->keep_us / 1000000 : INT64_MAX;
+    const char *base = "";
     size_t first = backups->count;
+    bool reaches = false;
 
-    for (int64_t kept = 0; first > 0 && kept < keep;) {
-        kept += backups->items[--first].record != NULL;
+    for (int64_t kept = 0;
+         first > 0 && (kept < keep || !reaches ||
+                       (base[0] != '\0' && strcmp(backups->items[first - 1].name, base) >= 0));) {
+        const struct ls_backup *b = &backups->items[--first];
+        const char *own = ls_ctl_json_get(b->record, "base");
+
+        kept += b->record != NULL;
+        reaches = reaches || (b->record != NULL && b->finished_s < oldest_s);
+        base = own[0] != '\0' && (base[0] == '\0' || strcmp(own, base) < 0) ? own : base;
     }
     return first;
 }
@@ -237,7 +283,7 @@ static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, str
     enum ls_rc rc = LS_OK;
 
     t->first_needed = files->count - (t == &v->timelines[v->count - 1]);
-    for (size_t i = first_kept(&v->backups); rc == LS_OK && i < v->backups.count; i++) {
+    for (size_t i = first_kept(v); rc == LS_OK && i < v->backups.count; i++) {
         const struct ls_backup *b = &v->backups.items[i];
         enum ls_relation relation = LS_RELATION_DIFFERS;
 
@@ -250,8 +296,8 @@ static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, str
         }
         if (b->damage != NULL) { /* its position is unknown, and it may yet be repaired */
             t->first_needed = 0;
-        } else if (uses && first_part_for(files, b) < t->first_needed) {
-            t->first_needed = first_part_for(files, b);
+        } else if (uses && ls_backup_first_part(b, files) < t->first_needed) {
+            t->first_needed = ls_backup_first_part(b, files);
         }
     }
     return rc;
@@ -287,15 +333,23 @@ static bool goes(const struct inventory *v, size_t i)
 {
     const struct ls_backup *b = &v->backups.items[i];
 
-    return i < first_kept(&v->backups) || (b->record == NULL && b->damage == NULL);
+    return i < first_kept(v) || (b->record == NULL && b->damage == NULL);
 }
 
 /* What would be removed, as the command's JSON; NULL on an error. */
 static json_t *plan_prune(struct inventory *v, struct ls_error *err)
 {
     json_t *names = json_array();
-    uint64_t bytes = 0;
+    uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, first_kept(v)) : 0;
 
+    if (v->bucket != NULL && ls_stock_unfinished(&v->stock, first_kept(v), names, err) != LS_OK) {
+        json_decref(names);
+        return NULL;
+    }
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.",
+                   json_string_value(json_array_get(names, i)));
+    }
     for (size_t i = 0; i < v->count; i++) {
         if (find_needed(v, &v->timelines[i], err) != LS_OK) {
             json_decref(names);
@@ -322,56 +376,94 @@ static json_t *plan_prune(struct inventory *v, struct ls_error *err)
     return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
 }
 
+static enum ls_rc remove_spare(const struct inventory *v, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (v->bucket != NULL) {
+        return ls_stock_prune(&v->stock, first_kept(v), err);
+    }
+    for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
+        rc = goes(v, i) ? remove_backup(&v->backups.items[i], err) : LS_OK;
+    }
+    for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
+        rc = remove_parts(&v->timelines[i], err);
+    }
+    return rc;
+}
+
 static enum ls_ctl_exit prune(struct inventory *v)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err = {0};
     json_t *plan = NULL;
     int lock = -1;
-    enum ls_rc rc = ls_store_lock(v->store, "backups", &lock, &err);
+    enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
 
     rc = rc != LS_OK ? rc : open_inventory(v, &err);
     if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
         rc = err.code;
     }
     if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
-        for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
-            rc = goes(v, i) ? remove_backup(&v->backups.items[i], &err) : LS_OK;
-        }
-        for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
-            rc = remove_parts(&v->timelines[i], &err);
-        }
+        rc = remove_spare(v, &err);
     }
     ls_file_close(lock);
     if (rc == LS_OK && code == LS_CTL_OK) {
-        ls_ctl_print_json(json_incref(plan));
+        v->result = json_incref(plan);
     }
     json_decref(plan);
     return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot prune: %s", err.text);
 }
 
-static enum ls_ctl_exit run(const struct ls_ctl_list *arguments,
+/* Takes the store, which may be NULL. */
+static enum ls_ctl_exit run(struct inventory *v, char *store,
                             enum ls_ctl_exit (*command)(struct inventory *v))
 {
-    struct inventory v = {.store = ls_store_choose(arguments)};
-    enum ls_ctl_exit code = v.store != NULL ? command(&v) : LS_CTL_USAGE;
+    bool opened = (v->store = store) != NULL &&
+                  (!ls_bucket_is_url(store) || (v->bucket = ls_catalog_open(store)) != NULL);
+    enum ls_ctl_exit code = opened ? command(v) : LS_CTL_USAGE;
 
-    close_inventory(&v);
+    close_inventory(v);
     return code;
 }
 
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
-    return run(arguments, list);
+    return run(&(struct inventory){0}, ls_store_choose(arguments), list);
+}
+
+enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_us,
+                                    json_t **result)
+{
+    struct inventory v = {.keep = keep, .keep_us = keep_us, .now_s = ls_moment_now()};
+    enum ls_ctl_exit code = keep != 0 ? run(&v, ls_ctl_format("%s", store), prune)
+                                      : ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+
+    *result = v.result;
+    return code;
 }
 
 static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
-    return keep >= 1 ? run(arguments, prune)
-                     : ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+    char *store = ls_store_choose(arguments);
+    struct ls_error err = {0};
+    json_t *result = NULL;
+    enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
+
+    /* What the schedule keeps must not go by a prune without options. */
+    if (code == LS_CTL_OK && opt.keep < 0 && opt.keep_us < 0 && ls_store_is_configured(store)) {
+        code = ls_plan_read(&err) == LS_OK ? LS_CTL_OK : ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+        opt.keep_us = ls_plan.keep_us;
+    }
+    code = code != LS_CTL_OK ? code : ls_inventory_prune(store, opt.keep, opt.keep_us, &result);
+    if (result != NULL) {
+        ls_ctl_print_json(result);
+    }
+    free(store);
+    return code;
 }
 
-static const struct ls_ctl_option list_options[] = {LS_SOURCE_KEY_OPTION, {0}};
+static const struct ls_ctl_option list_options[] = {LS_SOURCE_KEY_OPTION, LS_BUCKET_OPTIONS, {0}};
 
 const struct ls_ctl_command ls_ctl_backup_list_command = {
     .name = "backup list",
@@ -383,7 +475,8 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
         "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
         "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
         "The JSON has "
-        "`backups`, each with `name`, `node`, `bytes`, `seqno`, `time`, `suspect` (it may have "
+        "`backups`, each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
+        "`seqno`, `time`, `suspect` (it may have "
         "lost commits) and `reaches` (`timeline`, "
         "`seqno`, `time`, `segment_missing`, `damaged`).",
     .options = list_options,
@@ -391,8 +484,14 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
 };
 
 static const struct ls_ctl_option prune_options[] = {
-    {"keep", "N", "The number of newest backups that stay. Default: 2.", .number = &keep},
+    {"keep", "N", "The number of newest backups that stay. Default: 2, or 1 with `--keep-for`.",
+     .number = &opt.keep},
+    {"keep-for", "TIME",
+     "Also keep what a restore to any moment of this last period needs, such as `14d`. Default "
+     "without `--keep`: the option files' `backup-keep-for`.",
+     .duration_us = &opt.keep_us},
     LS_SOURCE_KEY_OPTION,
+    LS_BUCKET_OPTIONS,
     {0},
 };
 
@@ -402,7 +501,9 @@ const struct ls_ctl_command ls_ctl_backup_prune_command = {
     .max_arguments = 1,
     .summary = "Remove old backups, and the log that only they need",
     .description =
-        "Unfinished backups are removed too. One whose `backup.json` is damaged does not count, "
+        "An incremental backup keeps those below it. Unfinished backups are removed too; in a "
+        "bucket, once they began before all that stay, or a day before the newest. One whose "
+        "`backup.json` is damaged does not count, "
         "and stays with the whole log until it is older than those that are kept. The archiver can "
         "keep running. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
     .options = prune_options,

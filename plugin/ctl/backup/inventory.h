@@ -4,6 +4,13 @@
 
 #include "plugin/ctl/frame/command.h"
 
+#include <jansson.h>
+
 extern const struct ls_ctl_command ls_ctl_backup_list_command, ls_ctl_backup_prune_command;
+
+/* The same as `backup prune`; -1 stands for an option that is not given. *result is its JSON, or
+ * NULL after a failure, which it has printed. */
+enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_us,
+                                    json_t **result);
 
 #endif

@@ -8,12 +8,16 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "wsrep/os/file.h"
 #include "wsrep/service/child.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 250000
+#define END_POLL_US 10000
+#define END_POLLS 100
+#define OUTPUT_BYTES (1 << 20)
 
 /* Options that say how to work, and cannot leave anything out of the copy. */
 #define FOR_BOTH_STEPS                                                                             \
@@ -82,25 +86,23 @@ static enum ls_rc add_configured(struct ls_argv *argv, bool copies, struct ls_er
     return rc != LS_OK ? rc : ls_ctl_option_files_read(select_option, &own, err);
 }
 
-/* Frees argv. expected_bytes is -1 for the prepare step. */
-static enum ls_rc run(const struct ls_backup *b, struct ls_argv *argv, const char *setting,
-                      int64_t expected_bytes, struct ls_error *err)
+/* Frees argv. dir is where the files grow. expected_bytes is -1 for the prepare step. */
+static enum ls_rc run(const char *dir, const char *output, struct ls_argv *argv,
+                      const char *setting, int64_t expected_bytes, struct ls_error *err)
 {
-    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
     bool copies = expected_bytes >= 0, succeeded = false;
     int pid = 0;
-
-    ls_argv_add(argv, "--target-dir=%s/data", b->dir);
     enum ls_rc rc = add_configured(argv, copies, err);
+
     if (rc == LS_OK) {
         rc = ls_child_start(&(struct ls_child_plan){argv->items, output, setting, NULL}, &pid, err);
     }
     while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
-        int64_t size = copies ? ls_backup_size(b->dir) : 0;
+        int64_t size = copies ? ls_backup_size(dir) : 0;
 
         ls_ctl_progress(size, size <= expected_bytes ? expected_bytes : 0, "bytes",
                         copies ? "Copying the database" : "Preparing the backup");
-        rc = ls_ctl_sleep(POLL_US) ? ls_store_check_space(b->dir, 0, err)
+        rc = ls_ctl_sleep(POLL_US) ? ls_store_check_space(dir, 0, err)
                                    : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
         if (rc != LS_OK) {
             ls_child_kill(pid);
@@ -112,40 +114,169 @@ static enum ls_rc run(const struct ls_backup *b, struct ls_argv *argv, const cha
         rc = ls_error_set(err, LS_E_IO, "mariabackup has failed");
     }
     ls_argv_free(argv);
-    free(output);
     return rc;
 }
 
-/* The password goes through the environment, which other users cannot read. */
-enum ls_rc ls_mariabackup_copy(const struct ls_backup *b, struct ls_ctl_node *n,
-                               int64_t expected_bytes, struct ls_error *err)
+/* Returns the setting with the password, for free(), or NULL after an error. The password goes
+ * through the environment, which other users cannot read. */
+static char *begin_copy(struct ls_argv *argv, const char *dir, struct ls_ctl_node *n,
+                        struct ls_error *err)
 {
     /* The connection does not record the login name that it has used by default. */
     char *user = ls_ctl_value(n, "SELECT REGEXP_REPLACE(USER(), '@[^@]*$', '')");
-    struct ls_argv argv = {0};
 
     if (user == NULL) {
-        return ls_error_set(err, LS_E_IO, "%.400s", n->error);
+        ls_error_set(err, LS_E_IO, "%.400s", n->error);
+        return NULL;
     }
-    char *password = ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd);
-    ls_argv_add_all(&argv, (const char *[]){"mariabackup", "--no-defaults", "--backup",
-                                            "--galera-info", "--host=localhost", NULL});
-    ls_argv_add(&argv, "--datadir=%s", ls_ctl_variable(n, "datadir"));
-    ls_argv_add(&argv, "--socket=%s", n->address);
-    ls_argv_add(&argv, "--user=%s", user);
-    enum ls_rc rc = run(b, &argv, password, expected_bytes, err);
-    free(password);
+    ls_argv_add_all(argv, (const char *[]){"mariabackup", "--no-defaults", "--backup",
+                                           "--galera-info", "--host=localhost", NULL});
+    ls_argv_add(argv, "--datadir=%s", ls_ctl_variable(n, "datadir"));
+    ls_argv_add(argv, "--socket=%s", n->address);
+    ls_argv_add(argv, "--user=%s", user);
+    ls_argv_add(argv, "--target-dir=%s/data", dir);
     free(user);
+    return ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd);
+}
+
+enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ctl_node *n,
+                               int64_t expected_bytes, struct ls_error *err)
+{
+    struct ls_argv argv = {0};
+    char *password = begin_copy(&argv, dir, n, err);
+    enum ls_rc rc =
+        password != NULL ? run(dir, output, &argv, password, expected_bytes, err) : LS_E_IO;
+
+    free(password);
     return rc;
+}
+
+struct piped {
+    int pid, fd;
+    const char *output;
+    uint64_t output_at; /* what precedes was searched */
+    bool locks;
+    int64_t done, expected;
+};
+
+static enum ls_rc read_pipe(void *ctx, void *out, size_t size, size_t *got, struct ls_error *err)
+{
+    struct piped *p = ctx;
+    size_t more = 0;
+
+    for (*got = 0; *got < size; *got += more) {
+        enum ls_rc rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
+                                             : ls_child_read(p->fd, (char *)out + *got, size - *got,
+                                                             POLL_US / 1000, &more, err);
+
+        if (rc != LS_E_TIMEOUT && (rc != LS_OK || more == 0)) {
+            return rc;
+        }
+    }
+    p->done += (int64_t)size;
+    ls_ctl_progress(p->done, p->done <= p->expected ? p->expected : 0, "bytes",
+                    "Copying the database");
+    return LS_OK;
+}
+
+/* From this stage on it holds locks that make the node's clients wait. It says so before it takes
+ * them. If its output cannot be read, they are assumed. */
+static bool holds_locks(void *ctx)
+{
+    static const char mark[] = "BACKUP STAGE FLUSH";
+    struct piped *p = ctx;
+    char text[1 << 14];
+    size_t got = sizeof(text);
+    int fd = -1;
+
+    p->locks = p->locks || ls_file_open(p->output, LS_FILE_READ, &fd, NULL) != LS_OK;
+    while (!p->locks && got == sizeof(text)) {
+        p->locks =
+            ls_file_read_at(fd, text, sizeof(text), p->output_at, &got, p->output, NULL) != LS_OK ||
+            memmem(text, got, mark, strlen(mark)) != NULL;
+        p->output_at += got > sizeof(mark) ? got - sizeof(mark) : 0;
+    }
+    ls_file_close(fd);
+    return p->locks;
+}
+
+/* A stream that is cut short is only the effect of mariabackup's failure. */
+static enum ls_rc await_end(const struct piped *p, enum ls_rc rc, struct ls_error *err)
+{
+    bool succeeded = false;
+
+    for (int polls = 0; !ls_child_has_ended(p->pid, &succeeded); polls++) {
+        if ((rc != LS_OK && (rc != LS_E_CORRUPT || polls == END_POLLS)) ||
+            !ls_ctl_sleep(END_POLL_US)) {
+            ls_child_kill(p->pid);
+            return rc != LS_OK ? rc : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+    }
+    if (!succeeded && (rc == LS_OK || rc == LS_E_CORRUPT)) {
+        ls_store_show_output(p->output);
+        return ls_error_set(err, LS_E_IO, "mariabackup has failed");
+    }
+    return rc;
+}
+
+enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_ctl_node *n,
+                                 int64_t expected_bytes, struct ls_pack *pack, struct ls_error *err)
+{
+    struct piped p = {.fd = -1, .output = output, .expected = expected_bytes};
+    struct ls_argv argv = {0};
+    char *password = begin_copy(&argv, dir, n, err);
+
+    ls_argv_add(&argv, "--stream=xbstream");
+    enum ls_rc rc = password != NULL ? add_configured(&argv, true, err) : LS_E_IO;
+    if (rc == LS_OK) {
+        rc = ls_child_start_piped(&(struct ls_child_plan){argv.items, output, password, NULL},
+                                  &p.pid, &p.fd, err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_pack_take(pack, &(struct ls_xb_source){read_pipe, &p}, holds_locks, err);
+        ls_ctl_progress_end();
+        rc = await_end(&p, rc, err);
+    }
+    ls_file_close(p.fd);
+    ls_argv_free(&argv);
+    free(password);
+    return rc != LS_OK ? rc : ls_omissions_check_info(ls_ctl_buf_text(&pack->info), err);
 }
 
 /* This step reads only the copy's backup-my.cnf, which has the page size, and the plugins for
  * encryption and compression. --no-defaults would hide that file. */
-enum ls_rc ls_mariabackup_prepare(const struct ls_backup *b, struct ls_error *err)
+enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct ls_error *err)
 {
     struct ls_argv argv = {0};
 
     ls_argv_add_all(&argv, (const char *[]){"mariabackup", "--prepare", NULL});
-    enum ls_rc rc = run(b, &argv, NULL, -1, err);
-    return rc != LS_OK ? rc : ls_omissions_check(b, err);
+    ls_argv_add(&argv, "--target-dir=%s", copy);
+    return run(copy, output, &argv, NULL, -1, err);
+}
+
+enum ls_rc ls_mariabackup_parse_position(const char *text, const char *cluster_uuid, int64_t *seqno,
+                                         struct ls_error *err)
+{
+    char *word = ls_ctl_format("%.*s", (int)strcspn(text, " ,\n"), text);
+    struct ls_gtid position = {.seqno = -1};
+    bool valid = ls_gtid_parse(word, &position) && position.seqno >= 0 &&
+                 strcmp(cluster_uuid, LS_UUID_STR(&position.uuid)) == 0;
+
+    *seqno = position.seqno;
+    free(word);
+    return valid ? LS_OK
+                 : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
+}
+
+enum ls_rc ls_mariabackup_read_position(const char *output, const char *cluster_uuid,
+                                        int64_t *seqno, struct ls_error *err)
+{
+    static const char mark[] = "Recovered WSREP position: ";
+    char *tail = ls_store_read_tail(output, OUTPUT_BYTES);
+    const char *text = strstr(tail, mark);
+    enum ls_rc rc = ls_mariabackup_parse_position(text != NULL ? text + strlen(mark) : "",
+                                                  cluster_uuid, seqno, err);
+
+    free(tail);
+    return rc;
 }

@@ -22,6 +22,15 @@ static enum ls_rc read_text(const struct ls_backup *b, const char *name, char **
     return rc;
 }
 
+enum ls_rc ls_omissions_check_info(const char *info, struct ls_error *err)
+{
+    return strstr(info, "\npartial = N") != NULL
+               ? LS_OK
+               : ls_error_set(err, LS_E_CORRUPT,
+                              "it is a partial copy, made with an option of mariabackup such as "
+                              "databases-exclude or tables");
+}
+
 static enum ls_rc check_filters(const struct ls_backup *b, struct ls_error *err)
 {
     char *info = NULL;
@@ -30,11 +39,7 @@ static enum ls_rc check_filters(const struct ls_backup *b, struct ls_error *err)
     if (rc == LS_E_NOTFOUND) { /* its name before MariaDB 11 */
         rc = read_text(b, "data/xtrabackup_info", &info, err);
     }
-    if (rc == LS_OK && strstr(info, "\npartial = N") == NULL) {
-        rc = ls_error_set(err, LS_E_CORRUPT,
-                          "it is a partial copy, made with an option of mariabackup such as "
-                          "databases-exclude or tables");
-    }
+    rc = rc != LS_OK ? rc : ls_omissions_check_info(info, err);
     free(info);
     return rc;
 }
@@ -53,9 +58,10 @@ static bool is_about_data(const char *line)
     return false;
 }
 
-static enum ls_rc check_redo(char *output, struct ls_error *err)
+/* cursor is where the output of the prepare step begins; NULL if that is unknown. */
+static enum ls_rc check_redo(char *cursor, struct ls_error *err)
 {
-    char *cursor = strstr(output, STEP_END), *line;
+    char *line;
 
     if (cursor == NULL || strstr(cursor + 1, STEP_END) == NULL) {
         return ls_error_set(err, LS_E_CORRUPT,
@@ -82,7 +88,18 @@ enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err)
     }
     enum ls_rc rc = check_filters(b, err);
     rc = rc != LS_OK ? rc : read_text(b, LS_BACKUP_OUTPUT, &output, err);
-    rc = rc != LS_OK ? rc : check_redo(output, err);
+    rc = rc != LS_OK ? rc : check_redo(strstr(output, STEP_END), err);
+    free(output);
+    return rc;
+}
+
+enum ls_rc ls_omissions_check_prepare(const char *output_path, struct ls_error *err)
+{
+    char *output = NULL;
+    size_t size = 0;
+    enum ls_rc rc = ls_file_read_small(output_path, TEXT_BYTES_MAX, &output, &size, err);
+
+    rc = rc != LS_OK ? rc : check_redo(size > 0 ? output : NULL, err);
     free(output);
     return rc;
 }

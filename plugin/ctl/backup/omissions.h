@@ -9,7 +9,10 @@
 /* An error unless the copy is known to be whole. Release 0.2.0 has kept backups without this check,
  * and prepared them without the server's plugins. */
 enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err);
-/* The same for a finished backup, with a warning. True: it may lack data. */
+/* The two halves of that, by mariabackup's info file, and by the output of its prepare step. */
+enum ls_rc ls_omissions_check_info(const char *info, struct ls_error *err);
+enum ls_rc ls_omissions_check_prepare(const char *output_path, struct ls_error *err);
+/* The same as the first for a finished backup, with a warning. True: it may lack data. */
 bool ls_omissions_warn(const struct ls_backup *b);
 
 #endif

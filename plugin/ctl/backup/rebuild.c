@@ -2,11 +2,14 @@
 #include "plugin/ctl/backup/rebuild.h"
 
 #include "gcomm/log/names.h"
+#include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/digest.h"
+#include "plugin/ctl/backup/mariabackup.h"
 #include "plugin/ctl/backup/omissions.h"
 #include "plugin/ctl/backup/readable.h"
 #include "plugin/ctl/backup/replay.h"
 #include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/backup/unpack.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
@@ -35,6 +38,41 @@ static bool are_seqnos(const char *option, const struct ls_ctl_list *list)
     return true;
 }
 
+static enum ls_rc make_temporary(char **path, struct ls_error *err)
+{
+    if (ls_rebuild_choice.scratch == NULL) {
+        return ls_service_temp_dir(path, err);
+    }
+    char *name =
+        ls_ctl_format("%s/lockstep-%016" PRIx64, ls_rebuild_choice.scratch, ls_os_random());
+    enum ls_rc rc = ls_folder_make(name, err);
+    if (rc == LS_OK && (*path = ls_service_absolute(name)) == NULL) {
+        rc = ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
+    }
+    free(name);
+    return rc;
+}
+
+/* Prints what is wrong. */
+static bool open_mirror(struct ls_rebuild *r)
+{
+    struct ls_bucket *bucket = ls_catalog_open(r->store);
+    struct ls_error err = {0};
+    char *dir = NULL;
+
+    if (bucket != NULL && make_temporary(&dir, &err) != LS_OK) {
+        ls_ctl_fail(LS_CTL_USAGE, "There is no place for the archived log: %s", err.text);
+    }
+    if (dir == NULL) {
+        ls_bucket_close(bucket);
+        return false;
+    }
+    r->goal.mirror = ls_mirror_create(bucket, dir);
+    r->goal.store = dir;
+    r->goal.key_file = ls_bucket_key_file(bucket);
+    return true;
+}
+
 bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
 {
     const struct ls_rebuild_choice *c = &ls_rebuild_choice;
@@ -54,7 +92,8 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
         return false;
     }
     return r->store != NULL && are_seqnos("--skip", &c->rulings.skipped) &&
-           are_seqnos("--accept", &c->rulings.accepted);
+           are_seqnos("--accept", &c->rulings.accepted) &&
+           (!ls_bucket_is_url(r->store) || open_mirror(r));
 }
 
 void ls_rebuild_close(struct ls_rebuild *r)
@@ -67,6 +106,7 @@ void ls_rebuild_close(struct ls_rebuild *r)
     }
     ls_route_free(&r->route);
     ls_backups_free(&r->backups);
+    ls_mirror_destroy(r->goal.mirror);
     ls_source_free(&r->source);
     json_decref(r->unreadable);
     free(r->temporary);
@@ -74,6 +114,13 @@ void ls_rebuild_close(struct ls_rebuild *r)
 }
 
 /* ---- the plan ---- */
+
+static enum ls_rc check_backup(const struct ls_backup *b, struct ls_error *err)
+{
+    return b->bucket == NULL       ? ls_digest_check(b, NULL, err)
+           : ls_ctl_common.dry_run ? ls_unpack(b, NULL, err)
+                                   : ls_catalog_check(b, err);
+}
 
 /* Changes to the newest sound backup from which the same timeline leads to the same seqno. */
 static bool fall_back(struct ls_rebuild *r)
@@ -89,8 +136,8 @@ static bool fall_back(struct ls_rebuild *r)
 
         goal.backup = b->name;
         if (ls_route_find(&goal, &r->backups, &route, &why) == LS_OK &&
-            route.timeline == goal.timeline && route.seqno >= r->route.seqno &&
-            !ls_omissions_warn(b) && ls_digest_check(b, NULL, &why) == LS_OK) {
+            route.timeline == goal.timeline && route.seqno >= r->route.archived &&
+            !ls_omissions_warn(b) && check_backup(b, &why) == LS_OK) {
             ls_ctl_warn("Using the older backup %s in place of %s", b->name, r->route.backup->name);
             ls_route_free(&r->route);
             r->route = route;
@@ -101,20 +148,57 @@ static bool fall_back(struct ls_rebuild *r)
     return false;
 }
 
-enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
+/* The latest point is not the end of the archive if the local node's log goes on. */
+static void extend(struct ls_rebuild *r)
+{
+    const struct ls_restore_goal *g = &r->goal;
+    struct ls_error why;
+
+    if (g->seqno == INT64_MAX && g->time_s == INT64_MAX && g->timeline == 0) {
+        enum ls_rc rc = ls_route_extend(g, r->source.dir, r->source.key_file, &r->route, &why);
+
+        if ((r->incomplete = rc != LS_OK && rc != LS_E_NOTFOUND)) {
+            ls_ctl_warn("The restore lacks what the log in %s has after seqno %" PRId64 ": %s",
+                        r->source.dir, r->route.seqno, why.text);
+        }
+    }
+}
+
+enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err)
+{
+    r->refreshed = true;
+    return r->goal.mirror != NULL ? ls_mirror_refresh(r->goal.mirror, err) : LS_OK;
+}
+
+static enum ls_rc list_backups(struct ls_rebuild *r, struct ls_error *err)
+{
+    if (r->goal.mirror == NULL) {
+        return ls_backups_list(r->store, true, &r->backups, err);
+    }
+    enum ls_rc rc = ls_catalog_list(r->goal.mirror->bucket, &r->backups, err);
+    if (rc != LS_OK) {
+        ls_backups_free(&r->backups);
+    }
+    return rc == LS_OK && r->backups.count == 0
+               ? ls_error_set(err, LS_E_IO, "%s has no backups", r->store)
+               : rc;
+}
+
+static enum ls_rc plan_from_archive(struct ls_rebuild *r, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
     if (r->backups.items == NULL) {
-        rc = ls_backups_list(r->store, true, &r->backups, err);
+        rc = list_backups(r, err);
         r->fell_back = ls_backups_warn(&r->backups) && r->goal.backup == NULL;
     }
     ls_route_free(&r->route);
+    rc = rc != LS_OK || r->refreshed ? rc : ls_rebuild_refresh(r, err);
     rc = rc != LS_OK ? rc : ls_route_find(&r->goal, &r->backups, &r->route, err);
     if (rc != LS_OK) {
         return rc;
     }
-    rc = ls_digest_check(r->route.backup, NULL, err);
+    rc = check_backup(r->route.backup, err);
     r->suspect = rc == LS_OK && ls_omissions_warn(r->route.backup);
     if ((rc == LS_OK && !r->suspect) || rc == LS_E_INTERRUPTED || !fall_back(r)) {
         return rc == LS_E_NOTFOUND ? LS_E_CORRUPT : rc;
@@ -125,6 +209,16 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
     r->suspect = false;
     r->fell_back = true;
     return LS_OK;
+}
+
+enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
+{
+    enum ls_rc rc = plan_from_archive(r, err);
+
+    if (rc == LS_OK) {
+        extend(r);
+    }
+    return rc;
 }
 
 /* The end of the archive is then not the end of the cluster's history. */
@@ -139,27 +233,6 @@ static void warn_if_stopped(const char *store)
     json_decref(state);
 }
 
-/* A machine that restores need not have a log, and the log that it has may be of another history.
- */
-static void warn_if_node_has_more(const struct ls_rebuild *r)
-{
-    enum ls_relation relation = LS_RELATION_DIFFERS;
-    struct ls_log_files log;
-    struct ls_log_pos end;
-    struct ls_error ignored;
-
-    if (ls_log_files_list(r->source.dir, r->source.key_file, &log, &ignored) == LS_OK &&
-        ls_timeline_relate(&log, &r->route.backup->pos, &relation, &ignored) == LS_OK &&
-        relation != LS_RELATION_DIFFERS && ls_timeline_end(&log, &end, &ignored) == LS_OK &&
-        end.seqno > r->route.seqno) {
-        ls_ctl_warn("The restore lacks seqnos %" PRId64 " to %" PRId64
-                    ", up to which the log in %s goes. To include them, run 'lockstepctl archive "
-                    "--once' first",
-                    r->route.seqno + 1, end.seqno, r->source.dir);
-    }
-    ls_log_files_free(&log);
-}
-
 void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
 {
     const struct ls_route *route = &r->route;
@@ -168,7 +241,11 @@ void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
                "Restore backup %s (seqno %" PRId64 ") to %s, and replay %" PRId64
                " transactions, up to seqno %" PRId64 ".",
                route->backup->name, route->backup->pos.seqno, target, route->count, route->seqno);
-    if (route->timeline == 0) {
+    if (route->archived < route->seqno) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The archive ends at seqno %" PRId64 ". The rest is from the log in %s.",
+                   route->archived, r->source.dir);
+    } else if (route->timeline == 0) {
         ls_ctl_say(LS_CTL_WARN, "No archived log continues this backup.");
     }
     if (route->last != NULL) {
@@ -179,8 +256,7 @@ void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
         ls_ctl_say(LS_CTL_PLAIN, "The first that it lacks:");
         ls_describe_print(route->next);
     } else if (r->goal.seqno == INT64_MAX) {
-        warn_if_stopped(r->store);
-        warn_if_node_has_more(r);
+        warn_if_stopped(r->goal.store);
     }
 }
 
@@ -188,11 +264,11 @@ json_t *ls_rebuild_json(const struct ls_rebuild *r)
 {
     const struct ls_route *route = &r->route;
 
-    return json_pack("{s:o, s:i, s:I, s:I, s:O?, s:O?, s:b, s:O}", "backup",
+    return json_pack("{s:o, s:i, s:I, s:I, s:O?, s:O?, s:b, s:b, s:O}", "backup",
                      ls_ctl_json_text(route->backup->name), "timeline", route->timeline, "seqno",
                      (json_int_t)route->seqno, "transactions", (json_int_t)route->count, "last",
-                     route->last, "next", route->next, "suspect", r->suspect, "unreadable",
-                     r->unreadable);
+                     route->last, "next", route->next, "suspect", r->suspect, "incomplete",
+                     r->incomplete, "unreadable", r->unreadable);
 }
 
 /* ---- the work ---- */
@@ -212,63 +288,145 @@ static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct
                  (strncmp(name, LS_LOG_PREFIX, strlen(LS_LOG_PREFIX)) == 0 ||
                   strstr(name, "_galera_info") != NULL || strcmp(name, "gvwstate.dat") == 0));
 
+    if (*(const bool *)ctx && ends_with(name, ".isl")) {
+        ls_ctl_warn(
+            "The table %.*s is restored into the data directory, not into its DATA DIRECTORY",
+            (int)(strlen(name) - strlen(".isl")), name);
+    }
     return ties && !e->is_dir ? ls_file_unlink(e->path, err) : LS_OK;
 }
 
-static enum ls_rc replay(const struct ls_rebuild *r, struct ls_ctl_node *n, struct ls_error *err)
+/* Closes the history. */
+static enum ls_rc replay_range(const struct ls_rebuild *r, struct ls_history *h, enum ls_rc rc,
+                               int64_t after, int64_t upto, struct ls_error *err)
 {
-    char *dir = ls_timeline_dir(r->goal.store, r->route.timeline);
-    struct ls_history h;
-    enum ls_rc rc = ls_history_open(&h, dir, r->goal.key_file, err);
-
-    rc = rc != LS_OK ? rc : ls_history_seek(&h, r->route.backup->pos.seqno, err);
-    h.upto = r->route.seqno;
-    rc = rc != LS_OK ? rc : ls_replay(&h, n, r->goal.rulings, r->route.backup->exact_from, err);
-    ls_history_close(&h);
-    free(dir);
+    rc = rc != LS_OK ? rc : ls_history_seek(h, after, err);
+    h->upto = upto;
+    rc = rc != LS_OK
+             ? rc
+             : ls_replay(h, r->server.node, r->goal.rulings, r->route.backup->exact_from, err);
+    ls_history_close(h);
     return rc;
 }
 
-enum ls_rc ls_rebuild_untie(const char *datadir, struct ls_error *err)
+/* The database has everything up to this seqno. */
+static enum ls_rc replay(const struct ls_rebuild *r, int64_t has, struct ls_error *err)
 {
-    return ls_folder_walk(datadir, remove_ties, NULL, err);
+    const struct ls_route *route = &r->route;
+    bool extended = route->archived < route->seqno;
+    int64_t turn = extended ? route->log_from : route->seqno;
+    struct ls_history h;
+    enum ls_rc rc = LS_OK;
+
+    if (has == route->backup->pos.seqno && route->count == 0) {
+        return LS_OK;
+    }
+    if (has > route->seqno || (has < turn && route->timeline == 0 && !extended)) {
+        return ls_error_set(err, LS_E_PROTO,
+                            "backup %s turns out to be at seqno %" PRId64
+                            ", from where no log leads to %" PRId64 ". Name another with --backup",
+                            route->backup->name, has, route->seqno);
+    }
+    if (route->timeline != 0 && has < turn) {
+        rc = ls_route_open(&r->goal, route->timeline, route->backup, &h, err);
+        rc = replay_range(r, &h, rc, has, turn, err);
+        has = turn;
+    }
+    if (rc == LS_OK && extended) {
+        rc = ls_history_open(&h, r->source.dir, r->source.key_file, err);
+        rc = replay_range(r, &h, rc, has, route->seqno, err);
+    }
+    return rc;
+}
+
+enum ls_rc ls_rebuild_untie(const char *datadir, bool tells, struct ls_error *err)
+{
+    return ls_folder_walk(datadir, remove_ties, &tells, err);
 }
 
 /* The backup's files have the server's owner only if their file system allows chown. */
 static enum ls_rc give_to_server(const struct ls_backup *b, const char *datadir,
                                  struct ls_error *err)
 {
-    char *data = ls_ctl_format("%s/data", b->dir);
+    char *data = ls_ctl_format("%s/data", b->bucket == NULL ? b->dir : "");
     enum ls_rc rc = ls_folder_give_to(datadir, ls_ctl_json_get(b->record, "owner"), err);
 
-    rc = rc == LS_E_NOTFOUND ? ls_folder_give(datadir, data, err) : rc;
+    rc = rc != LS_E_NOTFOUND ? rc
+         : b->bucket == NULL ? ls_folder_give(datadir, data, err)
+                             : ls_folder_give_to(datadir, "mysql", err);
     free(data);
     return rc;
 }
 
-static enum ls_rc make_temporary(struct ls_rebuild *r, struct ls_error *err)
+/* Applies the redo log, and finds how far the copy is: see find_last_rows() in backup.c. */
+static enum ls_rc prepare(const struct ls_rebuild *r, const char *datadir, int64_t *has,
+                          struct ls_error *err)
 {
-    if (ls_rebuild_choice.scratch == NULL) {
-        return ls_service_temp_dir(&r->temporary, err);
-    }
-    char *name =
-        ls_ctl_format("%s/lockstep-%016" PRIx64, ls_rebuild_choice.scratch, ls_os_random());
-    enum ls_rc rc = ls_folder_make(name, err);
-    if (rc == LS_OK && (r->temporary = ls_service_absolute(name)) == NULL) {
-        rc = ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
-    }
-    free(name);
+    const struct ls_backup *b = r->route.backup;
+    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, r->goal.store);
+    int64_t stored = -1, began = ls_ctl_json_number(b->record, "began_at", 0);
+
+    (void)ls_file_unlink(output, NULL);
+    enum ls_rc rc = ls_rebuild_untie(datadir, r->temporary == NULL, err);
+    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(datadir, output, err);
+    rc = rc != LS_OK ? rc : ls_omissions_check_prepare(output, err);
+    rc = rc != LS_OK ? rc
+                     : ls_mariabackup_read_position(
+                           output, ls_ctl_json_get(b->record, "cluster_uuid"), &stored, err);
+    stored = stored > began ? stored : began;
+    *has = stored >= ls_ctl_json_number(b->record, "rows_until", 0) && stored <= b->pos.seqno
+               ? b->pos.seqno
+               : stored;
+    free(output);
     return rc;
+}
+
+static enum ls_rc remove_files(const char *datadir, struct ls_error *err)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_file_list_dir(datadir, "", "", &list, err);
+
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        const char *name = list.names[i];
+        char *path = ls_ctl_format("%s/%s", datadir, name);
+
+        if (name[0] != '.' && strcmp(name, LS_REBUILD_UNFINISHED) != 0 &&
+            strcmp(name, LS_FOLDER_LOST) != 0) {
+            rc = ls_folder_remove(path, false, err);
+        }
+        free(path);
+    }
+    ls_file_list_free(&list);
+    return rc;
+}
+
+/* A bucket is read only once, so this is where its damage shows. */
+static enum ls_rc fetch(struct ls_rebuild *r, const char *datadir, int64_t *has,
+                        struct ls_error *err)
+{
+    for (;;) {
+        enum ls_rc rc = ls_unpack(r->route.backup, datadir, err);
+
+        rc = rc != LS_OK ? rc : prepare(r, datadir, has, err);
+        if (rc != LS_E_CORRUPT || !fall_back(r)) {
+            return rc;
+        }
+        ls_ctl_warn("The reason: %s", err->text);
+        r->fell_back = true;
+        extend(r);
+        if ((rc = remove_files(datadir, err)) != LS_OK) {
+            return rc;
+        }
+    }
 }
 
 enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_error *err)
 {
     const struct ls_backup *b = r->route.backup;
-    enum ls_rc rc = datadir == NULL ? make_temporary(r, err) : LS_OK;
+    enum ls_rc rc = datadir == NULL ? make_temporary(&r->temporary, err) : LS_OK;
+    int64_t has = b->pos.seqno;
 
     datadir = datadir != NULL ? datadir : r->temporary;
-    r->server = (struct ls_scratch){
-        .datadir = datadir, .backup = b, .options = &ls_rebuild_choice.server_options};
     rc = rc != LS_OK ? rc
                      : ls_store_check_space(
                            datadir, (uint64_t)ls_ctl_json_number(b->record, "bytes", 0), err);
@@ -278,11 +436,16 @@ enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_e
             "the disk of %s is too small for a copy of the database. Name another with --scratch",
             datadir);
     }
-    rc = rc != LS_OK ? rc : ls_digest_check(b, datadir, err);
-    rc = rc != LS_OK ? rc : ls_rebuild_untie(datadir, err);
+    if (rc == LS_OK) {
+        rc = b->bucket != NULL ? fetch(r, datadir, &has, err) : ls_digest_check(b, datadir, err);
+    }
+    b = r->route.backup;
+    r->server = (struct ls_scratch){
+        .datadir = datadir, .backup = b, .options = &ls_rebuild_choice.server_options};
+    rc = rc != LS_OK ? rc : ls_rebuild_untie(datadir, r->temporary == NULL, err);
     rc = rc != LS_OK ? rc : give_to_server(b, datadir, err);
     rc = rc != LS_OK ? rc : ls_scratch_start(&r->server, err);
     rc = rc != LS_OK ? rc : ls_readable_check(r->server.node, r->unreadable, err);
-    rc = rc != LS_OK || r->route.count == 0 ? rc : replay(r, r->server.node, err);
+    rc = rc != LS_OK ? rc : replay(r, has, err);
     return rc != LS_OK ? rc : ls_scratch_log_in(&r->server, err);
 }

@@ -7,6 +7,9 @@
 #include "plugin/ctl/backup/scratch.h"
 #include "plugin/ctl/history/source.h"
 
+/* No node starts a cluster from a directory that has this file. */
+#define LS_REBUILD_UNFINISHED "sst_in_progress"
+
 /* The options that these commands share. */
 struct ls_rebuild_choice {
     const char *backup, *scratch;
@@ -23,15 +26,16 @@ extern struct ls_rebuild_choice ls_rebuild_choice;
      "Leave out the DDL at these seqnos: `N`, `FIRST-LAST` or `FIRST-`. May be repeated.",         \
      .list = &ls_rebuild_choice.rulings.skipped},                                                  \
     {"accept", "RANGE",                                                                            \
-     "Execute the DDL at these seqnos however it ends, where the log cannot prove its outcome. "   \
-     "May be repeated.", .list = &ls_rebuild_choice.rulings.accepted},                             \
+     "Execute the statements at these seqnos however they end, where the log cannot prove their "  \
+     "outcome. May be repeated.", .list = &ls_rebuild_choice.rulings.accepted},                             \
     {"server-option", "OPTION",                                                                    \
      "An option for the server that replays, such as `innodb-buffer-pool-size=8G`. It overrides "  \
      "what the backup has recorded. May be repeated.", .list = &ls_rebuild_choice.server_options}, \
     {"scratch", "DIR",                                                                             \
-     "Where a temporary copy of the whole database is made. Default: `$TMPDIR` or `/var/tmp`.",    \
+     "Where temporary copies of the whole database, and of a bucket's log, are made. Default: "    \
+     "`$TMPDIR` or `/var/tmp`.",                                                                   \
      .text = &ls_rebuild_choice.scratch},                                                          \
-    LS_SOURCE_KEY_OPTION
+    LS_SOURCE_KEY_OPTION, LS_BUCKET_OPTIONS
 /* clang-format on */
 
 struct ls_rebuild {
@@ -39,12 +43,14 @@ struct ls_rebuild {
     struct ls_route route;
     bool suspect;       /* the route's backup may have lost commits */
     bool fell_back;     /* a newer backup was passed over */
+    bool incomplete;    /* this node's log has later commits, which cannot be used */
     json_t *unreadable; /* names of tables */
     struct ls_scratch server;
 
     struct ls_backups backups;
     struct ls_source source;
-    char *store, *temporary;
+    char *store, *temporary; /* the first as the user names it; goal.store is its directory */
+    bool refreshed;
 };
 
 /* Takes the options and the command's DIR. False: it has printed what is wrong with them. Close it
@@ -53,7 +59,10 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments);
 /* Kills the server, and removes a temporary directory. */
 void ls_rebuild_close(struct ls_rebuild *r);
 
-/* Finds the route, and reads all that it needs. LS_E_NOTFOUND: the archive lacks the point. */
+/* Learns what a bucket has now. The first plan does so by itself. */
+enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err);
+/* Finds the route, and reads all that it needs; a backup in a bucket only with --dry-run.
+ * LS_E_NOTFOUND: the archive lacks the point. */
 enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err);
 void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target);
 /* The fields that the commands' JSON shares. */
@@ -61,7 +70,8 @@ json_t *ls_rebuild_json(const struct ls_rebuild *r);
 
 /* Fills the directory, or with NULL a temporary one. Then r->server.node is in a new session. */
 enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_error *err);
-/* Removes the files that tie a data directory to a node. */
-enum ls_rc ls_rebuild_untie(const char *datadir, struct ls_error *err);
+/* Removes the files that tie a data directory to a node. tells: it names the tables that have
+ * moved. */
+enum ls_rc ls_rebuild_untie(const char *datadir, bool tells, struct ls_error *err);
 
 #endif

@@ -25,6 +25,7 @@ struct replay {
     int64_t first, last;         /* seqnos in the batch */
     struct ls_ctl_buf maps;      /* the table map events of the statement at hand */
     struct ls_ctl_buf variables; /* for the next statement; see variables.h */
+    bool has_user_variables;     /* among them */
     struct ls_expiry expiry;
     bool has_temporary; /* the session has a temporary table for the next statement */
 };
@@ -174,7 +175,14 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
         return rc;
     }
     ls_events_session(&c->event, &session);
-    if ((!continues && !renew_session(r->node)) || !set_variables(r) ||
+    bool renewed = continues || renew_session(r->node);
+    if (renewed && !r->has_user_variables && ls_variables_are_due(r->transaction, r->rulings) &&
+        !ls_words_begin_with(&sql, "CREATE") &&
+        (rc = ls_variables_check_programs(r->node, r->transaction, &sql, err)) != LS_OK) {
+        return rc;
+    }
+    r->has_user_variables = false;
+    if (!renewed || !set_variables(r) ||
         !set_up_session(r->node, r->transaction->flags, &session)) {
         return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
                             r->transaction->seqno, r->node->error);
@@ -226,6 +234,7 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
             return rc;
         }
     }
+    r->has_user_variables |= c->event.type == LS_EVENT_USER_VAR;
     r->first = r->batch.size == 0 ? r->transaction->seqno : r->first;
     if (c->event.type == LS_EVENT_TABLE_MAP) {
         ls_ctl_buf_bytes(&r->maps, c->event.bytes, c->event.size);

@@ -1,6 +1,7 @@
 /* lockstepctl restore: makes a data directory from a backup and the archived log. */
 #include "plugin/ctl/backup/restore.h"
 
+#include "plugin/ctl/backup/homes.h"
 #include "plugin/ctl/backup/rebuild.h"
 #include "plugin/ctl/backup/tables.h"
 #include "plugin/ctl/frame/output.h"
@@ -13,9 +14,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>
-
-/* No node starts a cluster from a directory that has this file. */
-#define UNFINISHED "sst_in_progress"
 
 static struct {
     const char *datadir, *to, *before;
@@ -42,7 +40,8 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
                            "Give either --datadir or --table, and either --to or --before");
     }
     if (opt.tables.names.count == 0 &&
-        (opt.tables.as != NULL || opt.tables.replace || ls_rebuild_choice.scratch != NULL)) {
+        (opt.tables.as != NULL || opt.tables.replace ||
+         (ls_rebuild_choice.scratch != NULL && goal->mirror == NULL))) {
         return ls_ctl_fail(LS_CTL_USAGE, "--as, --replace and --scratch need --table");
     }
     if (opt.before != NULL) {
@@ -62,7 +61,7 @@ static enum ls_rc refuse_content(void *ctx, const struct ls_folder_entry *e, str
     if (e->is_dir && strcmp(e->relative, LS_FOLDER_LOST) == 0) {
         return LS_OK;
     }
-    char *mark = ls_ctl_format("%s/" UNFINISHED, (const char *)ctx);
+    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, (const char *)ctx);
     bool unfinished = ls_file_exists(mark);
 
     free(mark);
@@ -98,14 +97,15 @@ static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
 
 static enum ls_rc fill(struct restore *r, struct ls_error *err)
 {
-    char *mark = ls_ctl_format("%s/" UNFINISHED, r->datadir);
+    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
     enum ls_rc rc = ls_file_replace(mark, "", 0, err);
 
     rc = rc != LS_OK ? rc : ls_rebuild_run(r->rebuild, r->datadir, err);
     rc = rc != LS_OK ? rc : ls_scratch_finish(&r->rebuild->server, &r->uuid, err);
     ls_scratch_close(&r->rebuild->server);
-    rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);
     rc = rc != LS_OK ? rc : mark_restored(r, err);
+    rc = rc != LS_OK ? rc : ls_homes_fill(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
     free(mark);
@@ -131,7 +131,8 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
                                              done ? LS_UUID_STR(&r->uuid) : NULL));
     ls_ctl_print_json(result);
     const char *flaw =
-        r->rebuild->suspect ? ", but from a backup that may have lost commits"
+        r->rebuild->suspect      ? ", but from a backup that may have lost commits"
+        : r->rebuild->incomplete ? ", but this node's log has later commits"
         : json_array_size(r->rebuild->unreadable) > 0
             ? ", but some tables cannot be read. Install the plugins and keys that they need"
             : "";
@@ -149,6 +150,7 @@ static enum ls_ctl_exit restore(struct restore *r)
     enum ls_ctl_exit code = LS_CTL_OK;
     enum ls_rc rc = check_target(r, &err);
 
+    rc = rc != LS_OK ? rc : ls_homes_check(r->datadir, &err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
@@ -195,7 +197,7 @@ static const struct ls_ctl_option options[] = {
     {"before", "SEQNO", "Restore everything before this seqno.", .text = &opt.before},
     {"to", "TIME",
      "Stop before the first transaction of this time or later. `latest` is all that the archive "
-     "has.",
+     "has, and then the local node's log.",
      .text = &opt.to},
     {"timeline", "N", "Follow this timeline, where a fork has left several.",
      .number = &opt.timeline},
@@ -214,14 +216,16 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "running cluster. The "
         "result has a new cluster state UUID and no write-set log, and belongs to the server's "
         "user. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
-        "It first reads the backup and every entry that it needs; `--dry-run` stops there. A gap, "
+        "It first reads the backup and every entry that it needs; `--dry-run` stops there. Without "
+        "that option, a backup in a bucket is checked as it is fetched. A gap, "
         "a fork, corruption, a missing key, a point beyond the archive or DDL of unknown outcome "
         "gives the exit code 4. A "
         "statement that ends otherwise in the replay than the log says ends the restore with "
-        "3, and the files are removed. If the backup may have lost commits, or the server cannot "
+        "3, and the files are removed. If the backup may have lost commits, `latest` lacks commits "
+        "of the local node's log, or the server cannot "
         "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
-        "`suspect`, `unreadable` (tables), "
+        "`suspect`, `incomplete`, `unreadable` (tables), "
         "and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "

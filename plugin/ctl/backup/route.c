@@ -28,9 +28,16 @@ static bool is_before_goal(const struct ls_restore_goal *goal, const struct ls_b
            (goal->backup == NULL || strcmp(goal->backup, b->name) == 0);
 }
 
+struct check {
+    const struct ls_transaction *transaction;
+    const struct ls_rulings *rulings;
+    bool has_variables; /* user variables precede the next statement */
+};
+
 static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
-    const struct ls_transaction *t = ctx;
+    struct check *k = ctx;
+    const struct ls_transaction *t = k->transaction;
     struct ls_ctl_buf sql = {0};
     bool known = c->map != NULL || c->text != NULL || c->event.type == LS_EVENT_TABLE_MAP ||
                  ls_variables_add(&sql, &c->event);
@@ -41,6 +48,12 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
                             "seqno %" PRId64 " has an event of type %u, which cannot be replayed",
                             t->seqno, c->event.type);
     }
+    if (c->event.type == LS_EVENT_QUERY && !k->has_variables &&
+        ls_variables_are_due(t, k->rulings) && ls_variables_are_in(c->text, c->text_size)) {
+        return ls_variables_refuse(t, "it", err);
+    }
+    k->has_variables =
+        c->event.type == LS_EVENT_USER_VAR || (k->has_variables && c->event.type != LS_EVENT_QUERY);
     return LS_OK;
 }
 
@@ -62,7 +75,9 @@ static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const st
     }
     enum ls_rc rc = ls_changes_check_replayable(t, err);
     rc = rc != LS_OK ? rc : ls_endings_take(endings, goal->rulings, t, err);
-    return rc != LS_OK ? rc : ls_changes_each(h, check_change, &h->transaction, err);
+    return rc != LS_OK
+               ? rc
+               : ls_changes_each(h, check_change, &(struct check){t, goal->rulings, false}, err);
 }
 
 static enum ls_rc describe(struct ls_history *h, json_t **out, struct ls_error *err)
@@ -89,6 +104,10 @@ static json_t *describe_next(struct ls_history *h, int64_t after)
 static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_route *route,
                             const struct ls_history *h, int64_t reported, struct ls_error *err)
 {
+    if (goal->mirror != NULL && goal->mirror->shortfall.code != LS_OK) {
+        *err = goal->mirror->shortfall;
+        return err->code;
+    }
     if (ls_timeline_check_end(h, reported, err) != LS_OK) {
         return err->code;
     }
@@ -121,22 +140,30 @@ static enum ls_rc check_exact(const struct ls_route *route, struct ls_error *err
         b->name, b->exact_from);
 }
 
-/* LS_E_NOTFOUND: the timeline ends before the goal. */
-static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
+/* How DDL has ended may be told long after it. */
+static enum ls_rc check_endings(const struct ls_restore_goal *goal,
+                                const struct ls_endings *endings, struct ls_history *h,
+                                struct ls_error *err)
+{
+    return endings->count > 0 && ls_mirror_is_narrow(goal->mirror)
+               ? ls_error_set(err, LS_E_BUSY, "%s", goal->mirror->shortfall.text)
+               : ls_endings_check(endings, h, err);
+}
+
+/* From route->mark on. LS_E_NOTFOUND: the timeline ends before the goal. */
+static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h, int64_t reported,
                        struct ls_route *route, struct ls_error *err)
 {
     const struct ls_transaction *t = &h->transaction;
-    int64_t start = route->backup->pos.seqno, last = 0;
-    int64_t reported = ls_timeline_reported_end(goal->store, route->timeline);
+    int64_t start = route->mark.seqno, last = 0;
     struct ls_endings endings = {0};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
     h->upto = goal->seqno;
-    route->mark = route->backup->pos.chain;
     while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK && t->time_s < goal->time_s) {
         rc = check_transaction(goal, route->backup, h, &endings, err);
         route->count++;
-        route->mark = ls_log_reader_pos(h->reader).chain;
+        route->mark = ls_log_reader_pos(h->reader);
         last = t->seqno;
         ls_ctl_progress(last - start, goal->seqno != INT64_MAX ? goal->seqno - start : 0, "seqnos",
                         "Checking the log");
@@ -146,7 +173,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     if (rc == LS_E_NOTFOUND) {
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
     }
-    rc = rc != LS_OK ? rc : ls_endings_check(&endings, h, err);
+    rc = rc != LS_OK ? rc : check_endings(goal, &endings, h, err);
     ls_endings_free(&endings);
     if (rc == LS_OK) {
         route->last = last > 0 ? describe_next(h, last - 1) : NULL;
@@ -155,22 +182,43 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     return rc;
 }
 
-/* With the newest backup before the goal that the timeline continues. */
-static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct ls_backups *backups,
-                               struct ls_route *route, struct ls_error *err)
+enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
+                         const struct ls_backup *b, struct ls_history *h, struct ls_error *err)
 {
-    char *dir = ls_timeline_dir(goal->store, route->timeline);
-    struct ls_history h;
-    enum ls_rc rc = ls_history_open(&h, dir, goal->key_file, err);
+    struct ls_mirror_wish wish = {.backup = b, .last_seqno = goal->seqno, .until_s = goal->time_s};
+    enum ls_rc rc =
+        goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK;
+    char *dir = ls_timeline_dir(goal->store, timeline);
 
-    rc = rc != LS_OK ? err->code : rc;
+    *h = (struct ls_history){0};
+    if (rc == LS_OK && ls_history_open(h, dir, goal->key_file, err) != LS_OK) {
+        rc = err->code;
+    }
+    free(dir);
+    return rc;
+}
+
+/* Sets route->backup to the newest backup before the goal that the timeline continues. */
+static enum ls_rc choose_backup(const struct ls_restore_goal *goal,
+                                const struct ls_backups *backups, struct ls_route *route,
+                                struct ls_history *h, struct ls_error *err)
+{
+    enum ls_rc rc =
+        goal->mirror == NULL ? ls_route_open(goal, route->timeline, NULL, h, err) : LS_OK;
+
     for (size_t i = backups->count; rc == LS_OK && route->backup == NULL && i-- > 0;) {
+        const struct ls_backup *b = &backups->items[i];
         enum ls_relation relation = LS_RELATION_DIFFERS;
 
-        if (is_before_goal(goal, &backups->items[i])) {
-            rc = ls_timeline_relate(&h.files, &backups->items[i].pos, &relation, err);
+        if (is_before_goal(goal, b) && goal->mirror != NULL) {
+            ls_history_close(h);
+            rc = ls_route_open(goal, route->timeline, b, h, err);
         }
-        route->backup = relation == LS_RELATION_CONTAINS ? &backups->items[i] : NULL;
+        if (is_before_goal(goal, b) && rc == LS_OK) {
+            rc = ls_timeline_relate(&h->files, &b->pos, &relation, err);
+        }
+        rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
+        route->backup = relation == LS_RELATION_CONTAINS ? b : NULL;
     }
     if (rc == LS_OK && route->backup == NULL) {
         rc = ls_error_set(err, LS_E_NOTFOUND,
@@ -178,9 +226,27 @@ static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct 
                           "or fork in between",
                           route->timeline);
     }
-    rc = rc != LS_OK ? rc : walk(goal, &h, route, err);
-    ls_history_close(&h);
-    free(dir);
+    return rc;
+}
+
+static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct ls_backups *backups,
+                               struct ls_route *route, struct ls_error *err)
+{
+    int timeline = route->timeline;
+    enum ls_rc rc;
+
+    do {
+        struct ls_history h = {0};
+
+        ls_route_free(route);
+        route->timeline = timeline;
+        rc = choose_backup(goal, backups, route, &h, err);
+        if (rc == LS_OK) {
+            route->mark = route->backup->pos;
+            rc = walk(goal, &h, ls_timeline_reported_end(goal->store, timeline), route, err);
+        }
+        ls_history_close(&h);
+    } while (rc == LS_E_BUSY && ls_mirror_widen(goal->mirror));
     return rc;
 }
 
@@ -203,10 +269,10 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
             oldest = is_latest(goal) ? timeline : oldest;
             continue;
         }
-        if (rc == LS_OK &&
-            (route.seqno != out->seqno ||
-             (route.count > 0 && out->count > 0 ? !ls_hash128_equal(route.mark, out->mark)
-                                                : route.backup != out->backup))) {
+        if (rc == LS_OK && (route.seqno != out->seqno ||
+                            (route.count > 0 && out->count > 0
+                                 ? !ls_hash128_equal(route.mark.chain, out->mark.chain)
+                                 : route.backup != out->backup))) {
             rc = ls_error_set(err, LS_E_INVAL,
                               "the cluster's history has forked, and timelines %d and %d both have "
                               "that point. Choose one with --timeline",
@@ -259,8 +325,59 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
     if ((rc == LS_E_NOTFOUND && newest->pos.seqno == goal->seqno) ||
         (is_ahead && is_latest(goal) && goal->timeline == 0)) {
         ls_route_free(out);
-        *out = (struct ls_route){.backup = newest, .seqno = newest->pos.seqno};
+        *out = (struct ls_route){.backup = newest, .seqno = newest->pos.seqno, .mark = newest->pos};
         rc = LS_OK;
     }
+    out->archived = out->seqno;
     return rc != LS_OK ? rc : check_exact(out, err);
+}
+
+/* The log begins after the route's end. */
+static enum ls_rc check_gap(const struct ls_route *route, struct ls_history *h,
+                            struct ls_error *err)
+{
+    struct ls_log_pos end;
+
+    if (ls_history_seek(h, h->files.parts[h->files.count - 1].seqno, err) != LS_OK ||
+        strcmp(LS_UUID_STR(&h->config.group),
+               ls_ctl_json_get(route->backup->record, "cluster_uuid")) != 0 ||
+        ls_timeline_end(&h->files, &end, err) != LS_OK || end.seqno <= route->seqno) {
+        return LS_E_NOTFOUND;
+    }
+    return ls_error_set(err, LS_E_CLOSED,
+                        "it goes up to seqno %" PRId64 ", but begins only after %" PRId64,
+                        end.seqno, h->files.parts[0].seqno);
+}
+
+/* A machine that restores need not have a log, and the log that it has may be of another history.
+ */
+enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_dir,
+                           const char *key_file, struct ls_route *route, struct ls_error *err)
+{
+    struct ls_route rest = {.backup = route->backup, .mark = route->mark};
+    struct ls_restore_goal local = *goal;
+    enum ls_relation relation = LS_RELATION_DIFFERS;
+    struct ls_history h;
+    enum ls_rc rc = LS_E_NOTFOUND;
+
+    local.mirror = NULL;
+    if (ls_history_open(&h, log_dir, key_file, err) == LS_OK &&
+        ls_timeline_relate(&h.files, &route->mark, &relation, err) == LS_OK) {
+        rc = relation == LS_RELATION_CONTAINS       ? walk(&local, &h, 0, &rest, err)
+             : relation == LS_RELATION_BEGINS_AFTER ? check_gap(route, &h, err)
+                                                    : LS_E_NOTFOUND;
+    }
+    ls_history_close(&h);
+    if (rc != LS_OK || rest.seqno <= route->seqno) {
+        ls_route_free(&rest);
+        return rc != LS_OK ? rc : LS_E_NOTFOUND;
+    }
+    rest.timeline = route->timeline;
+    rest.archived = route->archived;
+    rest.log_from = route->mark.seqno;
+    rest.count += route->count;
+    rest.last = rest.last != NULL ? rest.last : json_incref(route->last);
+    ls_route_free(route);
+    *route = rest;
+    return LS_OK;
 }

@@ -1,16 +1,19 @@
 /* See store.h. */
 #include "plugin/ctl/backup/store.h"
 
+#include "plugin/ctl/bucket/bucket.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
+#include "wsrep/service/date.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define RECORD "backup.json"
 #define JSON_BYTES_MAX (1 << 28)
@@ -35,11 +38,57 @@ char *ls_store_configured(void)
     return dir;
 }
 
+/* For free(); NULL if it is empty. */
+static char *normalize(const char *store)
+{
+    char *name = store == NULL || store[0] == '\0' ? NULL
+                 : ls_bucket_is_url(store)         ? ls_ctl_format("%s", store)
+                                                   : ls_service_absolute(store);
+
+    for (size_t size = name != NULL ? strlen(name) : 0;
+         size > 1 && name[size - 1] == '/' && strchr(":/", name[size - 2]) == NULL;) {
+        name[--size] = '\0';
+    }
+    return name;
+}
+
+bool ls_store_is_configured(const char *store)
+{
+    char *given = ls_store_configured(), *name = normalize(given);
+    bool same = name != NULL && strcmp(name, store) == 0;
+
+    free(given);
+    free(name);
+    return same;
+}
+
+const char *ls_store_path(const char *store)
+{
+    const char *path =
+        strncasecmp(store, "file://", strlen("file://")) == 0 ? store + strlen("file://") : store;
+
+    return path[0] == '/' ? path : NULL;
+}
+
+bool ls_store_is_inside(const char *store, const char *dir)
+{
+    const char *path = ls_store_path(store);
+
+    if (path == NULL) {
+        return false;
+    }
+    char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(path, '/') - path), path);
+    bool inside =
+        ls_file_is_below(parent, dir) || ls_file_is_same(parent, dir) || ls_file_is_same(path, dir);
+    free(parent);
+    return inside;
+}
+
 char *ls_store_choose(const struct ls_ctl_list *arguments)
 {
     char *given =
         arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_store_configured();
-    char *dir = given != NULL && given[0] != '\0' ? ls_service_absolute(given) : NULL;
+    char *dir = normalize(given);
 
     if (dir == NULL) {
         ls_ctl_fail(
@@ -89,27 +138,32 @@ static bool parse_chain(const char *text, struct ls_hash128 *out)
     return *end == '\0';
 }
 
-static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
+bool ls_backup_read_position(struct ls_backup *b)
 {
-    const json_t *r = b->record = ls_store_read_json(b->dir, RECORD, err);
+    const json_t *r = b->record;
 
-    if (r == NULL) {
-        return err->code == LS_E_NOTFOUND ? LS_OK : err->code;
-    }
     b->pos.seqno = ls_ctl_json_number(r, "seqno", -1);
     b->pos.index = (uint64_t)ls_ctl_json_number(r, "index", 0);
     b->log_after = ls_ctl_json_number(r, "log_after", 0);
     b->exact_from = ls_ctl_json_number(r, "exact_from", b->pos.seqno);
     b->finished_s = ls_ctl_json_number(r, "finished", -1);
-    if (ls_ctl_json_number(r, "version", 0) != LS_BACKUP_VERSION || b->pos.seqno < 0 ||
-        b->finished_s < 0 || !parse_chain(ls_ctl_json_get(r, "chain"), &b->pos.chain)) {
+    return ls_ctl_json_number(r, "version", 0) == LS_BACKUP_VERSION && b->pos.seqno >= 0 &&
+           b->finished_s >= 0 && parse_chain(ls_ctl_json_get(r, "chain"), &b->pos.chain);
+}
+
+static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
+{
+    if ((b->record = ls_store_read_json(b->dir, RECORD, err)) == NULL) {
+        return err->code == LS_E_NOTFOUND ? LS_OK : err->code;
+    }
+    if (!ls_backup_read_position(b)) {
         return ls_error_set(err, LS_E_CORRUPT, "%s/" RECORD " is corrupt, or of a newer release",
                             b->dir);
     }
     return LS_OK;
 }
 
-enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
+void ls_backup_write_position(const struct ls_backup *b)
 {
     char *chain = ls_ctl_format("%016" PRIx64 "-%016" PRIx64, b->pos.chain.hi, b->pos.chain.lo);
 
@@ -119,6 +173,60 @@ enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
                              "chain", chain, "log_after", (json_int_t)b->log_after, "exact_from",
                              (json_int_t)b->exact_from, "finished", (json_int_t)b->finished_s));
     free(chain);
+}
+
+char *ls_backup_name(int64_t began_s)
+{
+    struct ls_date d = ls_date_utc(began_s);
+
+    return ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
+                         d.second);
+}
+
+static int digits_at(const char *text, size_t count)
+{
+    int number = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        number = number * 10 + (text[i] - '0');
+    }
+    return number;
+}
+
+int64_t ls_backup_name_time(const char *name)
+{
+    static const char digits[] = "0123456789";
+    int64_t time_s;
+
+    if (strspn(name, digits) != 8 || name[8] != 'T' || strspn(name + 9, digits) != 6 ||
+        name[15] != 'Z') {
+        return -1;
+    }
+    struct ls_date d = {.year = digits_at(name, 4),
+                        .month = digits_at(name + 4, 2),
+                        .day = digits_at(name + 6, 2),
+                        .hour = digits_at(name + 9, 2),
+                        .minute = digits_at(name + 11, 2),
+                        .second = digits_at(name + 13, 2)};
+    return ls_date_to_unix(&d, &time_s) ? time_s : -1;
+}
+
+int64_t ls_backup_log_start(const struct ls_backup *b)
+{
+    return b->log_after < b->pos.seqno ? b->log_after : b->pos.seqno;
+}
+
+size_t ls_backup_first_part(const struct ls_backup *b, const struct ls_log_files *log)
+{
+    size_t by_seqno = ls_log_files_find_seqno(log, b->log_after);
+    size_t by_index = ls_log_files_find_index(log, b->pos.index);
+
+    return by_seqno < by_index ? by_seqno : by_index;
+}
+
+enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
+{
+    ls_backup_write_position(b);
     enum ls_rc rc = ls_file_sync_all(b->dir, err);
     return rc != LS_OK ? rc : ls_store_write_json(b->dir, RECORD, b->record, err);
 }
@@ -201,6 +309,22 @@ int64_t ls_backup_size(const char *dir)
 
     (void)ls_folder_walk(dir, add_size, &size, NULL);
     return size;
+}
+
+static enum ls_rc refuse_entry(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    return strcmp(e->relative, LS_FOLDER_LOST) == 0 ? LS_OK : LS_E_EXISTS;
+}
+
+enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls_error *err)
+{
+    enum ls_rc rc = ls_folder_make(path, err);
+
+    if (rc == LS_OK ||
+        (rc == LS_E_EXISTS && ls_folder_walk(path, refuse_entry, NULL, NULL) == LS_OK)) {
+        (void)ls_folder_give(path, datadir, NULL);
+    }
+    return rc == LS_E_EXISTS ? LS_OK : rc;
 }
 
 enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err)

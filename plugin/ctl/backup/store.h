@@ -10,27 +10,38 @@
 #ifndef LS_CTL_BACKUP_STORE_H
 #define LS_CTL_BACKUP_STORE_H
 
-#include "gcomm/core/entry.h"
+#include "gcomm/log/reader.h"
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/frame/text.h"
 #include "wsrep/base/error.h"
 
 #define LS_BACKUP_VERSION 1
+#define LS_BACKUP_NAME_BYTES 16
 #define LS_BACKUP_OUTPUT "mariabackup.txt" /* beside backup.json */
 #define LS_STORE_HELP                                                                              \
-    "DIR defaults to `archive-dir` in the `[lockstepctl]` group of the option files."
+    "DIR is a directory, `s3://BUCKET/PREFIX` or `file:///PATH`, and defaults to `archive-dir` "   \
+    "in "                                                                                          \
+    "the `[lockstepctl]` group of the option files. That group can also have the options that "    \
+    "begin with `s3-` or `archive-`."
 
 /* archive-dir in the option files, for free(); NULL if it is not set. */
 char *ls_store_configured(void);
-/* The argument or else that, as an absolute path, for free(). NULL: it has printed the error. */
+bool ls_store_is_configured(const char *store);
+/* The argument or else that, as an absolute path or a URL (catalog.h), for free(). NULL: it has
+ * printed the error. */
 char *ls_store_choose(const struct ls_ctl_list *arguments);
+
+/* Where it is on this machine; NULL for S3. */
+const char *ls_store_path(const char *store);
+bool ls_store_is_inside(const char *store, const char *dir);
 
 struct ls_backup {
     char *name, *dir;
-    json_t *record;        /* backup.json; NULL: it is unfinished or damaged */
-    char *damage;          /* not NULL: why backup.json cannot be read */
-    struct ls_log_pos pos; /* of its database in the log. The chain hash proves its history */
-    int64_t log_after;     /* streaming transactions that were open need the log after this seqno */
+    struct ls_bucket *bucket; /* not NULL: it is there, and has no dir */
+    json_t *record;           /* backup.json; NULL: it is unfinished or damaged */
+    char *damage;             /* not NULL: why backup.json cannot be read */
+    struct ls_log_pos pos;    /* of its database in the log. The chain hash proves its history */
+    int64_t log_after; /* streaming transactions that were open need the log after this seqno */
     /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it
      * is exact only once the log is replayed that far. */
     int64_t exact_from;
@@ -51,8 +62,22 @@ void ls_backups_free(struct ls_backups *list);
 /* Adds the position to the record, and writes it. */
 enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err);
 
+/* False: the record is not valid. */
+bool ls_backup_read_position(struct ls_backup *b);
+void ls_backup_write_position(const struct ls_backup *b);
+/* For free(). */
+char *ls_backup_name(int64_t began_s);
+/* When the backup began whose name this text begins with; -1 if it is none. */
+int64_t ls_backup_name_time(const char *name);
+/* It needs the log after this seqno, and from this part on. */
+int64_t ls_backup_log_start(const struct ls_backup *b);
+size_t ls_backup_first_part(const struct ls_backup *b, const struct ls_log_files *log);
+
 int64_t ls_backup_size(const char *dir);
 
+/* Creates the directory if it is missing. One that is new or empty goes to the owner of the data
+ * directory, as whom the archiver runs, if the file system allows that. */
+enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls_error *err);
 /* Waits a second at most. LS_E_BUSY: another process has it. part: "backups" or "log". */
 enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err);
 /* LS_E_NOSPC if these bytes would leave too little for a database on the same disk. */

@@ -448,7 +448,7 @@ static enum ls_ctl_exit restore(struct job *j)
     json_object_update_new(result, json_pack("{s:b, s:O, s:O}", "restored", confirmed, "tables",
                                              j->restored, "broken_keys", j->broken_keys));
     ls_ctl_print_json(result);
-    return j->rebuild->suspect || json_array_size(j->broken_keys) > 0
+    return j->rebuild->suspect || j->rebuild->incomplete || json_array_size(j->broken_keys) > 0
                ? LS_CTL_PROBLEM
                : LS_CTL_OK;
 }

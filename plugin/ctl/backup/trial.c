@@ -2,6 +2,7 @@
 #include "plugin/ctl/backup/trial.h"
 
 #include "plugin/ctl/backup/census.h"
+#include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/rebuild.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -66,11 +67,12 @@ static enum ls_rc await_route(struct ls_rebuild *r, struct ls_error *err)
 
     do {
         last = ls_clock_us() >= deadline_us;
-        r->goal.timeline = ls_timeline_newest(r->store);
-        rc = ls_rebuild_plan(r, err);
+        rc = ls_rebuild_refresh(r, err);
+        r->goal.timeline = ls_timeline_newest(r->goal.store);
+        rc = rc != LS_OK ? rc : ls_rebuild_plan(r, err);
     } while (rc == LS_E_NOTFOUND && !last && ls_ctl_sleep(POLL_US));
     if (rc == LS_E_NOTFOUND &&
-        ls_timeline_reported_end(r->store, r->goal.timeline) < r->goal.seqno) {
+        ls_timeline_reported_end(r->goal.store, r->goal.timeline) < r->goal.seqno) {
         return ls_error_set(err, rc,
                             "the archive does not reach the cluster's seqno %" PRId64
                             ". Check that lockstep-archive.service runs",
@@ -109,7 +111,7 @@ static void note_difference(json_t *differences, const char *key, const json_t *
                                                  problem, "cluster", cluster, "restore", copy));
 }
 
-static enum ls_ctl_exit compare(const struct trial *t)
+static enum ls_ctl_exit compare(const struct trial *t, json_t **out, struct ls_error *err)
 {
     const struct ls_rebuild *r = &t->rebuild;
     json_t *differences = json_array(), *result = ls_rebuild_json(r), *o;
@@ -145,16 +147,20 @@ static enum ls_ctl_exit compare(const struct trial *t)
     }
     json_object_update_new(result, json_pack("{s:b, s:I, s:I, s:o}", "passed", passed, "tables",
                                              tables, "rows", rows, "differences", differences));
-    ls_ctl_print_json(result);
+    *out = result;
+    ls_error_set(err, LS_E_CORRUPT, "%s",
+                 equal ? "the newest backup is damaged"
+                       : "the restored copy differs from the cluster");
     return passed ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
-static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **result)
 {
     struct ls_error err = {0};
     struct trial t = {0};
     enum ls_ctl_exit code;
 
+    *result = NULL;
     if (!ls_rebuild_open(&t.rebuild, arguments)) {
         code = LS_CTL_USAGE;
     } else if (read_cluster(&t, &err) != LS_OK) {
@@ -162,12 +168,27 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     } else if (read_copy(&t, &err) != LS_OK) {
         code = ls_ctl_fail(LS_CTL_PROBLEM, "The test has failed: %s", err.text);
     } else {
-        code = compare(&t);
+        code = compare(&t, result, &err);
+    }
+    if ((code == LS_CTL_OK || code == LS_CTL_PROBLEM) && !ls_ctl_interrupted() &&
+        ls_rebuild_choice.backup == NULL) {
+        ls_posts_outcome(t.rebuild.store, LS_JOB_TEST, code == LS_CTL_OK ? NULL : err.text, NULL);
     }
     ls_rebuild_close(&t.rebuild);
     json_decref(t.cluster);
     json_decref(t.copy);
     free(t.uuid);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    json_t *result;
+    enum ls_ctl_exit code = ls_trial_run(arguments, &result);
+
+    if (result != NULL) {
+        ls_ctl_print_json(result);
+    }
     return code;
 }
 

@@ -2,6 +2,8 @@
 #include "plugin/ctl/backup/variables.h"
 
 #include "plugin/binlog/values.h"
+#include "wsrep/base/sql.h"
+#include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -88,4 +90,92 @@ bool ls_variables_add(struct ls_ctl_buf *sql, const struct ls_binlog_event *e)
     }
     ls_ctl_buf_bytes(sql, "", 1);
     return valid && !r.failed;
+}
+
+/* ---- variables that the log lacks ---- */
+
+bool ls_variables_are_due(const struct ls_transaction *t, const struct ls_rulings *rulings)
+{
+    return (t->flags & LS_WS_ISOLATION) == 0 && !ls_rulings_accept(rulings, t);
+}
+
+/* *whole: no quote is left open. */
+static bool find_variable(const char *at, const char *end, enum ls_sql_backslash backslash,
+                          bool *whole)
+{
+    bool found = false;
+
+    for (struct ls_sql_token t = {0}; at < end; at += t.size) {
+        t = ls_sql_token_at(at, end, backslash);
+        *whole = !t.unclosed;
+        if (t.kind == LS_SQL_MARK && *at == '@') {
+            bool is_system = at + 1 < end && at[1] == '@';
+
+            found |= !is_system;
+            t.size += is_system;
+        }
+    }
+    return found;
+}
+
+bool ls_variables_are_in(const char *text, size_t size)
+{
+    bool whole = true, found = find_variable(text, text + size, LS_SQL_BACKSLASH_ESCAPES, &whole);
+
+    return whole ? found : find_variable(text, text + size, LS_SQL_BACKSLASH_PLAIN, &whole);
+}
+
+enum ls_rc ls_variables_refuse(const struct ls_transaction *t, const char *reader,
+                               struct ls_error *err)
+{
+    return ls_error_set(
+        err, LS_E_PROTO,
+        "seqno %" PRId64 " was replicated as a statement, and %.150s uses a user "
+        "variable whose value the log lacks. Restore a later backup, or add --accept "
+        "%" PRId64 " to take it as NULL, as the other nodes did",
+        t->seqno, reader, t->seqno);
+}
+
+static bool is_named(const json_t *program, const json_t *reached, const struct ls_sql_text *sql)
+{
+    const char *called = ls_ctl_json_get(program, "called");
+    bool named = ls_words_may_name(sql, called);
+
+    for (size_t i = 0; !named && i < json_array_size(reached); i++) {
+        const char *body = ls_ctl_json_get(json_array_get(reached, i), "body");
+
+        named = ls_words_may_name(&(struct ls_sql_text){body, strlen(body), ""}, called);
+    }
+    return named;
+}
+
+enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_transaction *t,
+                                       const struct ls_sql_text *sql, struct ls_error *err)
+{
+    json_t *programs = ls_ctl_rows(
+        n,
+        "SELECT CONCAT('the trigger ', TRIGGER_NAME) AS name, EVENT_OBJECT_TABLE AS called,"
+        " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys'"
+        " UNION ALL SELECT CONCAT('the routine ', name), name, CONVERT(body_utf8 USING utf8mb4)"
+        " FROM mysql.proc WHERE db <> 'sys'");
+    enum ls_rc rc = programs != NULL ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    json_t *reached = json_array();
+
+    for (size_t i = 0; rc == LS_OK && i < json_array_size(programs);) {
+        json_t *program = json_array_get(programs, i++);
+        const char *body = ls_ctl_json_get(program, "body");
+
+        if (!is_named(program, reached, sql)) {
+            continue;
+        }
+        if (ls_variables_are_in(body, strlen(body))) {
+            rc = ls_variables_refuse(t, ls_ctl_json_get(program, "name"), err);
+        }
+        json_array_append(reached, program);
+        json_array_remove(programs, i - 1);
+        i = 0; /* it may lead to one that was passed */
+    }
+    json_decref(reached);
+    json_decref(programs);
+    return rc;
 }

@@ -401,6 +401,54 @@ static void store_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
+struct group_reader {
+    const struct ls_ctl_option *option;
+    enum ls_rc rc;
+    struct ls_error *err;
+};
+
+/* An empty value takes an earlier one back. */
+static void store_group_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct group_reader *r = ctx;
+    const struct ls_ctl_option *o = r->option;
+    bool empty = s->value != NULL && s->value[0] == '\0';
+
+    if (r->rc != LS_OK || strcmp(s->name, o->name) != 0 ||
+        !ls_ctl_group_is(s->group, "lockstepctl")) {
+        return;
+    }
+    if (o->text != NULL && s->value != NULL) {
+        free((void *)(uintptr_t)*o->text);
+        *o->text = empty ? NULL : ls_ctl_format("%s", s->value);
+    } else if (empty) {
+        *(o->number != NULL ? o->number : o->duration_us) = -1;
+    } else {
+        const char *wanted = store(o, s->value);
+
+        r->rc = wanted == NULL ? LS_OK
+                               : ls_error_set(r->err, LS_E_INVAL, "%s, line %d: %s needs %s",
+                                              s->path, s->line, s->name, wanted);
+    }
+}
+
+enum ls_rc ls_ctl_options_from_files(const struct ls_ctl_option *options, struct ls_error *err)
+{
+    struct group_reader r = {.err = err};
+
+    for (r.option = options; r.rc == LS_OK && r.option->name != NULL; r.option++) {
+        const struct ls_ctl_option *o = r.option;
+        const int64_t *number = o->number != NULL ? o->number : o->duration_us;
+
+        if (o->text != NULL ? *o->text == NULL : number != NULL && *number < 0) {
+            enum ls_rc rc = ls_ctl_option_files_read(store_group_setting, &r, err);
+
+            r.rc = rc != LS_OK ? rc : r.rc;
+        }
+    }
+    return r.rc;
+}
+
 static bool was_given(const struct parser *p, const char *name)
 {
     for (size_t i = 0; i < p->count; i++) {

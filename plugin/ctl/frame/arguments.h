@@ -1,8 +1,9 @@
-/* Parses the command line and the client groups of the option files. For the frame only. */
+/* Parses the command line and the client groups of the option files. */
 #ifndef LS_CTL_ARGUMENTS_H
 #define LS_CTL_ARGUMENTS_H
 
 #include "plugin/ctl/frame/command.h"
+#include "wsrep/base/error.h"
 
 extern const struct ls_ctl_option ls_ctl_general_options[], ls_ctl_change_options[];
 
@@ -16,6 +17,9 @@ struct ls_ctl_invocation {
 /* Stores the options in their targets, and prints what is invalid. Overwrites a password in argv.
  */
 enum ls_ctl_exit ls_ctl_parse(int argc, char **argv, struct ls_ctl_invocation *out);
+
+/* Gives each of these options that is still NULL or -1 its value from the [lockstepctl] group. */
+enum ls_rc ls_ctl_options_from_files(const struct ls_ctl_option *options, struct ls_error *err);
 
 /* The tables of options that a command takes, ended by NULL. Without a command: the frame's. */
 #define LS_CTL_MAX_TABLES 5

@@ -35,8 +35,9 @@ struct ls_ctl_option {
 };
 
 enum ls_ctl_command_flag {
-    LS_CTL_CONNECTS = 1, /* takes the connection options */
-    LS_CTL_CHANGES = 2,  /* takes --dry-run and --yes */
+    LS_CTL_CONNECTS = 1,   /* takes the connection options */
+    LS_CTL_CHANGES = 2,    /* takes --dry-run and --yes */
+    LS_CTL_UNATTENDED = 4, /* never asks for a password */
 };
 
 struct ls_ctl_command {

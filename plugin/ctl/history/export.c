@@ -174,7 +174,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     return code;
 }
 
-static const struct ls_ctl_option options[] = {LS_RANGE_OPTIONS, LS_SOURCE_OPTIONS, {0}};
+static const struct ls_ctl_option options[] = {
+    LS_RANGE_OPTIONS, LS_SOURCE_OPTIONS, LS_BUCKET_OPTIONS, {0}};
 
 const struct ls_ctl_command ls_ctl_log_export_command = {
     .name = "log export",

@@ -25,7 +25,8 @@ struct lister {
 static enum ls_rc print_rows(struct lister *l, struct ls_error *err)
 {
     struct ls_history *h = &l->range.history;
-    bool named = l->node->mysql != NULL && l->node->provider == LS_CTL_LOCKSTEP;
+    bool named = l->node->mysql != NULL && l->node->provider == LS_CTL_LOCKSTEP &&
+                 l->range.source.mirror == NULL; /* which lacks the DDL up to now */
     enum ls_rc rc = LS_OK;
 
     if (named && l->schema.node == NULL) {
@@ -130,6 +131,7 @@ static const struct ls_ctl_option log_options[] = {
      .flag = &opt.failed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
     LS_SOURCE_OPTIONS,
+    LS_BUCKET_OPTIONS,
     {0},
 };
 
@@ -157,7 +159,8 @@ const struct ls_ctl_command ls_ctl_log_command = {
     .run = run_log,
 };
 
-static const struct ls_ctl_option show_options[] = {TABLE_OPTION, LS_SOURCE_OPTIONS, {0}};
+static const struct ls_ctl_option show_options[] = {
+    TABLE_OPTION, LS_SOURCE_OPTIONS, LS_BUCKET_OPTIONS, {0}};
 
 const struct ls_ctl_command ls_ctl_log_show_command = {
     .name = "log show",

@@ -58,6 +58,24 @@ static void settle_future(struct ls_range *r, int64_t now_s)
     }
 }
 
+/* A piece can be written long after its transactions, so --until does not bound the fetch. */
+static enum ls_ctl_exit find_source(struct ls_range *r, const struct ls_ctl_node *n, int64_t first,
+                                    int64_t last)
+{
+    if (!ls_source_is_bucket()) {
+        r->source = ls_source_find(n);
+        return LS_CTL_OK;
+    }
+    if (r->follow) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "--follow reads a node's log or a directory, not a bucket");
+    }
+    return ls_source_fetch(
+        &(struct ls_mirror_wish){
+            .first_seqno = first, .since_s = r->since_s, .last_seqno = last, .until_s = INT64_MAX},
+        &r->source);
+}
+
 enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, bool follow)
 {
     const struct ls_range_choice *c = &ls_range_choice;
@@ -78,8 +96,13 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
         return ls_ctl_fail(LS_CTL_USAGE, "'%s' is no seqno or range. Write N, FIRST-LAST or FIRST-",
                            c->seqnos);
     }
-    r->source = ls_source_find(n);
-    enum ls_rc rc = r->source.timeline > 0 ? check_timelines(&r->source, &err) : LS_OK;
+    enum ls_ctl_exit code = find_source(r, n, first, last);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    enum ls_rc rc = r->source.timeline > 0 && r->source.mirror == NULL
+                        ? check_timelines(&r->source, &err)
+                        : LS_OK;
     rc = rc != LS_OK ? rc : ls_history_open(h, r->source.dir, r->source.key_file, &err);
     if (rc == LS_OK && first > 0) {
         rc = ls_history_seek(h, first - 1, &err);
@@ -153,6 +176,11 @@ bool ls_range_next(struct ls_range *r, enum ls_ctl_exit *code)
         } else if ((r->begun |= t->time_s >= r->since_s)) {
             return true;
         }
+    }
+    if (rc == LS_E_NOTFOUND && h->seqno < h->upto && r->source.mirror != NULL &&
+        r->source.mirror->shortfall.code != LS_OK) {
+        err = r->source.mirror->shortfall;
+        rc = err.code;
     }
     if (rc == LS_E_NOTFOUND && h->seqno < h->upto &&
         ls_timeline_check_end(h, r->source.reported, &err) != LS_OK) {

@@ -2,9 +2,11 @@
 #include "plugin/ctl/history/source.h"
 
 #include "gcomm/log/identity.h"
+#include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
+#include "wsrep/service/service.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -63,8 +65,39 @@ struct ls_source ls_source_find(const struct ls_ctl_node *n)
     return s;
 }
 
+bool ls_source_is_bucket(void)
+{
+    return ls_source_choice.from != NULL && ls_bucket_is_url(ls_source_choice.from);
+}
+
+enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_source *out)
+{
+    struct ls_bucket *bucket = ls_catalog_open(ls_source_choice.from);
+    struct ls_error err = {0};
+    char *dir = NULL;
+
+    *out = (struct ls_source){0};
+    if (bucket == NULL) {
+        return LS_CTL_USAGE;
+    }
+    enum ls_rc rc = ls_service_temp_dir(&dir, &err);
+    out->mirror = ls_mirror_create(bucket, dir);
+    rc = rc != LS_OK ? rc : ls_mirror_refresh(out->mirror, &err);
+    if (rc != LS_OK) {
+        return ls_source_fail(&err);
+    }
+    const char *key_file = ls_bucket_key_file(bucket);
+    out->key_file = ls_ctl_format("%s", key_file != NULL ? key_file : "");
+    out->timeline = ls_timeline_newest(dir);
+    out->reported = ls_timeline_reported_end(dir, out->timeline);
+    out->dir = ls_timeline_dir(dir, out->timeline);
+    return ls_mirror_fetch(out->mirror, out->timeline, wish, &err) == LS_OK ? LS_CTL_OK
+                                                                            : ls_source_fail(&err);
+}
+
 void ls_source_free(struct ls_source *s)
 {
+    ls_mirror_destroy(s->mirror);
     free(s->dir);
     free(s->key_file);
     *s = (struct ls_source){0};

@@ -2,6 +2,7 @@
 #ifndef LS_CTL_HISTORY_SOURCE_H
 #define LS_CTL_HISTORY_SOURCE_H
 
+#include "plugin/ctl/backup/mirror.h"
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/frame/node.h"
 #include "plugin/ctl/history/history.h"
@@ -24,13 +25,18 @@ extern struct ls_source_choice ls_source_choice;
 
 struct ls_source {
     char *dir, *key_file;
-    int timeline;     /* these two: 0 unless it is an archive */
-    int64_t reported; /* see ls_timeline_reported_end() */
+    struct ls_mirror *mirror; /* not NULL: dir is a part of a bucket */
+    int timeline;             /* these two: 0 unless it is an archive */
+    int64_t reported;         /* see ls_timeline_reported_end() */
 };
 
 /* By the options, else by a local server (n may be NULL or not connected), else by the server's
  * option files. */
 struct ls_source ls_source_find(const struct ls_ctl_node *n);
+/* In place of that, for a --from that is a bucket: fetches a part of its newest timeline. Prints
+ * what is wrong. Free it in any case. */
+enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_source *out);
+bool ls_source_is_bucket(void);
 void ls_source_free(struct ls_source *s);
 
 /* Prints why the log cannot be read. */

@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/status/overview.h"
+#include "plugin/problems/jobs.h"
 #include "wsrep/service/terminal.h"
 
 #include <inttypes.h>
@@ -177,6 +178,25 @@ static void print_jobs(json_t *jobs)
     }
 }
 
+static void print_undo_window(const json_t *nodes)
+{
+    const json_t *node, *best = NULL;
+    size_t i;
+
+    json_array_foreach(nodes, i, node)
+    {
+        if (ls_ctl_json_number(node, "log_seconds", -1) >
+            ls_ctl_json_number(best, "log_seconds", -1)) {
+            best = node;
+        }
+    }
+    if (best != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "Undo reaches back %s, on %s.",
+                   ls_job_span(ls_ctl_json_number(best, "log_seconds", 0)).text,
+                   ls_ctl_json_get(best, "name"));
+    }
+}
+
 static void print_overview(const json_t *o)
 {
     int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
@@ -190,6 +210,7 @@ static void print_overview(const json_t *o)
                    "The logs reach back %s: a node that left since can rejoin by IST.",
                    window > 0 ? ls_ctl_duration(window * 1000000).text : "0 s");
     }
+    print_undo_window(json_object_get(o, "nodes"));
     print_jobs(json_object_get(o, "jobs"));
 }
 

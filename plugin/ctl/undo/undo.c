@@ -204,6 +204,11 @@ static enum ls_ctl_exit undo(struct undo *u)
     struct ls_error err = {0};
     enum ls_ctl_exit code;
 
+    if (ls_source_is_bucket()) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "undo needs the log up to this moment, which a bucket lacks. "
+                           "Use 'lockstepctl restore --table'");
+    }
     if (!ls_ctl_connect(u->reader)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", u->reader->name, u->reader->error);
     }

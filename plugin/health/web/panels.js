@@ -95,8 +95,11 @@ export function showWork(view) {
 /** @param {View} view */
 export function showJobs(view) {
     /** @type {Partial<Report>} */
-    const { jobs = {} } = answered(view) || {};
+    const { jobs = {}, undo_window_seconds: undo } = answered(view) || {};
     const lines = Object.values(jobs).flatMap(({ summary }) => (summary ? [html("p", {}, `${summary}.`)] : []));
+    if (undo !== undefined) {
+        lines.push(html("p", {}, `Undo reaches back ${duration(undo)} on this node.`));
+    }
     byId("jobs-card").hidden = lines.length === 0;
     update(byId("jobs"), ...lines);
 }

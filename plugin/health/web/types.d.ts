@@ -76,6 +76,7 @@ interface Report {
     problems: Problem[];
     summary?: { title: string; detail: string };
     missing?: MissingRow[];
+    undo_window_seconds?: number;
     jobs?: Record<string, { summary?: string }>;
     time_ms?: number;
     node?: string;

@@ -1,0 +1,177 @@
+/* See catalog.h. */
+#include "plugin/ctl/backup/catalog.h"
+
+#include "plugin/ctl/bucket/driver.h"
+#include "plugin/ctl/bucket/stream.h"
+#include "plugin/ctl/frame/output.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define RECORDS "backups/"
+#define MARK "setup"
+
+struct ls_bucket *ls_catalog_open(const char *url)
+{
+    struct ls_error err = {0};
+    struct ls_bucket *b;
+
+    if (ls_bucket_open(url, &b, &err) != LS_OK) {
+        ls_ctl_fail(LS_CTL_USAGE, "The archive cannot be used: %s", err.text);
+    }
+    return b;
+}
+
+enum ls_rc ls_catalog_check_secrecy(const struct ls_bucket *b, const char *log_key_file,
+                                    struct ls_error *err)
+{
+    return log_key_file == NULL || log_key_file[0] == '\0' || ls_bucket_key_file(b) != NULL
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL,
+                              "this node encrypts its log, so the archive needs archive-key-file. "
+                              "It may name the same file as log.key_file");
+}
+
+static const json_t *layer_of(const struct ls_backup *b, size_t layer)
+{
+    return json_array_get(json_object_get(b->record, "layers"), layer);
+}
+
+size_t ls_catalog_layers(const struct ls_backup *b)
+{
+    return json_array_size(json_object_get(b->record, "layers"));
+}
+
+char *ls_catalog_name(const struct ls_backup *b, size_t layer, const char *object)
+{
+    return ls_ctl_format("data/%s/%s", ls_ctl_json_get(layer_of(b, layer), "folder"), object);
+}
+
+uint64_t ls_catalog_parts(const struct ls_backup *b, size_t layer, const char *stream)
+{
+    return (uint64_t)ls_ctl_json_number(layer_of(b, layer), stream, 0);
+}
+
+static bool note_record(void *ctx, const char *name, uint64_t size)
+{
+    if (ls_backup_name_time(name + strlen(RECORDS)) >= 0 &&
+        strlen(name) == strlen(RECORDS) + LS_BACKUP_NAME_BYTES) {
+        ls_listing_add(ctx, ls_ctl_format("%s", name), size);
+    }
+    return true;
+}
+
+static bool has_valid_layers(const struct ls_backup *b)
+{
+    for (size_t i = 0; i < ls_catalog_layers(b); i++) {
+        const char *folder = ls_ctl_json_get(layer_of(b, i), "folder");
+
+        if (folder[0] == '\0' || folder[strspn(folder, "0123456789abcdefTZ-")] != '\0') {
+            return false;
+        }
+    }
+    return ls_catalog_layers(b) > 0;
+}
+
+static enum ls_rc read_record(struct ls_backup *b, const char *name, struct ls_error *err)
+{
+    if ((b->record = ls_bucket_get_json(b->bucket, name, err)) == NULL) {
+        return err->code;
+    }
+    if (ls_backup_read_position(b) && has_valid_layers(b)) {
+        return LS_OK;
+    }
+    json_decref(b->record);
+    b->record = NULL;
+    return ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt, or of a newer release",
+                        ls_bucket_url(b->bucket), name);
+}
+
+const struct ls_backup *ls_catalog_newest(const struct ls_backups *list)
+{
+    for (size_t i = list->count; i-- > 0;) {
+        if (list->items[i].record != NULL) {
+            return &list->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* LS_E_NOTFOUND: there is none. */
+static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
+{
+    struct ls_ctl_buf text = {0};
+    enum ls_rc rc = ls_bucket_get(b, MARK, &text, err);
+
+    ls_ctl_buf_free(&text);
+    return rc;
+}
+
+enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
+{
+    struct ls_listing names = {0};
+    enum ls_rc rc = ls_bucket_list(b, RECORDS, NULL, note_record, &names, err);
+
+    rc = rc != LS_OK ? rc : read_mark(b, err);
+    *used = names.count > 0 || rc == LS_OK || rc == LS_E_INVAL || rc == LS_E_CORRUPT;
+    ls_listing_free(&names);
+    return *used || rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err)
+{
+    enum ls_rc rc = ls_bucket_put(b, MARK "-probe", "", 0, NULL, err);
+
+    rc = rc != LS_OK ? rc : ls_bucket_delete(b, MARK "-probe", err);
+    rc = rc != LS_OK ? rc : ls_bucket_put(b, MARK, "", 0, NULL, err);
+    return rc != LS_OK ? rc : read_mark(b, err);
+}
+
+enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, struct ls_error *err)
+{
+    struct ls_listing names = {0};
+    enum ls_rc rc = ls_bucket_list(bucket, RECORDS, NULL, note_record, &names, err);
+
+    *out = (struct ls_backups){.items = ls_ctl_alloc((names.count + 1) * sizeof(*out->items))};
+    for (size_t i = 0; rc == LS_OK && i < names.count; i++) {
+        struct ls_backup b = {.bucket = bucket};
+
+        rc = read_record(&b, names.items[i].name, err);
+        b.damage = rc == LS_E_CORRUPT || rc == LS_E_INVAL ? ls_ctl_format("%s", err->text) : NULL;
+        if (rc == LS_OK || b.damage != NULL) {
+            b.name = ls_ctl_format("%s", names.items[i].name + strlen(RECORDS));
+            out->items[out->count++] = b;
+        }
+        rc = b.damage != NULL || rc == LS_E_NOTFOUND /* it was just pruned */ ? LS_OK : rc;
+    }
+    if (rc == LS_OK && names.count == 0 && (rc = read_mark(bucket, err)) == LS_E_NOTFOUND) {
+        rc = LS_OK;
+    }
+    ls_listing_free(&names);
+    return rc == LS_OK && out->count > 0 && ls_catalog_newest(out) == NULL
+               ? ls_error_set(err, LS_E_INVAL, "%s", out->items[out->count - 1].damage)
+               : rc;
+}
+
+enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)
+{
+    char *name = ls_ctl_format(RECORDS "%s", b->name);
+
+    ls_backup_write_position(b);
+    enum ls_rc rc = ls_bucket_put_json(b->bucket, name, b->record, err);
+    free(name);
+    return rc;
+}
+
+enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; rc == LS_OK && i < ls_catalog_layers(b); i++) {
+        char *stem = ls_catalog_name(b, i, "stream");
+
+        rc = ls_stream_check(b->bucket, stem, ls_catalog_parts(b, i, "stream"), err);
+        free(stem);
+    }
+    return rc;
+}

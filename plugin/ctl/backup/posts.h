@@ -1,0 +1,39 @@
+/* Tells the cluster how its backups are doing, as the status of jobs (frame/jobs.h). The rules of
+ * plugin/problems/backup.c read them. Only work on the archive of the option files is posted, and a
+ * post that fails changes nothing else. */
+#ifndef LS_CTL_BACKUP_POSTS_H
+#define LS_CTL_BACKUP_POSTS_H
+
+#include "plugin/ctl/frame/node.h"
+
+#define LS_JOB_ARCHIVE "archive"
+#define LS_JOB_BACKUP "backup"
+#define LS_JOB_TEST "backup_test"
+
+/* Sets these fields, removes those that are null, and keeps the others. Takes the reference. n is
+ * connected again if need be. */
+bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields);
+/* How a backup or a test of this archive has ended. problem is NULL after a success. Takes the
+ * fields, which may be NULL. */
+void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields);
+
+/* An archiver's connection for its posts. */
+struct ls_archive_poster {
+    struct ls_ctl_node *node; /* NULL: it posts nothing */
+    int64_t next_us;
+    bool warned;
+};
+
+struct ls_archive_progress {
+    int64_t caught_up_s; /* the archive has all that this node had then; 0: unknown */
+    int64_t seqno;
+    const char *problem; /* may be NULL */
+    bool needs_backup;   /* to get past a gap or fork */
+};
+
+struct ls_archive_poster ls_archive_poster_open(const char *store);
+/* Call it as often as convenient. */
+void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress);
+void ls_archive_poster_close(struct ls_archive_poster *p);
+
+#endif

@@ -1,0 +1,382 @@
+/* See routine.h. Every node runs it every few minutes, and any may be down or lack the timer. So no
+ * node is appointed: a less suitable one waits longer, and does the work if it is still due. */
+#include "plugin/ctl/backup/routine.h"
+
+#include "plugin/ctl/backup/backup.h"
+#include "plugin/ctl/backup/catalog.h"
+#include "plugin/ctl/backup/inventory.h"
+#include "plugin/ctl/backup/plan.h"
+#include "plugin/ctl/backup/posts.h"
+#include "plugin/ctl/backup/rebuild.h"
+#include "plugin/ctl/backup/trial.h"
+#include "plugin/ctl/backup/turn.h"
+#include "plugin/ctl/frame/jobs.h"
+#include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define SECOND_US 1000000
+#define WRITER_WAITS_S 900 /* three rounds of the timer */
+#define RETRY_S 3600
+#define RETEST_S 86400
+
+struct routine {
+    char *store;
+    struct ls_ctl_node *node;
+    struct ls_backups backups;
+    const struct ls_backup *newest; /* may be NULL */
+    json_t *backup_job, *test_job, *archive_job;
+    int64_t now_s, every_s;
+    json_t *result;
+};
+
+enum ls_rc ls_routine_list(const char *store, struct ls_backups *out, struct ls_error *err)
+{
+    struct ls_bucket *bucket = NULL;
+    enum ls_rc rc;
+
+    *out = (struct ls_backups){0};
+    if (ls_bucket_is_url(store)) {
+        rc = ls_bucket_open(store, &bucket, err);
+        rc = rc != LS_OK ? rc : ls_catalog_list(bucket, out, err);
+        ls_bucket_close(bucket);
+        return rc;
+    }
+    char *dir = ls_ctl_format("%s/backups", store);
+    rc = ls_backups_list(store, false, out, err);
+    rc = rc != LS_OK && !ls_file_exists(dir) ? LS_E_NOTFOUND : rc;
+    free(dir);
+    return rc;
+}
+
+bool ls_routine_is_foreign(const struct ls_backups *backups, const struct ls_ctl_node *n)
+{
+    const struct ls_backup *newest = ls_catalog_newest(backups);
+
+    return newest != NULL && !ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
+                                               ls_ctl_json_get(newest->record, "cluster_uuid"));
+}
+
+/* Whether another Synced node has this name; with NULL, any name. */
+static bool has_peer(const struct ls_ctl_node *n, const char *name)
+{
+    json_t *members = ls_ctl_members(n), *m;
+    bool found = false;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        found |= !ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
+                 strcasecmp(ls_ctl_json_get(m, "state"), "Synced") == 0 &&
+                 (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
+    }
+    json_decref(members);
+    return found;
+}
+
+bool ls_routine_spares(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_is(n, "lockstep_writer", "ON") && has_peer(n, NULL);
+}
+
+/* Posts the period if it is new. A time of success may be 0. */
+static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, int64_t succeeded_s)
+{
+    json_t *job = ls_ctl_job(n, name), *fields = json_object();
+
+    if (ls_ctl_json_number(job, "every", 0) != every_us / SECOND_US) {
+        json_object_set_new(fields, "every", json_integer(every_us / SECOND_US));
+        json_object_set_new(fields, "since", json_integer(ls_moment_now()));
+    }
+    if (ls_ctl_json_number(job, "succeeded", 0) < succeeded_s) {
+        json_object_set_new(fields, "succeeded", json_integer(succeeded_s));
+    }
+    bool posted = json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
+    json_decref(fields);
+    json_decref(job);
+    return posted;
+}
+
+bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups)
+{
+    const struct ls_backup *newest =
+        ls_routine_is_foreign(backups, n) ? NULL : ls_catalog_newest(backups);
+    json_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
+    bool has_archive = archive != NULL;
+
+    json_decref(archive);
+    return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
+           announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
+           (has_archive || newest == NULL ||
+            ls_posts_update(n, LS_JOB_ARCHIVE,
+                            json_pack("{s:I}", "caught_up", (json_int_t)newest->finished_s)));
+}
+
+/* ---- what is due ---- */
+
+static void forget(struct routine *r)
+{
+    ls_backups_free(&r->backups);
+    json_decref(r->backup_job);
+    json_decref(r->test_job);
+    json_decref(r->archive_job);
+}
+
+static enum ls_rc survey(struct routine *r, struct ls_error *err)
+{
+    forget(r);
+    enum ls_rc rc = ls_routine_list(r->store, &r->backups, err);
+    bool connected = ls_ctl_connect(r->node);
+
+    if (connected && !ls_routine_announce(r->node, &r->backups)) {
+        ls_ctl_warn("The cluster's status does not show the backups: %s", r->node->error);
+    }
+    connected = connected && ls_ctl_refresh(r->node);
+    r->newest = ls_catalog_newest(&r->backups);
+    r->backup_job = ls_ctl_job(r->node, LS_JOB_BACKUP);
+    r->test_job = ls_ctl_job(r->node, LS_JOB_TEST);
+    r->archive_job = ls_ctl_job(r->node, LS_JOB_ARCHIVE);
+    r->now_s = ls_moment_now();
+    if (rc == LS_OK && !connected) {
+        return ls_error_set(err, LS_E_CLOSED, "%.400s", r->node->error);
+    }
+    /* A restored copy with the old option files must not push the real backups out. */
+    return rc == LS_OK && ls_routine_is_foreign(&r->backups, r->node)
+               ? ls_error_set(err, LS_E_INVAL,
+                              "the newest backup in %s is of another cluster. If this one replaces "
+                              "it, run 'lockstepctl backup' once; otherwise give it an archive of "
+                              "its own",
+                              r->store)
+               : rc;
+}
+
+static int64_t at_most(int64_t seconds, int64_t limit)
+{
+    return seconds < limit ? seconds : limit;
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static bool is_failing(const json_t *job)
+{
+    return ls_ctl_json_number(job, "failing", 0) != 0;
+}
+
+/* A damaged object would stay below every incremental backup, so a failed test ends the series. */
+static bool may_be_incremental(const struct routine *r)
+{
+    const json_t *layers = r->newest != NULL ? json_object_get(r->newest->record, "layers") : NULL;
+    int64_t full_s = ls_backup_name_time(ls_ctl_json_get(json_array_get(layers, 0), "folder"));
+
+    return full_s >= 0 && !is_failing(r->test_job) &&
+           r->now_s - full_s + r->every_s / 2 < ls_plan.full_every_us / SECOND_US;
+}
+
+/* Since when a backup is due; INT64_MAX: it is not. */
+static int64_t backup_due_s(const struct routine *r)
+{
+    if (r->newest == NULL) {
+        return ls_ctl_json_number(r->backup_job, "since", 0);
+    }
+    int64_t began_s = ls_backup_name_time(r->newest->name);
+    int64_t due_s = ls_plan_last_due(began_s) + r->every_s;
+    if (json_is_true(json_object_get(r->archive_job, "needs_backup"))) {
+        due_s = at_most(due_s, later(r->newest->finished_s + RETRY_S,
+                                     ls_ctl_json_number(r->archive_job, "caught_up", 0)));
+    }
+    return due_s <= r->now_s ? due_s : INT64_MAX;
+}
+
+static int64_t test_due_s(const struct routine *r)
+{
+    int64_t every_s = ls_plan.test_every_us / SECOND_US;
+    int64_t failed_s = ls_ctl_json_number(r->test_job, "failed", 0);
+    int64_t passed_s = ls_ctl_json_number(r->test_job, "succeeded", 0);
+
+    if (r->newest == NULL || every_s == 0) {
+        return INT64_MAX;
+    }
+    int64_t due_s = !is_failing(r->test_job)
+                        ? later(passed_s + every_s, ls_ctl_json_number(r->test_job, "since", 0))
+                    : r->newest->finished_s > failed_s ? r->newest->finished_s
+                                                       : failed_s + at_most(every_s, RETEST_S);
+    return due_s <= r->now_s ? due_s : INT64_MAX;
+}
+
+static int64_t writer_waits_s(const struct routine *r)
+{
+    return at_most(r->every_s / 4, WRITER_WAITS_S);
+}
+
+/* Says why not, if it is due. */
+static bool is_our_backup(const struct routine *r)
+{
+    int64_t due_s = backup_due_s(r), failed_s = ls_ctl_json_number(r->backup_job, "failed", 0);
+    const char *last = r->newest != NULL ? ls_ctl_json_get(r->newest->record, "node") : "";
+
+    if (due_s == INT64_MAX) {
+        return false;
+    }
+    if (is_failing(r->backup_job) && r->now_s - failed_s < at_most(r->every_s / 4, RETRY_S) &&
+        strcmp(ls_ctl_json_get(r->backup_job, "by"), r->node->name) == 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A backup is due, but has just failed here. It is repeated later.");
+    } else if (ls_routine_spares(r->node) && r->now_s - due_s < writer_waits_s(r)) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A backup is due. This node is the writer, and leaves it to another.");
+    } else if (may_be_incremental(r) && has_peer(r->node, last) &&
+               r->now_s - due_s < writer_waits_s(r) / 2) {
+        ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to %s, where it is incremental.",
+                   last);
+    } else {
+        return true;
+    }
+    return false;
+}
+
+static bool is_our_test(const struct routine *r)
+{
+    int64_t due_s = test_due_s(r);
+
+    if (due_s != INT64_MAX && ls_routine_spares(r->node) &&
+        r->now_s - later(due_s, r->newest->finished_s) < writer_waits_s(r)) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A test is due. This node is the writer, and leaves it to another.");
+        return false;
+    }
+    return due_s != INT64_MAX;
+}
+
+/* ---- the work ---- */
+
+static enum ls_ctl_exit fail(const struct routine *r, const struct ls_error *err)
+{
+    if (err->code != LS_E_INTERRUPTED && err->code != LS_E_CLOSED && backup_due_s(r) != INT64_MAX &&
+        r->now_s - ls_ctl_json_number(r->backup_job, "succeeded", 0) >= r->every_s) {
+        ls_posts_outcome(r->store, LS_JOB_BACKUP, err->text, NULL);
+    }
+    return ls_ctl_fail(LS_CTL_FAILED, "Cannot look after the backups: %s", err->text);
+}
+
+/* While a test fails, the older backups may be the only sound ones. */
+static enum ls_ctl_exit prune(struct routine *r)
+{
+    json_t *result = NULL;
+
+    if (is_failing(r->test_job)) {
+        ls_ctl_warn("Nothing is pruned until 'lockstepctl backup test' passes");
+        return LS_CTL_OK;
+    }
+    ls_ctl_common.yes = true;
+    enum ls_ctl_exit code = ls_inventory_prune(r->store, -1, ls_plan.keep_us, &result);
+    json_object_set_new(r->result, "prune", result);
+    (void)ls_posts_update(
+        r->node, LS_JOB_BACKUP,
+        json_pack("{s:o}", "prune_failed", code != LS_CTL_OK ? json_true() : json_null()));
+    return code;
+}
+
+/* Another node may have done the work since the first look. */
+static enum ls_ctl_exit work(struct routine *r)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err = {0};
+    json_t *result = NULL;
+    bool taken = false;
+
+    if (survey(r, &err) != LS_OK) {
+        return fail(r, &err);
+    }
+    if (is_our_backup(r)) {
+        code = ls_backup_take(r->store, may_be_incremental(r), &result);
+        json_object_set_new(r->result, "backup", result);
+        if ((taken = code == LS_CTL_OK) && survey(r, &err) != LS_OK) {
+            return fail(r, &err);
+        }
+    }
+    if (code == LS_CTL_OK && is_our_test(r)) {
+        ls_rebuild_choice.scratch = ls_plan.scratch;
+        code = ls_trial_run(&(struct ls_ctl_list){0}, &result);
+        json_object_set_new(r->result, "test", result);
+        if (code == LS_CTL_OK && survey(r, &err) != LS_OK) {
+            return fail(r, &err);
+        }
+    }
+    /* A test that could not run has shown nothing against the backups. */
+    if (taken && code != LS_CTL_PROBLEM && ls_plan.keep_us >= 0) {
+        enum ls_ctl_exit pruned = prune(r);
+
+        code = code != LS_CTL_OK ? code : pruned;
+    }
+    return code;
+}
+
+static enum ls_ctl_exit attend(struct routine *r)
+{
+    struct ls_error err = {0};
+
+    if (!ls_ctl_connect(r->node)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
+    }
+    if (!ls_ctl_is_synced(r->node)) {
+        ls_ctl_say(LS_CTL_PLAIN, "This node is not Synced, and leaves the backups to the others.");
+        return LS_CTL_OK;
+    }
+    if (survey(r, &err) != LS_OK) {
+        return fail(r, &err);
+    }
+    struct ls_turn *turn = is_our_backup(r) || is_our_test(r) ? ls_turn_take(r->node) : NULL;
+    if (turn == NULL) {
+        return LS_CTL_OK;
+    }
+    enum ls_ctl_exit code = work(r);
+    ls_turn_end(turn);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct routine r = {.store = ls_store_choose(arguments)};
+    struct ls_error err = {0};
+
+    if (r.store == NULL || ls_plan_read(&err) != LS_OK) {
+        free(r.store);
+        return err.code != LS_OK ? ls_ctl_fail(LS_CTL_USAGE, "%s", err.text) : LS_CTL_USAGE;
+    }
+    r.node = ls_ctl_node_new(NULL);
+    r.every_s = ls_plan.every_us / SECOND_US;
+    r.result = json_object();
+    enum ls_ctl_exit code = attend(&r);
+    if (code == LS_CTL_OK || json_object_size(r.result) > 0) {
+        ls_ctl_print_json(json_incref(r.result));
+    }
+    json_decref(r.result);
+    forget(&r);
+    ls_ctl_node_free(r.node);
+    free(r.store);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_backup_run_command = {
+    .name = "backup run",
+    .summary = "Take, test and prune backups as far as that is due",
+    .description =
+        "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
+        "that `backup setup` has written, and does nothing while nothing is due or another node is "
+        "at work.\n\n"
+        "The writer leaves the work to the other nodes for 15 minutes. A backup that has failed is "
+        "repeated after an hour, and sooner by another node. Old backups are pruned after a new "
+        "one, "
+        "unless the last test has failed.\n\n"
+        "The JSON has `backup`, `test` and `prune`, as far as they ran, each as from its command.",
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

@@ -1,0 +1,179 @@
+/* See stream.h. */
+#include "plugin/ctl/bucket/stream.h"
+
+#include "plugin/ctl/backup/store.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/scratch.h"
+#include "wsrep/service/service.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ASK_US 20000
+#define SPILL "the temporary file of the upload"
+
+char *ls_stream_part_name(const char *stem, uint64_t number)
+{
+    return ls_ctl_format("%s.%08" PRIu64, stem, number);
+}
+
+/* ---- writing ---- */
+
+static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (w->spill_dir == NULL) {
+        w->spill = -1;
+        rc = ls_service_temp_dir(&w->spill_dir, err);
+        rc = rc != LS_OK ? rc : ls_scratch_open(w->spill_dir, &w->spill, err);
+    }
+    rc = rc != LS_OK ? rc : ls_store_check_space(w->spill_dir, w->part.size, err);
+    rc = rc != LS_OK
+             ? rc
+             : ls_file_write_at(w->spill, w->part.text, w->part.size, w->spilled, SPILL, err);
+    w->spilled += w->part.size;
+    w->part.size = 0;
+    return rc;
+}
+
+static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
+{
+    while (!w->spills && w->must_not_wait != NULL && ls_relay_is_full(w->relay) &&
+           !ls_relay_await(w->relay, ASK_US)) {
+        w->spills = w->must_not_wait(w->ctx);
+    }
+    if (w->spills) {
+        return spill(w, err);
+    }
+    enum ls_rc rc = ls_relay_is_full(w->relay) ? ls_relay_finish(w->relay, NULL, err) : LS_OK;
+    if (rc == LS_OK) {
+        ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->parts++), &w->part);
+    }
+    return rc;
+}
+
+enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
+                           struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (size_t done = 0; rc == LS_OK && done < size;) {
+        size_t room = LS_STREAM_PART_BYTES - w->part.size;
+        size_t piece = size - done < room ? size - done : room;
+
+        ls_ctl_buf_bytes(&w->part, (const char *)data + done, piece);
+        done += piece;
+        rc = piece == room ? send_part(w, err) : LS_OK;
+    }
+    return rc;
+}
+
+enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err)
+{
+    enum ls_rc rc = w->spills ? spill(w, err) : LS_OK;
+    char block[1 << 16];
+    size_t got = 0;
+
+    w->spills = false;
+    w->must_not_wait = NULL;
+    for (uint64_t at = 0; rc == LS_OK && at < w->spilled; at += got) {
+        rc = ls_file_read_at(w->spill, block, sizeof(block), at, &got, SPILL, err);
+        if (rc == LS_OK) {
+            rc = got > 0 ? ls_stream_write(w, block, got, err)
+                         : ls_error_set(err, LS_E_IO, SPILL " was cut short");
+        }
+    }
+    return rc != LS_OK || w->part.size == 0 ? rc : send_part(w, err);
+}
+
+void ls_stream_writer_free(struct ls_stream_writer *w)
+{
+    if (w->spill_dir != NULL) {
+        ls_file_close(w->spill);
+        ls_service_remove_dir(w->spill_dir);
+        free(w->spill_dir);
+    }
+    ls_ctl_buf_free(&w->part);
+}
+
+/* ---- reading ---- */
+
+struct ls_stream_reader ls_stream_open(const struct ls_bucket *b, const char *stem, uint64_t parts)
+{
+    return (struct ls_stream_reader){
+        .relay = ls_relay_create(b), .stem = ls_ctl_format("%s", stem), .parts = parts};
+}
+
+static void read_ahead(struct ls_stream_reader *r)
+{
+    while (r->requested < r->parts && !ls_relay_is_full(r->relay)) {
+        ls_relay_start(r->relay, LS_RELAY_GET, ls_stream_part_name(r->stem, r->requested++), NULL);
+    }
+}
+
+enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, size_t *got,
+                          struct ls_error *err)
+{
+    for (*got = 0; *got < size;) {
+        size_t left = r->part.size - r->at, piece = size - *got < left ? size - *got : left;
+
+        if (piece > 0) {
+            memcpy((char *)out + *got, r->part.text + r->at, piece);
+            r->at += piece;
+            *got += piece;
+            continue;
+        }
+        read_ahead(r);
+        if (ls_relay_in_flight(r->relay) == 0) {
+            break;
+        }
+        r->at = 0;
+        enum ls_rc rc = ls_relay_finish(r->relay, &r->part, err);
+        if (rc != LS_OK) {
+            return err->code = rc == LS_E_NOTFOUND ? LS_E_CORRUPT : rc;
+        }
+        read_ahead(r);
+    }
+    return LS_OK;
+}
+
+void ls_stream_close(struct ls_stream_reader *r)
+{
+    ls_relay_destroy(r->relay);
+    ls_ctl_buf_free(&r->part);
+    free(r->stem);
+}
+
+struct census {
+    const char *stem;
+    uint64_t found;
+};
+
+static bool count_part(void *ctx, const char *name, uint64_t size)
+{
+    struct census *c = ctx;
+    char *wanted = ls_stream_part_name(c->stem, c->found);
+
+    c->found += strcmp(name, wanted) == 0;
+    free(wanted);
+    return strncmp(name, c->stem, strlen(c->stem)) == 0;
+}
+
+enum ls_rc ls_stream_check(struct ls_bucket *b, const char *stem, uint64_t parts,
+                           struct ls_error *err)
+{
+    char *folder = ls_ctl_format("%.*s", (int)(strrchr(stem, '/') + 1 - stem), stem);
+    struct census c = {stem, 0};
+    enum ls_rc rc = ls_bucket_list(b, folder, stem, count_part, &c, err);
+
+    if (rc == LS_OK && c.found < parts) {
+        char *name = ls_stream_part_name(stem, c.found);
+
+        rc = ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b), name);
+        free(name);
+    }
+    free(folder);
+    return rc;
+}

@@ -1,0 +1,53 @@
+/* Bytes of any length as the objects STEM.00000000, STEM.00000001 and so on. */
+#ifndef LS_CTL_BUCKET_STREAM_H
+#define LS_CTL_BUCKET_STREAM_H
+
+#include "plugin/ctl/bucket/relay.h"
+
+#define LS_STREAM_PART_BYTES ((size_t)8 << 20)
+
+/* For free(). */
+char *ls_stream_part_name(const char *stem, uint64_t number);
+
+/* The caller sets the first three, and the rest to zero. Writers may share a relay. */
+struct ls_stream_writer {
+    struct ls_relay *relay;
+    const char *stem;
+    /* Asked while the store keeps the writer waiting; may be NULL. After a true, the rest of the
+     * stream goes into a temporary file, and to the store when the stream is finished. */
+    bool (*must_not_wait)(void *ctx);
+    void *ctx;
+
+    uint64_t parts;
+    struct ls_ctl_buf part;
+    bool spills;
+    int spill;
+    char *spill_dir;
+    uint64_t spilled;
+};
+
+enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
+                           struct ls_error *err);
+/* Starts the last requests; the stream is stored once the relay is drained. */
+enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err);
+void ls_stream_writer_free(struct ls_stream_writer *w);
+
+struct ls_stream_reader {
+    struct ls_relay *relay;
+    char *stem;
+    uint64_t parts, requested;
+    struct ls_ctl_buf part;
+    size_t at;
+};
+
+struct ls_stream_reader ls_stream_open(const struct ls_bucket *b, const char *stem, uint64_t parts);
+/* *got is less than size only at the end. A missing part is LS_E_CORRUPT. */
+enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, size_t *got,
+                          struct ls_error *err);
+void ls_stream_close(struct ls_stream_reader *r);
+
+/* By a listing: LS_E_CORRUPT, with its name, if a part is missing. */
+enum ls_rc ls_stream_check(struct ls_bucket *b, const char *stem, uint64_t parts,
+                           struct ls_error *err);
+
+#endif

@@ -1,0 +1,88 @@
+/* See backup.h. A backup or a test is late only by a schedule: `every` seconds, `since` a time. */
+#include "plugin/problems/backup.h"
+
+#include "plugin/problems/jobs.h"
+
+#define ARCHIVE_LATE_S 30
+
+static int64_t number(const json_t *job, const char *field)
+{
+    return json_integer_value(json_object_get(job, field));
+}
+
+void ls_problems_of_archive(struct ls_problems *p, const json_t *job)
+{
+    const char *problem = ls_problems_field(job, "problem");
+    int64_t lag_s = ls_job_age(job, "caught_up");
+
+    if (problem[0] != '\0') {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL,
+                        "The archive has stopped, and is %s behind", ls_job_span(lag_s).text);
+        ls_problems_detail(p, "%s: %s", ls_problems_field(job, "node"), problem);
+    } else if (lag_s > ARCHIVE_LATE_S) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL, "The archive is %s behind",
+                        ls_job_span(lag_s).text);
+        ls_problems_detail(p, "check that lockstep-archive.service runs, and see its journal");
+    }
+}
+
+/* Half a period leaves time for the work itself. */
+static bool is_overdue(const json_t *job)
+{
+    int64_t age_s = ls_job_age(job, number(job, "succeeded") > 0 ? "succeeded" : "since");
+
+    return number(job, "every") > 0 && age_s - number(job, "every") > number(job, "every") / 2;
+}
+
+static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_code code,
+                      const char *what)
+{
+    if (number(job, "failing") != 0) {
+        ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "The last %s failed %s ago", what,
+                        ls_job_span(ls_job_age(job, "failed")).text);
+        ls_problems_detail(p, "%s: %s", ls_problems_field(job, "by"),
+                           ls_problems_field(job, "problem"));
+    } else if (is_overdue(job)) {
+        ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "A %s is overdue: one is planned every %s",
+                        what, ls_job_span(number(job, "every")).text);
+        ls_problems_detail(p, "check that lockstep-backup.timer runs, and see the journal of "
+                              "lockstep-backup.service");
+    }
+}
+
+void ls_problems_of_backup(struct ls_problems *p, const json_t *job)
+{
+    check_job(p, job, LS_PROBLEM_BACKUP, "backup");
+    if (json_is_true(json_object_get(job, "prune_failed"))) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP, NULL,
+                        "Old backups were not pruned");
+        ls_problems_detail(p, "'lockstepctl backup prune' says why");
+    }
+}
+
+void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job)
+{
+    check_job(p, job, LS_PROBLEM_BACKUP_TEST, "test of the backups");
+}
+
+json_t *ls_summary_of_archive(const json_t *job)
+{
+    return json_sprintf("The archive is at most %s behind",
+                        ls_job_span(ls_job_age(job, "caught_up")).text);
+}
+
+json_t *ls_summary_of_backup(const json_t *job)
+{
+    return number(job, "succeeded") > 0
+               ? json_sprintf("The last backup ended %s ago",
+                              ls_job_span(ls_job_age(job, "succeeded")).text)
+               : json_string("There is no backup yet");
+}
+
+json_t *ls_summary_of_backup_test(const json_t *job)
+{
+    return number(job, "succeeded") > 0
+               ? json_sprintf("A test restore last equalled the cluster %s ago",
+                              ls_job_span(ls_job_age(job, "succeeded")).text)
+               : json_string("No test restore has passed yet");
+}

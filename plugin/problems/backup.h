@@ -1,0 +1,15 @@
+/* The rules and summaries of the jobs `archive`, `backup` and `backup_test` (jobs.h). */
+#ifndef LS_PROBLEMS_BACKUP_H
+#define LS_PROBLEMS_BACKUP_H
+
+#include "plugin/problems/list.h"
+
+void ls_problems_of_archive(struct ls_problems *p, const json_t *job);
+void ls_problems_of_backup(struct ls_problems *p, const json_t *job);
+void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job);
+
+json_t *ls_summary_of_archive(const json_t *job);
+json_t *ls_summary_of_backup(const json_t *job);
+json_t *ls_summary_of_backup_test(const json_t *job);
+
+#endif
