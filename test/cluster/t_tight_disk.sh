@@ -22,8 +22,8 @@ expect "all have the same rows" tables_equal "1 2 3" t.b
 
 say "InnoDB stops flushing on time, and the power fails"
 must sql 3 "SET GLOBAL innodb_flush_log_at_timeout = 2700"
-# These take 2 MB each in the write-set log, and too little in the redo log to have it flushed.
-yes "UPDATE t.b SET n = n + 1;" | head -n 50 | client 1 &
+# These take 2 MB each in the write-set log, and too little in the redo log to have it flushed. They exceed the free space.
+yes "UPDATE t.b SET n = n + 1;" | head -n 120 | client 1 &
 writer=$!
 log_mark 3
 expect "the follower keeps what InnoDB lacks" wait_until 60 log_adds 3 "cannot keep up: the disk"
