@@ -134,6 +134,8 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
 static bool get_missing(struct ls_reader *r, struct ls_config *c)
 {
     uint32_t count = ls_get_u32(r);
+    enum ls_absence last =
+        c->format >= LS_FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
 
     if (c->format < LS_FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
         return false;
@@ -147,8 +149,8 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
         m->no_data = ls_get_u8(r);
         ls_get_str(r, m->name, sizeof(m->name));
         ls_get_str(r, m->addr, sizeof(m->addr));
-        if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > LS_ABSENCE_OUTAGE ||
-            m->no_data > 1 || ls_uuid_is_zero(&m->id)) {
+        if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > last || m->no_data > 1 ||
+            ls_uuid_is_zero(&m->id)) {
             return false;
         }
     }

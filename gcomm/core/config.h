@@ -16,8 +16,9 @@
  * docs/internals/formats.md before you add one. */
 #define LS_RECORD_FORMAT 5
 #define LS_RECORD_FORMAT_LOWEST 2
-#define LS_FORMAT_EARLY_VOTE 4 /* the first with ls_member.early_vote */
-#define LS_FORMAT_EXPECTED 4   /* the first with ls_member.expected and ls_config.missing */
+#define LS_FORMAT_EARLY_VOTE 4   /* the first with ls_member.early_vote */
+#define LS_FORMAT_INCONSISTENT 5 /* the first with LS_ABSENCE_INCONSISTENT */
+#define LS_FORMAT_EXPECTED 4     /* the first with ls_member.expected and ls_config.missing */
 
 #define LS_MAX_MEMBERS 32
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
@@ -96,7 +97,8 @@ enum ls_absence {
     LS_ABSENCE_STOPPED = 1, /* it asked to leave */
     LS_ABSENCE_FAILED = 2,  /* it crashed, or became unreachable */
     LS_ABSENCE_EVICTED = 3,
-    LS_ABSENCE_OUTAGE = 4, /* it has not returned since the cluster was restarted */
+    LS_ABSENCE_OUTAGE = 4,       /* it has not returned since the cluster was restarted */
+    LS_ABSENCE_INCONSISTENT = 5, /* it asked to leave, because its data differ */
 };
 
 /* A node that the cluster expects, and that is no member (rule 40), as it was last. */

@@ -319,7 +319,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         }
         break;
     case LS_EV_LEAVE:
-        core_members_start_leave(c);
+        core_members_start_leave(c, event->u.inconsistent);
         break;
     case LS_EV_MESSAGE:
         on_message(c, event);

@@ -227,6 +227,7 @@ struct ls_event {
         struct ls_core_params params;
         uint8_t weight;    /* WEIGHT */
         uint16_t format;   /* RAISE_FORMAT */
+        bool inconsistent; /* LEAVE: that is why */
         struct ls_uuid id; /* EVICT, FORGET, RETRANSMITTED */
     } u;
 };

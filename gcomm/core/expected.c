@@ -138,7 +138,8 @@ bool ls_expected_forget(struct ls_config *c, const struct ls_uuid *id)
 
 const char *ls_absence_name(enum ls_absence absence)
 {
-    static const char *const names[] = {"", "stopped", "failed", "evicted", "outage"};
+    static const char *const names[] = {"",        "stopped", "failed",
+                                        "evicted", "outage",  "inconsistent"};
 
-    return names[absence <= LS_ABSENCE_OUTAGE ? absence : LS_ABSENCE_NONE];
+    return names[absence <= LS_ABSENCE_INCONSISTENT ? absence : LS_ABSENCE_NONE];
 }

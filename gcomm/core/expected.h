@@ -20,7 +20,7 @@ const struct ls_missing *ls_expected_find(const struct ls_config *c, const struc
 /* False if no missing node has it. */
 bool ls_expected_forget(struct ls_config *c, const struct ls_uuid *id);
 
-/* "stopped", "failed", "evicted" or "outage". */
+/* "stopped", "failed", "evicted", "outage" or "inconsistent". */
 const char *ls_absence_name(enum ls_absence absence);
 
 #endif

@@ -167,7 +167,7 @@ struct peer {
     struct peer_fetch fetch;
 
     /* leader only: its other requests */
-    bool wants_leave;
+    bool wants_leave, leaves_inconsistent;
     int64_t leave_us; /* since when */
     uint64_t leave_incarnation;
     int64_t newcomer_us; /* when it was admitted in no missing node's place; 0: it was not */
@@ -575,6 +575,7 @@ struct ls_core {
     enum ls_data_fate fate;    /* while a WELCOME is handled */
     int64_t leave_us;          /* leaving since then */
     int64_t leave_due_us;
+    bool leaves_inconsistent;
     int64_t asked_us; /* last JOIN or LEAVE sent */
     int64_t change_asked_us;
     uint16_t raise_to; /* leader: the format that was asked for, until raise_until_us */

@@ -131,12 +131,13 @@ void core_members_failed(struct ls_core *c, const char *text)
     end(c, LS_LOGGER_ERROR, text);
 }
 
-void core_members_start_leave(struct ls_core *c)
+void core_members_start_leave(struct ls_core *c, bool inconsistent)
 {
     if (c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
         return;
     }
     core_states_leave(&c->states, LEAVE_ON_ASK);
+    c->leaves_inconsistent = inconsistent;
     c->leave_us = c->now_us;
     c->leave_due_us = c->now_us + LEAVE_LIMIT_US;
     c->asked_us = c->now_us - LEAVE_INTERVAL_US;
@@ -392,6 +393,9 @@ static void send_leave(struct ls_core *c, const struct ls_uuid *to)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_LEAVE);
 
+    if (c->leaves_inconsistent && c->latest.format >= LS_FORMAT_INCONSISTENT) {
+        m->flags |= LS_LEAVE_INCONSISTENT;
+    }
     m->u.leave.id = c->me.id;
     m->u.leave.incarnation = c->me.incarnation;
 }
@@ -646,6 +650,7 @@ void core_members_on_leave(struct ls_core *c, struct peer *p, const struct ls_ms
         p->leave_us = c->now_us;
     }
     p->wants_leave = true;
+    p->leaves_inconsistent = (m->flags & LS_LEAVE_INCONSISTENT) != 0;
     p->leave_incarnation = m->u.leave.incarnation;
     core_reconfigure_propose(c);
 }

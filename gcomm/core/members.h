@@ -16,7 +16,7 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
 void core_members_rebase_voters(struct ls_core *c);
 void core_members_start_join(struct ls_core *c, bool need_state);
 void core_members_send_join(struct ls_core *c);
-void core_members_start_leave(struct ls_core *c);
+void core_members_start_leave(struct ls_core *c, bool inconsistent);
 void core_members_sample_commit(struct ls_core *c); /* leader's tick: for promotions */
 void core_members_tick(struct ls_core *c);          /* join and leave requests, loss of quorum */
 void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m);

@@ -42,6 +42,10 @@ enum ls_join_flag {
     LS_JOIN_LINEAGE = 0x80,      /* `lineage` is set; since version 3 */
 };
 
+enum ls_leave_flag {
+    LS_LEAVE_INCONSISTENT = 1, /* the sender's data differ; only from cluster format 5 on */
+};
+
 enum ls_welcome_flag {
     LS_WELCOME_DIVERGED = 1, /* the joiner has committed entries that the cluster lacks */
     LS_WELCOME_VOTER = 2,    /* no admission: resets a voter's log, so that it can acknowledge */

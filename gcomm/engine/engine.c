@@ -219,7 +219,7 @@ static void take_requests(struct ls_engine *e)
     }
     free(ids);
     if (leave && !e->left) {
-        struct ls_event go = {.type = LS_EV_LEAVE};
+        struct ls_event go = {.type = LS_EV_LEAVE, .u.inconsistent = atomic_load(&e->inconsistent)};
         e->leave_due_us = e->now_us + LEAVE_LIMIT_US;
         engine_step(e, &go);
     }
@@ -661,6 +661,11 @@ void ls_engine_leave(struct ls_engine *e)
     e->leave = true;
     ls_mutex_unlock(&e->mutex);
     engine_wake_loop(e);
+}
+
+void ls_engine_set_inconsistent(struct ls_engine *e)
+{
+    atomic_store(&e->inconsistent, true);
 }
 
 void ls_engine_isolate(struct ls_engine *e, bool on)

@@ -167,6 +167,8 @@ void ls_engine_get_advice(struct ls_engine *e, char out[LS_ADVICE_SIZE]);
 bool ls_engine_is_refused(struct ls_engine *e);
 /* Starts leaving; LS_STREAM_LEFT follows, at the latest after some seconds. */
 void ls_engine_leave(struct ls_engine *e);
+/* Before that: the other nodes are to show this one as inconsistent. */
+void ls_engine_set_inconsistent(struct ls_engine *e);
 /* Reads certificates and key again, for connections from now on. LS_E_INVAL: TLS is not in use, or
  * a file cannot be used; then the old ones stay in force. */
 enum ls_rc ls_engine_reload_tls(struct ls_engine *e, struct ls_error *err);

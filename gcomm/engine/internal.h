@@ -341,6 +341,8 @@ struct ls_engine {
     char *strings[8];
     struct ls_tls *tls; /* NULL: plain connections */
 
+    atomic_bool inconsistent; /* why this node leaves */
+
     struct ls_identity_file *identity_file;
     ls_mutex identity_mutex;
     /* The durable mark (identity.durable_index) promises that the log is on disk up to there. The

@@ -289,10 +289,17 @@ static void put_missing(FILE *f, const struct ls_health_sample *s)
     json_t *missing = ls_missing_nodes(&facts, members);
 
     for (size_t i = 0; i < json_array_size(missing); i++) {
-        json_object_set_new(json_array_get(missing, i), "missing", json_true());
+        json_t *row = json_array_get(missing, i);
+
+        json_object_set_new(row, "missing", json_true());
+        if (strcmp(ls_problems_field(row, "reason"), "inconsistent") == 0) {
+            json_object_set_new(row, "inconsistent", json_true());
+        }
     }
     member_series(f, missing, "lockstep_member_missing", "missing", 1,
                   "1 for each node that the cluster expects, and that is no member.");
+    member_series(f, missing, "lockstep_member_inconsistent", "inconsistent", 1,
+                  "1 for each missing node that has left as inconsistent.");
     json_decref(missing);
     json_decref(members);
 }

@@ -287,12 +287,14 @@ json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows)
 static const struct cause {
     const char *reason;
     enum ls_problem_level level;
-    const char *text;
+    const char *text, *fix;
 } causes[] = {
-    {"stopped", LS_LEVEL_WARNING, "it left cleanly"},
-    {"evicted", LS_LEVEL_WARNING, "it was evicted"},
-    {"outage", LS_LEVEL_WARNING, "it has not returned since the cluster was restarted"},
-    {"failed", LS_LEVEL_ERROR, "it crashed or became unreachable"},
+    {"stopped", LS_LEVEL_WARNING, "it left cleanly", "Start it"},
+    {"evicted", LS_LEVEL_WARNING, "it was evicted", "Start it"},
+    {"outage", LS_LEVEL_WARNING, "it has not returned since the cluster was restarted", "Start it"},
+    {"inconsistent", LS_LEVEL_ERROR, "it left as inconsistent, and its error log says why",
+     "Restart it for an SST"},
+    {"failed", LS_LEVEL_ERROR, "it crashed or became unreachable", "Start it"},
 };
 
 static void add_remembered(struct ls_problems *p, const json_t *row)
@@ -304,7 +306,8 @@ static void add_remembered(struct ls_problems *p, const json_t *row)
     }
     ls_problems_add(p, cause->level, LS_PROBLEM_MISSING, ls_problems_field(row, "name"),
                     "is missing");
-    ls_problems_detail(p, "%s. Start it, or take it out with 'lockstepctl remove'", cause->text);
+    ls_problems_detail(p, "%s. %s, or take it out with 'lockstepctl remove'", cause->text,
+                       cause->fix);
 }
 
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing)

@@ -17,7 +17,7 @@ const HEIGHT = 230;
 const NAME_LENGTH = 16;
 /** By the reason of a missing node. */
 const ABSENCES = new Map([["failed", "Crashed or unreachable"], ["stopped", "Left cleanly"], ["evicted", "Evicted"],
-    ["outage", "Not returned"]]);
+    ["outage", "Not returned"], ["inconsistent", "Left as inconsistent"]]);
 
 /**
  * @param {MemberRow} member

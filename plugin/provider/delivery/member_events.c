@@ -28,6 +28,8 @@ static const char *departure(const struct ls_config *view, const struct ls_membe
         return "was evicted";
     case LS_ABSENCE_OUTAGE:
         return "has not returned";
+    case LS_ABSENCE_INCONSISTENT:
+        return "left as inconsistent";
     default:
         return "left";
     }

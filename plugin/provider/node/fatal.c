@@ -67,6 +67,11 @@ static void leave_different(struct ls_provider *p, const char *text, bool restar
     ls_mutex_lock(&p->lock);
     p->link.ends_for = full ? "the data disk is full" : restarts ? "it needs an SST" : NULL;
     ls_mutex_unlock(&p->lock);
+    struct ls_engine *e = ls_node_use_engine(p);
+    if (e != NULL) {
+        ls_engine_set_inconsistent(e);
+        ls_node_drop_engine(p);
+    }
     leave(p);
 }
 
