@@ -18,7 +18,7 @@ install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
 install(FILES scripts/service/0-lockstep.conf scripts/service/10-lockstep.conf
         DESTINATION lib/systemd/system/mariadb.service.d)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
-              scripts/service/lockstep-backup.service scripts/service/lockstep-backup.timer
+              scripts/service/lockstep-backup.service scripts/service/lockstep-backup.timer scripts/service/lockstep-scrub.service
         DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.
 foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf

@@ -19,11 +19,13 @@
 #include "plugin/ctl/recover/position.h"
 #include "plugin/ctl/recover/recover.h"
 #include "plugin/ctl/recover/reported.h"
+#include "plugin/ctl/repair/repair.h"
 #include "plugin/ctl/restart/drain.h"
 #include "plugin/ctl/restart/remove.h"
 #include "plugin/ctl/restart/set.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
+#include "plugin/ctl/scrub/scrub.h"
 #include "plugin/ctl/setup/init.h"
 #include "plugin/ctl/setup/invite.h"
 #include "plugin/ctl/setup/join.h"
@@ -53,6 +55,8 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_recovery_position_command,
     &ls_ctl_doctor_command,
     &ls_ctl_verify_command,
+    &ls_ctl_scrub_command,
+    &ls_ctl_repair_command,
     &ls_ctl_admin_login_command,
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,

@@ -29,6 +29,10 @@ static const struct row {
      "Time since the archive was last known to have every commit."},
     {"lockstep_scrub_equal_age_seconds", "scrub", "equal", JOB_AGE,
      "Time since the start of the last scrub that found all nodes equal."},
+    {"lockstep_scrub_interval_seconds", "scrub", "interval", JOB_NUMBER,
+     "Time between the starts of two scrubs."},
+    {"lockstep_differences", "differences", "count", JOB_NUMBER,
+     "Tables and other objects that are known to differ between the nodes."},
 };
 
 void ls_job_metrics_put(FILE *out, const struct ls_facts *f)

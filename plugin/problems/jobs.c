@@ -2,6 +2,7 @@
 #include "plugin/problems/jobs.h"
 
 #include "plugin/problems/backup.h"
+#include "plugin/problems/scrub.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,8 +20,8 @@ static const struct kind {
     {"backup", ls_problems_of_backup, ls_summary_of_backup},
     {"backup_test", ls_problems_of_backup_test, ls_summary_of_backup_test},
     {"archive", ls_problems_of_archive, ls_summary_of_archive},
-    {"scrub", NULL, NULL},
-    {"differences", NULL, NULL},
+    {"scrub", ls_problems_of_scrub, ls_scrub_summary},
+    {"differences", ls_problems_of_known_differences, NULL},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

@@ -225,3 +225,34 @@ tests:
             exp_annotations:
               summary: "Undo reaches back less than an hour in cluster bad"
               description: "Remove gcache.size, or give the write-set log more disk."
+  - interval: 1m
+    input_series:
+      - {series: 'lockstep_info{instance="a:9200",cluster="c"}', values: "1x30"}
+      - {series: 'lockstep_differences{instance="a:9200"}', values: "0 0 2x28"}
+      - {series: 'lockstep_member_inconsistent{instance="a:9200",member="b"}', values: "_ _ 1x28"}
+      - {series: 'lockstep_scrub_interval_seconds{instance="a:9200"}', values: "3600x30"}
+      - {series: 'lockstep_scrub_equal_age_seconds{instance="a:9200"}', values: "10800x14 14400x15"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: LockstepNodesDiffer, exp_alerts: []}
+      - eval_time: 3m
+        alertname: LockstepNodesDiffer
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: "The nodes of cluster c have different data"
+              description: "lockstepctl status names what differs, and lockstepctl repair makes it equal."
+      - eval_time: 3m
+        alertname: LockstepNodeInconsistent
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, member: b}
+            exp_annotations:
+              summary: "b has left cluster c as inconsistent"
+              description: "Its error log says why. Restart it, and it gets an SST."
+      - {eval_time: 14m, alertname: LockstepScrubOverdue, exp_alerts: []}
+      - eval_time: 28m
+        alertname: LockstepScrubOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "The nodes of cluster c were last proved equal 4h 0m 0s ago"
+              description: "lockstepctl status says why. If a pass takes that long, raise the scrub's --duty or --interval."

@@ -159,3 +159,29 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }}, or of one of its issuers, expires in {{ printf \"%.0f\" $value }} days"
           description: "After that, other nodes cannot reconnect to it. Replace the files and run FLUSH SSL there."
+      - alert: LockstepNodesDiffer
+        expr: max by (cluster) (lockstep_differences * on (instance) group_left (cluster) lockstep:cluster) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of cluster {{ $labels.cluster }} have different data"
+          description: "lockstepctl status names what differs, and lockstepctl repair makes it equal."
+      - alert: LockstepNodeInconsistent
+        expr: max by (cluster, member) (lockstep_member_inconsistent * on (instance) group_left (cluster) lockstep:cluster)
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.member }} has left cluster {{ $labels.cluster }} as inconsistent"
+          description: "Its error log says why. Restart it, and it gets an SST."
+      - alert: LockstepScrubOverdue
+        expr: max by (cluster) ((lockstep_scrub_equal_age_seconds > 3 * lockstep_scrub_interval_seconds) * on (instance) group_left (cluster) lockstep:cluster)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The nodes of cluster {{ $labels.cluster }} were last proved equal {{ $value | humanizeDuration }} ago"
+          description: "lockstepctl status says why. If a pass takes that long, raise the scrub's --duty or --interval."
+      - alert: LockstepNeverProvedEqual
+        expr: max by (cluster) ((lockstep_cluster_size > 1 unless on (instance) lockstep_scrub_equal_age_seconds) * on (instance) group_left (cluster) lockstep:cluster)
+        for: 3d
+        labels: {severity: info}
+        annotations:
+          summary: "No scrub has proved the nodes of cluster {{ $labels.cluster }} equal"
+          description: "Check that lockstep-scrub.service runs, and see lockstepctl status."

@@ -1,29 +1,30 @@
 # The cases of "Where nodes can diverge" in docs/guarantees.md end as it says: a vote discards the second transaction, or
-# lockstepctl verify finds the difference. The advice beside a case avoids it.
-# shellcheck shell=bash source=test/cluster/lib.sh
-. "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# the scrub reports the difference without anyone asking. The advice beside a case avoids it.
+# shellcheck shell=bash source=test/cluster/scrub.sh
+. "$(dirname "$0")/scrub.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 test_begin
+must with_plugin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL)"
 must session_open gate 2
 run() { client "$1" --default-character-set=utf8mb4 --force t <<<"$2;"; }
-differs() { ctl_exits 1 1 verify "t.$1" && ctl_said "table t.$1: "; }
+# diverges TEXT TABLE: expected of the scrub, which runs once all cases are caused.
+declare -A cases=()
+diverges() { cases[$2]=$1; }
 is_equal() { ctl_exits 0 1 verify "t.$1"; }
 
 must run 1 "CREATE TABLE local (id INT PRIMARY KEY); SET wsrep_on=OFF; INSERT INTO local VALUES (1)"
-expect "a write with wsrep_on=OFF stays on its node" differs local
+diverges "a write with wsrep_on=OFF stays on its node" local
 must run 1 "CREATE TABLE aria (id INT PRIMARY KEY) ENGINE=Aria; INSERT INTO aria VALUES (1)"
-expect "so does one to another storage engine" differs aria
+diverges "so does one to another storage engine" aria
 must run 1 "SET GLOBAL wsrep_mode=REPLICATE_ARIA; CREATE TABLE named LIKE aria; INSERT INTO named VALUES (1)"
 expect "unless wsrep_mode names it" is_equal named
 
 bulk="SET unique_checks=0, foreign_key_checks=0; BEGIN"
 must run 1 "CREATE TABLE committed LIKE local; CREATE TABLE rolled_back LIKE local"
 run 1 "$bulk; INSERT INTO committed VALUES (1); INSERT INTO committed VALUES (2), (2); COMMIT" 2>/dev/null
-expect "an error in a session without checks undoes earlier inserts on its node only" differs committed
+diverges "an error in a session without checks undoes earlier inserts on its node only" committed
 run 1 "$bulk; INSERT INTO rolled_back VALUES (1); INSERT INTO rolled_back VALUES (2), (2); ROLLBACK" 2>/dev/null
 expect "ROLLBACK avoids that" is_equal rolled_back
 
@@ -35,15 +36,15 @@ done
 if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
     expect "a stored column from a TIMESTAMP is equal on MariaDB 10.11" is_equal zone_TIMESTAMP
 else
-    expect "a stored column from a TIMESTAMP follows each node's time zone" differs zone_TIMESTAMP
+    diverges "a stored column from a TIMESTAMP follows each node's time zone" zone_TIMESTAMP
 fi
 expect "one from a DATETIME is equal" is_equal zone_DATETIME
 must run 1 "CREATE TABLE zone_hashed (id INT PRIMARY KEY, ts TIMESTAMP, h INT AS (HOUR(ts) * 60 + MINUTE(ts)) STORED, k TEXT UNIQUE);
     SET time_zone='+09:07'; INSERT INTO zone_hashed (id, ts) VALUES (1, '2024-01-01 01:00')"
-expect "beside a unique TEXT, one from a TIMESTAMP differs on every version" differs zone_hashed
+diverges "beside a unique TEXT, one from a TIMESTAMP differs on every version" zone_hashed
 
 must run 1 "SET old_mode=''; CREATE TABLE wide (c CHAR(1) CHARSET utf8); SET old_mode=DEFAULT; CREATE TABLE usual (c CHAR(1) CHARSET utf8)"
-expect "DDL takes the session's old_mode on its node only" differs wide
+diverges "DDL takes the session's old_mode on its node only" wide
 expect "the server's own value avoids that" is_equal usual
 
 # crossed TABLE: node1 has stored another duplicate first than the other nodes.
@@ -54,7 +55,7 @@ crossed() {
 must session_open early 1
 must crossed keyless
 must run 1 "ALTER IGNORE TABLE keyless ADD UNIQUE (k)"
-expect "ALTER IGNORE keeps another duplicate on each node" differs keyless
+diverges "ALTER IGNORE keeps another duplicate on each node" keyless
 must crossed keyed
 must run 1 "ALTER TABLE keyed ADD PRIMARY KEY (n); ALTER IGNORE TABLE keyed ADD UNIQUE (k)"
 expect "a primary key avoids that" is_equal keyed
@@ -65,8 +66,21 @@ old_versions() {
         INSERT INTO past VALUES (1, 0), (2, 0), (3, 0); UPDATE past SET n = 1; UPDATE past SET n = 2; DELETE HISTORY FROM past" &&
         sql 2 "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.past FOR SYSTEM_TIME ALL WHERE n < 2"
 }
-expect_different "DELETE HISTORY misses partitions with a LIMIT on the other nodes" 0 "$(old_versions "LIMIT 2")"
-expect_same "INTERVAL avoids that" 0 "$(old_versions "INTERVAL 1 HOUR")"
+expect_same "DELETE HISTORY reaches all partitions by INTERVAL" 0 "$(old_versions "INTERVAL 1 HOUR")"
+expect "  so the nodes are equal" is_equal past
+expect_different "it misses partitions with a LIMIT on the other nodes" 0 "$(old_versions "LIMIT 2")"
+diverges "old versions that only some nodes have are a difference" past
+
+must run 1 "CREATE TABLE uneven LIKE local"
+must run 2 "SET wsrep_sync_wait=1; SELECT * FROM uneven; SET wsrep_on=OFF; ALTER TABLE uneven ADD b INT"
+must run 1 "ALTER TABLE uneven ADD b TEXT"
+diverges "an ALTER can fail on one node only" uneven
+is_reported() { ctl_exits 1 1 status && ctl_said "failed on node2 with error 1060"; }
+expect "and status reports it" eventually is_reported
+
+scrub_start 3 --duty=100
+for table in "${!cases[@]}"; do expect "${cases[$table]}" is_known "$table"; done
+must scrub_stop 3
 
 has_sent_more() { [ "$(status 2 wsrep_replicated)" -gt "$1" ]; }
 # race FIRST SECOND TABLE...: node2 orders its statement before it has applied that of node1. It must not commit.
@@ -107,10 +121,3 @@ is_voted_down "INSERT INTO zero VALUES (1, 0e0)" "INSERT INTO zero VALUES (2, -1
 is_voted_down "INSERT INTO german VALUES (1, 'ß')" "INSERT INTO german VALUES (2, 'ss')" t.german
 is_voted_down "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
 conflicts "DELETE FROM parent WHERE a = 2" "INSERT INTO by_key VALUES (1, 2)" t.parent t.by_key
-
-must run 1 "CREATE TABLE uneven LIKE local"
-must run 2 "SET wsrep_sync_wait=1; SELECT * FROM uneven; SET wsrep_on=OFF; ALTER TABLE uneven ADD b INT"
-must run 1 "ALTER TABLE uneven ADD b TEXT"
-expect "an ALTER can fail on one node only" differs uneven
-is_reported() { ctl_exits 1 1 status && ctl_said "failed on node2 with error 1060"; }
-expect "and status reports it" eventually is_reported

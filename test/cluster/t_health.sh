@@ -61,7 +61,8 @@ served = set(re.findall(r"^# TYPE (\w+)", text, re.M))
 used = set(re.findall(r"\blockstep_\w+", " ".join(re.findall(r"expr: (.*)", open(sys.argv[1]).read()) +
     [t["expr"] for p in json.load(open(sys.argv[2]))["panels"] for t in p["targets"]])))
 used = {re.sub(r"_bucket$", "", name) for name in used}
-late = {"lockstep_member_missing", "lockstep_transfer_done", "lockstep_transfer_total", "lockstep_flow_control_asked_seconds_total",
+late = {"lockstep_differences", "lockstep_member_inconsistent", "lockstep_scrub_equal_age_seconds", "lockstep_scrub_interval_seconds",
+        "lockstep_member_missing", "lockstep_transfer_done", "lockstep_transfer_total", "lockstep_flow_control_asked_seconds_total",
         "lockstep_certificate_days"} # with TLS
 late |= {name for name in used if re.match("lockstep_(backup|archive)_", name)} # t_backup_setup.sh has them
 assert used and served

@@ -29,7 +29,7 @@ must post 2 other -1 "{\"text\":\"$long\"}"
 expect "the longest status arrives whole" all_show other "\"$long\""
 expect "a longer one is refused" is_refused post 2 other -1 "{\"text\":\"x$long\"}"
 expect "so is one that is no object" is_refused post 2 other -1 '[1]'
-expect "and an invalid name" is_refused post 2 'Other job' -1 '{}'
+expect "and an invalid name" is_refused post 2 Other -1 '{}'
 must post 2 other -1 ''
 expect "a removal reaches all nodes" all_show other '"removed":true'
 

@@ -83,7 +83,7 @@ if ! wait_until 20 runs; then
     must false
 fi
 
-for unit in garb lockstep-archive lockstep-backup lockstep-health; do
+for unit in garb lockstep-archive lockstep-backup lockstep-health lockstep-scrub; do
     expect_silent "$unit.service is as systemd wants it" \
         inside env "SYSTEMD_UNIT_PATH=$dir/units" "MANPATH=$dir/installed/usr/share/man" systemd-analyze verify --recursive-errors=no $unit.service
 done
@@ -188,6 +188,14 @@ is_shown() { inside_ctl status >"$dir/status"; grep -q "A test restore last" "$d
 expect "status shows the work of both" wait_until 20 is_shown
 expect "it is turned off" inside_ctl backup setup --off --yes
 expect "with its units" is lockstep-archive ActiveState inactive
+
+say "  the scrub"
+echo "SCRUB_OPTIONS='--user=app --socket=$(node_dir 1)/sock --duty=50'" | inside sh -c "cat >/etc/default/lockstep-scrub"
+expect "it starts" inside systemctl enable --now lockstep-scrub
+is_proved() { [[ $(status 2 lockstep_job_scrub) = *'"result":"equal"'* ]]; }
+expect "and proves the nodes equal" wait_until 60 is_proved
+expect "it is stopped" inside systemctl disable --now lockstep-scrub
+expect_same "in good order" "inactive success" "$(shows lockstep-scrub ActiveState) $(shows lockstep-scrub Result)"
 
 if [ -n "$(sanitizer_preload)" ]; then # the server's unit knows nothing of what a sanitizer needs
     exit

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #define ENUM_LIST_MAX 1000 /* longer lists cost more than the scan that they save */
+/* The end of a current version; from MariaDB 11.5 on it is in 2106. */
+#define CURRENT_END "'2038-01-19 03:14:07.999999'"
 
 static bool type_is(const struct ls_ctl_column *c, const char *types)
 {
@@ -44,6 +46,8 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
         n,
         "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLUMN_TYPE, IS_GENERATED, "
         "DATA_TYPE = 'char' AND COLLATION_NAME REGEXP '_nopad_|_0900_' AS by_bytes, "
+        "GENERATION_EXPRESSION = 'ROW START' AS starts_period, "
+        "GENERATION_EXPRESSION = 'ROW END' AS ends_period, "
         "EXTRA LIKE 'VIRTUAL%%' OR GENERATION_EXPRESSION IN ('ROW START', 'ROW END') AS unstored "
         "FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' "
         "ORDER BY ORDINAL_POSITION",
@@ -62,6 +66,8 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
         c->charset = copy_of(row, "CHARACTER_SET_NAME");
         c->generated = field_is(row, "IS_GENERATED", "ALWAYS");
         c->stored = !field_is(row, "unstored", "1");
+        c->starts_period = field_is(row, "starts_period", "1");
+        c->ends_period = field_is(row, "ends_period", "1");
         c->by_bytes = field_is(row, "by_bytes", "1");
         if (type_is(c, " enum ")) {
             c->enum_values = 1;
@@ -172,6 +178,24 @@ struct ls_ctl_layout ls_ctl_layout_fine(const struct ls_ctl_layout *t)
     return fine;
 }
 
+void ls_ctl_layout_add_history(struct ls_ctl_layout *t, bool periods)
+{
+    const char *start = "row_start"; /* the implicit ones, which information_schema does not list */
+
+    t->row_end = "row_end";
+    for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        start = c->starts_period ? c->name : start;
+        if (c->ends_period) {
+            t->row_end = type_is(c, " timestamp ") ? c->name : NULL;
+        }
+    }
+    t->row_start = periods && t->row_end != NULL ? start : NULL;
+    if (t->fine_count > 0 && t->columns[t->key[t->fine_count - 1]].ends_period) {
+        t->fine_count--;
+        t->key_count = t->key_count < t->fine_count ? t->key_count : t->fine_count;
+    }
+}
+
 /* ---- bounds ---- */
 
 /* Adds a key column as bounds compare and sort it. */
@@ -218,7 +242,15 @@ static void select_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column
     }
 }
 
-static void take_bound(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b)
+void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
+{
+    for (size_t i = 0; i < t->key_count; i++) {
+        ls_ctl_buf_add(sql, "%s", i > 0 ? ", " : "");
+        select_key_column(sql, &t->columns[t->key[i]]);
+    }
+}
+
+void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b)
 {
     struct ls_ctl_buf text = {0};
     bool several = t->key_count > 1;
@@ -245,10 +277,8 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     if (t->key_count == 0) {
         return true;
     }
-    for (size_t i = 0; i < t->key_count; i++) {
-        ls_ctl_buf_add(&sql, "%s", i == 0 ? "SELECT " : ", ");
-        select_key_column(&sql, &t->columns[t->key[i]]);
-    }
+    ls_ctl_buf_add(&sql, "SELECT ");
+    ls_ctl_key_select(&sql, t);
     ls_ctl_buf_add(&sql, " FROM ");
     ls_ctl_chunk_from(&sql, t);
     ls_ctl_buf_add(&sql, " WHERE ");
@@ -265,7 +295,7 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     }
     MYSQL_ROW row = mysql_fetch_row(result);
     if (row != NULL) {
-        take_bound(t, row, end);
+        ls_ctl_bound_take(t, row, end);
     }
     mysql_free_result(result);
     return true;
@@ -309,7 +339,8 @@ void ls_ctl_bound_free(struct ls_ctl_bound *b)
 
 void ls_ctl_chunk_from(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 {
-    ls_ctl_buf_sql(sql, "`%s`.`%s`", t->db, t->name);
+    ls_ctl_buf_sql(sql, "`%s`.`%s`%s", t->db, t->name,
+                   t->row_end != NULL ? " FOR SYSTEM_TIME ALL" : "");
     if (t->index != NULL) {
         ls_ctl_buf_sql(sql, " FORCE INDEX (`%s`)", t->index);
     }
@@ -373,6 +404,17 @@ void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     }
 }
 
+void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
+                      const struct ls_ctl_bound *key)
+{
+    for (size_t i = 0; i < key->count; i++) {
+        ls_ctl_buf_add(sql, "%s", i > 0 ? " AND " : "");
+        add_key_column(sql, &t->columns[t->key[i]]);
+        ls_ctl_buf_sql(sql, " = %s", key->literals[i]);
+    }
+    ls_ctl_buf_add(sql, "%s", key->count == 0 ? "TRUE" : "");
+}
+
 /* ---- checksums ---- */
 
 void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
@@ -390,10 +432,30 @@ void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
         before = "MD5(CAST(";
         behind = " AS BINARY))";
     }
-    if (type_is(c, " enum set ")) { /* the number 0 reads like a member that is empty */
+    if (c->compared != NULL) {
+        ls_ctl_buf_sql(sql, "QUOTE(MD5(%s))", c->compared);
+    } else if (type_is(c, " enum set ")) { /* the number 0 reads like a member that is empty */
         ls_ctl_buf_sql(sql, "QUOTE(CONCAT(`%s` + 0, ' ', CAST(`%s` AS BINARY)))", c->name, c->name);
     } else {
         ls_ctl_buf_sql(sql, "QUOTE(CAST(%s`%s`%s AS BINARY))", before, c->name, behind);
+    }
+}
+
+void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
+{
+    size_t start = sql->size;
+
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (t->columns[i].stored) {
+            ls_ctl_buf_add(sql, "%s", sql->size > start ? ", " : "");
+            ls_ctl_column_image(sql, &t->columns[i]);
+        }
+    }
+    if (t->row_start != NULL) {
+        ls_ctl_buf_sql(sql, "%s`%s`, IF(`%s` >= " CURRENT_END ", '', `%s`)",
+                       sql->size > start ? ", " : "", t->row_start, t->row_end, t->row_end);
+    } else if (t->row_end != NULL) {
+        ls_ctl_buf_sql(sql, "%s`%s` >= " CURRENT_END, sql->size > start ? ", " : "", t->row_end);
     }
 }
 
@@ -412,12 +474,7 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     struct ls_ctl_buf images = {0};
     struct ls_ctl_buf sql = {0};
 
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (t->columns[i].stored) {
-            ls_ctl_buf_add(&images, "%s", images.size > 0 ? ", " : "");
-            ls_ctl_column_image(&images, &t->columns[i]);
-        }
-    }
+    ls_ctl_row_images(&images, t);
     ls_ctl_buf_add(&sql, "SELECT SQL_NO_CACHE ");
     ls_ctl_sum_select(&sql, ls_ctl_buf_text(&images));
     ls_ctl_buf_add(&sql, " FROM ");

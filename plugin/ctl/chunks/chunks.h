@@ -17,7 +17,9 @@ struct ls_ctl_column {
     char *type;    /* DATA_TYPE of information_schema: "int", "varchar" */
     char *charset; /* "" unless the column holds text */
     bool generated;
-    bool stored; /* false for a VIRTUAL column, and for ROW START and ROW END */
+    bool stored;                     /* false for a VIRTUAL column, and for ROW START and ROW END */
+    bool starts_period, ends_period; /* ROW START, ROW END */
+    const char *compared; /* SQL that is checksummed in its place; may be NULL. Not freed */
     /* A CHAR with a NO PAD collation. Its index compares values with their padding and a condition
      * without, so a range of the index can lose rows. Bounds compare its bytes, without an index.
      */
@@ -40,6 +42,9 @@ struct ls_ctl_layout {
     /* The same two if `by_bytes` columns count too. See ls_ctl_layout_fine(). */
     size_t fine_count;
     bool fine_unique;
+
+    /* See ls_ctl_layout_add_history(): the names of the period's columns, or NULL. */
+    const char *row_start, *row_end;
 };
 
 /* A value of the key. {0} is no bound: the start or the end of the table. */
@@ -60,11 +65,19 @@ void ls_ctl_layout_free(struct ls_ctl_layout *t);
  * for each query. Bounds of both can be mixed. It is valid as long as `t`, and is not freed. */
 struct ls_ctl_layout ls_ctl_layout_fine(const struct ls_ctl_layout *t);
 
+/* For a system-versioned table: ranges then have its old versions too, so a key can have several
+ * rows. Without `periods`, a checksum covers only whether a version is current. It does nothing if
+ * the period is in transaction ids, which are each node's own. */
+void ls_ctl_layout_add_history(struct ls_ctl_layout *t, bool periods);
+
 /* Finds the key of the row number `rows` (from 1) of the range (after, through]. If the range has
  * fewer rows, *end is no bound. The chunks (none, a], (a, b], ..., (z, none) cover every key. */
 bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       int64_t rows, struct ls_ctl_bound *end);
+/* Adds two expressions for each key column to a select list, and makes a bound of their values. */
+void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
+void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b);
 struct ls_ctl_bound ls_ctl_bound_copy(const struct ls_ctl_bound *b);
 bool ls_ctl_bound_same(const struct ls_ctl_bound *a, const struct ls_ctl_bound *b);
 void ls_ctl_bound_free(struct ls_ctl_bound *b); /* it is no bound afterwards */
@@ -76,9 +89,15 @@ void ls_ctl_chunk_from(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
 void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                         const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
 
+/* Adds the condition for the rows with this key; "TRUE" for no bound. */
+void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
+                      const struct ls_ctl_bound *key);
+
 /* Adds a binary string expression that differs whenever the column's value does: in case, trailing
  * blanks, the last bit of a float, or NULL. It is never NULL, and short for a BLOB. */
 void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c);
+/* Adds the images of all stored columns, separated by commas. */
+void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
 /* Adds the two aggregates of a checksum, for a select list, over images separated by commas. */
 void ls_ctl_sum_select(struct ls_ctl_buf *sql, const char *images);
 

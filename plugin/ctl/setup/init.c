@@ -117,6 +117,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     ls_ctl_say(LS_CTL_GOOD, "Cluster %s is running, with %s as its first node.", m->cluster,
                m->name);
     ls_setup_server_show_page(n, m);
+    ls_setup_start_scrub();
     ls_ctl_say(LS_CTL_PLAIN, "To add a node, run 'lockstepctl invite' here.");
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;

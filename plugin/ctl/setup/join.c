@@ -157,6 +157,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     ls_ctl_say(LS_CTL_GOOD, "%s has joined cluster %s, which has %s members.", m->name, m->cluster,
                ls_ctl_status(n, "wsrep_cluster_size"));
     ls_setup_server_show_page(n, m);
+    ls_setup_start_scrub();
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;
 }

@@ -255,3 +255,19 @@ enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
     free(s.log);
     return rc;
 }
+
+/* ---- the scrub ---- */
+
+void ls_setup_start_scrub(void)
+{
+    struct ls_error err;
+
+    if (!uses_systemd()) {
+        ls_ctl_say(LS_CTL_PLAIN, "Keep 'lockstepctl scrub' running here, so that the cluster "
+                                 "notices a difference between its nodes.");
+    } else if (ls_setup_systemctl("enable --now", "lockstep-scrub", NULL, &err) != LS_OK) {
+        ls_ctl_warn("Cannot start the scrub, so a difference between the nodes may go unnoticed: "
+                    "%s. Run 'systemctl enable --now lockstep-scrub'",
+                    err.text);
+    }
+}

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define SHORTEST_INTERVAL_US 100000
+#define FORMAT_WITH_SCRUB 5 /* every node of such a cluster can show one */
 
 static bool watch;
 static int64_t interval_us = 1000000;
@@ -212,6 +213,11 @@ static void print_overview(const json_t *o)
     }
     print_undo_window(json_object_get(o, "nodes"));
     print_jobs(json_object_get(o, "jobs"));
+    if (ls_ctl_json_number(o, "format", 0) >= FORMAT_WITH_SCRUB &&
+        ls_ctl_json_number(o, "size", 0) > 1 &&
+        json_object_get(json_object_get(o, "jobs"), "scrub") == NULL) {
+        ls_ctl_say(LS_CTL_DIM, "No scrub has compared the nodes: see 'lockstepctl scrub --help'.");
+    }
 }
 
 static bool show(const struct ls_ctl_cluster *c)

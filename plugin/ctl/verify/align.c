@@ -68,8 +68,8 @@ struct barrier {
     struct ls_ctl_node *sender; /* a third connection to the origin */
     unsigned long sender_id;
     atomic_bool sent; /* the statement has ended */
-    int64_t deadline_us;
     ls_verify_step *step;
+    bool (*then)(void *ctx); /* may be NULL */
     void *ctx;
 };
 
@@ -107,9 +107,9 @@ static void *send_statement(void *arg)
 }
 
 /* Limits the reader's next query to the rest of the pause. False: that is over. */
-static bool in_time(const struct barrier *b, struct ls_ctl_node *reader)
+static bool in_time(const struct ls_verify *v, struct ls_ctl_node *reader)
 {
-    reader->timeout_us = b->deadline_us - ls_clock_us();
+    reader->timeout_us = v->pause_ends_us - ls_clock_us();
     if (reader->timeout_us > 0 && !ls_ctl_interrupted()) {
         return true;
     }
@@ -122,13 +122,13 @@ static bool find_seqno(struct barrier *b)
 {
     struct ls_ctl_node *n = b->origin->reader;
 
-    while (!atomic_load(&b->sent) && in_time(b, n)) {
+    while (!atomic_load(&b->sent) && in_time(b->v, n)) {
         char *state = ls_ctl_value(
             n, "SELECT STATE FROM information_schema.PROCESSLIST WHERE ID = %lu", b->sender_id);
         bool waits = state != NULL && strcmp(state, "Waiting for table metadata lock") == 0;
         free(state);
         if (waits) {
-            return (in_time(b, n) && read_seqno(n, &b->v->seqno)) ||
+            return (in_time(b->v, n) && read_seqno(n, &b->v->seqno)) ||
                    ls_verify_failed(b->v, b->origin, n);
         }
         if (n->error_number != 0) {
@@ -145,7 +145,7 @@ static bool step_at_barrier(struct ls_verify_peer *p, void *ctx)
     const struct barrier *b = ctx;
 
     for (;;) {
-        if (!in_time(b, p->reader) || !read_seqno(p->reader, &p->seqno)) {
+        if (!in_time(b->v, p->reader) || !read_seqno(p->reader, &p->seqno)) {
             return false;
         }
         if (p->seqno >= b->v->seqno) {
@@ -153,8 +153,21 @@ static bool step_at_barrier(struct ls_verify_peer *p, void *ctx)
         }
         ls_thread_sleep(POLL_US);
     }
-    return in_time(b, p->reader) && b->step(p, b->ctx) && in_time(b, p->reader) &&
+    return in_time(b->v, p->reader) && b->step(p, b->ctx) && in_time(b->v, p->reader) &&
            read_seqno(p->reader, &p->seqno);
+}
+
+bool ls_verify_is_paused(const struct ls_verify *v, struct ls_verify_peer *p)
+{
+    if (!in_time(v, p->reader) || !read_seqno(p->reader, &p->seqno)) {
+        return false;
+    }
+    if (p->seqno != v->seqno) {
+        p->reader->error_number = CR_SERVER_LOST;
+        snprintf(p->reader->error, sizeof(p->reader->error), "it went past the barrier");
+        return false;
+    }
+    return in_time(v, p->reader);
 }
 
 static bool open_sender(struct barrier *b)
@@ -186,11 +199,14 @@ static enum ls_verify_alignment hold(struct barrier *b)
     int64_t start_us = ls_clock_us();
     ls_thread thread;
 
-    b->deadline_us = start_us + v->max_pause_us;
+    v->pause_ends_us = start_us + v->max_pause_us;
     bool started = ls_thread_start(&thread, "barrier", send_statement, b);
     bool stepped = started && find_seqno(b) && ls_verify_each(v, step_at_barrier, b);
+    if (stepped && b->then != NULL && all_at(v, v->seqno) && !atomic_load(&b->sent)) {
+        stepped = b->then(b->ctx);
+    }
     bool passed = atomic_load(&b->sent);
-    bool late = ls_clock_us() >= b->deadline_us;
+    bool late = ls_clock_us() >= v->pause_ends_us;
     struct ls_verify failure = *v;
 
     bool released = ls_verify_each(v, unlock_name, NULL);
@@ -222,9 +238,10 @@ static enum ls_verify_alignment hold(struct barrier *b)
     return LS_VERIFY_BUSY;
 }
 
-static enum ls_verify_alignment try_barrier(struct ls_verify *v, ls_verify_step *step, void *ctx)
+enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *step,
+                                          bool (*then)(void *ctx), void *ctx)
 {
-    struct barrier b = {.v = v, .step = step, .ctx = ctx};
+    struct barrier b = {.v = v, .step = step, .then = then, .ctx = ctx};
     enum ls_verify_alignment result = LS_VERIFY_BUSY;
 
     snprintf(b.table, sizeof(b.table), "verify_barrier_%016llx",
@@ -252,7 +269,7 @@ enum ls_verify_alignment ls_verify_aligned(struct ls_verify *v, ls_verify_step *
         result = try_quiet(v, step, ctx);
     }
     for (int i = 1; result == LS_VERIFY_BUSY && may_pause && v->no_barrier[0] == '\0'; i++) {
-        result = try_barrier(v, step, ctx);
+        result = ls_verify_paused(v, step, NULL, ctx);
         if (result != LS_VERIFY_BUSY) {
             break;
         }

@@ -23,4 +23,12 @@ enum ls_verify_alignment {
 enum ls_verify_alignment ls_verify_aligned(struct ls_verify *v, ls_verify_step *step, void *ctx,
                                            bool may_pause);
 
+/* One attempt at a barrier, also on a quiet cluster. After the step has run on all nodes at
+ * v->seqno, `then` runs on this thread while commits are still paused. */
+enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *step,
+                                          bool (*then)(void *ctx), void *ctx);
+/* For a step of `then`: the node is still at v->seqno, and the pause has time left. Limits the
+ * reader's next query to that time. */
+bool ls_verify_is_paused(const struct ls_verify *v, struct ls_verify_peer *p);
+
 #endif

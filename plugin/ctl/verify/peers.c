@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
 #include <errmsg.h>
@@ -12,6 +13,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define SHORTEST_REST_US 20000
 
 static void report_left_out(struct ls_verify *v, const struct ls_ctl_node *n, const char *label,
                             const char *reason)
@@ -64,6 +67,7 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
                      "sql_big_selects = 1, completion_type = 0, wait_timeout = 86400, "
                      "max_statement_time = %.3f",
                      (double)v->timeout_us / 1e6) ||
+        (v->session != NULL && !ls_ctl_exec(p->reader, "%s", v->session)) ||
         !ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 1, wait_timeout = 86400")) {
         return false;
     }
@@ -87,7 +91,40 @@ bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
 
 bool ls_verify_goes_on(const struct ls_verify *v)
 {
-    return v->count >= (v->alone ? 1U : 2U) && !ls_ctl_interrupted();
+    return v->count >= (v->alone ? 1U : 2U) && v->count >= v->needed && !v->stopped &&
+           !ls_ctl_interrupted();
+}
+
+size_t ls_verify_cluster_size(const struct ls_verify *v)
+{
+    json_t *members = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
+    json_t *missing = ls_ctl_missing(&v->cluster);
+    size_t size = 0, named = v->count + json_array_size(v->left_out);
+
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        size += !ls_ctl_member_is_arbitrator(json_array_get(members, i));
+    }
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        size += !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
+    }
+    json_decref(members);
+    json_decref(missing);
+    return size > named ? size : named;
+}
+
+int64_t ls_verify_rest_due(const struct ls_verify *v)
+{
+    return v->duty > 0 ? (ls_clock_us() - v->rested_us) * (100 - v->duty) / v->duty : 0;
+}
+
+void ls_verify_rest(struct ls_verify *v)
+{
+    int64_t due_us = ls_verify_rest_due(v);
+
+    if (due_us >= SHORTEST_REST_US) {
+        ls_ctl_sleep(due_us);
+        v->rested_us = ls_clock_us();
+    }
 }
 
 struct job {
@@ -148,6 +185,7 @@ bool ls_verify_recover(struct ls_verify *v)
 {
     char error[sizeof(v->error)];
     unsigned error_number = v->error_number;
+    int64_t start_us = ls_clock_us();
     size_t kept = 0;
 
     if (ls_ctl_interrupted()) {
@@ -169,6 +207,7 @@ bool ls_verify_recover(struct ls_verify *v)
     }
     memcpy(v->error, error, sizeof(error));
     v->error_number = error_number;
+    v->rested_us += ls_clock_us() - start_us; /* waiting for a node is no work */
     return ls_verify_goes_on(v);
 }
 
@@ -281,6 +320,7 @@ void ls_verify_open(struct ls_verify *v)
         };
     }
     ls_verify_recover(v);
+    v->rested_us = ls_clock_us();
 }
 
 void ls_verify_close(struct ls_verify *v)

@@ -18,9 +18,37 @@ struct ls_verify_peer {
     json_t *found;
 };
 
+struct ls_verify;
+
+/* How the scrub and `repair` steer a comparison. Each function may be NULL. */
+struct ls_verify_guide {
+    void *ctx;
+    /* Whether to compare this object, which has "kind", "db" and "name". A table also has
+     * "created", the latest time at which a node has written its definition. */
+    bool (*wants)(void *ctx, const json_t *object);
+    /* May set the key after which the table's rows are compared. */
+    void (*resume)(void *ctx, const struct ls_ctl_layout *t, struct ls_ctl_bound *after);
+    /* After each chunk but the last. The table is equal up to `key`, unless that is NULL. */
+    void (*chunk_done)(void *ctx, const struct ls_ctl_layout *t, const struct ls_ctl_bound *key);
+    /* After the table at this place, whatever was found. */
+    void (*table_done)(void *ctx, size_t place);
+    /* Gets each chunk that differs, within the snapshots if the storage engine has them. It fails
+     * as a step does, and may get a chunk again. A table then has one finding, which is not
+     * printed. */
+    bool (*examine)(void *ctx, const json_t *table, const struct ls_ctl_layout *t,
+                    const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
+};
+
 struct ls_verify {
     int64_t chunk_rows, max_pause_us, timeout_us;
-    bool alone; /* only the first node takes part, to be compared with a backup */
+    bool alone;    /* only the first node takes part, to be compared with a backup */
+    bool accounts; /* without targets, the tables of accounts are compared too */
+    int64_t duty;  /* percent of the time that is spent reading; 0: all, with progress lines */
+    const char *session; /* a further statement for each reader's session; may be NULL */
+    struct ls_verify_guide guide;
+    size_t needed; /* with fewer peers the comparison ends; 0: two are enough */
+    bool stopped;  /* the guide has ended it */
+    int64_t rested_us;
 
     struct ls_ctl_cluster cluster;
     struct ls_verify_peer *peers; /* those that still take part */
@@ -31,13 +59,14 @@ struct ls_verify {
     unsigned error_number;
 
     /* See align.h. */
-    int64_t seqno;
+    int64_t seqno, pause_ends_us;
     char no_barrier[1400]; /* why no barrier is tried any more; "" while they work */
     int64_t pauses, longest_pause_us;
 
     /* For the report. */
     json_t *differences, *not_compared, *left_out;
     int64_t tables, rows, rows_expected;
+    size_t recorded; /* of the differences; see known.h */
 };
 
 /* Connects to the cluster. Nodes that cannot take part are reported and left out. */
@@ -45,6 +74,13 @@ void ls_verify_open(struct ls_verify *v);
 void ls_verify_close(struct ls_verify *v);
 /* Enough nodes are left to compare, and the user has not interrupted. */
 bool ls_verify_goes_on(const struct ls_verify *v);
+
+/* The data nodes that the cluster has or expects, whether or not they take part. */
+size_t ls_verify_cluster_size(const struct ls_verify *v);
+
+/* How long the work since the last rest obliges to rest, by v->duty; and that rest. */
+int64_t ls_verify_rest_due(const struct ls_verify *v);
+void ls_verify_rest(struct ls_verify *v);
 
 /* Runs the step for every peer, each on a thread of its own. False: it failed on some; see
  * v->error, and call ls_verify_recover() before the next step. */

@@ -157,6 +157,26 @@ static void say_rows_heading(const struct ls_verify *v, const struct ls_verify_r
     ls_ctl_say(LS_CTL_BAD, " at seqno %lld", (long long)v->seqno);
 }
 
+static void say_rows(const struct ls_verify *v, const struct ls_verify_range *r,
+                     const json_t *values)
+{
+    const struct ls_verify_object o = {"table", r->table->db, r->table->name};
+
+    put_object(LS_CTL_BAD, &o);
+    say_rows_heading(v, r);
+    for (size_t i = 0; i < v->count; i++) {
+        if (!put_group(v, values, i)) {
+            continue;
+        }
+        if (r->sums[i].rows == 0) {
+            ls_ctl_say(LS_CTL_PLAIN, ": no row");
+        } else {
+            ls_ctl_say(LS_CTL_PLAIN, ": %lld row%s, checksum %s", (long long)r->sums[i].rows,
+                       plural(r->sums[i].rows), r->sums[i].hash);
+        }
+    }
+}
+
 void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
 {
     const struct ls_verify_object o = {"table", r->table->db, r->table->name};
@@ -174,18 +194,8 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
         json_array_append_new(nodes, node);
         json_array_append_new(values, value);
     }
-    put_object(LS_CTL_BAD, &o);
-    say_rows_heading(v, r);
-    for (size_t i = 0; i < v->count; i++) {
-        if (!put_group(v, values, i)) {
-            continue;
-        }
-        if (r->sums[i].rows == 0) {
-            ls_ctl_say(LS_CTL_PLAIN, ": no row");
-        } else {
-            ls_ctl_say(LS_CTL_PLAIN, ": %lld row%s, checksum %s", (long long)r->sums[i].rows,
-                       plural(r->sums[i].rows), r->sums[i].hash);
-        }
+    if (!r->silent) {
+        say_rows(v, r, values);
     }
     json_decref(values);
 

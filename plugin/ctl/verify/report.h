@@ -22,6 +22,7 @@ struct ls_verify_range {
     const struct ls_ctl_bound *key; /* of the only row in the range; otherwise NULL */
     json_t *columns;                /* names of those that differ in that row; may be NULL */
     const struct ls_ctl_sum *sums;  /* one for each peer */
+    bool silent;                    /* it is not printed */
 };
 void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r);
 

@@ -4,6 +4,7 @@
  * a minute and not one a chunk. */
 #include "plugin/ctl/verify/rows.h"
 
+#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/verify/align.h"
 #include "plugin/ctl/verify/report.h"
@@ -14,11 +15,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SNAPSHOT_US 60000000 /* an open snapshot keeps InnoDB from purging */
+#define SNAPSHOT_US 60000000           /* an open snapshot keeps InnoDB from purging */
+#define THROTTLED_SNAPSHOT_US 10000000 /* as in the scrub, which runs unattended */
 #define SNAPSHOT_TABLES 32
 #define NARROWED_MAX 10 /* single rows that are named for a table; then come whole ranges */
 #define RANGES_MAX 50   /* findings after which a table is abandoned */
 #define REREADS 5
+#define THROTTLED_REREADS 2 /* before a pause */
 #define TRIES 10
 
 struct walk {
@@ -29,6 +32,7 @@ struct walk {
     struct ls_ctl_layout layout;
     bool has_snapshots; /* its storage engine */
     size_t findings;
+    bool examined; /* the guide has got one of its ranges */
     int64_t busy_chunks;
     char *first_busy;
 
@@ -95,6 +99,15 @@ static bool close_snapshots(struct walk *w)
 {
     w->snapshot_end = 0;
     return ls_verify_each(w->v, run_statement, "ROLLBACK");
+}
+
+/* Closes the snapshots if they are of no use for this table, or too old at that time. */
+static bool expire_snapshots(struct walk *w, int64_t at_us)
+{
+    int64_t limit_us = w->v->duty > 0 ? THROTTLED_SNAPSHOT_US : SNAPSHOT_US;
+
+    return w->snapshot_end == 0 ||
+           (w->place < w->snapshot_end && at_us - w->snapshot_us <= limit_us) || close_snapshots(w);
 }
 
 static bool is_innodb(const json_t *table)
@@ -176,8 +189,8 @@ static void report(struct walk *w, const struct range *r, const struct ls_ctl_su
                    const struct ls_ctl_bound *key, json_t *columns)
 {
     w->findings++;
-    ls_verify_report_rows(
-        w->v, &(struct ls_verify_range){r->layout, r->after, r->through, key, columns, sums});
+    ls_verify_report_rows(w->v, &(struct ls_verify_range){r->layout, r->after, r->through, key,
+                                                          columns, sums, false});
 }
 
 static bool key_of_row(struct walk *w, size_t peer, const struct range *r, int64_t row,
@@ -269,26 +282,49 @@ static bool reread(struct walk *w, struct range *r)
     return true;
 }
 
+static bool take_difference(struct walk *w, const struct range *r)
+{
+    const struct ls_verify_guide *guide = &w->v->guide;
+    struct ls_ctl_layout fine = ls_ctl_layout_fine(r->layout);
+
+    if (guide->examine == NULL && w->has_snapshots) {
+        return narrow(w, &(struct range){&fine, r->after, r->through}, INT64_MAX);
+    }
+    struct ls_ctl_sum *sums = copy_sums(w->v);
+    if (guide->examine == NULL) {
+        report(w, r, sums, NULL, NULL);
+    } else if (!w->examined) {
+        w->examined = true;
+        ls_verify_report_rows(w->v, &(struct ls_verify_range){r->layout, r->after, r->through, NULL,
+                                                              NULL, sums, true});
+    }
+    free(sums);
+    return guide->examine == NULL || guide->examine(guide->ctx, json_array_get(w->tables, w->place),
+                                                    r->layout, r->after, r->through);
+}
+
 static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
 {
     struct ls_verify *v = w->v;
     int64_t start_us = ls_clock_us();
 
-    if (w->snapshot_end > 0 &&
-        (w->place >= w->snapshot_end || start_us - w->snapshot_us > SNAPSHOT_US) &&
-        !close_snapshots(w)) {
+    if (!expire_snapshots(w, start_us) || !ls_verify_each(v, read_sum, r)) {
         return false;
     }
-    if (!ls_verify_each(v, read_sum, r)) {
-        return false;
+    int64_t took_us = ls_clock_us() - start_us;
+    for (int i = 0; i < THROTTLED_REREADS && v->duty > 0 && !sums_agree(v) &&
+                    w->snapshot_end == 0 && took_us < v->max_pause_us;
+         i++) {
+        if (!ls_verify_each(v, ls_verify_catch_up, NULL) || !ls_verify_each(v, read_sum, r)) {
+            return false;
+        }
     }
     if (!sums_agree(v) && w->snapshot_end == 0) {
         /* Without snapshots, the chunk itself must be read within the pause. After a failure, only
          * this table is locked: DDL on a later one may have been the cause. */
         enum ls_verify_alignment result =
-            w->has_snapshots
-                ? open_snapshots(w, first_try ? SNAPSHOT_TABLES : 1)
-                : ls_verify_aligned(v, read_sum, r, ls_clock_us() - start_us < v->max_pause_us / 2);
+            w->has_snapshots ? open_snapshots(w, first_try ? SNAPSHOT_TABLES : 1)
+                             : ls_verify_aligned(v, read_sum, r, took_us < v->max_pause_us / 2);
         if (result == LS_VERIFY_BUSY) {
             return reread(w, r);
         }
@@ -301,19 +337,18 @@ static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
         return false;
     }
     int64_t rows = v->peers[0].sum.rows;
-    if (!sums_agree(v) && !w->has_snapshots) {
-        struct ls_ctl_sum *sums = copy_sums(v);
-        report(w, r, sums, NULL, NULL);
-        free(sums);
-    } else if (!sums_agree(v)) {
-        struct ls_ctl_layout fine = ls_ctl_layout_fine(r->layout);
-        if (!narrow(w, &(struct range){&fine, r->after, r->through}, INT64_MAX)) {
-            return false;
-        }
+    if (!sums_agree(v) && !take_difference(w, r)) {
+        return false;
     }
     v->rows += rows;
     return true;
 }
+
+/* An account without the version of the server that wrote it, and without a hash of its password
+ * that each node salts for itself. */
+#define ACCOUNT_COMPARED                                                                           \
+    "JSON_REMOVE(Priv, '$.version_id', '$.password_last_changed', IF(JSON_VALUE(Priv, "            \
+    "'$.plugin') IN ('parsec', 'caching_sha2_password'), '$.authentication_string', '$.none'))"
 
 /* The server fills in who made a grant, and when, on each node for itself. */
 static void leave_out_local_columns(struct ls_ctl_layout *t)
@@ -326,8 +361,46 @@ static void leave_out_local_columns(struct ls_ctl_layout *t)
         struct ls_ctl_column *c = &t->columns[i];
         if (strcmp(c->name, "Grantor") == 0 || strcmp(c->name, "Timestamp") == 0) {
             c->stored = false;
+        } else if (strcmp(t->name, "global_priv") == 0 && strcmp(c->name, "Priv") == 0) {
+            c->compared = ACCOUNT_COMPARED;
         }
     }
+}
+
+bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_layout *t)
+{
+    bool read =
+        ls_ctl_layout_read(n, ls_ctl_json_get(table, "db"), ls_ctl_json_get(table, "name"), t);
+
+    leave_out_local_columns(t);
+    if (!read || strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") != 0) {
+        return read;
+    }
+    /* Each node runs a cascade for itself, and dates the versions that it makes. */
+    json_t *cascades = ls_ctl_rows(n,
+                                   "SELECT 1 FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
+                                   "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s' AND "
+                                   "CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET'",
+                                   t->db, t->name);
+    ls_ctl_layout_add_history(t, json_array_size(cascades) == 0);
+    read = cascades != NULL;
+    json_decref(cascades);
+    return read;
+}
+
+/* Between two chunks. */
+static bool rest(struct walk *w)
+{
+    if (!expire_snapshots(w, ls_clock_us() + ls_verify_rest_due(w->v))) {
+        return false;
+    }
+    ls_verify_rest(w->v);
+    if (w->v->duty == 0) {
+        ls_ctl_progress(w->v->rows,
+                        w->v->rows_expected > w->v->rows ? w->v->rows_expected : w->v->rows, "rows",
+                        "%s.%s", w->object.db, w->object.name);
+    }
+    return true;
 }
 
 static bool same_key(const struct ls_ctl_layout *a, const struct ls_ctl_layout *b)
@@ -349,23 +422,24 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
 {
     struct ls_verify *v = w->v;
     struct ls_ctl_layout before = w->layout;
-    bool ok = ls_ctl_layout_read(v->peers[0].reader, w->object.db, w->object.name, &w->layout) ||
-              ls_verify_failed(v, &v->peers[0], v->peers[0].reader);
+    bool ok =
+        ls_verify_layout(v->peers[0].reader, json_array_get(w->tables, w->place), &w->layout) ||
+        ls_verify_failed(v, &v->peers[0], v->peers[0].reader);
 
     if (!ok || !same_key(&before, &w->layout)) {
         ls_ctl_bound_free(after);
     }
     ls_ctl_layout_free(&before);
-    leave_out_local_columns(&w->layout);
+    if (ok && after->count == 0 && v->guide.resume != NULL) {
+        v->guide.resume(v->guide.ctx, &w->layout, after);
+    }
     while (ok && ls_verify_goes_on(v)) {
         struct ls_ctl_bound end = {0};
         struct range r = {&w->layout, after, NULL};
         int64_t pauses = v->pauses;
         size_t findings = w->findings;
 
-        ls_ctl_progress(v->rows, v->rows_expected > v->rows ? v->rows_expected : v->rows, "rows",
-                        "%s.%s", w->object.db, w->object.name);
-        ok = key_of_row(w, 0, &r, v->chunk_rows, &end);
+        ok = rest(w) && !ls_ctl_interrupted() && key_of_row(w, 0, &r, v->chunk_rows, &end);
         r.through = &end;
         if (!ok || !compare_chunk(w, &r, *tries == 0)) {
             ls_ctl_bound_free(&end);
@@ -377,6 +451,10 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
         if (end.count == 0) {
             v->tables++;
             break;
+        }
+        if (v->guide.chunk_done != NULL) {
+            v->guide.chunk_done(v->guide.ctx, &w->layout,
+                                w->findings == 0 && w->busy_chunks == 0 ? &end : NULL);
         }
         if (w->findings >= RANGES_MAX ||
             (!w->has_snapshots && w->findings > findings && v->pauses > pauses)) {
@@ -407,6 +485,7 @@ static void compare_table(struct walk *w)
                                           ls_ctl_json_get(table, "name")};
     w->has_snapshots = is_innodb(table);
     w->findings = 0;
+    w->examined = false;
     w->busy_chunks = 0;
     while (!walk_table(w, &after, &tries)) {
         w->snapshot_end = 0;
@@ -456,6 +535,12 @@ void ls_verify_rows(struct ls_verify *v, const json_t *tables)
         if (has_own_rows(json_array_get(tables, w.place))) {
             compare_table(&w);
         }
+        if (v->guide.table_done != NULL && ls_verify_goes_on(v)) {
+            v->guide.table_done(v->guide.ctx, w.place);
+        }
+    }
+    if (w.snapshot_end > 0 && ls_verify_goes_on(v) && !close_snapshots(&w)) {
+        ls_verify_recover(v);
     }
     ls_ctl_progress_end();
 }

@@ -17,14 +17,15 @@
 
 /* Objects that information_schema describes in one row. What a node sets for itself is left out:
  * times of creation, and an event's status and originator. Its texts are utf8mb3, with a '?' for
- * every character beyond that, so the original is read too. */
+ * every character beyond that, so the original is read too. The server finds triggers only by the
+ * database and the name of their table, and otherwise reads all. */
 static const struct program_kind {
     const char *kind, *privilege, *table, *db_column, *name_column, *columns;
     const char *show; /* the statement that has the original, unless `columns` has it */
     unsigned show_column;
     bool global; /* the privilege is needed on *.* */
 } program_kinds[] = {
-    {"trigger", "TRIGGER", "TRIGGERS", "TRIGGER_SCHEMA", "TRIGGER_NAME",
+    {"trigger", "TRIGGER", "TRIGGERS", "EVENT_OBJECT_SCHEMA", "TRIGGER_NAME",
      "DEFINER, ACTION_TIMING, EVENT_MANIPULATION, EVENT_OBJECT_TABLE, ACTION_ORDER, SQL_MODE, "
      "ACTION_STATEMENT",
      "SHOW CREATE TRIGGER", 2, false},
@@ -159,10 +160,12 @@ static json_t *missing_or_failed(const struct ls_ctl_node *n)
                                                                                      : NULL;
 }
 
-json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
+/* on_table: where a trigger is expected; "" if that is not known. */
+static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_object *o,
+                               const char *on_table)
 {
     const struct program_kind *k = NULL;
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {0}, hint = {0};
     MYSQL_RES *result;
     MYSQL_ROW row;
 
@@ -170,12 +173,16 @@ json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_objec
         k = strcmp(o->kind, program_kinds[i].kind) == 0 ? &program_kinds[i] : k;
     }
     if (k != NULL) { /* a function and a procedure can share a name */
+        if (on_table[0] != '\0') {
+            ls_ctl_buf_sql(&hint, " AND EVENT_OBJECT_TABLE = '%s'", on_table);
+        }
         result = ls_ctl_query(n,
                               "SELECT 0, CONCAT_WS(CHAR(10 USING utf8mb4), %s) FROM "
                               "information_schema.%s WHERE %s = '%s' AND BINARY %s = '%s' AND "
-                              "BINARY %s = '%s' ORDER BY 2",
+                              "BINARY %s = '%s'%s ORDER BY 2",
                               k->columns, k->table, k->db_column, o->db, k->db_column, o->db,
-                              k->name_column, o->name);
+                              k->name_column, o->name, ls_ctl_buf_text(&hint));
+        ls_ctl_buf_free(&hint);
     } else if (o->name[0] == '\0') {
         result = ls_ctl_query(n, "SHOW CREATE DATABASE `%s`", o->db);
     } else {
@@ -199,6 +206,11 @@ json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_objec
     return definition;
 }
 
+json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
+{
+    return read_definition(n, o, "");
+}
+
 /* Leaves an array in p->found: for each object its definition, null, or {"error": ...}. */
 static bool read_definitions(struct ls_verify_peer *p, void *ctx)
 {
@@ -212,8 +224,11 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
     p->found = json_array();
     for (size_t i = 0; i < json_array_size(objects); i++) {
         struct ls_verify_object o = object_of(json_array_get(objects, i));
-        json_t *definition = is_changed_by(change, &o) ? json_pack("{s:s}", "error", BEING_ALTERED)
-                                                       : ls_verify_definition(p->reader, &o);
+        json_t *definition =
+            is_changed_by(change, &o)
+                ? json_pack("{s:s}", "error", BEING_ALTERED)
+                : read_definition(p->reader, &o,
+                                  ls_ctl_json_get(json_array_get(objects, i), "on_table"));
         unsigned error = p->reader->error_number;
         if (definition == NULL &&
             (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
@@ -311,6 +326,7 @@ static void compare(struct ls_verify *v, const json_t *objects)
         }
         json_decref(batch);
         json_decref(suspects);
+        ls_verify_rest(v);
     }
 }
 
@@ -321,6 +337,29 @@ static bool read_list(struct ls_verify_peer *p, void *ctx)
     json_decref(p->found);
     p->found = ls_ctl_rows(p->reader, "%s", (const char *)ctx);
     return p->found != NULL;
+}
+
+/* Adds another node's row to an object. It keeps only a "digest" or an "on_table" that they share.
+ */
+static void merge(json_t *object, json_t *row)
+{
+    static const char *const shared[] = {"digest", "on_table"};
+
+    for (size_t i = 0; i < sizeof(shared) / sizeof(shared[0]); i++) {
+        if (!json_equal(json_object_get(object, shared[i]), json_object_get(row, shared[i]))) {
+            json_object_del(object, shared[i]);
+        }
+    }
+    if (ls_ctl_json_number(row, "created", 0) > ls_ctl_json_number(object, "created", 0)) {
+        json_object_set(object, "created", json_object_get(row, "created"));
+    }
+    json_object_set_new(object, "copies",
+                        json_integer(ls_ctl_json_number(object, "copies", 1) + 1));
+}
+
+static bool is_wanted(const struct ls_verify *v, const json_t *object)
+{
+    return v->guide.wants == NULL || v->guide.wants(v->guide.ctx, object);
 }
 
 /* The objects that the query finds on any node, each once. Frees the query. */
@@ -339,12 +378,15 @@ static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *d
             json_t *row = json_array_get(v->peers[i].found, j);
             const char *name = ls_ctl_json_get(row, db[0] == '\0' ? "db" : "name");
             if (json_object_get(seen, name) == NULL) {
-                json_object_set_new(seen, name, json_true());
+                json_object_set(seen, name, row);
                 json_array_append(objects, row);
+            } else {
+                merge(json_object_get(seen, name), row);
             }
         }
     }
     json_decref(seen);
+    ls_verify_rest(v);
     ls_ctl_buf_free(query);
     return objects;
 }
@@ -423,21 +465,45 @@ static bool is_local(const char *db, const char *table)
                                                                      strcmp(table, "proc") == 0));
 }
 
+bool ls_verify_has_accounts(const char *db, const char *table)
+{
+    static const char *const tables[] = {"global_priv",  "db",         "tables_priv",
+                                         "columns_priv", "procs_priv", "proxies_priv",
+                                         "roles_mapping"};
+
+    for (size_t i = 0; strcmp(db, "mysql") == 0 && i < sizeof(tables) / sizeof(tables[0]); i++) {
+        if (strcmp(table, tables[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_verify_is_system_table(const char *db, const char *table)
+{
+    return ls_verify_has_accounts(db, table) ||
+           (strcmp(db, "mysql") == 0 && strcmp(table, "func") == 0);
+}
+
 static void compare_tables(struct ls_verify *v, const struct scope *s, const char *db, bool whole,
                            json_t *tables)
 {
     struct ls_ctl_buf query = {0};
     json_t *wanted = json_array();
 
-    ls_ctl_buf_sql(&query,
-                   "SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table') AS kind, TABLE_SCHEMA AS db, "
-                   "TABLE_NAME AS name, TABLE_TYPE AS type, ENGINE AS engine, TABLE_ROWS AS `rows` "
-                   "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
-                   db);
+    ls_ctl_buf_sql(
+        &query,
+        "SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table') AS kind, TABLE_SCHEMA AS db, "
+        "TABLE_NAME AS name, TABLE_TYPE AS type, ENGINE AS engine, TABLE_ROWS AS `rows`, "
+        "UNIX_TIMESTAMP(CREATE_TIME) AS created "
+        "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
+        db);
     json_t *all = list(v, &query, db);
     for (size_t i = 0; i < json_array_size(all); i++) {
         const char *name = ls_ctl_json_get(json_array_get(all, i), "name");
-        if (is_named(s, db, name) || (whole && !is_local(db, name))) {
+        if ((is_named(s, db, name) || (whole && !is_local(db, name)) ||
+             (s->count == 0 && ls_verify_is_system_table(db, name))) &&
+            is_wanted(v, json_array_get(all, i))) {
             json_array_append(wanted, json_array_get(all, i));
         }
     }
@@ -455,6 +521,8 @@ static void compare_tables(struct ls_verify *v, const struct scope *s, const cha
     json_decref(wanted);
 }
 
+/* One query lists them with their digests. Only those that this does not prove equal are read one
+ * by one, as are those in which a '?' may stand for another character. */
 static void compare_programs(struct ls_verify *v, const char *db, const struct program_kind *k)
 {
     struct ls_ctl_buf query = {0};
@@ -462,13 +530,27 @@ static void compare_programs(struct ls_verify *v, const char *db, const struct p
     if (!ls_verify_goes_on(v) || !may_see(v, k->kind, k->privilege, db, k->global)) {
         return;
     }
-    ls_ctl_buf_sql(&query,
-                   "SELECT '%s' AS kind, %s AS db, %s AS name FROM information_schema.%s "
-                   "WHERE %s = '%s' AND BINARY %s = '%s' ORDER BY 3",
-                   k->kind, k->db_column, k->name_column, k->table, k->db_column, db, k->db_column,
-                   db);
-    json_t *objects = list(v, &query, db);
-    compare(v, objects);
+    ls_ctl_buf_sql(
+        &query,
+        "SELECT '%s' AS kind, %s AS db, %s AS name, %s AS on_table, IF(%d AND "
+        "LOCATE('?', CONCAT_WS('', %s)), '', MD5(CONCAT_WS(CHAR(10 USING utf8mb4), %s))) "
+        "AS digest FROM information_schema.%s WHERE %s = '%s' AND BINARY %s = '%s' "
+        "ORDER BY 3",
+        k->kind, k->db_column, k->name_column,
+        strcmp(k->kind, "trigger") == 0 ? "EVENT_OBJECT_TABLE" : "''", k->show != NULL, k->columns,
+        k->columns, k->table, k->db_column, db, k->db_column, db);
+    json_t *objects = list(v, &query, db), *unproven = json_array();
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        json_t *o = json_array_get(objects, i);
+
+        if ((ls_ctl_json_get(o, "digest")[0] == '\0' ||
+             ls_ctl_json_number(o, "copies", 1) != (int64_t)v->count) &&
+            is_wanted(v, o)) {
+            json_array_append(unproven, o);
+        }
+    }
+    compare(v, unproven);
+    json_decref(unproven);
     json_decref(objects);
 }
 
@@ -503,7 +585,10 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
     for (size_t i = 0; i < json_array_size(databases) && ls_verify_goes_on(v); i++) {
         json_t *database = json_array_get(databases, i);
         const char *db = ls_ctl_json_get(database, "db");
-        if (!wants_database(&s, db)) {
+        if (count == 0 && v->accounts && strcmp(db, "mysql") == 0) {
+            compare_tables(v, &s, db, false, tables);
+        }
+        if (!wants_database(&s, db) || !is_wanted(v, database)) {
             continue;
         }
         bool whole = is_named(&s, db, NULL) || count == 0;

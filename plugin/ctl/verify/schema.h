@@ -3,18 +3,18 @@
 #define LS_CTL_VERIFY_SCHEMA_H
 
 #include "plugin/ctl/verify/report.h"
-
-/* An argument of the command: a database, or one table of it. */
-struct ls_verify_target {
-    const char *argument;
-    char *db, *table; /* table may be NULL */
-    bool found;       /* on some node */
-};
+#include "plugin/ctl/verify/targets.h"
 
 /* Without targets, takes all but the system databases. Returns the tables that have one definition
- * on all nodes, for json_decref(): objects with "db", "name", "engine" and an estimate of "rows".
+ * on all nodes, for json_decref(): objects with "db", "name", "type", "engine" and an estimate of
+ * "rows".
  */
 json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count);
+
+/* It is one of the tables in which the server keeps accounts and their privileges. */
+bool ls_verify_has_accounts(const char *db, const char *table);
+/* Those and the table of loadable functions, which are compared with v->accounts. */
+bool ls_verify_is_system_table(const char *db, const char *table);
 
 /* The text that is compared. JSON null if the object is missing; NULL after an error. */
 json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o);

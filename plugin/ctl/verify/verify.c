@@ -2,12 +2,13 @@
 #include "plugin/ctl/verify/verify.h"
 
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/verify/known.h"
 #include "plugin/ctl/verify/report.h"
 #include "plugin/ctl/verify/rows.h"
 #include "plugin/ctl/verify/schema.h"
 
 #include <stdio.h>
-#include <stdlib.h>
+#include <string.h>
 
 static int64_t chunk_rows = 10000;
 static int64_t max_pause_us = 1000000;
@@ -25,38 +26,34 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-/* Cuts off a name, bare up to the next dot or in backticks. NULL: it is empty or not closed. */
-static char *take_name(const char **cursor)
+void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
 {
-    struct ls_ctl_buf name = {0};
-    const char *at = *cursor;
-    bool quoted = *at == '`';
-
-    for (at += quoted; *at != '\0' && (quoted ? *at != '`' || at[1] == '`' : *at != '.'); at++) {
-        at += quoted && *at == '`';
-        ls_ctl_buf_bytes(&name, at, 1);
+    if (!ls_verify_goes_on(v)) {
+        return;
     }
-    if (quoted && *at++ != '`') {
-        ls_ctl_buf_free(&name);
-        return NULL;
+    json_t *tables = ls_verify_schemas(v, targets->at, targets->count);
+    for (size_t i = 0; i < targets->count && ls_verify_goes_on(v); i++) {
+        const struct ls_verify_target *t = &targets->at[i];
+        const struct ls_verify_object o = {t->table != NULL ? "table" : "database", t->db,
+                                           t->table != NULL ? t->table : ""};
+        if (!t->found) {
+            ls_verify_report_not_compared(v, &o, "no node has it, or this account cannot see it");
+        }
     }
-    *cursor = at;
-    return name.text;
+    ls_verify_rows(v, tables);
+    json_decref(tables);
 }
 
-static bool parse_target(const char *text, struct ls_verify_target *t)
+static bool is_covered(void *ctx, const json_t *object)
 {
-    t->argument = text;
-    t->db = take_name(&text);
-    if (t->db != NULL && *text == '.') {
-        text++;
-        t->table = take_name(&text);
-        return t->table != NULL && *text == '\0';
-    }
-    return t->db != NULL && *text == '\0';
+    const struct ls_verify_targets *targets = ctx;
+
+    return targets->count > 0 ? ls_verify_targets_have(targets, object)
+                              : strcmp(ls_ctl_json_get(object, "db"), "mysql") != 0 &&
+                                    strcmp(ls_ctl_json_get(object, "db"), "sys") != 0;
 }
 
-static enum ls_ctl_exit verify(struct ls_verify_target *targets, size_t count)
+static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
 {
     struct ls_verify v = {
         .chunk_rows = chunk_rows, .max_pause_us = max_pause_us, .timeout_us = timeout_us};
@@ -65,20 +62,9 @@ static enum ls_ctl_exit verify(struct ls_verify_target *targets, size_t count)
         snprintf(v.no_barrier, sizeof(v.no_barrier), "--max-pause is 0");
     }
     ls_verify_open(&v);
-    if (ls_verify_goes_on(&v)) {
-        json_t *tables = ls_verify_schemas(&v, targets, count);
-        for (size_t i = 0; i < count && ls_verify_goes_on(&v); i++) {
-            const struct ls_verify_target *t = &targets[i];
-            const struct ls_verify_object o = {t->table != NULL ? "table" : "database", t->db,
-                                               t->table != NULL ? t->table : ""};
-            if (!t->found) {
-                ls_verify_report_not_compared(&v, &o,
-                                              "no node has it, or this account cannot see it");
-            }
-        }
-        ls_verify_rows(&v, tables);
-        json_decref(tables);
-    }
+    struct ls_verify_scope scope = {ls_verify_known_serial(&v), is_covered, targets, false};
+    ls_verify_compare(&v, targets);
+    ls_verify_known_update(&v, &scope);
     enum ls_ctl_exit code = ls_verify_report_end(&v);
     ls_verify_close(&v);
     return code;
@@ -86,28 +72,14 @@ static enum ls_ctl_exit verify(struct ls_verify_target *targets, size_t count)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_verify_target *targets = ls_ctl_alloc((arguments->count + 1) * sizeof(*targets));
-    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_verify_targets targets;
 
     if (chunk_rows == 0) {
-        code = ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
+        return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
     }
-    for (size_t i = 0; i < arguments->count && code == LS_CTL_OK; i++) {
-        if (!parse_target(arguments->items[i], &targets[i])) {
-            code = ls_ctl_fail(LS_CTL_USAGE,
-                               "'%s' is not DB or DB.TABLE. Put a name that contains a dot in "
-                               "backticks",
-                               arguments->items[i]);
-        }
-    }
-    if (code == LS_CTL_OK) {
-        code = verify(targets, arguments->count);
-    }
-    for (size_t i = 0; i < arguments->count; i++) {
-        free(targets[i].db);
-        free(targets[i].table);
-    }
-    free(targets);
+    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &targets);
+    code = code == LS_CTL_OK ? verify(&targets) : code;
+    ls_verify_targets_free(&targets);
     return code;
 }
 
@@ -124,7 +96,8 @@ const struct ls_ctl_command ls_ctl_verify_command = {
         "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
         "cluster, commits are paused briefly to take such snapshots.\n\n"
         "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
-        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist.\n\n"
+        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. With `SUPER`, "
+        "it also updates the differences that `status` shows.\n\n"
         "Exits with 0 if the nodes are equal, with 1 if they differ, and with 3 if no difference "
         "was found but a node or an object could not be compared.",
     .options = options,

@@ -1,0 +1,85 @@
+/* Says what differs between the nodes, and when they were last proved equal. */
+#include "plugin/problems/scrub.h"
+
+#include "plugin/problems/jobs.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define PLAIN_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+#define LATE_S 3600 /* beyond two intervals */
+
+static bool is_plain(const char *name)
+{
+    return name[strspn(name, PLAIN_LETTERS)] == '\0';
+}
+
+static void add_difference(struct ls_problems *p, const json_t *o)
+{
+    const char *db = ls_problems_field(o, "db"), *name = ls_problems_field(o, "name");
+    const char *kind = ls_problems_field(o, "kind");
+    const json_t *nodes = json_object_get(o, "nodes");
+    bool rows = strcmp(ls_problems_field(o, "differs"), "rows") == 0;
+    bool is_table = strcmp(kind, "table") == 0, nameable = is_plain(db) && is_plain(name);
+    char where[400] = "between the nodes";
+    size_t used = 0;
+
+    for (size_t i = 0; i < json_array_size(nodes) && used < sizeof(where); i++) {
+        const char *node = json_string_value(json_array_get(nodes, i));
+
+        used += (size_t)snprintf(where + used, sizeof(where) - used, "%s%s", i == 0 ? "on " : ", ",
+                                 node != NULL ? node : "");
+    }
+    ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DIFFERENCE, NULL, "The %s of %s %s%s%s %s %s",
+                    rows ? "rows" : "definition", kind, db, name[0] != '\0' ? "." : "", name,
+                    rows ? "differ" : "differs", where);
+    ls_problems_detail(p, "run 'lockstepctl repair%s%s%s%s'", nameable ? " " : "",
+                       nameable ? db : "", nameable && is_table ? "." : "",
+                       nameable && is_table ? name : "");
+}
+
+void ls_problems_of_known_differences(struct ls_problems *p, const json_t *job)
+{
+    const json_t *objects = json_object_get(job, "objects");
+
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        add_difference(p, json_array_get(objects, i));
+    }
+    if (json_object_get(job, "more") != NULL) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DIFFERENCE, NULL,
+                        "More differs between the nodes than is listed here");
+        ls_problems_detail(p, "run 'lockstepctl repair'");
+    }
+}
+
+void ls_problems_of_scrub(struct ls_problems *p, const json_t *job)
+{
+    json_int_t interval = json_integer_value(json_object_get(job, "interval"));
+    int64_t silent = ls_job_age(job, "posted");
+
+    if (silent > LATE_S && (silent - LATE_S) / 2 > interval) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SCRUB, NULL, "No scrub has run for %s",
+                        ls_job_span(silent).text);
+        ls_problems_detail(p, "a difference would go unnoticed. Start lockstep-scrub.service, or "
+                              "run 'lockstepctl scrub'");
+    } else if (strcmp(ls_problems_field(job, "result"), "incomplete") == 0) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SCRUB, NULL,
+                        "The last scrub could not compare %s", ls_problems_field(job, "gap"));
+        ls_problems_detail(p, "the log of the scrub says why, and so does 'lockstepctl verify'");
+    }
+}
+
+json_t *ls_scrub_summary(const json_t *job)
+{
+    const json_t *pass = json_object_get(job, "pass");
+    int64_t equal = ls_job_age(job, "equal");
+    char progress[80] = "";
+
+    if (pass != NULL) {
+        snprintf(progress, sizeof(progress), ". The current scrub has compared %lld rows",
+                 (long long)json_integer_value(json_object_get(pass, "rows")));
+    }
+    return equal < 0 ? json_sprintf("No scrub has proved the nodes equal yet%s", progress)
+                     : json_sprintf("The nodes were last proved equal %s ago%s",
+                                    ls_job_span(equal).text, progress);
+}

@@ -1,0 +1,30 @@
+# Random damage to one node's rows is repaired while all nodes write those rows, and no acknowledged write is lost. A row
+# that an open transaction has changed is left to it. REPAIR_SEED=N repeats the choices.
+# shellcheck shell=bash source=test/cluster/scrub.sh
+. "$(dirname "$0")/scrub.sh"
+seed=${REPAIR_SEED:-$RANDOM}
+load() {
+    env -C "$LS_WORK" "$LS_ROOT/test/cluster/repair_load.py" "$seed" 8 "$LS_WORK"/n[123]/sock -- "$(ctl_program)" \
+        --no-defaults --user=app --socket="$(node_dir 1)/sock" repair t.m --yes --max-pause=30s --connect-timeout=60s
+}
+
+test_begin
+must with_plugin
+must cluster_start 3
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.held (id INT PRIMARY KEY, n INT, s TEXT) SELECT 1 AS id, 0 AS n, 'good' AS s"
+log_mark 1 2 3
+say "  seed $seed"
+expect "each node has the acknowledged writes, and no damage" load
+
+must tables_equal "1 2 3" t.held
+must alone 3 "UPDATE t.held SET s = 'bad'"
+must session_open open 3
+must is_silent session open "SET binlog_row_image=MINIMAL; BEGIN; UPDATE t.held SET n = 1"
+expect "a repair gives way to an open transaction" repairs 1 t.held
+expect "... and says so" ctl_said 'A transaction holds the rows'
+expect "... and saves no row that it has not changed" test ! -e "$LS_WORK/saved.sql"
+expect_silent "that transaction commits" session open COMMIT
+expect "the repetition succeeds" repairs 0 t.held
+expect_same "... and keeps its write" "1 good" "$(sql 3 "SELECT CONCAT(n, ' ', s) FROM t.held")"
+expect "no node has left" cluster_wait_size 3 1 2 3
+expect "or needed an SST" came_back_by_ist 1 2 3

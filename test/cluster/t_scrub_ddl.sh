@@ -1,0 +1,34 @@
+# The statements that the manual lists as leaving the nodes different are reported by the scrub, without anyone asking.
+# The cases of docs/guarantees.md are in the test `diverge`.
+# shellcheck shell=bash source=test/cluster/scrub.sh
+. "$(dirname "$0")/scrub.sh"
+NODE_CNF="secure-timestamp=YES"
+test_begin
+must with_plugin
+must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"
+must cluster_start 3
+must sql 1 "CREATE DATABASE t"
+scrub_start 2 --interval=5s --duty=50
+run() { client "$1" t <<<"$2;"; }
+
+must run 1 "CREATE TABLE selected (id INT PRIMARY KEY) ENGINE=MyISAM SELECT 1 AS id"
+must run 1 "CREATE TABLE dated (id INT PRIMARY KEY) SELECT 1 AS id; ALTER TABLE dated ADD SYSTEM VERSIONING"
+must run 1 "CREATE PROCEDURE altered() DO 1; ALTER PROCEDURE altered COMMENT 'here'"
+must run 1 "CREATE FUNCTION answer RETURNS INTEGER SONAME 'udf.so'; DROP FUNCTION answer"
+must run 1 "SET GLOBAL wsrep_provider_options='ddl.unsafe=report'; CREATE TABLE unsafe (id INT PRIMARY KEY) SELECT 1 AS id;
+    ALTER TABLE unsafe ADD u UUID DEFAULT UUID()"
+# Only node3 cannot make the instant change.
+must run 1 "CREATE TABLE instant (id INT PRIMARY KEY, a INT) SELECT 1 AS id"
+must tables_equal "1 3" t.instant
+must sql 3 "SET GLOBAL innodb_instant_alter_column_allowed=never"
+must run 1 "ALTER TABLE instant ADD b INT, ALGORITHM=INSTANT"
+
+expect "CREATE TABLE ... SELECT with MyISAM" is_known selected
+expect "ADD SYSTEM VERSIONING under secure_timestamp" is_known dated
+expect "ALTER PROCEDURE" is_known altered
+expect "DROP FUNCTION of a loadable one" is_known func
+expect "a default that ddl.unsafe=report lets through" is_known unsafe
+expect "ALGORITHM=INSTANT that fails on one node" is_known instant
+must scrub_stop 2
+expect "values that differ on all nodes have no majority" repairs 4 t.dated t.unsafe
+expect "--from repairs them" repairs 0 t.dated t.unsafe --from node1
