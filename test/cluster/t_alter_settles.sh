@@ -55,6 +55,15 @@ expect "and goes when the command is killed" wait_until 60 no_change_open 1 2 3
 expect "with the table unchanged" all_have 'n. float' "n FLOAT"
 expect_silent "and nothing in the binary log" logged 1 "n DOUBLE"
 
+must alter_until "ddl.change.*fenced," 1 1 t.a "MODIFY n DOUBLE"
+# The first worker sends the record, and may be any node's.
+for i in 1 2 3; do sql "$i" "SELECT CONCAT(VARIABLE_VALUE, ' $i') FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'wsrep_gcomm_uuid'"; done |
+    sort | tail -n 1 >"$LS_WORK/last"
+must sql "$(cut -d ' ' -f 2 "$LS_WORK/last")" "SET @id = IS_USED_LOCK('lockstepctl alter'); KILL @id"
+must alter_signal CONT
+expect "no statement begins if a node has lost its session" alter_ends 3
+expect "and that fence goes too" all_have 'n. float' "n FLOAT"
+
 session_open reader 3
 must session reader "BEGIN; SELECT COUNT(*) FROM t.a"
 alter_launch 1 t.a "MODIFY n DOUBLE"

@@ -420,6 +420,10 @@ static bool work(struct alter *a)
         if (!take_over_local(a, &open) || ls_ctl_common.dry_run) {
             return r->end == LS_ALTER_GOING;
         }
+        bool is_step = a->local.asked != 0 && a->local.asked != a->local.change;
+        if (!is_step && (cancel || a->local.changed)) {
+            return true; /* even if the run's own node has left */
+        }
         if (!ls_alter_nodes_refresh(r)) {
             return false;
         }

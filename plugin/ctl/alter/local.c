@@ -248,6 +248,9 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
     for (struct patience patience = {0}; lasts(&patience);) {
         if (ls_clock_us() > sent_us + REPEAT_US) {
             sent_us = ls_clock_us();
+            for (size_t i = 1; l->open && i < l->count; i++) { /* or their sessions time out */
+                (void)ls_alter_worker_refresh(&l->workers[i]);
+            }
             if (ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
                 l->began = l->open = true;
             } else if (!l->open && is_alive(w)) {
@@ -311,6 +314,23 @@ static bool await_nodes(struct ls_alter_local *l)
         }
     }
     return true;
+}
+
+/* A member that has lost its worker would make the change at its end, and hold commits up. */
+static bool check_workers(struct ls_alter_local *l)
+{
+    const struct ls_alter_worker *gone = NULL;
+    int64_t members = 0, alive = 0;
+
+    LS_ALTER_EACH_WORKER(l, w)
+    {
+        if (takes_part(l, w) && ls_ctl_has_quorum(w->node)) {
+            members = w->open.members;
+            alive++;
+        }
+        gone = is_alive(w) ? gone : w;
+    }
+    return !l->settles || gone == NULL || alive >= members || lost(l, gone, LS_ALTER_CUT_OFF);
 }
 
 static void watch_workers(struct ls_alter_local *l)
@@ -543,7 +563,7 @@ static bool give_up(struct ls_alter_local *l)
 
 static bool finish(struct ls_alter_local *l)
 {
-    if (!await_nodes(l) || !run_workers(l)) {
+    if (!await_nodes(l) || !check_workers(l) || !run_workers(l)) {
         return give_up(l);
     }
     if (!(!l->released && survey(l, false) ? conclude(l)
@@ -555,6 +575,12 @@ static bool finish(struct ls_alter_local *l)
         if (!l->changed && w->error != NULL) {
             return ls_alter_stop(l->run, LS_ALTER_IMPOSSIBLE, "ALTER TABLE has failed on %s: %s",
                                  w->node->name, w->error);
+        }
+        if (l->released && w->error != NULL) {
+            ls_ctl_warn(
+                "ALTER TABLE has failed on %s: %s. That node tries it once more, and leaves "
+                "the cluster if it fails again; see lockstepctl status",
+                w->node->name, w->error);
         }
     }
     return l->changed ||

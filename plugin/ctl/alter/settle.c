@@ -51,8 +51,9 @@ void ls_alter_settle_tend(struct ls_alter_local *l)
 
 struct progress {
     size_t open;
-    struct ls_alter_worker *ended; /* one of those on whose nodes it has */
-    bool rebuilt;                  /* the statement has succeeded on one of them */
+    const struct ls_alter_worker *late; /* one of those on whose nodes it is */
+    struct ls_alter_worker *ended;      /* one of those on whose nodes it has */
+    bool rebuilt;                       /* the statement has succeeded on one of them */
 };
 
 static struct progress ask_nodes(struct ls_alter_local *l)
@@ -69,6 +70,7 @@ static struct progress ask_nodes(struct ls_alter_local *l)
             p.rebuilt = p.rebuilt || w->succeeded;
         } else {
             p.open++;
+            p.late = w;
         }
     }
     return p;
@@ -99,6 +101,10 @@ bool ls_alter_settle_await(struct ls_alter_local *l)
         struct progress p = ask_nodes(l);
         if (p.ended != NULL && (p.open == 0 || ++late > PATIENCE_POLLS) &&
             ls_alter_worker_inspect(p.ended)) {
+            if (p.late != NULL) {
+                ls_ctl_warn("%s has not finished the change yet; see lockstepctl status",
+                            p.late->node->name);
+            }
             l->open = false;
             l->changed = p.rebuilt || p.ended->definition != l->before;
             return true;
