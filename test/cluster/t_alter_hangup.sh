@@ -22,7 +22,7 @@ hold_open() {
 }
 is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER TABLE%' AND TIME_MS < 700")" = 1 ]; }
 
-ALTER_UNDER=nohup must hold_open "MODIFY n FLOAT"
+ALTER_UNDER='nohup' must hold_open "MODIFY n FLOAT"
 must signal_twice HUP HUP
 must session reader COMMIT
 expect "under nohup the command goes on" alter_ends 0

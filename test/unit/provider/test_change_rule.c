@@ -182,7 +182,8 @@ static bool has_member(const struct world *w)
 {
     for (const struct node *n = w->nodes; w->begin != 0 && n < w->nodes + NODES; n++) {
         for (size_t i = 0; n->up && i < w->log[w->begin].count; i++) {
-            if (memcmp(&w->log[w->begin].members[i], &n->self, sizeof(n->self)) == 0) {
+            const struct ls_change_member *m = &w->log[w->begin].members[i];
+            if (ls_uuid_equal(&m->id, &n->self.id) && m->incarnation == n->self.incarnation) {
                 return true;
             }
         }
