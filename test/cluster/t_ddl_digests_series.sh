@@ -36,6 +36,14 @@ run_ordinary 2
 expect_same "each kind of statement leaves equal definitions" none "$(verdict 1)"
 must client 1 --comments <digests.sql
 expect_same "so does an application's schema" none "$(verdict 1)"
+for i in 1 2; do
+    must client $i --default-character-set=utf8mb4 -e "CREATE DATABASE by$i CHARSET utf8mb4; USE by$i;
+        CREATE TABLE a (c CHAR(1) DEFAULT 'é', d TEXT CHARACTER SET utf8, e TEXT CHARSET utf8mb4 BINARY) DEFAULT CHARSET=utf8mb4;
+        CREATE TABLE b (c TEXT) CHARSET latin1; ALTER TABLE b ADD d TEXT CHARSET utf8mb4; CREATE TABLE c LIKE b;
+        ALTER TABLE c CONVERT TO CHARACTER SET utf8mb4; CREATE TABLE d (c TEXT); CREATE TABLE e (c TEXT) CHARSET utf8mb4, COLLATE utf8mb4_bin"
+    expect_same "a character set without a collation has that of node$i on both" none "$(verdict 1)"
+done
+expect "  which is the newer server's own" grep -q COLLATE=utf8mb4_uca1400_ai_ci <<<"$(sql 1 "SHOW CREATE TABLE by2.a")"
 expect "there has been no alarm" never_alarmed 1
 
 must alone 2 "CREATE TABLE old.own (id INT PRIMARY KEY) DEFAULT CHARSET=utf8mb4"

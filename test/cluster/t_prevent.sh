@@ -41,7 +41,9 @@ expect "a default from UUID()" is_refused 1 "ALTER TABLE keyed ADD u CHAR(36) DE
 expect "from RAND(), in a list" is_refused 1 "ALTER TABLE keyed RENAME moved, ADD (a INT, r DOUBLE DEFAULT (1 + rand()))" RAND
 expect "set in the statement that adds it" is_refused 1 "ALTER TABLE keyed ADD u UUID, ALTER u SET DEFAULT UUID()" UUID
 expect "numbers without a key" is_refused 1 "ALTER TABLE keyless ADD id INT AUTO_INCREMENT PRIMARY KEY" "no primary key"
-expect "a parameter" is_refused 1 "EXECUTE IMMEDIATE 'ALTER TABLE keyed ADD p INT DEFAULT ?' USING 3" "Write the values"
+# With a binary log, the server writes the value into the text.
+[ "$(sql 1 "SELECT @@log_bin")" = 1 ] ||
+    expect "a parameter" is_refused 1 "EXECUTE IMMEDIATE 'ALTER TABLE keyed ADD p INT DEFAULT ?' USING 3" "Write the values"
 expect "the accounts' table" is_refused 1 "DROP TABLE IF EXISTS mysql.global_priv" --ignore-database=mysql
 expect "a table that is locked" is_refused 1 "LOCK TABLES keyed WRITE; ALTER TABLE keyed ADD u UUID DEFAULT UUID()" "UNLOCK TABLES"
 expect_same "only the last was replicated" $((sent + 1)) "$(status 1 wsrep_replicated)"
