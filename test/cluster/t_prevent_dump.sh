@@ -13,7 +13,7 @@ must dump data.sql --all-databases --ignore-database=mysql
 accounts() { sql "$1" "SET wsrep_sync_wait = 1; SELECT * FROM mysql.global_priv ORDER BY 1, 2; SELECT column_name FROM mysql.columns_priv"; }
 before=$(accounts 2)
 stops() { ! client 1 "${@:2}" <"$LS_WORK/$1" 2>"$LS_WORK/answer" && grep -q "^ERROR 1180 .*mysql schema" "$LS_WORK/answer"; }
-is_restored() { values_are = "1 2 3" "$(sql 2 "SET wsrep_sync_wait = 1; SELECT * FROM t.v; SELECT * FROM first.a" | paste -sd ' ')"; }
+is_restored() { values_are '=' "1 2 3" "$(sql 2 "SET wsrep_sync_wait = 1; SELECT * FROM t.v; SELECT * FROM first.a" | paste -sd ' ')"; }
 
 for file in all.sql terse.sql; do
     must sql 1 "DROP DATABASE t; DROP DATABASE first"
