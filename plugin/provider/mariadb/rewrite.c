@@ -132,6 +132,7 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const void 
     struct ls_binlog_event e;
     struct ls_query q;
     bool checksum = false;
+    size_t copied = 0;
 
     LS_ASSERT(copy != NULL);
     struct ls_writer w = ls_writer_init(copy, room);
@@ -148,6 +149,10 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const void 
             ls_put_bytes(&w, e.bytes, e.size);
         }
         free(q.inflated);
+        copied += e.size;
+    }
+    if (copied < size) { /* what is no event is not ours to drop */
+        ls_put_bytes(&w, (const uint8_t *)events + copied, size - copied);
     }
     *copy_size = (size_t)(w.pos - copy);
     return copy;
