@@ -4,7 +4,7 @@
 . "$(dirname "$0")/scrub.sh"
 seed=${REPAIR_SEED:-$RANDOM}
 load() {
-    env -C "$LS_WORK" "$LS_ROOT/test/cluster/repair_load.py" "$seed" 8 "$LS_WORK"/n[123]/sock -- "$(ctl_program)" \
+    env -C "$LS_WORK" "$LS_ROOT/test/cluster/repair_load.py" "$seed" 5 "$LS_WORK"/n[123]/sock -- "$(ctl_program)" \
         --no-defaults --user=app --socket="$(node_dir 1)/sock" repair t.m --yes --max-pause=30s --connect-timeout=60s
 }
 
@@ -26,5 +26,27 @@ expect "... and saves no row that it has not changed" test ! -e "$LS_WORK/saved.
 expect_silent "that transaction commits" session open COMMIT
 expect "the repetition succeeds" repairs 0 t.held
 expect_same "... and keeps its write" "1 good" "$(sql 3 "SELECT CONCAT(n, ' ', s) FROM t.held")"
+
+# frozen PATTERN COUNT: a repair stops before that statement, until its pause has ended and a write to its row has committed.
+frozen() {
+    local pid n
+    n=$(sql 1 "SELECT n + 1 FROM t.held")
+    alone 3 "UPDATE t.held SET s = 'bad'" || return 1
+    rm -f "$LS_WORK/saved.sql"
+    LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=$1 STOP_COUNT=$2 setsid "$(ctl_program)" --no-defaults --user=app \
+        --socket="$(node_dir 1)/sock" repair t.held --yes --max-pause=3s --connect-timeout=60s --save "$LS_WORK/saved.sql" \
+        </dev/null >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err" 9>&- &
+    pid=$!
+    LS_PID[repair]=$pid
+    wait_until 60 grep -qs '^State:.T' "/proc/$pid/status" &&
+        sql 2 "SET binlog_row_image=MINIMAL; UPDATE t.held SET n = $n" && table_sum 3 t.held >/dev/null
+    kill -CONT "$pid"
+    wait "$pid" || { ctl_show && return 1; }
+    unset "LS_PID[repair]"
+    [ "$(sql 3 "SELECT CONCAT(n, ' ', s) FROM t.held")" = "$n good" ]
+}
+must gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c"
+expect "a repair that is frozen before it writes loses no later write" frozen '^START TRANSACTION$' 1
+expect "nor does one that is frozen before it commits" frozen '^COMMIT$' 1
 expect "no node has left" cluster_wait_size 3 1 2 3
 expect "or needed an SST" came_back_by_ist 1 2 3

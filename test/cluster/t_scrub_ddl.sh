@@ -30,5 +30,7 @@ expect "DROP FUNCTION of a loadable one" is_known func
 expect "a default that ddl.unsafe=report lets through" is_known unsafe
 expect "ALGORITHM=INSTANT that fails on one node" is_known instant
 must scrub_stop 2
-expect "values that differ on all nodes have no majority" repairs 4 t.dated t.unsafe
-expect "--from repairs them" repairs 0 t.dated t.unsafe --from node1
+expect "values that differ on all nodes have no majority" repairs 4 t.unsafe
+expect "--from repairs them" repairs 0 t.unsafe --from node1
+expect "under secure_timestamp, no history is rewritten" repairs 4 t.dated --from node1
+expect "... and the rebuild is named" ctl_said 'secure_timestamp forbids writing its history. Rebuild the node'

@@ -22,6 +22,9 @@ scrub_start 1 --interval=1s --duty=5 --chunk-rows=5 --position-file="$position"
 in_big() { status_has "s.get('pass', {}).get('name') == 'big'" && grep -q secret "$position"; }
 must wait_until 240 in_big >/dev/null 2>&1
 expect "a second scrub is refused, on another node too" once 4 2
+expect "a drain does not wait for the scrub's connections" ctl_exits 0 3 drain --timeout=5s --json
+expect "... and counts none" ctl_json 'j["clients"] == 0'
+must ctl_exits 0 3 undrain
 expect "no key value is in the status" eval '! health_get 1 /health | grep -q secret'
 must alone 2 "ALTER TABLE t.z ADD w INT"
 must sql 1 "CREATE VIEW t.v AS SELECT 1"

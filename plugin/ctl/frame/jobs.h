@@ -22,4 +22,9 @@ json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name);
 /* As ls_jobs_of(), from the nodes that are in the cluster of `witness`, which may be NULL. */
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness);
 
+/* Marks a connection as that of a background job, for which `drain` does not wait: it holds a lock
+ * of this name, followed by its id. */
+#define LS_CTL_JOB_MARK "lockstep-job-"
+bool ls_ctl_job_mark(struct ls_ctl_node *n);
+
 #endif

@@ -281,12 +281,14 @@ static void make_condition(struct work *w)
     ls_ctl_buf_add(&w->where, ")");
 }
 
-/* Also brings the rows into memory, which keeps the disk out of the pause. */
+/* READ COMMITTED locks no gaps. The reading brings the rows into memory, which keeps the disk out
+ * of the pause. */
 static bool warm_up(struct ls_verify_peer *p, void *ctx)
 {
     const struct work *w = ctx;
 
-    return ls_send_format(p->reader) &&
+    return ls_ctl_exec(p->reader, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") &&
+           ls_send_format(p->reader) &&
            ls_repair_rows_read(p->reader, &w->layout, NULL, w->where.text,
                                &w->rows[p - w->r->v.peers]);
 }
@@ -444,10 +446,10 @@ int64_t ls_repair_apply(struct ls_repair *r, struct ls_repair_saved *saved)
     struct ls_verify *v = &r->v;
     struct work w = {.r = r, .saved = saved};
     /* If this process is frozen, the server ends its transaction soon after the pause. */
-    char *session = ls_ctl_format(
-        "SET SESSION wsrep_on = OFF, sql_log_bin = 0, tx_isolation = 'READ-COMMITTED', "
-        "innodb_lock_wait_timeout = 0, idle_transaction_timeout = %" PRId64,
-        v->max_pause_us / 1000000 + 2);
+    char *session =
+        ls_ctl_format("SET SESSION wsrep_on = OFF, sql_log_bin = 0, "
+                      "innodb_lock_wait_timeout = 0, idle_transaction_timeout = %" PRId64,
+                      v->max_pause_us / 1000000 + 2);
     bool accounts = false;
 
     v->session = session;

@@ -62,6 +62,21 @@ static void add_entry(void *ctx, const struct ls_repair_case *c)
     t->entries[t->count++] = e;
 }
 
+static const char *refusal_of_history(const struct ls_verify *v, const struct ls_ctl_layout *t)
+{
+    if (t->row_end == NULL) {
+        return "its versions have transaction ids, which are each node's own. Rebuild the node";
+    }
+    for (size_t i = 0; i < v->count; i++) {
+        const char *level = ls_ctl_variable(v->peers[i].reader, "secure_timestamp");
+
+        if (strcmp(level, "YES") == 0 || strcmp(level, "REPLICATION") == 0) {
+            return "secure_timestamp forbids writing its history. Rebuild the node";
+        }
+    }
+    return NULL;
+}
+
 static bool begin_table(struct ls_repair *r, const json_t *table, const struct ls_ctl_layout *t)
 {
     struct ls_verify_peer *p = &r->v.peers[0];
@@ -77,9 +92,8 @@ static bool begin_table(struct ls_repair *r, const json_t *table, const struct l
     r->tables = ls_ctl_grow(r->tables, r->count + 1, sizeof(*r->tables));
     r->tables[r->count++] =
         (struct ls_repair_table){.object = json_incref((json_t *)table), .definition = definition};
-    if (t->row_end == NULL && strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") == 0) {
-        r->tables[r->count - 1].refusal =
-            "its versions have transaction ids, which are each node's own. Rebuild the node";
+    if (strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") == 0) {
+        r->tables[r->count - 1].refusal = refusal_of_history(&r->v, t);
     }
     return true;
 }

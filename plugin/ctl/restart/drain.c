@@ -4,6 +4,7 @@
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/option_file.h"
@@ -179,7 +180,7 @@ struct clients {
     char *users;
 };
 
-/* Clients are connections over TCP, apart from replicas and lockstepctl's own. INNODB_TRX also
+/* Clients are connections over TCP, apart from replicas, the scrub and our own. INNODB_TRX also
  * makes the query fail without the PROCESS privilege, where PROCESSLIST alone would look empty. */
 static bool count_clients(struct ls_ctl_node *n, struct clients *out)
 {
@@ -191,7 +192,8 @@ static bool count_clients(struct ls_ctl_node *n, struct clients *out)
         "FROM information_schema.PROCESSLIST p "
         "LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID "
         "WHERE p.ID <> CONNECTION_ID() AND p.HOST LIKE '%%:%%' AND p.COMMAND <> 'Binlog Dump' "
-        "AND p.USER NOT IN ('system user', 'unauthenticated user')");
+        "AND p.USER NOT IN ('system user', 'unauthenticated user') "
+        "AND IS_FREE_LOCK(CONCAT('" LS_CTL_JOB_MARK "', p.ID))");
     const json_t *row = json_array_get(rows, 0);
 
     free(out->users);

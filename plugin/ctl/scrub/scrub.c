@@ -79,30 +79,40 @@ static enum round complain(struct daemon *d, char *text)
 
 /* ---- what is due ---- */
 
-/* A number that changes with DDL on this node, also if applied, and with the membership, since a
- * node may have been rebuilt. DROP TABLE does not count, because a pause consists of one. */
+/* A number that changes with DDL on this node, also if applied; at the end of an online ALTER; and
+ * with the membership, since a node may have been rebuilt. DROP TABLE does not count, because a
+ * pause consists of one. */
 static bool read_changes(struct daemon *d)
 {
+    const int64_t alter_is_open = INT64_C(1) << 40;
     json_t *rows = ls_ctl_rows(
-        d->local, "SHOW GLOBAL STATUS WHERE Variable_name REGEXP "
-                  "'^(Com_(alter|create|drop|rename|grant|revoke)|wsrep_cluster_conf_id)' AND "
+        d->local, "SHOW GLOBAL STATUS WHERE Variable_name REGEXP '^(Com_(alter|create|drop|rename|"
+                  "grant|revoke)|wsrep_(cluster_conf_id|schema_change)$)' AND "
                   "Variable_name NOT REGEXP 'temporary|drop_table'");
 
     if (rows != NULL) {
         d->changes = 0;
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        d->changes += ls_ctl_json_number(json_array_get(rows, i), "Value", 0);
+        const json_t *row = json_array_get(rows, i);
+
+        d->changes += ls_ctl_json_get(row, "Value")[0] == '{' ? alter_is_open
+                                                              : ls_ctl_json_number(row, "Value", 0);
     }
     json_decref(rows);
     return rows != NULL;
+}
+
+static bool connect_local(struct daemon *d)
+{
+    return ls_ctl_connect(d->local) && ls_ctl_job_mark(d->local);
 }
 
 static bool is_triggered(struct ls_scrub *s)
 {
     struct daemon *d = (struct daemon *)s;
 
-    return !once && (read_changes(d) || ls_ctl_connect(d->local)) && d->changes != d->handled;
+    return !once && (read_changes(d) || connect_local(d)) && d->changes != d->handled;
 }
 
 /* Besides the interval, what has changed may allow a proof that the last pass could not give. */
@@ -212,7 +222,7 @@ static enum round one_round(struct daemon *d)
 {
     struct ls_ctl_node *n = d->local;
 
-    if (!(n->mysql != NULL && ls_ctl_refresh(n)) && !ls_ctl_connect(n)) {
+    if (!(n->mysql != NULL && ls_ctl_refresh(n)) && !connect_local(d)) {
         return complain(d, ls_ctl_failure_line(n));
     }
     if (!ls_ctl_has_jobs(n)) {
@@ -315,11 +325,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (duty < 1 || duty > 100) {
         return ls_ctl_fail(LS_CTL_USAGE, "--duty must be from 1 to 100");
     }
-    if (chunk_rows == 0 || max_pause_us == 0 || interval_us < SECOND_US) {
-        return ls_ctl_fail(LS_CTL_USAGE, "%s",
-                           chunk_rows == 0     ? "--chunk-rows must be at least 1"
-                           : max_pause_us == 0 ? "--max-pause must be above 0"
-                                               : "--interval must be at least 1s");
+    if (chunk_rows == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
+    }
+    if (interval_us < SECOND_US) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--interval must be at least 1s");
     }
     enum ls_ctl_exit code = ls_verify_targets_parse(&excluded, &d.scrub.excluded);
     if (code == LS_CTL_OK) {

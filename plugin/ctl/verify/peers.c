@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/clock.h"
@@ -67,6 +68,7 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
                      "sql_big_selects = 1, completion_type = 0, wait_timeout = 86400, "
                      "max_statement_time = %.3f",
                      (double)v->timeout_us / 1e6) ||
+        (v->duty > 0 && (!ls_ctl_job_mark(p->reader) || !ls_ctl_job_mark(p->control))) ||
         (v->session != NULL && !ls_ctl_exec(p->reader, "%s", v->session)) ||
         !ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 1, wait_timeout = 86400")) {
         return false;
@@ -288,6 +290,9 @@ static void leave_out_missing(struct ls_verify *v)
 
 void ls_verify_open(struct ls_verify *v)
 {
+    if (v->max_pause_us == 0 && v->no_barrier[0] == '\0') {
+        snprintf(v->no_barrier, sizeof(v->no_barrier), "--max-pause is 0");
+    }
     v->differences = json_array();
     v->not_compared = json_array();
     v->left_out = json_array();

@@ -7,7 +7,6 @@
 #include "plugin/ctl/verify/rows.h"
 #include "plugin/ctl/verify/schema.h"
 
-#include <stdio.h>
 #include <string.h>
 
 static int64_t chunk_rows = 10000;
@@ -58,9 +57,6 @@ static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
     struct ls_verify v = {
         .chunk_rows = chunk_rows, .max_pause_us = max_pause_us, .timeout_us = timeout_us};
 
-    if (max_pause_us == 0) {
-        snprintf(v.no_barrier, sizeof(v.no_barrier), "--max-pause is 0");
-    }
     ls_verify_open(&v);
     struct ls_verify_scope scope = {ls_verify_known_serial(&v), is_covered, targets, false};
     ls_verify_compare(&v, targets);
