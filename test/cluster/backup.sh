@@ -38,11 +38,11 @@ packed_table() {
 archiver_start() {
     setsid "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" archive \
         9>&- 2>>"$LS_WORK/archiver$1" &
-    LS_PID[archiver$1]=$!
+    LS_PID["archiver$1"]=$!
     disown $!
 }
 archiver_kill() {
-    server_end_session "${LS_PID[archiver$1]}"
+    server_end_session "${LS_PID["archiver$1"]}"
     unset "LS_PID[archiver$1]"
 }
 # is_archived NODE SEQNO: the newest backup of that archive reaches so far.

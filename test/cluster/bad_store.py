@@ -15,7 +15,8 @@ PORT, STORE_PORT, LOG = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
 SLOW_DOWN = b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>"
 KINDS = {"PUT": ["damaged", "throttled", "unanswered", "failed"], "GET": ["cut", "throttled", "failed"],
          "DELETE": ["unanswered", "throttled"]}
-FAULTS = {method: itertools.cycle([step for fault in faults for step in (fault, None, None)]) for method, faults in KINDS.items()}
+FAULTS = {method: itertools.cycle([step for fault in faults for step in (fault, None, None)])
+          for method, faults in KINDS.items()}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

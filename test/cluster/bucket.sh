@@ -29,12 +29,12 @@ JSON
         -volume.port.grpc="$(port_of 5 3)" -filer.port="$(port_of 5 4)" -filer.port.grpc="$(port_of 5 5)" \
         -s3 -s3.port="$(port_of 5 6)" -s3.port.grpc="$(port_of 5 7)" -s3.port.iceberg=0 -s3.config="$dir/s3.json" \
         -filer.localSocket="$dir/filer.sock" -s3.localSocket="$dir/s3.sock" "$@" 9>&- >>"$dir/log" 2>&1) &
-    LS_PID[store]=$!
+    LS_PID["store"]=$!
     disown $!
     wait_until 120 store_takes_writes || { tail -n 20 "$dir/log" && false; }
 }
 store_kill() {
-    server_end_session "${LS_PID[store]}"
+    server_end_session "${LS_PID["store"]}"
     unset "LS_PID[store]"
 }
 

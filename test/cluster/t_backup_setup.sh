@@ -47,7 +47,8 @@ expect "the test" ctl_said "A test restore last equalled the cluster"
 expect "the archive" ctl_said "The archive is at most [0-9] s behind"
 expect "and the undo window" ctl_said "Undo reaches back"
 has_metric() { [ -n "$(metric "$1")" ]; }
-for name in $(grep -oE 'lockstep_(backup|archive|undo)_\w+' "$LS_ROOT/scripts/examples/prometheus-alerts.yml" | sort -u); do
+mapfile -t names < <(grep -oE 'lockstep_(backup|archive|undo)_\w+' "$LS_ROOT/scripts/examples/prometheus-alerts.yml" | sort -u)
+for name in "${names[@]}"; do
     expect "the alerts' metric $name is served" eventually has_metric "$name"
 done
 

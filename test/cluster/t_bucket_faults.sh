@@ -74,7 +74,7 @@ expect_same "with all its pages" 1 "$(s3_names one/data/ | cut -d / -f 3 | sort 
 
 printf 'archive-key-file=\n' >>"$(node_dir 1)/my.cnf"
 expect "without the key nothing is read" fails 3 "archive-key-file is not set" backup list
-if [ $plain = no ]; then
+if [ "$plain" = no ]; then
     expect "an encrypted log goes into no archive without a key" fails 3 "needs archive-key-file" backup s3://backups/two
     exit
 fi

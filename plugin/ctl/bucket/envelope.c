@@ -9,11 +9,12 @@
 #include <string.h>
 #include <zstd.h>
 
-#define MAGIC "LSO1"
 #define ZSTD_MAGIC "\x28\xb5\x2f\xfd"
 #define MAGIC_BYTES 4
 #define NONCE_AT 8
 #define HEAD_BYTES (NONCE_AT + LS_CIPHER_NONCE_BYTES)
+
+static const char magic[MAGIC_BYTES] = {'L', 'S', 'O', '1'};
 
 /* Its content is lost. Unlike an addition, this does not double the capacity. */
 static uint8_t *make_room(struct ls_ctl_buf *b, size_t size)
@@ -70,7 +71,7 @@ enum ls_rc ls_envelope_wrap(const struct ls_log_keys *keys, const char *name, co
     if (key == NULL) {
         return LS_OK;
     }
-    memcpy(bytes, MAGIC, MAGIC_BYTES);
+    memcpy(bytes, magic, MAGIC_BYTES);
     memcpy(bytes + MAGIC_BYTES, &key->id, sizeof(key->id));
     ls_cipher_random(bytes + NONCE_AT, LS_CIPHER_NONCE_BYTES);
     out->size += HEAD_BYTES + LS_CIPHER_TAG_BYTES;
@@ -109,7 +110,7 @@ enum ls_rc ls_envelope_unwrap(const struct ls_log_keys *keys, const char *name,
                                                "An encrypted archive needs a place of its own");
     }
     if (stored->size < HEAD_BYTES + LS_CIPHER_TAG_BYTES ||
-        memcmp(stored->text, MAGIC, MAGIC_BYTES) != 0) {
+        memcmp(stored->text, magic, MAGIC_BYTES) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "it is corrupt");
     }
     memcpy(&id, stored->text + MAGIC_BYTES, sizeof(id));

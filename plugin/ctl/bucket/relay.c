@@ -144,7 +144,7 @@ enum ls_rc ls_relay_finish(struct ls_relay *r, struct ls_ctl_buf *data, struct l
     if (q->has_thread) {
         ls_thread_join(q->thread);
     }
-    r->oldest = (r->oldest + 1) % r->size;
+    r->oldest = r->oldest + 1 < r->size ? r->oldest + 1 : 0;
     r->in_flight--;
     r->stored += q->stored;
     free(q->name);

@@ -418,13 +418,17 @@ static void store_group_setting(const struct ls_ctl_setting *s, void *ctx)
         !ls_ctl_group_is(s->group, "lockstepctl")) {
         return;
     }
-    if (o->text != NULL && s->value != NULL) {
+    if (s->value == NULL) {
+        r->rc = ls_error_set(r->err, LS_E_INVAL, "%s, line %d: %s needs a value", s->path, s->line,
+                             s->name);
+    } else if (o->text != NULL) {
         free((void *)(uintptr_t)*o->text);
         *o->text = empty ? NULL : ls_ctl_format("%s", s->value);
     } else if (empty) {
         *(o->number != NULL ? o->number : o->duration_us) = -1;
     } else {
-        const char *wanted = store(o, s->value);
+        const char *wanted =
+            o->number != NULL || o->duration_us != NULL ? store(o, s->value) : NULL;
 
         r->rc = wanted == NULL ? LS_OK
                                : ls_error_set(r->err, LS_E_INVAL, "%s, line %d: %s needs %s",
