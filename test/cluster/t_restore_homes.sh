@@ -1,9 +1,12 @@
 # A server with InnoDB's and Aria's files outside of its data directory, and a table with a DATA DIRECTORY, is tested and restored
-# under its own option file. A statement whose user variable the log lacks is refused.
+# under its own option file. A statement whose user variable the log lacks is refused. A copy that is behind the
+# position that the server reported is replayed from its own.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 profile_without binlog "with it, the log has the user variables"
+profile_without log_key "the test edits a record of the archive"
+need zstd
 test_begin
 must cluster_start 1
 must node_stop 1
@@ -23,6 +26,14 @@ must sql 1 "SET binlog_format = STATEMENT; INSERT INTO t.far VALUES (2, CONCAT('
 sound=$(status 1 wsrep_last_committed)
 must exits_with 0 on 1 archive --once
 expect "its backup passes the test" eventually eval "exits_with 0 on 1 archive --once && exits_with 0 connected 1 backup test --wait 0"
+
+# The first backup's files, under the record of a later one.
+must exits_with 0 connected 1 backup
+records=("$LS_WORK"/archive/backups/*)
+zstd -dc "${records[@]}" | jq -s '.[1] + {layers: .[0].layers, began_at: .[0].began_at, log_after: .[0].log_after}' >"$LS_WORK/record"
+must zstd -qf "$LS_WORK/record" -o "${records[1]}"
+expect "so does one that lacks its last commits" exits_with 0 connected 1 backup test --backup "${records[1]##*/}"
+rm "${records[1]}"
 
 must sql 1 "SET binlog_format = STATEMENT, @who = 'me'; INSERT INTO t.told VALUES (1, ''); INSERT INTO t.far VALUES (3, @who)"
 must node_stop 1
