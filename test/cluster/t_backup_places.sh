@@ -20,7 +20,7 @@ must archive_all 1
 
 must sql 1 "INSERT INTO t.a VALUES (2); INSERT INTO t.a VALUES (3)"
 must plans 0
-expect "a restore takes what the archive lacks from the node's log" ctl_said "The rest is from the log in"
+expect "a restore takes what the archive lacks from the node's log" ctl_json "j['seqno'] == $(status 1 wsrep_last_committed) and j['transactions'] == 2"
 must archive_all 1
 
 : >"$oldest/backup.json"
