@@ -100,3 +100,6 @@ rm -rf "$(node_dir 2)/data"
 expect "on the node, the latest point includes what the archive lacks" exits_with 0 on 1 restore --to latest --yes --datadir "$(node_dir 2)/data"
 must node_start 2 --wsrep-new-cluster
 expect_same "from its log" "$(state 1)" "$(state 2)"
+echo "not a key" >"$LS_WORK/no.key"
+expect "a log that it cannot read is a problem" exits_with 1 on 1 restore --to latest --dry-run --datadir "$LS_WORK/never" --key-file "$LS_WORK/no.key"
+expect "which it names" ctl_said "The restore lacks whatever the log in"

@@ -158,7 +158,7 @@ static void extend(struct ls_rebuild *r)
         enum ls_rc rc = ls_route_extend(g, r->source.dir, r->source.key_file, &r->route, &why);
 
         if ((r->incomplete = rc != LS_OK && rc != LS_E_NOTFOUND)) {
-            ls_ctl_warn("The restore lacks what the log in %s has after seqno %" PRId64 ": %s",
+            ls_ctl_warn("The restore lacks whatever the log in %s has after seqno %" PRId64 ": %s",
                         r->source.dir, r->route.seqno, why.text);
         }
     }

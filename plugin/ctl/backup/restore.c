@@ -132,7 +132,7 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
     ls_ctl_print_json(result);
     const char *flaw =
         r->rebuild->suspect      ? ", but from a backup that may have lost commits"
-        : r->rebuild->incomplete ? ", but this node's log has later commits"
+        : r->rebuild->incomplete ? ", but this node's log may have later commits"
         : json_array_size(r->rebuild->unreadable) > 0
             ? ", but some tables cannot be read. Install the plugins and keys that they need"
             : "";

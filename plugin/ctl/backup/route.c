@@ -1,6 +1,7 @@
 /* See route.h. */
 #include "plugin/ctl/backup/route.h"
 
+#include "gcomm/log/identity.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/backup/variables.h"
 #include "plugin/ctl/frame/output.h"
@@ -358,11 +359,15 @@ enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_d
     struct ls_restore_goal local = *goal;
     enum ls_relation relation = LS_RELATION_DIFFERS;
     struct ls_history h;
-    enum ls_rc rc = LS_E_NOTFOUND;
 
+    if (!ls_identity_is_in(log_dir)) {
+        return LS_E_NOTFOUND;
+    }
     local.mirror = NULL;
-    if (ls_history_open(&h, log_dir, key_file, err) == LS_OK &&
-        ls_timeline_relate(&h.files, &route->mark, &relation, err) == LS_OK) {
+    enum ls_rc rc = ls_history_open(&h, log_dir, key_file, err) == LS_OK
+                        ? ls_timeline_relate(&h.files, &route->mark, &relation, err)
+                        : err->code;
+    if (rc == LS_OK) {
         rc = relation == LS_RELATION_CONTAINS       ? walk(&local, &h, 0, &rest, err)
              : relation == LS_RELATION_BEGINS_AFTER ? check_gap(route, &h, err)
                                                     : LS_E_NOTFOUND;

@@ -32,7 +32,7 @@ struct ls_route {
 enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_backups *backups,
                          struct ls_route *out, struct ls_error *err);
 /* Continues a route to the latest point with what a node's log has beyond it. LS_E_NOTFOUND: that
- * log has nothing of the kind. Another error: it has more, which cannot be used. */
+ * log has nothing of the kind. Another error: it has or may have more, which cannot be used. */
 enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_dir,
                            const char *key_file, struct ls_route *route, struct ls_error *err);
 /* Opens the timeline, which of a bucket has only what this backup and the goal need. Close it in

@@ -91,6 +91,9 @@ enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_so
     out->timeline = ls_timeline_newest(dir);
     out->reported = ls_timeline_reported_end(dir, out->timeline);
     out->dir = ls_timeline_dir(dir, out->timeline);
+    if (out->timeline > 1) {
+        ls_ctl_warn("This is timeline %d, which begins after a gap or fork", out->timeline);
+    }
     return ls_mirror_fetch(out->mirror, out->timeline, wish, &err) == LS_OK ? LS_CTL_OK
                                                                             : ls_source_fail(&err);
 }
