@@ -39,7 +39,6 @@ class Area:
     tables = ()       # statements that make them
     orphans = ()      # queries that count what must not be there
     weight = 4
-    sound = True      # false: the server itself fails; README.md says how
 
     def statements(self, rng):
         """One transaction."""
@@ -210,7 +209,6 @@ def long_text(rng):
 class Hashed(Area):
     """Unique keys longer than an index may be: the server checks them by a hash."""
 
-    sound = False
     tables = (
         "CREATE TABLE hashed (id INT PRIMARY KEY, t TEXT, v INT, UNIQUE (t)) ENGINE=InnoDB",
     )
