@@ -11,6 +11,7 @@ run_ordinary 1
 expect_same "each kind of statement leaves equal definitions" none "$(verdict 2)"
 must client 2 --comments <digests.sql
 expect_same "so does an application's schema" none "$(verdict 1)"
+must sql 3 "GRANT USAGE ON *.* TO owner@localhost$IDENTIFIED"
 must client 3 --user=owner app -e "CREATE PROCEDURE own() DO 1; CREATE VIEW own AS SELECT 1; SET PASSWORD = PASSWORD('new')"
 expect_same "  and an account's own objects" none "$(verdict 1)"
 
