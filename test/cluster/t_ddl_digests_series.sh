@@ -15,7 +15,7 @@ must sql 1 "CREATE DATABASE old CHARACTER SET utf8mb4; CREATE TABLE old.t (id IN
 
 libraries=$(echo "$root"/usr/lib/*-linux-gnu)
 must mkdir "$LS_WORK/newer" "$LS_WORK/newer/plugins"
-must cp "$root/usr/lib/mysql/plugin/"{ha_blackhole,file_key_management}.so "$LS_WORK/plugins/udf.so" "$LS_WORK/newer/plugins"
+must cp "$root/usr/lib/mysql/plugin/"{ha_blackhole,file_key_management,provider_lz4}.so "$LS_WORK/plugins/udf.so" "$LS_WORK/newer/plugins"
 # newer PATH [OPTION...]: puts that program of the root into $LS_WORK/newer.
 newer() {
     printf '#!/bin/sh\nexec %s --library-path %s --argv0 %s %s "$@" %s\n' "$(echo "$libraries"/ld-linux*)" "$libraries" \
