@@ -5,7 +5,9 @@
 . "$(dirname "$0")/binlog.sh"
 test_begin
 NODE_OPTIONS="cluster.guarantees=galera"
-NODE_CNF=$'log-bin=bin\nlog-slave-updates\nsync-binlog=1\ninnodb-flush-log-at-timeout=2700'
+NODE_CNF="$BINLOG_CNF
+sync-binlog=1
+innodb-flush-log-at-timeout=2700"
 must cluster_start_on_disks 1 700
 must keys_table 1 t.k
 # The file system and InnoDB write back when they like, so a cut may take too little.
@@ -19,9 +21,10 @@ expect "the node warns" log_adds 1 "The binary log has transactions that the clu
 
 new_rows() { binlog_rows 1 | grep '^new' | cut -d ' ' -f 1 | paste -sd ' '; }
 log_mark 1
+expect "it takes a commit despite gtid_strict_mode" sql 1 "INSERT INTO t.k VALUES ('new1')"
 node_kill 1
 must node_start 1 --wsrep-new-cluster
-must sql 1 "INSERT INTO t.k VALUES ('new1'); INSERT INTO t.k VALUES ('new2')"
+must sql 1 "INSERT INTO t.k VALUES ('new2')"
 node_kill 1
 must node_start 1 --wsrep-new-cluster
 expect_same "the new transactions are in the table" "new1 new2" "$(sql 1 "SELECT k FROM t.k WHERE k LIKE 'new%'" | paste -sd ' ')"

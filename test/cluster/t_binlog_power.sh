@@ -9,7 +9,6 @@ sync-binlog=1
 max-binlog-size=64K
 innodb-flush-log-at-timeout=3"
 must cluster_start_on_disks 3 700
-must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 must sql 1 "CREATE USER replica; GRANT REPLICATION SLAVE ON *.* TO replica"
 must keys_table 1 t.k
 

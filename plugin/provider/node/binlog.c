@@ -85,10 +85,15 @@ void ls_node_binlog_copied(struct ls_provider *p, bool replaced)
     }
 }
 
-/* The write-sets that are applied again must get the GTIDs that they had. */
+/* The write-sets that are applied again must get the GTIDs that they had. But where commits may be
+ * lost, new ones must not get theirs: gtid_strict_mode would refuse them. */
 void ls_node_binlog_bootstraps(struct ls_provider *p)
 {
-    if (!ls_recover_storage_is_open() && ls_recovery_mark_is_set(directory(p), LS_MARK_BINLOG)) {
+    ls_mutex_lock(&p->lock);
+    bool whole = p->settings.log_sync_majority && ls_uuid_is_zero(&p->settings.log_discard.uuid);
+    ls_mutex_unlock(&p->lock);
+    if (whole && !ls_recover_storage_is_open() &&
+        ls_recovery_mark_is_set(directory(p), LS_MARK_BINLOG)) {
         ls_binlog_hide_domain();
     }
 }
