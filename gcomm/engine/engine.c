@@ -332,6 +332,20 @@ static void update_guard(struct ls_engine *e)
     }
 }
 
+/* Ticks are most of what an idle node does. */
+static void pace_ticks(struct ls_engine *e)
+{
+    if (e->last_appended != e->idle.appended || !e->open || e->isolated) {
+        e->idle.appended = e->last_appended;
+        e->idle.since_us = e->now_us;
+    }
+    bool idle = e->now_us - e->idle.since_us >= HOUSEKEEPING_US;
+    if (idle != e->idle.slowed) {
+        e->idle.slowed = idle;
+        ls_timer_start(e->timer, idle ? IDLE_TICK_US : TICK_US, idle ? IDLE_TICK_US : TICK_US);
+    }
+}
+
 static void tick(void *ctx)
 {
     struct ls_engine *e = ctx;
@@ -341,6 +355,7 @@ static void tick(void *ctx)
     if (!e->cut_off) {
         follow_isolation(e);
     }
+    pace_ticks(e);
     engine_corruption_tick(e);
     engine_peers_report_resent(e);
     engine_step(e, &ev);

@@ -396,6 +396,11 @@ struct ls_engine {
     int64_t left_us;
     int64_t leave_due_us; /* 0: not leaving */
     int64_t housekeeping_us, watch_us;
+    struct {
+        uint64_t appended; /* last_appended at the last tick */
+        int64_t since_us;
+        bool slowed;
+    } idle;
     int64_t resent_check_us;
     int64_t tls_check_us;   /* next check whether a certificate expires soon */
     int64_t progress_us;    /* next check of what this node waits for */

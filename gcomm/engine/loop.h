@@ -6,6 +6,7 @@
 #include "gcomm/engine/internal.h"
 
 #define TICK_US 10000
+#define IDLE_TICK_US 20000 /* the longest that the core allows, and the simulator's */
 #define HOUSEKEEPING_US 1000000
 #define DAY_US INT64_C(86400000000)
 #define WATCH_US 200000
