@@ -21,3 +21,12 @@ lost="rollback: without log_bin.*missing: wsrep_emulate_bin_log.; replace: .*mis
 expect "the status names both, each with its guarantee" grep -qE "^$lost" <<<"$(status 1 lockstep_server_missing)"
 expect_same "so does one warning" 1 "$(grep -cE "lacks internals.*$lost" "$(node_log 1)")"
 expect "the node works" sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"
+must node_stop 1
+
+LC_ALL=C sed -i 's/_ZTV13MYSQL_BIN_LOG/_ZTV13MYSQL_BIN_LO_/' "$LS_WORK/bin/mariadbd"
+must node_start 1 --wsrep-new-cluster --log-bin=bin
+expect "a server without what log_bin needs says so" grep -q "binlog: log_bin forces" <<<"$(status 1 lockstep_server_missing)"
+flushes() { [ "$(sql 1 "SELECT @@innodb_flush_log_at_trx_commit")" = 1 ]; }
+expect "and syncs InnoDB at each commit" flushes
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
+expect "also after that is set back" wait_until 10 flushes
