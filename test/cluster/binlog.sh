@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The oracle for a node's binary log: the rows of t.k. The server reads the files, because they may be encrypted.
 
+# shellcheck disable=SC2034 # for the tests
 BINLOG_CNF="log-bin=bin
 log-slave-updates
 server-id=1
@@ -9,6 +10,15 @@ wsrep-gtid-domain-id=7
 gtid-strict-mode=ON
 wsrep-slave-threads=4"
 
+# flush_rarely NODE...: from now on InnoDB syncs nothing by itself. Not before an SST: a donor's FLUSH BINARY LOGS waits for that timer.
+flush_rarely() {
+    local i
+    for i in "$@"; do
+        printf '[mariadbd]\ninnodb-flush-log-at-timeout=2700\n' >>"$(node_dir "$i")/my.cnf"
+        sql "$i" "SET GLOBAL innodb_flush_log_at_timeout = 2700" || return 1
+    done
+}
+
 # binlog_rows NODE: "key GTID" for each row of t.k that its binary log inserts, sorted.
 binlog_rows() {
     local file
@@ -16,7 +26,7 @@ binlog_rows() {
         mariadb-binlog --no-defaults --read-from-remote-server --verify-binlog-checksum --user=root --socket="$(node_dir "$1")/sock" --verbose "$file" 2>/dev/null
     done | awk -F "'" '/\tGTID [0-9]/ { gtid = $0; sub(/.*\tGTID /, "", gtid); sub(/ .*/, "", gtid) }
         ours && /^###   @1=/ { print $2, gtid }
-        /^### INSERT INTO/ { ours = /`t`.`k`/ }' | sort
+        /^### (INSERT|UPDATE|DELETE)/ { ours = /INSERT INTO `t`.`k`/ }' | sort
 }
 
 # binlog_is_whole NODE: its binary log has each row of t.k exactly once, and no other.

@@ -51,8 +51,7 @@ check "all nodes"
 expect "a binary log was ahead of its database" eval "was_ahead 1 || was_ahead 2 || was_ahead 3"
 
 # From here on InnoDB syncs nothing by itself, so each cut takes all of the load from it.
-sed -i 's/^innodb-flush-log-at-timeout=.*/innodb-flush-log-at-timeout=2700/' "$(node_dir 1)/my.cnf"
-must sql 1 "SET GLOBAL innodb_flush_log_at_timeout = 2700"
+must flush_rarely 1
 must sql 1 "SET wsrep_trx_fragment_size = 2, wsrep_trx_fragment_unit = 'rows'; INSERT INTO t.k SELECT CONCAT('stream', seq) FROM t.seq_1_to_9"
 must sql 1 "CREATE TABLE t.selected (PRIMARY KEY (seq)) SELECT seq FROM t.seq_1_to_3"
 must sql 2 "SET wsrep_trx_fragment_size = 2, wsrep_trx_fragment_unit = 'rows'; INSERT INTO t.k SELECT CONCAT('remote', seq) FROM t.seq_1_to_9"

@@ -157,10 +157,10 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
     ls_innodb_recheck(&p->innodb);
     bool adopted = adopt_strict_mode(p, flags);
-    bool silenced = ls_node_binlog_apply_begin(p, item->seqno);
+    ls_node_binlog_apply_begin(p, item->seqno);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
-    ls_node_binlog_apply_end(silenced);
+    ls_node_binlog_apply_end();
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);
     }

@@ -456,6 +456,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
         rc = votes && ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;
+    ls_node_binlog_leaves(p, r->seqno);
     ls_monitor_pass(&p->commit_order, r->seqno);
     return rc;
 }

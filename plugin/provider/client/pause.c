@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
@@ -74,6 +75,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
         ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this node can pause");
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
+    ls_node_binlog_sync(p);
     mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
     /* The server treats exactly -1 as a failure, so a node without a position returns 0. */

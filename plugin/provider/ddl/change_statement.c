@@ -24,11 +24,11 @@ static bool present(struct ls_provider *p, const struct ls_change_turn *t, wsrep
     ls_mutex_unlock(&p->lock);
     ls_running_apply(item->seqno);
     ls_running_set_statement(true);
-    bool silenced = ls_node_binlog_apply_begin(p, item->seqno);
+    ls_node_binlog_apply_begin(p, item->seqno);
     bool ok =
         p->server.apply(t->recv_ctx, &handle, LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION,
                         &events, &meta, t->exit_loop) == WSREP_CB_SUCCESS;
-    ls_node_binlog_apply_end(silenced);
+    ls_node_binlog_apply_end();
     ls_running_set_statement(false);
     return ok;
 }

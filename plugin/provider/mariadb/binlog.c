@@ -12,12 +12,14 @@
 #define TABLE_WORDS_MAX 128
 #define TABLE_HEAD 2 /* words before the first function */
 
-static const void *logging_variable, *options_variable, *gtid_variable;
+static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
 static ls_server_log_commit *table[TABLE_WORDS_MAX];
 
 static _Thread_local struct {
     uint64_t seqno;
     enum ls_binlog_way way;
+    bool has_xid;
+    bool omitted; /* by ls_binlog_omit() */
 } commit;
 
 static _Thread_local struct {
@@ -58,6 +60,7 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     bool silenced = way == LS_BINLOG_OMITTED && set_logging(connection, false);
 
     commit.way = LS_BINLOG_PLAIN;
+    commit.has_xid = true;
     xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
     int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
     if (silenced) {
@@ -110,7 +113,9 @@ bool ls_binlog_hook(void)
     logging_variable = find_variable("sql_log_bin");
     options_variable = find_variable("sql_log_off");
     gtid_variable = find_variable("gtid_seq_no");
-    if (logging_variable == NULL || options_variable == NULL || gtid_variable == NULL) {
+    domain_variable = find_variable("gtid_domain_id");
+    if (domain_variable == NULL || logging_variable == NULL || options_variable == NULL ||
+        gtid_variable == NULL) {
         return false;
     }
     if (*ls_symbols.binlog_object != table + TABLE_HEAD) {
@@ -126,13 +131,40 @@ void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way)
 {
     commit.seqno = (uint64_t)seqno;
     commit.way = way;
+    commit.has_xid = false;
 }
 
-bool ls_binlog_set_logging(bool on)
+void ls_binlog_omit(void)
 {
     void *connection = ls_server_connection();
 
-    return connection != NULL && set_logging(connection, on);
+    commit.omitted |= connection != NULL && set_logging(connection, false);
+}
+
+void ls_binlog_omit_by_gtid(int64_t seqno)
+{
+    void *connection = ls_server_connection();
+    struct ls_server_gtid last;
+
+    if (connection == NULL || commit.seqno != (uint64_t)seqno || commit.has_xid) {
+        return;
+    }
+    uint64_t number = *(uint64_t *)session_slot(gtid_variable, connection);
+    uint32_t domain = *(uint32_t *)session_slot(domain_variable, connection);
+    if (number != 0 && ls_symbols.last_gtid((void *)ls_symbols.binlog_object, domain, &last) &&
+        number <= last.number) {
+        ls_binlog_omit();
+    }
+}
+
+void ls_binlog_resume(void)
+{
+    void *connection = commit.omitted ? ls_server_connection() : NULL;
+
+    commit.omitted = false;
+    if (connection != NULL) {
+        set_logging(connection, true);
+    }
 }
 
 void ls_binlog_hide_domain(void)

@@ -23,13 +23,18 @@ enum ls_binlog_way {
 /* Whether this server has the layout that ls_binlog_hook() needs. */
 bool ls_binlog_layout_is_known(void);
 /* Call it once, when the storage engines are up. False: the server has no binary log or lacks what
- * is needed, and the next two functions must not be called. */
+ * is needed, and the next three functions must not be called. */
 bool ls_binlog_hook(void);
 
 /* How the commit for which this thread has just entered the commit order is written. */
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
-/* SET sql_log_bin, for the connection of this thread. Returns whether that has changed it. */
-bool ls_binlog_set_logging(bool on);
+/* SET sql_log_bin=0 for the connection of this thread, until ls_binlog_resume(). */
+void ls_binlog_omit(void);
+/* The same if this thread is leaving the commit order with a commit that has no Xid, and whose GTID
+ * the binary log has reached. The server writes the commit after that call. */
+void ls_binlog_omit_by_gtid(int64_t seqno);
+/* Does nothing unless one of these has taken effect. */
+void ls_binlog_resume(void);
 /* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
  * While this thread hides that domain, it finds none and continues those of InnoDB's position, as
  * every other starting server does. The second call does nothing without the first. */

@@ -65,6 +65,11 @@ struct ls_server_encryption {
     int (*finish)(void *context, unsigned char *out, unsigned *out_size);
 };
 
+struct ls_server_gtid {
+    unsigned domain, server;
+    unsigned long long number;
+};
+
 /* MYSQL_BIN_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
@@ -230,6 +235,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
         ls_server_log_commit)                                                                      \
+    FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
+       bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \
     VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
     VAR(LS_FOR_BINLOG, encryption, "encryption_handler", const struct ls_server_encryption)        \
     /* the position after a crash */                                                               \

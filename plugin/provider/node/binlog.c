@@ -68,6 +68,7 @@ static void find_logged(struct ls_provider *p)
 void ls_node_binlog_open(struct ls_provider *p)
 {
     if (p->innodb.flush_at_commit != NULL && ls_binlog_hook()) {
+        p->binlog.after_crash = !p->data.ended_clean;
         atomic_store(&p->binlog.hooked, true);
         find_logged(p);
     }
@@ -119,15 +120,24 @@ static void settle(struct ls_provider *p, bool tagging)
     p->binlog.settled = true;
 }
 
-bool ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno)
+void ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno)
 {
-    return seqno <= atomic_load(&p->binlog.logged) && ls_binlog_set_logging(false);
+    if (seqno <= atomic_load(&p->binlog.logged)) {
+        ls_binlog_omit();
+    }
 }
 
-void ls_node_binlog_apply_end(bool silenced)
+void ls_node_binlog_apply_end(void)
 {
-    if (silenced) {
-        ls_binlog_set_logging(true);
+    ls_binlog_resume();
+}
+
+/* A write-set that changes only a sequence or a MyISAM table has no Xid, and does not move InnoDB's
+ * position at any innodb_flush_log_at_trx_commit. */
+void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno)
+{
+    if (p->binlog.after_crash) {
+        ls_binlog_omit_by_gtid(seqno);
     }
 }
 
@@ -154,6 +164,7 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno)
 {
     int64_t logged = atomic_load(&p->binlog.logged);
 
+    p->binlog.after_crash = false;
     if (!atomic_load(&p->binlog.hooked) || p->binlog.settled) {
         return;
     }
@@ -168,9 +179,14 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno)
 
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno)
 {
+    ls_node_binlog_view_begin(p, seqno); /* if this view has started the server */
+    ls_node_binlog_sync(p);
+}
+
+void ls_node_binlog_sync(struct ls_provider *p)
+{
     struct ls_error err = {0};
 
-    ls_node_binlog_view_begin(p, seqno); /* if this view has started the server */
     if (atomic_load(&p->binlog.hooked)) {
         check(ls_innodb_sync(&p->innodb, &err), &err);
     }

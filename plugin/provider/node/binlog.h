@@ -17,14 +17,18 @@ void ls_node_binlog_copied(struct ls_provider *p, bool replaced);
  * calls ls_binlog_show_domain() when it is asked, or else after the callback. */
 void ls_node_binlog_bootstraps(struct ls_provider *p);
 
-/* Around the applying of a write-set. Pass the result of the first to the second. */
-bool ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
-void ls_node_binlog_apply_end(bool silenced);
+/* Around the applying of a write-set. */
+void ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
+void ls_node_binlog_apply_end(void);
 /* This thread has entered the commit order. */
 void ls_node_binlog_commits(struct ls_provider *p, int64_t seqno);
+/* This applier is leaving the commit order. */
+void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno);
 /* Around the storing of a new view. All earlier seqnos are applied. */
 void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
+/* Brings InnoDB's disk up to the binary log, so that the two agree in a copy of a paused node. */
+void ls_node_binlog_sync(struct ls_provider *p);
 /* The node has disconnected, and applies nothing more. */
 void ls_node_binlog_close(struct ls_provider *p);
 

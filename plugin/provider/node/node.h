@@ -203,6 +203,7 @@ struct ls_node_binlog {
     _Atomic int64_t logged; /* the binary log had the seqnos up to here at the start; else 0 */
     bool settled;           /* `tagging` and the mark are this connection's */
     bool tagging;
+    bool after_crash; /* until the first new view */
 };
 
 /* See stall.h. Guarded by `lock`, except the atomics. */
