@@ -11,9 +11,10 @@ enum ls_doctor_severity {
 };
 
 struct ls_doctor {
-    const struct ls_ctl_cluster *cluster; /* the status of each node also has "uptime" */
-    int64_t timeout_us;                   /* for queries that read all table definitions */
-    const char *check;                    /* the name of the running check */
+    const struct ls_ctl_cluster
+        *cluster;       /* the status of each node has "uptime", "slaves_running" */
+    int64_t timeout_us; /* for queries that read all table definitions */
+    const char *check;  /* the name of the running check */
     json_t *findings;
     enum ls_ctl_provider target; /* the one that is about to be used; none for `doctor` */
 };

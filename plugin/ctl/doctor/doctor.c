@@ -51,12 +51,16 @@ static enum ls_ctl_exit check_name(const char *name)
     return known ? LS_CTL_OK : LS_CTL_USAGE;
 }
 
-static void read_uptime(struct ls_ctl_node *n, size_t index, void *ctx)
+static void read_server_status(struct ls_ctl_node *n, size_t index, void *ctx)
 {
-    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'Uptime'");
+    static const char *const names[] = {"uptime", "slaves_running"};
 
-    json_object_set(n->status, "uptime", json_object_get(json_array_get(rows, 0), "Value"));
-    json_decref(rows);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE '%s'", names[i]);
+
+        json_object_set(n->status, names[i], json_object_get(json_array_get(rows, 0), "Value"));
+        json_decref(rows);
+    }
 }
 
 /* ---- output ---- */
@@ -170,7 +174,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     if (ls_ctl_cluster_open(&c)) {
         struct ls_doctor d = {.cluster = &c, .timeout_us = timeout_us, .findings = json_array()};
-        ls_ctl_cluster_each(&c, read_uptime, NULL);
+        ls_ctl_cluster_each(&c, read_server_status, NULL);
         for (size_t i = 0; groups[i] != NULL && !ls_ctl_interrupted(); i++) {
             ls_doctor_run(&d, groups[i], &ignored);
         }

@@ -2,9 +2,12 @@
  * server's start, so each needs a minimum count before it says anything. */
 #include "plugin/ctl/doctor/speed.h"
 
+#include "plugin/ctl/frame/members.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#define FREE_BINLOG_FORMAT 5
 #define FAR_MS 5       /* beyond one data centre */
 #define TOO_FAR_MS 200 /* the leader's heartbeats and leases have little margin left */
 #define SLOW_SYNC_MS 10
@@ -23,18 +26,34 @@ static double status_number(const struct ls_ctl_node *n, const char *name)
     return ls_doctor_number(n->status, name, 0);
 }
 
+/* As it does in releases before cluster format 5. */
+static bool binlog_forces_sync(const struct ls_ctl_node *n)
+{
+    json_t *members = ls_doctor_members(n);
+    bool old = true;
+
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *m = json_array_get(members, i);
+        if (ls_ctl_member_is(m, "self")) {
+            old = ls_doctor_number(m, "format_supported", 0) < FREE_BINLOG_FORMAT;
+        }
+    }
+    json_decref(members);
+    return ls_doctor_variable_is(n, "log_bin", "ON") &&
+           (old || strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL);
+}
+
 static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     if (n->provider == LS_CTL_LOCKSTEP && !ls_doctor_option_is(n, "log.sync", "none") &&
         ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
-        strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") == NULL) {
-        ls_doctor_report(
-            d, n, LS_DOCTOR_NOTE,
-            "Set innodb_flush_log_at_trx_commit=0, unless a cluster manager "
-            "(Pacemaker, kolla-ansible, a Kubernetes operator) picks the bootstrap "
-            "node by InnoDB's position.",
-            "innodb_flush_log_at_trx_commit is 1, so each commit waits for a second sync. "
-            "That of the write-set log already makes it durable.");
+        status_number(n, "slaves_running") == 0 && !binlog_forces_sync(n)) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
+                         "Set innodb_flush_log_at_trx_commit=0, unless a cluster manager "
+                         "(Pacemaker, kolla-ansible, a Kubernetes operator) picks the bootstrap "
+                         "node by InnoDB's position.",
+                         "innodb_flush_log_at_trx_commit is 1, so each commit waits for two syncs. "
+                         "That of the write-set log already makes it durable.");
     }
 }
 

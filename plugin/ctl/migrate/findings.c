@@ -246,6 +246,9 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     if (strncmp(version, "10.11.", 6) != 0 && strncmp(version, "11.8.", 5) != 0) {
         add(r, WARNING, "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s", version);
     }
+    if (json_array_size(replicas) > 0) {
+        add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");
+    }
     if (json_array_size(replicas) > 0 && is(n, "wsrep_restart_slave", "OFF")) {
         add(r, WARNING,
             "This node is an asynchronous replica, which a network outage of a second "

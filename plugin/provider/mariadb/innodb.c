@@ -213,19 +213,26 @@ bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb)
     return now == AT_PREPARE || now == AT_BOTH;
 }
 
-/* If each transaction is prepared on disk before it is in the binary log, recovery misses none. */
-void ls_innodb_keep_order(const struct ls_innodb *innodb)
+void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why)
 {
-    if (!has_binary_log() || innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
+    if (innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
         return;
     }
     unsigned long now = *innodb->flush_at_commit;
     *innodb->flush_at_commit = AT_PREPARE;
-    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because log_bin is on and this "
-            "server lacks internals that Lockstep relies on (lockstep_server_missing): a crash "
-            "would lose transactions on this node. Set it to 1 in the configuration, or disable "
-            "log_bin",
-            now);
+    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because %s. Set it to 1 in this "
+            "node's configuration",
+            now, why);
+}
+
+/* If each transaction is prepared on disk before it is in the binary log, recovery misses none. */
+void ls_innodb_keep_order(const struct ls_innodb *innodb)
+{
+    if (has_binary_log()) {
+        ls_innodb_require_syncs(
+            innodb, "log_bin is on and this server lacks internals that Lockstep relies on "
+                    "(lockstep_server_missing): a crash would lose transactions on this node");
+    }
 }
 
 /* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so that is 2 for

@@ -53,8 +53,9 @@ bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out);
 
 /* Whether innodb_flush_log_at_trx_commit is 1 or 3. */
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);
-/* For a server in which ls_binlog_hook() fails: with a binary log, sets that variable to 1 unless
- * InnoDB syncs its prepares already. The storage engine must be up. */
+/* Otherwise sets it to 1, and logs why. The storage engine must be up. */
+void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
+/* Does so if there is a binary log. For a server in which ls_binlog_hook() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);
 /* Warns if that is needed and the setting was not found. */
 void ls_innodb_check_order(const struct ls_innodb *innodb);

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/innodb_purge.h"
 #include "plugin/provider/mariadb/replace.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 
@@ -14,10 +15,17 @@
 #define KEEP_TIMES 10
 #define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
+/* A starting server reads a replica's position from InnoDB, before the write-set log has brought
+ * back what a crash took. */
 static void keep_order(struct ls_provider *p)
 {
     if (!atomic_load(&p->binlog.hooked)) {
         ls_innodb_keep_order(&p->innodb);
+    }
+    if (!ls_innodb_syncs_prepares(&p->innodb) && ls_server_replicas() == LS_REPLICAS_RUN) {
+        ls_innodb_require_syncs(&p->innodb,
+                                "this node is an asynchronous replica: after a crash it "
+                                "would apply its source's last transactions twice");
     }
 }
 
