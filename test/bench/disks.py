@@ -92,8 +92,9 @@ def expand(patterns: list[str]) -> list[str]:
 
 # The most important first. Rows with log_bin come together, because they need no further cluster.
 DEFAULT_ROWS = ["cloud/binlog[12]/insert", "cloud/binlog2-galera/insert", "cloud/*/read", "cloud/flush[12]/insert",
-                "local/binlog[12]/insert", "cloud/binlog[12]/hot", "cloud/binlog2-galera/hot", "cloud/binlog1-galera/insert",
-                "cloud/flush[12]/hot", "*/binlog-safe/many", "local/binlog2-galera/*", "*/binlog*/*", "*"]
+                "local/binlog[12]/insert", "cloud/binlog[12]/hot", "cloud/binlog2-galera/hot",
+                "cloud/binlog1-galera/insert", "cloud/flush[12]/hot", "*/binlog-safe/many", "local/binlog2-galera/*",
+                "*/binlog*/*", "*"]
 
 
 class Servers(SysbenchForm):

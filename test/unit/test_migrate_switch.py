@@ -90,7 +90,15 @@ class Switch(unittest.TestCase):
             self.switch("lockstep", "--tune", tune)
             self.assertEqual(self.files(), once)
             self.switch("galera")
-            self.assertEqual(self.last_value(name), "1" if tune == "safe" else value.replace("cluster.guarantees=galera", ""))
+            back = "1" if tune == "safe" else value.replace("cluster.guarantees=galera", "")
+            self.assertEqual(self.last_value(name), back)
+
+    def test_tune_galera_warns_if_nothing_syncs_then(self):
+        self.configure("galera")
+        self.switch("lockstep", "--tune", "safe")
+        self.assertIn("no commit will wait for a sync", self.switch("lockstep", "--tune", "galera"))
+        self.configure("galera")
+        self.assertNotIn("no commit will wait", self.switch("lockstep", "--tune", "galera"))
 
     def test_tune_is_offered_only_where_a_commit_syncs_twice(self):
         for more, offered in (("", True), ("innodb-flush-log-at-trx-commit=2\n", False)):

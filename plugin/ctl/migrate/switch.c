@@ -307,6 +307,13 @@ static void offer_tuning(const struct job *job)
             "With these settings each commit syncs both the write-set log and InnoDB. To save one "
             "sync, run this with --tune safe; under a cluster manager, with --tune galera.");
     }
+    if (job->tune == LS_MIGRATE_TUNE_GALERA && lazy) {
+        ls_ctl_warn(
+            "innodb_flush_log_at_trx_commit is %s, so no commit will wait for a sync, and a "
+            "power cut of all nodes loses the last ones. To prevent that, set it to 1 in the "
+            "option file",
+            flush);
+    }
     free(flush);
 }
 
