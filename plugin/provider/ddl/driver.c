@@ -43,7 +43,8 @@ static bool is_primary(const struct ls_provider *p)
     return atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY && !atomic_load(&p->state.inconsistent);
 }
 
-static void act(struct ls_provider *p, int64_t seqno, const struct ls_ddl_actions *a)
+static void act(struct ls_provider *p, int64_t seqno, bool abandoned,
+                const struct ls_ddl_actions *a)
 {
     struct ls_engine *e = a->says != LS_WORD_NONE ? ls_node_use_engine(p) : NULL;
     uint8_t bytes[LS_CLEARANCE_SIZE];
@@ -55,10 +56,14 @@ static void act(struct ls_provider *p, int64_t seqno, const struct ls_ddl_action
         ls_node_drop_engine(p);
     }
     if (a->leaves) {
-        snprintf(why, sizeof(why),
-                 "the DDL statement with seqno %lld has ended otherwise on this node than the "
-                 "cluster has decided",
-                 (long long)seqno);
+        snprintf(
+            why, sizeof(why),
+            abandoned
+                ? "the cluster has abandoned the DDL statement with seqno %lld after an outage, "
+                  "and only a copy of its data can go on"
+                : "the DDL statement with seqno %lld has ended otherwise on this node than the "
+                  "cluster has decided",
+            (long long)seqno);
         ls_fatal_overruled(p, why);
     }
     if (a->releases) {
@@ -78,8 +83,9 @@ static enum ls_ddl_next step(struct ls_provider *p, struct ls_ddl *d, struct ls_
     ev->turn.seen_upto = atomic_load(&p->apply->seen_upto);
     const struct ls_ddl_actions a = ls_ddl_step(d, ev);
     if (a.says != LS_WORD_NONE || a.leaves || a.releases || a.closes) {
+        bool abandoned = d->state == LS_CLEARANCE_ABANDONED;
         ls_mutex_unlock(&p->lock);
-        act(p, seqno, &a);
+        act(p, seqno, abandoned, &a);
         ls_mutex_lock(&p->lock);
     }
     return a.next;

@@ -191,6 +191,20 @@ static void test_what_the_recovery_source_abandons(void **state)
     assert_int_equal(resumed(LS_WORD_LONG, (struct ls_ddl_turn){0}), LS_NEXT_OMIT);
 }
 
+static void test_no_other_node_executes_what_is_abandoned(void **state)
+{
+    (void)state;
+    deliver(LS_WS_PROMPT, false);
+    after(LS_WORD_LONG);
+    after(LS_WORD_ABANDON);
+    struct ls_ddl_actions a = STEP(0, LS_DDL_APPLIER_TURN);
+    assert_true(a.leaves && a.next == LS_NEXT_WAIT);
+    deliver(LS_WS_PROMPT, false);
+    STEP(0, LS_DDL_APPLIER_TURN);
+    assert_false(STEP(0, LS_DDL_WORD, .word = LS_WORD_LONG).leaves);
+    assert_true(STEP(0, LS_DDL_WORD, .word = LS_WORD_ABANDON).leaves);
+}
+
 static void test_records(void **state)
 {
     const int64_t last = 5 * (int64_t)LS_DDL_KEPT;
@@ -226,6 +240,7 @@ int main(void)
         cmocka_unit_test(test_an_origin_that_is_cut_off_learns_later),
         cmocka_unit_test(test_a_long_statement_is_answered_after_finish),
         cmocka_unit_test(test_what_the_recovery_source_abandons),
+        cmocka_unit_test(test_no_other_node_executes_what_is_abandoned),
         cmocka_unit_test(test_records),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -105,9 +105,16 @@ static enum ls_ddl_next resume(struct ls_ddl *d, const struct ls_ddl_turn *t)
                                                                          : LS_NEXT_EXECUTE;
 }
 
+/* Any other node than the recovery source would leave at its RECOVERED entry, but only after it had
+ * executed the statement. lockstepctl, which sets no flags, is no such node. */
+static bool is_abandoned(const struct ls_ddl *d)
+{
+    return d->state == LS_CLEARANCE_ABANDONED && has(d, LS_WS_PROMPT);
+}
+
 static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event *ev)
 {
-    enum ls_ddl_next next = decision(d);
+    enum ls_ddl_next next = is_abandoned(d) && !ev->turn.again ? LS_NEXT_WAIT : decision(d);
 
     /* A stalled origin is waited for once, however many statements it has ordered. */
     if (d->stage != LS_STAGE_AWAITING &&
@@ -188,6 +195,7 @@ static void take_word(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls
         d->since_us = ev->now_us;
     }
     d->state = next;
+    out->leaves = is_abandoned(d) && d->stage == LS_STAGE_RUNNING && d->executes;
     if (d->left_open && is_decided(d)) {
         d->left_open = false;
         out->releases = true;
@@ -257,6 +265,7 @@ struct ls_ddl_actions ls_ddl_step(struct ls_ddl *d, const struct ls_ddl_event *e
         break;
     case LS_DDL_APPLIER_TURN:
         out.next = applier_turn(d, ev);
+        out.leaves = is_abandoned(d) && !ev->turn.again;
         break;
     case LS_DDL_END:
         end(d, ev, &out);
