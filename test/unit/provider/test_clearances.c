@@ -106,8 +106,8 @@ static void test_a_refused_statement_does_nothing(void **state)
     assert_memory_equal(copy + BOTH, "DO 0", 4);
     free(copy);
     free(ls_rewrite_statement(events, sizeof(events), LS_STATEMENT_NOTHING,
-                              &size)); /* now it does not fit */
-    assert_int_equal(size, LS_EVENT_HEADER);
+                              &size));      /* now it does not fit */
+    assert_int_equal(size, sizeof(events)); /* what is no event stays as it is */
 }
 
 static void test_a_time_zone_is_added_and_dropped(void **state)
