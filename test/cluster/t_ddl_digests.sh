@@ -24,6 +24,7 @@ expect "  by the definitions" ctl_said latin2_bin
 
 must alone 3 "ALTER TABLE d.t CONVERT TO CHARACTER SET $(sql 1 "USE d; SELECT CONCAT(@@character_set_database, ' COLLATE ', @@collation_database)")"
 expect "a repair on that node ends the report" all_show none
+expect "  and verify, run again, withdraws its own finding" ctl_exits 0 1 verify d.t
 
 must alone 2 "GRANT DROP ON d.* TO a@localhost"
 must sql 1 "GRANT SELECT ON d.* TO a@localhost"
