@@ -121,8 +121,8 @@ DROP TABLE u
 DROP TRIGGER g
 CREATE TRIGGER h BEFORE UPDATE ON u FOR EACH ROW SET @a = 1
 SQL
-# Before it calls the provider, 10.11 opens the sequence to check its engine, and takes the failure for another engine.
-rejected "t WRITE" "ALTER SEQUENCE s INCREMENT 2" "$([[ $(sql 1 "SELECT VERSION()") != 10.* ]] || echo 1235)"
+# The server refuses this one before it calls the provider.
+rejected "t WRITE" "ALTER SEQUENCE s INCREMENT 2" 1235
 rejected "u AS x WRITE" "ALTER TABLE u ADD n INT"
 rejected "u AS x WRITE" "TRUNCATE u"
 rejected "u AS x WRITE" "DROP INDEX k ON u"
