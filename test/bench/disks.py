@@ -183,7 +183,8 @@ def plan(args: argparse.Namespace, results: Results) -> list[tuple[Run, int]]:
 
 
 def start(args: argparse.Namespace, cluster: Cluster, preload: str) -> Servers:
-    env = {"BENCH_CNF": "\n".join(BINLOG * cluster.binlog), "BENCH_ROWS": "100", "BENCH_WARM_SECONDS": "0"}
+    env = {"BENCH_CNF": "\n".join(BINLOG * cluster.binlog), "BENCH_ROWS": "100", "BENCH_WARM_SECONDS": "0",
+           "START_TIMEOUT": "180"}  # many servers start at once
     if cluster.disk == "cloud":
         env |= {"BENCH_ONE_WAY_US": str(ONE_WAY_US), "NODE_PRELOAD": preload,
                 "LS_SYNC_DELAY_US": str(args.sync_delay_us)}
