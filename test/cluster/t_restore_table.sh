@@ -36,6 +36,7 @@ INSERT INTO items SELECT seq, seq FROM seq_1_to_10;
 INSERT INTO `odd ``.name` VALUES (1, 1.0000001, 1e0 / 3, ~0, '1', 'a,b', 0, '2026-11-01 01:30:00.5', '0000-00-00', 'é''\\', '😀',
     REPEAT(X'00FFE25C27', 200000), POINT(1, 2), '::1', UUID(), '{"a": "é"}', DEFAULT);
 INSERT INTO `odd ``.name` (id, hidden, e) VALUES (2, 7, 'invalid');
+INSERT INTO `odd ``.name` (id, raw) VALUES (3, REPEAT(X'00', 9000000));
 CREATE DEFINER = app@'%' TRIGGER shop.adds BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW."price" = NEW.price + CHAR_LENGTH('é');
 CREATE TRIGGER doubles BEFORE INSERT ON orders FOR EACH ROW PRECEDES adds SET NEW.price = NEW.price * 2;
 CREATE TRIGGER audits AFTER INSERT ON orders FOR EACH ROW INSERT INTO audit VALUES ();
@@ -97,6 +98,7 @@ expect_same "which the printed query lists" 99 "$(on_second "$(sed -n 's/.*To li
 expect_same "a child that stayed follows the restored table" 0 "$(on_second "DELETE FROM orders WHERE id = 7; SELECT COUNT(*) FROM items WHERE id = 7")"
 
 must restores 0 --table shop.orders --as shop.old
+expect "a copy's triggers are named" ctl_said "fires the trigger .*which may change live tables"
 expect_same "under another name it has keys and triggers of its own" "2500 old_chain old old_ibfk_1 customers old_adds old_audits old_doubles" \
     "$(on_second "SELECT COUNT(*) FROM old; SELECT constraint_name, referenced_table_name FROM information_schema.referential_constraints
         WHERE table_name = 'old' ORDER BY 1; SELECT trigger_name FROM information_schema.triggers WHERE event_object_table = 'old' ORDER BY 1" | xargs)"

@@ -177,10 +177,11 @@ expect "it is stopped" inside systemctl stop lockstep-archive
 expect_same "in good order" "inactive success" "$(shows lockstep-archive ActiveState) $(shows lockstep-archive Result)"
 
 say "  backup setup"
-must inside rm /etc/mysql/mariadb.conf.d/archive.cnf
+printf '[lockstepctl]\nuser = app\nsocket = %s\n' "$(node_dir 1)/sock" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/archive.cnf"
 store=file://$LS_WORK/objects
 expect "one command sets backups up" inside_ctl backup setup "$store" --archive-key-file "$LS_WORK/archive.key" --yes
 expect "the timer runs" is lockstep-backup.timer ActiveState active
+must inside_ctl backup >/dev/null 2>&1 # which the writer has left to a node without the timer
 must written
 expect "and so does the archiver" wait_until 60 is_archived
 expect "the timer's service tests the backup" inside systemctl start lockstep-backup

@@ -50,6 +50,13 @@ run "UPDATE orders SET code = 420 WHERE id = 5"
 must undo_rest
 expect "the same for an UPDATE" both_have "$(listed)" "SELECT id FROM orders WHERE code IS NULL"
 
+run "CREATE TABLE twice (id INT PRIMARY KEY, st CHAR(9)); INSERT INTO twice VALUES (1, 'new'), (2, 'new'), (3, 'new')"
+blunder "BEGIN; UPDATE twice SET st = 'paid'; UPDATE twice SET st = 'shipped' WHERE id < 3; DELETE FROM twice WHERE id = 3; COMMIT"
+run "UPDATE twice SET st = 'paid' WHERE id = 1; INSERT INTO twice VALUES (3, 'paid')"
+must undo_rest
+expect "a row that conflicts keeps its earlier changes too" both_have "paid new paid" "SELECT st FROM twice"
+expect_same "which are listed" "1 1 3 3" "$(listed)"
+
 run "UPDATE orders SET price = id, hits = 0"
 blunder "UPDATE orders SET price = 0"
 must session_open holder 1

@@ -348,6 +348,31 @@ static bool swap(struct job *j)
     return swapped;
 }
 
+static void warn_of_parts(const struct table *t)
+{
+    bool renamed = strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0;
+    const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers}, *part;
+    size_t i;
+
+    for (size_t list = 0; list < 2; list++) {
+        json_array_foreach(lists[list], i, part)
+        {
+            const char *name = ls_ctl_json_get(part, "name"),
+                       *given = ls_ctl_json_get(part, "new_name");
+
+            if (renamed && lists[list] == t->blueprint.triggers) {
+                ls_ctl_warn("A write to %s.%s fires the trigger %s, which may change live tables. "
+                            "Drop it if this copy is only to be read from",
+                            t->db, t->name, given);
+            } else if (!renamed && strcmp(name, given) != 0) {
+                ls_ctl_warn("%s is now %s, since another table has that name. If that is the old "
+                            "%s, the foreign keys of other tables have followed it",
+                            name, given, t->name);
+            }
+        }
+    }
+}
+
 /* The keys of other tables have followed the old one aside. Once that is dropped, they take any
  * table of its name for their parent, and follow it back. */
 static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
@@ -359,6 +384,7 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
                                             t->aside, t->aside, t->name)));
 
     if (done) {
+        warn_of_parts(t);
         ls_ctl_say(LS_CTL_GOOD,
                    "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
                    " rows, %zu foreign keys, %zu triggers.",

@@ -9,6 +9,7 @@
 
 #define BATCH_BYTES ((size_t)512 << 10)
 #define BATCH_ROWS 1000
+#define LARGE_PIECES 4
 
 /* How a column is read, and what encloses its value in an INSERT, so that no bit changes. */
 struct form {
@@ -72,6 +73,7 @@ static void add_escaped(struct ls_ctl_buf *sql, const char *at, const char *end)
     while (at < end) {
         size_t plain = strcspn(at, "'\\");
 
+        plain = plain < (size_t)(end - at) ? plain : (size_t)(end - at);
         ls_ctl_buf_bytes(sql, at, plain);
         at += plain;
         if (at < end) {
@@ -91,10 +93,37 @@ static bool flush(struct transfer *t)
     return sent;
 }
 
+/* Escapes can double a value, which would then exceed a max_allowed_packet that it fits. */
+static bool set_variable(struct transfer *t, size_t column, const char *value, size_t size)
+{
+    bool sent = ls_ctl_exec(t->to, "SET @v%zu = _binary''", column);
+    size_t piece = size / LARGE_PIECES + 1;
+    struct ls_ctl_buf text = {0};
+
+    for (size_t at = 0; sent && at < size; at += piece) {
+        text.size = 0;
+        add_escaped(&text, value + at, value + (size - at < piece ? size : at + piece));
+        sent = ls_ctl_exec(t->to, "SET @v%zu = CONCAT(@v%zu, _binary%s%s%s)", column, column, "'",
+                           text.text, "'");
+    }
+    ls_ctl_buf_free(&text);
+    return sent;
+}
+
 static bool add_row(struct transfer *t, MYSQL_ROW row, const unsigned long *sizes)
 {
+    bool has_variables = false;
+
     t->row.size = 0;
     for (size_t i = 0; i < t->count; i++) {
+        if (sizes[i] > BATCH_BYTES && strcmp(t->forms[i].cast, "BINARY") == 0) {
+            ls_ctl_buf_add(&t->row, "%s@v%zu", i > 0 ? "," : "", i);
+            has_variables = true;
+            if (!set_variable(t, i, row[i], sizes[i])) {
+                return false;
+            }
+            continue;
+        }
         ls_ctl_buf_add(&t->row, "%s%s", i > 0 ? "," : "",
                        row[i] != NULL ? t->forms[i].opening : "NULL");
         if (row[i] != NULL) {
@@ -106,7 +135,7 @@ static bool add_row(struct transfer *t, MYSQL_ROW row, const unsigned long *size
         return false;
     }
     ls_ctl_buf_add(&t->batch, "%s(%s)", t->batched++ > 0 ? "," : "", ls_ctl_buf_text(&t->row));
-    return true;
+    return !has_variables || flush(t);
 }
 
 /* The rows are streamed, so that memory does not grow with the table. */

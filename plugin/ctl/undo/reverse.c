@@ -10,6 +10,7 @@
 #include "plugin/ctl/undo/match.h"
 #include "plugin/ctl/undo/scope.h"
 
+#include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdlib.h>
 
@@ -26,12 +27,14 @@ enum outcome {
     CHANGED,     /* not as the transaction left it */
     REFERRED_TO, /* its undo would cascade */
     REJECTED,    /* by a unique or foreign key; the node has the error */
+    LEFT,        /* a later change of it was not taken back */
 };
 
 struct reversal {
     struct ls_undo_plan *plan;
     struct ls_ctl_node *node, *reader;
     bool stopped;
+    json_t *left; /* has the row_name() of each row that has conflicted */
 
     /* The row event at hand. */
     int64_t seqno;
@@ -76,6 +79,37 @@ static void refuse_for_error(struct reversal *r, const struct ls_ctl_node *n)
 }
 
 /* ---- comparing ---- */
+
+/* Stands for the row of this image: by its key, or else by all that it stores. */
+static struct ls_ctl_short row_name(const struct reversal *r, const struct ls_value *image)
+{
+    const struct ls_undo_table *t = r->table;
+    uint64_t hash = (uintptr_t)t;
+    struct ls_ctl_short name;
+
+    for (size_t i = 0; i < r->map.count; i++) {
+        if (t->has[LS_UNDO_KEY] ? t->traits[i] == LS_UNDO_KEY : t->traits[i] != LS_UNDO_GENERATED) {
+            bool set = image[i].state == LS_VALUE_SET;
+
+            hash =
+                ls_hash64_seeded(set ? image[i].bytes : NULL, set ? image[i].size : 0, hash + set);
+        }
+    }
+    snprintf(name.text, sizeof(name.text), "%016" PRIx64, hash);
+    return name;
+}
+
+/* What is there now may be a client's own write, and equal an older image only by chance. */
+static bool has_left_row(struct reversal *r, const struct row *rows, size_t count)
+{
+    for (size_t i = 0; json_object_size(r->left) > 0 && i < count; i++) {
+        load_row(r, &rows[i]);
+        if (json_object_get(r->left, row_name(r, r->after).text) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* The writer locks what it counts. Duplicates in a table without a key count once. */
 static size_t count_matches(struct reversal *r, struct ls_ctl_node *n, const char *where,
@@ -216,6 +250,9 @@ static enum outcome try_rows(struct reversal *r, const struct row *rows, size_t 
     struct ls_ctl_buf where = {0};
     struct statement s = {0};
 
+    if (has_left_row(r, rows, count)) {
+        return LEFT;
+    }
     ls_ctl_buf_bytes(&s.events, r->map_event.bytes, r->map_event.size);
     for (size_t i = count; i-- > 0;) {
         load_row(r, &rows[i]);
@@ -250,10 +287,13 @@ static void settle_row(struct reversal *r, const struct row *row, enum outcome o
     const char *reasons[] = {
         [CHANGED] = r->rows.kind == LS_ROW_DELETE ? "exists again" : "was changed or deleted since",
         [REFERRED_TO] = "has child rows, which a foreign key would delete or change",
-        [REJECTED] = rejected};
+        [REJECTED] = rejected,
+        [LEFT] = "has a later change that cannot be taken back"};
     struct ls_undo_conflict c = {r->seqno,  r->table, &r->map,         r->rows.kind,
                                  r->before, r->after, reasons[outcome]};
 
+    json_object_set_new(r->left, row_name(r, r->before).text, json_null());
+    json_object_set_new(r->left, row_name(r, r->after).text, json_null());
     r->stopped = !ls_undo_conflicts_add(r->plan, &c);
     free(rejected);
 }
@@ -323,6 +363,7 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
     r->plan = p;
     r->node = n;
     r->reader = reader;
+    r->left = json_object();
     for (size_t i = 0; i < p->table_count; i++) {
         const int64_t *rows = p->tables[i]->rows;
 
@@ -342,6 +383,7 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
                           "that conflict as they are, and lists them all in FILE");
     }
     ls_ctl_buf_free(&record);
+    json_decref(r->left);
     free(r);
     return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
 }
