@@ -6,7 +6,7 @@ must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY); INSERT INTO t.a VALUES (1), (2); CREATE VIEW t.v AS SELECT * FROM t.a;
     CREATE DATABASE first; CREATE TABLE first.a LIKE t.a; INSERT INTO first.a VALUES (3);
     CREATE USER u@localhost$IDENTIFIED; GRANT SELECT (id) ON t.a TO u@localhost"
-dump() { mariadb-dump --no-defaults --user=root --socket="$(node_dir 1)/sock" "${@:2}" >"$LS_WORK/$1"; }
+dump() { mariadb-dump --no-defaults --user=root --single-transaction --routines --events --socket="$(node_dir 1)/sock" "${@:2}" >"$LS_WORK/$1"; }
 must dump all.sql --all-databases
 must dump terse.sql --all-databases --skip-comments --add-drop-database
 must dump data.sql --all-databases --ignore-database=mysql
