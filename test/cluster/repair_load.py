@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Damages rows on one node at random while all nodes write them, has them repaired, and compares each node with a model.
+"""Damages rows on one node at random while all nodes write them, has them repaired, and checks them by a model.
 
     repair_load.py SEED ROUNDS SOCKET... -- REPAIR_COMMAND...
 
@@ -98,7 +98,8 @@ def main():
         cursor.execute("SELECT * FROM t.m")
         if wrong := set(cursor.fetchall()) ^ wanted:
             faults.append(f"{socket} differs from the model in {sorted(wrong)[:10]}")
-    print(f"    {repaired} rows repaired beside {sum(writer.commits for writer in writers)} commits", *faults, sep="\n    ")
+    commits = sum(writer.commits for writer in writers)
+    print(f"    {repaired} rows repaired beside {commits} commits", *faults, sep="\n    ")
     return 1 if faults or repaired == 0 else 0
 
 
