@@ -5,6 +5,7 @@
 sums() { for table in "${@:2}"; do table_sum "$1" "$table"; done; }
 is_sound() { [ "$(sql 3 "CHECK TABLE $1 EXTENDED" | cut -f 4 | sort -u)" = OK ]; }
 
+NODE_CNF="default-time-zone=-03:30"
 test_begin
 must with_plugin
 must cluster_start 3
@@ -123,6 +124,28 @@ expect "--from repairs it" repairs 0 k.random --from node3
 must alone 1 "INSERT INTO k.aria VALUES (1)"
 expect "nor is a row of a table that is not replicated" repairs 4 k.aria
 expect "--from copies it" repairs 0 k.aria --from node1
+
+must sql 1 "USE k; CREATE TABLE spelt (id CHAR(2) PRIMARY KEY, v INT) SELECT 'ab' AS id, 0 AS v"
+must tables_equal "1 2 3" k.spelt
+must alone 2 "UPDATE k.spelt SET v = 1"
+must alone 3 "UPDATE k.spelt SET id = 'AB'"
+expect "a copy with its key in another case is not deleted without a majority" repairs 4 k.spelt
+expect "that difference is known" is_known spelt
+must sql 1 "DROP TABLE k.spelt"
+expect "a table that is gone has nothing to repair" repairs 3 k.spelt
+expect "... and differs no more" status_has "d == []"
+
+must sql 1 "USE k; CREATE TABLE zoned (id INT PRIMARY KEY, n INT, ts TIMESTAMP DEFAULT '2020-01-01', d DATE AS (DATE(ts)) VIRTUAL, KEY (d));
+    CREATE TABLE zoned_bare LIKE zoned; ALTER TABLE zoned_bare DROP PRIMARY KEY;
+    INSERT INTO zoned (id, n, ts) SELECT seq, 0, '2024-01-01 23:00' FROM seq_1_to_3;
+    INSERT INTO zoned_bare (id, n, ts) SELECT id, n, ts FROM zoned"
+must tables_equal "1 3" k.zoned_bare
+must alone 3 "UPDATE k.zoned SET n = 1 WHERE id = 1; DELETE FROM k.zoned WHERE id = 2; UPDATE k.zoned_bare SET n = 1"
+expect "a table with an index that depends on the time zone is repaired" repairs 0 k.zoned
+expect_same "... and that index has its rows" 3 "$(sql 3 "SELECT COUNT(*) FROM k.zoned FORCE INDEX (d) WHERE d = '2024-01-01'")"
+expect "without a key it is left alone" repairs 1 k.zoned_bare
+expect "both are sound" is_sound "k.zoned, k.zoned_bare"
+must sql 1 "DROP TABLE k.zoned_bare"
 
 must alone 2 "CREATE USER stray@localhost$IDENTIFIED"
 expect "an account that one node has is removed" repairs 0

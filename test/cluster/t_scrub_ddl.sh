@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/scrub.sh
 . "$(dirname "$0")/scrub.sh"
 NODE_CNF="secure-timestamp=YES"
+profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
 test_begin
 must with_plugin
 must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"

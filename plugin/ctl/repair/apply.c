@@ -4,6 +4,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/send.h"
+#include "plugin/ctl/repair/zone.h"
 #include "plugin/ctl/verify/align.h"
 #include "plugin/ctl/verify/rows.h"
 #include "plugin/ctl/verify/schema.h"
@@ -45,6 +46,7 @@ struct work {
     struct ls_verify_object object;
     struct ls_ctl_layout layout; /* a fine one */
     struct ls_repair_shape shape;
+    struct ls_repair_zone zone;
     size_t limit; /* of a batch, in rows */
     int64_t changed;
 
@@ -128,6 +130,8 @@ static bool read_rows(struct ls_verify_peer *p, void *ctx)
     json_decref(definition);
     read = read && (same || node_fails(p->reader, "DDL has changed the table")) &&
            ls_verify_is_at_rest(p, &w->object) &&
+           (!w->zone.is_local ||
+            ls_ctl_exec(p->reader, "SET SESSION time_zone = @@GLOBAL.time_zone")) &&
            ls_repair_rows_read(p->reader, &w->layout, &w->shape, w->where.text,
                                &w->rows[p - w->r->v.peers]);
     if (p == w->r->v.peers) {
@@ -222,17 +226,19 @@ static bool write_rows(struct ls_verify_peer *p, void *ctx)
     const struct ls_verify *v = &w->r->v;
     struct change *c = &w->changes[p - v->peers];
     struct ls_ctl_node *n = p->reader;
-    struct ls_ctl_buf events = {0};
+    struct ls_ctl_buf deletes = {0}, inserts = {0}; /* sent apart, since a row can fill a packet */
 
     if (c->rows == 0) {
         return true;
     }
-    ls_repair_add_events(&events, &w->shape, LS_ROW_DELETE, &c->deleted);
-    ls_repair_add_events(&events, &w->shape, LS_ROW_INSERT, &c->inserted);
+    ls_repair_add_events(&deletes, &w->shape, LS_ROW_DELETE, &c->deleted);
+    ls_repair_add_events(&inserts, &w->shape, LS_ROW_INSERT, &c->inserted);
     c->commit_sent = strcmp(ls_ctl_json_get(w->table->object, "engine"), "InnoDB") != 0;
     bool ready = ls_verify_is_paused(v, p) && ls_ctl_exec(n, "START TRANSACTION") &&
-                 ls_send_events(n, &events) && has_right_rows(w, n, c) && ls_verify_is_paused(v, p);
-    ls_ctl_buf_free(&events);
+                 ls_send_events(n, &deletes) && ls_send_events(n, &inserts) &&
+                 has_right_rows(w, n, c) && ls_verify_is_paused(v, p);
+    ls_ctl_buf_free(&deletes);
+    ls_ctl_buf_free(&inserts);
     if (ready) {
         c->commit_sent = true;
         c->committed = ls_ctl_exec(n, "COMMIT");
@@ -288,7 +294,7 @@ static bool warm_up(struct ls_verify_peer *p, void *ctx)
     const struct work *w = ctx;
 
     return ls_ctl_exec(p->reader, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") &&
-           ls_send_format(p->reader) &&
+           ls_ctl_chunks_session(p->reader) && ls_send_format(p->reader) &&
            ls_repair_rows_read(p->reader, &w->layout, NULL, w->where.text,
                                &w->rows[p - w->r->v.peers]);
 }
@@ -410,25 +416,39 @@ static bool repair_table(struct work *w)
     return ok;
 }
 
+static const char *advice_for(const struct ls_verify *v)
+{
+    if (v->error_number == ER_LOCK_WAIT_TIMEOUT) {
+        return "A transaction holds the rows; repeat it when that has ended";
+    }
+    if (v->error_number == ER_NET_PACKET_TOO_LARGE ||
+        v->error_number == ER_WARN_ALLOWED_PACKET_OVERFLOWED) {
+        return "Raise that node's max_allowed_packet to twice the size of the row, and repeat it";
+    }
+    return is_passing(v) ? "Repeat it, if need be with a larger --max-pause"
+                         : "If a repetition fails too, rebuild that node";
+}
+
 static void prepare_and_repair(struct work *w)
 {
     struct ls_verify *v = &w->r->v;
     struct ls_verify_peer *p = &v->peers[0];
+    const char *definition = json_string_value(w->table->definition);
     struct ls_ctl_layout layout;
     bool ok = ls_verify_layout(p->reader, w->table->object, &layout) &&
               ls_repair_shape_read(p->reader, &layout, &w->shape);
 
     w->layout = ls_ctl_layout_fine(&layout);
-    ok = (ok || ls_verify_failed(v, p, p->reader)) && repair_table(w);
+    ok = (ok || ls_verify_failed(v, p, p->reader)) &&
+         ls_repair_zone_choose(v, &w->layout, definition != NULL ? definition : "", &w->zone) &&
+         repair_table(w);
     ls_ctl_progress_end();
     if (!ok && !ls_ctl_interrupted()) {
         ls_ctl_warn("The repair of %s.%s has stopped: %s. %s", w->object.db, w->object.name,
-                    v->error,
-                    v->error_number == ER_LOCK_WAIT_TIMEOUT
-                        ? "A transaction holds the rows; repeat it when that has ended"
-                    : is_passing(v) ? "Repeat it, if need be with a larger --max-pause"
-                                    : "If a repetition fails too, rebuild that node");
+                    v->error, advice_for(v));
     }
+    json_decref(w->zone.compared);
+    w->zone = (struct ls_repair_zone){0};
     ls_repair_shape_free(&w->shape);
     ls_ctl_layout_free(&layout);
 }

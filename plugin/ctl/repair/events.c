@@ -172,6 +172,12 @@ static void select_value(struct ls_ctl_buf *sql, const char *name, const struct 
     case LS_TYPE_SET:
         ls_ctl_buf_sql(sql, ", CAST(`%s` AS UNSIGNED)", name);
         break;
+    case LS_TYPE_TIMESTAMP: /* in UTC, whatever the session's zone */
+        ls_ctl_buf_sql(sql,
+                       ", IF(UNIX_TIMESTAMP(`%s`) > 0, CONCAT(TIMESTAMP'1970-01-01 00:00:00' + "
+                       "INTERVAL UNIX_TIMESTAMP(`%s`) SECOND), CONCAT(`%s`))",
+                       name, name, name);
+        break;
     case LS_TYPE_YEAR: /* YEAR(2) prints two digits */
         ls_ctl_buf_sql(sql, ", IF(`%s` = 0, 0, YEAR(`%s`))", name, name);
         break;

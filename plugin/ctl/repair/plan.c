@@ -92,6 +92,11 @@ static bool begin_table(struct ls_repair *r, const json_t *table, const struct l
     r->tables = ls_ctl_grow(r->tables, r->count + 1, sizeof(*r->tables));
     r->tables[r->count++] =
         (struct ls_repair_table){.object = json_incref((json_t *)table), .definition = definition};
+    bool exact = ls_repair_has_key(t);
+    for (size_t i = 0; i < t->key_count; i++) {
+        exact = exact && t->columns[t->key[i]].charset[0] == '\0';
+    }
+    r->tables[r->count - 1].has_exact_ids = exact;
     if (strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") == 0) {
         r->tables[r->count - 1].refusal = refusal_of_history(&r->v, t);
     }
@@ -187,6 +192,20 @@ static const char *refusal_of(const struct ls_repair *r, const struct ls_repair_
                : NULL;
 }
 
+/* A row that most nodes lack may be a copy of one without a majority, under another id. */
+static void keep_doubtful_rows(const struct ls_repair *r, struct ls_repair_table *t)
+{
+    bool doubts = t->undecided > 0 && !t->has_exact_ids;
+
+    for (struct ls_repair_entry *e = t->entries; doubts && e < t->entries + t->count; e++) {
+        if (e->actions != NULL && memchr(e->actions, LS_REPAIR_DELETE, r->voters.peers) != NULL) {
+            free(e->actions);
+            e->actions = NULL;
+            t->undecided++;
+        }
+    }
+}
+
 size_t ls_repair_plan_finish(struct ls_repair *r)
 {
     size_t rows = 0;
@@ -194,6 +213,7 @@ size_t ls_repair_plan_finish(struct ls_repair *r)
     for (struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
         sort_entries(t);
         t->refusal = t->refusal != NULL ? t->refusal : refusal_of(r, t);
+        keep_doubtful_rows(r, t);
         rows += t->refusal == NULL ? t->count - t->undecided : 0;
     }
     return rows;

@@ -28,6 +28,7 @@ struct ls_repair_table {
     json_t *definition;
     struct ls_repair_entry *entries; /* in the order of their ids, once the plan is finished */
     size_t count, capacity, undecided;
+    bool has_exact_ids;  /* a row cannot have two: its key has no text, such as 'a' and 'A' */
     const char *refusal; /* why none of its rows is repaired, and what to do; NULL: they are */
 };
 

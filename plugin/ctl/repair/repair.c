@@ -172,6 +172,9 @@ static enum ls_ctl_exit conclude(struct command *c)
     bool complete = ls_verify_goes_on(v) && json_array_size(v->not_compared) == 0 &&
                     json_array_size(v->left_out) == 0;
 
+    const char *verified = c->targets.count > 0 ? "Verified: the nodes are equal in what was named."
+                                                : "Verified: the nodes are equal.";
+
     c->scope.everything = c->targets.count == 0 && complete && !differs;
     if (!ls_ctl_common.dry_run) {
         ls_verify_known_update(v, &c->scope);
@@ -182,7 +185,7 @@ static enum ls_ctl_exit conclude(struct command *c)
                "%s",
                differs ? "The nodes still differ."
                : complete
-                   ? "Verified: the nodes are equal."
+                   ? verified
                    : "No difference is left in what was compared, but that was not everything.");
     json_object_update_new(c->result, json_pack("{s:s, s:O, s:O, s:O}", "result",
                                                 differs    ? "different"

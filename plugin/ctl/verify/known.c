@@ -169,6 +169,9 @@ static bool is_unproven(const json_t *findings, const json_t *object)
         const json_t *f = json_array_get(findings, i);
         const char *db = ls_ctl_json_get(f, "database");
 
+        if (json_object_get(f, "absent") != NULL) { /* what no node has cannot differ */
+            continue;
+        }
         if (is_about(f, object) ||
             (json_object_get(f, "name") == NULL &&
              (db[0] == '\0' || strcmp(db, ls_ctl_json_get(object, "db")) == 0))) {

@@ -2,6 +2,7 @@
 #include "plugin/ctl/verify/verify.h"
 
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/frame/privileges.h"
 #include "plugin/ctl/verify/known.h"
 #include "plugin/ctl/verify/report.h"
 #include "plugin/ctl/verify/rows.h"
@@ -25,6 +26,16 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
+static bool sees_all(const struct ls_verify *v, const char *db)
+{
+    bool all = true;
+
+    for (size_t i = 0; i < v->count && all; i++) {
+        all = ls_ctl_has_privilege(v->peers[i].reader, "SELECT", db);
+    }
+    return all;
+}
+
 void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
 {
     if (!ls_verify_goes_on(v)) {
@@ -37,6 +48,11 @@ void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
                                            t->table != NULL ? t->table : ""};
         if (!t->found) {
             ls_verify_report_not_compared(v, &o, "no node has it, or this account cannot see it");
+            if (sees_all(v, t->db)) {
+                json_object_set_new(
+                    json_array_get(v->not_compared, json_array_size(v->not_compared) - 1), "absent",
+                    json_true());
+            }
         }
     }
     ls_verify_rows(v, tables);

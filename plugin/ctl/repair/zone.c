@@ -1,0 +1,100 @@
+/* See zone.h. */
+#include "plugin/ctl/repair/zone.h"
+
+#include "plugin/ctl/repair/vote.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const char *zone_of(const struct ls_ctl_node *n)
+{
+    const char *zone = ls_ctl_variable(n, "time_zone");
+
+    zone = strcmp(zone, "SYSTEM") == 0 ? ls_ctl_variable(n, "system_time_zone") : zone;
+    return strcmp(zone, "+00:00") == 0 ? "UTC" : zone;
+}
+
+static bool all_have_zone(const struct ls_verify *v, const char *zone)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        if (strcmp(zone_of(v->peers[i].reader), zone) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_timestamp(const struct ls_ctl_column *c)
+{
+    return strcmp(c->type, "timestamp") == 0;
+}
+
+static bool may_depend_on_zone(const struct ls_ctl_layout *t, const char *definition)
+{
+    bool generates = false, has_time = t->row_end != NULL || strstr(definition, "unix") != NULL;
+
+    for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        generates = generates || (c->generated && !c->starts_period && !c->ends_period);
+        has_time = has_time || is_timestamp(c);
+    }
+    return generates && has_time;
+}
+
+/* The plan has identified the rows in UTC. */
+static bool has_zoneless_ids(const struct ls_ctl_layout *t)
+{
+    bool zoneless = ls_repair_has_key(t);
+
+    for (size_t i = 0; i < t->key_count; i++) {
+        zoneless = zoneless && !is_timestamp(&t->columns[t->key[i]]);
+    }
+    return zoneless;
+}
+
+static bool lacks_virtual_index(struct ls_verify *v, const struct ls_ctl_layout *t)
+{
+    struct ls_verify_peer *p = &v->peers[0];
+    json_t *parts = ls_ctl_rows(p->reader, "SHOW INDEX FROM `%s`.`%s`", t->db, t->name);
+    bool lacks = parts != NULL || ls_verify_failed(v, p, p->reader);
+
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const char *name = ls_ctl_json_get(json_array_get(parts, i), "Column_name");
+
+        for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+            if (!c->stored && !c->starts_period && !c->ends_period && strcmp(c->name, name) == 0) {
+                v->error_number = 0;
+                snprintf(v->error, sizeof(v->error),
+                         "the index on its virtual column %s may depend on the time zone", name);
+                lacks = false;
+            }
+        }
+    }
+    json_decref(parts);
+    return lacks;
+}
+
+bool ls_repair_zone_choose(struct ls_verify *v, struct ls_ctl_layout *t, const char *definition,
+                           struct ls_repair_zone *out)
+{
+    *out = (struct ls_repair_zone){0};
+    if (!may_depend_on_zone(t, definition) || all_have_zone(v, "UTC")) {
+        return true;
+    }
+    if (!has_zoneless_ids(t) || !all_have_zone(v, zone_of(v->peers[0].reader))) {
+        return lacks_virtual_index(v, t);
+    }
+    *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
+    for (struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        struct ls_ctl_buf sql = {0};
+
+        if (is_timestamp(c)) {
+            ls_ctl_buf_sql(&sql, "CONCAT(`%s` IS NULL, IFNULL(UNIX_TIMESTAMP(`%s`), 0))", c->name,
+                           c->name);
+            json_t *text = ls_ctl_json_text(sql.text);
+            c->compared = json_string_value(text);
+            json_array_append_new(out->compared, text);
+        }
+        ls_ctl_buf_free(&sql);
+    }
+    return true;
+}

@@ -1,0 +1,18 @@
+/* Generated columns can depend on the time zone, as DATE(ts) of a TIMESTAMP does. Rows are compared
+ * in UTC, but an index on such a column must get the values of the zone that appliers have. */
+#ifndef LS_CTL_REPAIR_ZONE_H
+#define LS_CTL_REPAIR_ZONE_H
+
+#include "plugin/ctl/verify/peers.h"
+
+struct ls_repair_zone {
+    bool is_local;    /* rows are read and written in the servers' zone */
+    json_t *compared; /* holds the expressions that the layout has got */
+};
+
+/* Chooses the zone for a fine layout, whose hashes it then makes independent of that. False: the
+ * table cannot be repaired safely; see v->error. */
+bool ls_repair_zone_choose(struct ls_verify *v, struct ls_ctl_layout *t, const char *definition,
+                           struct ls_repair_zone *out);
+
+#endif
