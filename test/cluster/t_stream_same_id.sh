@@ -3,6 +3,8 @@
 # on node1 whatever the local transaction is doing, and leave the local one alone.
 # shellcheck source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/digests.sh
+. "$(dirname "$0")/digests.sh"
 test_begin
 must with_plugin
 must cluster_start 2
@@ -20,11 +22,12 @@ query_id="SELECT QUERY_ID FROM information_schema.PROCESSLIST WHERE ID=CONNECTIO
 # begin_as SESSION ID: begins a transaction with that id. Each statement takes one, also the end mark of a session.
 begin_as() {
     local now filler
+    verdict 1 >/dev/null && verdict 2 >/dev/null || return 1 # the comparison after DDL takes ids too
     now=$(session "$1" "$query_id") && [ $(($2 - now)) -gt 2 ] || return 1
     filler=$(yes 'DO 0;' | head -n $(($2 - now - 2)))
     [ "$(session "$1" "$filler BEGIN; $query_id")" = $(($2 + 1)) ]
 }
-next_id() { id=$(($( (sql 1 "$query_id" && sql 2 "$query_id") | sort -n | tail -n 1) + 300)); }
+next_id() { id=$(($( (sql 1 "$query_id" && sql 2 "$query_id") | sort -n | tail -n 1) + 600)); }
 stream_as() {
     begin_as there "$1" && answers there "INSERT INTO t.s (trx, n) VALUES ('$1', 1), ('$1', 2)" &&
         wait_until 30 counts 2 1 "mysql.wsrep_streaming_log WHERE trx_id=$1"
