@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
@@ -89,7 +90,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     }
     o->params.unwilling = p->root->unwilling;
     ls_mutex_lock(&p->lock);
-    o->params.may_differ = p->root->may_differ = ls_outcome_mismatches(p)->doubt_upto > 0;
+    o->params.may_differ = p->root->may_differ = ls_compare_is_in_doubt(p);
     ls_mutex_unlock(&p->lock);
     o->database_dir = p->server.data_dir;
     o->cluster_name = cluster_name;

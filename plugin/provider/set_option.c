@@ -4,6 +4,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/fence.h"
@@ -169,7 +170,7 @@ void ls_set_option_watch_willing(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
-    bool may_differ = ls_outcome_mismatches(p)->doubt_upto > 0;
+    bool may_differ = ls_compare_is_in_doubt(p);
     bool changed = may_differ != p->root->may_differ;
     ls_mutex_unlock(&p->lock);
     p->root->disabled = file[0] != '\0' && ls_file_exists(file);

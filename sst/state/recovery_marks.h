@@ -20,6 +20,7 @@
  * arbitrator is gone (rule 36).
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
+ * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47).
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
  * have transactions which InnoDB has not synced (rule 46).
@@ -42,6 +43,7 @@ enum ls_recovery_mark {
     LS_MARK_CHANGED,
     LS_MARK_NO_ARBITRATOR,
     LS_MARK_DIFFERS,
+    LS_MARK_OUTNUMBERED,
     LS_MARK_RESTORED,
     LS_MARK_BINLOG,
     LS_MARK_UNCHECKED

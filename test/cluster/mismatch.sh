@@ -9,8 +9,8 @@ lists() { [[ $(status "$1" lockstep_ddl_mismatches) == *"\"node$2\""* ]]; }
 lists_none() { [ "$(status "$1" lockstep_ddl_mismatches)" = "[]" ]; }
 has_column() { sql "$1" "SET wsrep_sync_wait = 15; SELECT acknowledged FROM d.t"; }
 
-# Sets odd, good, other and seqno.
-mismatch_begin() {
+# Sets odd, good and other.
+mismatch_cluster() {
     local i
     must with_plugin
     must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/hold_ddl.c"
@@ -19,6 +19,12 @@ mismatch_begin() {
     read -r odd good other <<<"$(for i in 1 2 3; do echo "$(status $i wsrep_gcomm_uuid) $i"; done | LC_ALL=C sort | cut -d ' ' -f 2 | xargs)"
     must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (id INT PRIMARY KEY); CREATE TABLE d.later LIKE d.t"
     must tables_equal "1 2 3" d.later
+}
+
+# Sets seqno too.
+mismatch_begin() {
+    local i
+    mismatch_cluster
     must sql "$odd" "SET wsrep_on = OFF; ALTER TABLE d.t ADD stray INT"
     must sql "$good" "ALTER TABLE d.t ADD stray INT, ADD acknowledged INT"
     seqno=$(status "$good" wsrep_last_committed)

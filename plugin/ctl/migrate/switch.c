@@ -223,13 +223,13 @@ static void add_stale(struct job *job, const char *dir, const char *name)
 static bool is_provider_file(const char *name)
 {
     static const char *const others[] = {
-        "lockstep-empty.log",         "lockstep-recovery.log",    "lockstep-failed-donor.log",
-        "lockstep-mismatches.dat",    "lockstep-differences.dat", "lockstep-differs.dat",
-        "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",  "lockstep-no-quorum.dat",
-        "lockstep-reported.dat",      "lockstep-gtid-domain.dat", "lockstep-changed.dat",
-        "lockstep-recovery.sock",     "lockstep-recovery.pid",    "lockstep-view.err",
-        "lockstep-view.sql",          "lockstep-view.txt",        "lockstep-change.dat",
-        "lockstep-binlog.dat"};
+        "lockstep-empty.log",       "lockstep-recovery.log",      "lockstep-failed-donor.log",
+        "lockstep-mismatches.dat",  "lockstep-differences.dat",   "lockstep-differs.dat",
+        "lockstep-outnumbered.dat", "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",
+        "lockstep-no-quorum.dat",   "lockstep-reported.dat",      "lockstep-gtid-domain.dat",
+        "lockstep-changed.dat",     "lockstep-recovery.sock",     "lockstep-recovery.pid",
+        "lockstep-view.err",        "lockstep-view.sql",          "lockstep-view.txt",
+        "lockstep-change.dat",      "lockstep-binlog.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {

@@ -196,7 +196,8 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
         f->ev.data.interrupted_sst = ls_grastate_sst_interrupted(datadir);
         f->ev.data.stored_asked = f->ev.data.view_asked = true; /* and not answered */
         f->kept = ls_kept_is_pending(&(struct ls_kept_dirs){datadir, state});
-        f->may_differ = ls_recovery_mark_is_set(state, LS_MARK_DIFFERS);
+        f->may_differ = ls_recovery_mark_is_set(state, LS_MARK_DIFFERS) ||
+                        ls_recovery_mark_is_set(state, LS_MARK_OUTNUMBERED);
         f->set_aside = ls_aside_exists(dir);
         rc = read_log(f, dir, datadir, identity, err);
     }

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -24,7 +25,8 @@ struct ls_compare {
     struct ls_uuid group; /* the cluster state UUID that they belong to */
     bool running, halted;
     bool in_server;
-    uint64_t saved; /* all.changes, as of the file */
+    bool outnumbered; /* lockstep-outnumbered.dat is set */
+    uint64_t saved;   /* all.changes, as of the file */
     ls_thread thread;
     struct ls_config config; /* the thread's copy */
 };
@@ -184,6 +186,32 @@ static void judge(struct ls_provider *p, const struct ls_compare_now *now)
     free(text);
 }
 
+/* The doubt lasts as long as the difference, because a restart forgets who was the majority. A
+ * mismatch takes precedence: it knows which node has acknowledged the statement. */
+static void keep_doubt(struct ls_provider *p, const struct ls_compare_now *now)
+{
+    struct ls_compare *s = p->apply->compare;
+    struct ls_error err = {0};
+
+    ls_mutex_lock(&p->lock);
+    ls_mutex_lock(&s->lock);
+    const struct ls_gtid at = {s->group, now->applied};
+    const bool was = s->outnumbered;
+    const bool is = p->apply->outcomes.mismatches.count == 0 &&
+                    (was ? ls_comparisons_suspects(&s->all, &now->self)
+                         : ls_comparisons_outnumber(&s->all, &now->self));
+    s->outnumbered = is;
+    ls_mutex_unlock(&s->lock);
+    ls_mutex_unlock(&p->lock);
+    if (is != was &&
+        (is ? ls_recovery_mark_set(state_dir(p), LS_MARK_OUTNUMBERED, &at, &err)
+            : ls_recovery_mark_clear(state_dir(p), LS_MARK_OUTNUMBERED, &err)) != LS_OK) {
+        ls_warn("Cannot record whether this node's definitions differ: %s. After a crash of all "
+                "nodes during DDL, the wrong one could become the recovery source. Check the disk",
+                err.text);
+    }
+}
+
 static void run_round(struct ls_provider *p)
 {
     struct ls_compare *s = p->apply->compare;
@@ -198,6 +226,7 @@ static void run_round(struct ls_provider *p)
     now.self = p->cluster.self;
     ls_mutex_unlock(&p->lock);
     judge(p, &now);
+    keep_doubt(p, &now);
     if (ls_own_session_known()) {
         read_due(p, &now);
     }
@@ -214,7 +243,7 @@ static void *run(void *arg)
         for (int64_t next_us = ls_clock_us() + ROUND_US;
              s->running && ls_cond_wait_until(&s->changed, &s->lock, next_us);) {
         }
-        if (s->running && (s->all.first != NULL || s->saved != s->all.changes)) {
+        if (s->running && (s->all.first != NULL || s->saved != s->all.changes || s->outnumbered)) {
             ls_mutex_unlock(&s->lock);
             run_round(p);
             ls_mutex_lock(&s->lock);
@@ -234,6 +263,7 @@ void ls_compare_start(struct ls_provider *p)
     ls_mutex_init(&s->lock);
     ls_cond_init(&s->changed);
     s->group = ls_difference_file_read(state_dir(p), &s->all);
+    s->outnumbered = ls_recovery_mark_is_set(state_dir(p), LS_MARK_OUTNUMBERED);
     s->halted = true;
     ls_mutex_lock(&s->lock);
     bool started = s->running = ls_thread_start(&s->thread, "ls-compare", run, p);
@@ -372,6 +402,16 @@ void ls_compare_each_difference(const struct ls_provider *p, ls_comparison_fn *f
     ls_mutex_lock(&s->lock);
     ls_comparisons_each_difference(&s->all, fn, ctx);
     ls_mutex_unlock(&s->lock);
+}
+
+bool ls_compare_is_in_doubt(const struct ls_provider *p)
+{
+    struct ls_compare *s = p->apply->compare;
+
+    ls_mutex_lock(&s->lock);
+    bool outnumbered = s->outnumbered;
+    ls_mutex_unlock(&s->lock);
+    return outnumbered || p->apply->outcomes.mismatches.doubt_upto > 0;
 }
 
 bool ls_compare_names(const struct ls_provider *p, const struct ls_member *m)

@@ -37,6 +37,9 @@ void ls_compare_dismiss(struct ls_provider *p, int64_t upto);
 void ls_compare_each_difference(const struct ls_provider *p, ls_comparison_fn *fn, void *ctx);
 /* Whether a definition of this member differs. The provider's `lock` is held. */
 bool ls_compare_names(const struct ls_provider *p, const struct ls_member *m);
+/* Whether a mismatch or a definition puts this node's database in doubt, so that it is no recovery
+ * source. The provider's `lock` is held. */
+bool ls_compare_is_in_doubt(const struct ls_provider *p);
 /* ls_comparisons_upto(); 0 if this node does not compare. */
 int64_t ls_compare_upto(struct ls_provider *p);
 

@@ -489,6 +489,22 @@ bool ls_comparisons_suspects(const struct ls_comparisons *all, const struct ls_u
     return false;
 }
 
+bool ls_comparisons_outnumber(const struct ls_comparisons *all, const struct ls_uuid *id)
+{
+    for (const struct ls_comparison *c = all->first; c != NULL; c = c->next) {
+        const struct ls_node_reading *n = c->seqno > all->dismissed_upto ? reading_of(c, id) : NULL;
+        size_t agree = 0;
+
+        for (size_t i = 0; n != NULL && n->differs && i < c->count; i++) {
+            agree += !c->nodes[i].differs;
+        }
+        if (2 * agree > c->count) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int64_t ls_comparisons_upto(const struct ls_comparisons *all, int64_t applied)
 {
     for (const struct ls_comparison *c = all->first; c != NULL; c = c->next) {

@@ -108,6 +108,8 @@ void ls_comparisons_each_difference(const struct ls_comparisons *all, ls_compari
 /* Whether that node differs, or says so itself. A joiner has to choose
  * its donor before it can judge. */
 bool ls_comparisons_suspects(const struct ls_comparisons *all, const struct ls_uuid *id);
+/* Whether that node differs in an object on which a majority agrees. */
+bool ls_comparisons_outnumber(const struct ls_comparisons *all, const struct ls_uuid *id);
 /* The seqno up to which each member's definitions have been compared. */
 int64_t ls_comparisons_upto(const struct ls_comparisons *all, int64_t applied);
 
