@@ -17,6 +17,8 @@ must env DESTDIR="$dir/installed" cmake --install "$(dirname "$PROVIDER")" --pre
 mv "$dir"/installed/usr/{bin,lib} "$dir/installed/etc" "$dir"
 cp -r "$dir"/lib/systemd/system/* /lib/systemd/system/mariadb.service "$dir/units/"
 mkdir -p "$dir/etc/mysql/mariadb.conf.d"
+# The plugin directory of with_plugin lacks the compression providers that the machine's option files load.
+find /etc/mysql/mariadb.conf.d -name 'provider_*.cnf' -printf "$dir/etc/mysql/mariadb.conf.d/%f\n" | xargs -r touch
 configured() { sed "s|^wsrep-provider=.*|wsrep-provider=$1|" "$(node_dir 1)/my.cnf"; }
 configured /usr/lib/lockstep/liblockstep.so >"$dir/etc/mysql/mariadb.conf.d/99-lockstep.cnf"
 for target in network default sysinit basic network-online shutdown; do
@@ -179,9 +181,9 @@ expect_same "in good order" "inactive success" "$(shows lockstep-archive ActiveS
 say "  backup setup"
 printf '[lockstepctl]\nuser = app\nsocket = %s\n' "$(node_dir 1)/sock" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/archive.cnf"
 store=file://$LS_WORK/objects
+must sql 2 "SET GLOBAL wsrep_desync = ON" # or the writer would leave the work to that node
 expect "one command sets backups up" inside_ctl backup setup "$store" --archive-key-file "$LS_WORK/archive.key" --yes
 expect "the timer runs" is lockstep-backup.timer ActiveState active
-must inside_ctl backup >/dev/null 2>&1 # which the writer has left to a node without the timer
 must written
 expect "and so does the archiver" wait_until 60 is_archived
 expect "the timer's service tests the backup" inside systemctl start lockstep-backup
@@ -189,6 +191,8 @@ is_shown() { inside_ctl status >"$dir/status"; grep -q "A test restore last" "$d
 expect "status shows the work of both" wait_until 20 is_shown
 expect "it is turned off" inside_ctl backup setup --off --yes
 expect "with its units" is lockstep-archive ActiveState inactive
+must sql 2 "SET GLOBAL wsrep_desync = OFF"
+must node_wait 2
 
 say "  the scrub"
 echo "SCRUB_OPTIONS='--user=app --socket=$(node_dir 1)/sock --duty=50'" | inside sh -c "cat >/etc/default/lockstep-scrub"
