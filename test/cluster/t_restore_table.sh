@@ -40,6 +40,9 @@ INSERT INTO `odd ``.name` (id, raw) VALUES (3, REPEAT(X'00', 9000000));
 CREATE DEFINER = app@'%' TRIGGER shop.adds BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW."price" = NEW.price + CHAR_LENGTH('é');
 CREATE TRIGGER doubles BEFORE INSERT ON orders FOR EACH ROW PRECEDES adds SET NEW.price = NEW.price * 2;
 CREATE TRIGGER audits AFTER INSERT ON orders FOR EACH ROW INSERT INTO audit VALUES ();
+CREATE TABLE exact (id INT PRIMARY KEY, e VARCHAR(9) CHARSET utf8mb4 NOT NULL DEFAULT '👍', v TEXT CHARSET utf8mb4);
+SET NAMES latin1;
+CREATE TRIGGER spells BEFORE INSERT ON exact FOR EACH ROW SET NEW.v = _utf8mb4'é';
 SQL
 before=$(state)
 mistake=$(($(status 1 wsrep_last_committed) + 1))
@@ -102,5 +105,8 @@ expect "a copy's triggers are named" ctl_said "fires the trigger .*which may cha
 expect_same "under another name it has keys and triggers of its own" "2500 old_chain old old_ibfk_1 customers old_adds old_audits old_doubles" \
     "$(on_second "SELECT COUNT(*) FROM old; SELECT constraint_name, referenced_table_name FROM information_schema.referential_constraints
         WHERE table_name = 'old' ORDER BY 1; SELECT trigger_name FROM information_schema.triggers WHERE event_object_table = 'old' ORDER BY 1" | xargs)"
+must restores 0 --table shop.exact --replace
+expect_same "defaults and literals are exact" "F09F918D C3A9" \
+    "$(on_second "INSERT INTO exact (id) VALUES (1); SELECT HEX(e), HEX(v) FROM exact" | xargs)"
 must restores 0 --table shop.customers --as rescued.customers
 expect "the nodes are equal" tables_equal "1 2" shop.orders shop.items shop.old rescued.customers

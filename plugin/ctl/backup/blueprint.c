@@ -117,7 +117,8 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
             : ls_ctl_rows(n,
                           "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, ' ', "
                           "EVENT_MANIPULATION) AS begins, SQL_MODE AS mode,"
-                          " COLLATION_CONNECTION AS collation FROM information_schema.TRIGGERS"
+                          " COLLATION_CONNECTION AS collation, CHARACTER_SET_CLIENT AS charset"
+                          " FROM information_schema.TRIGGERS"
                           " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER "
                           "BY ACTION_ORDER",
                           db, name);
@@ -223,14 +224,79 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
     return added;
 }
 
+/* It is sent in the character set that it was written in, whose bytes a literal such as
+ * _utf8mb4'...' takes as they are. */
 static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t)
 {
-    return ls_ctl_exec(n, "SET sql_mode = '%s', collation_connection = '%s'",
-                       ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation")) &&
-           ls_ctl_exec(n, "%sTRIGGER `%s` %sON `%s` %s", ls_ctl_json_get(t, "head"),
-                       ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table,
-                       ls_ctl_json_get(t, "rest")) &&
-           ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
+    const char *charset = ls_ctl_json_get(t, "charset");
+    struct ls_ctl_buf sql = {0};
+
+    charset = strncmp(charset, "utf8", strlen("utf8")) == 0 ? "utf8mb4" : charset;
+    ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` %s", ls_ctl_json_get(t, "head"),
+                   ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table,
+                   ls_ctl_json_get(t, "rest"));
+    char *text =
+        strcmp(charset, "utf8mb4") == 0
+            ? ls_ctl_format("%s", sql.text)
+            : ls_ctl_value(n, "SELECT CAST(CONVERT('%s' USING `%s`) AS BINARY)", sql.text, charset);
+    bool added =
+        text != NULL &&
+        ls_ctl_exec(n,
+                    "SET sql_mode = '%s', collation_connection = '%s', character_set_client = '%s'",
+                    ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation"), charset) &&
+        ls_ctl_exec(n, "%s", text) &&
+        ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
+    free(text);
+    ls_ctl_buf_free(&sql);
+    return added;
+}
+
+/* A temporary table with only that column keeps its default, which a row then shows. */
+static bool copy_default(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                         const json_t *column, struct ls_ctl_node *to, const char *table)
+{
+    const char *db = b->layout.db, *name = ls_ctl_json_get(column, "name");
+    char *value =
+        ls_ctl_exec(from,
+                    "CREATE OR REPLACE TEMPORARY TABLE `%s`.`_restoring_` SELECT `%s` FROM "
+                    "`%s`.`%s` LIMIT 0",
+                    db, name, db, b->layout.name) &&
+                ls_ctl_exec(from, "INSERT INTO `%s`.`_restoring_` VALUES ()", db)
+            ? ls_ctl_value(from, "SELECT HEX(`%s`) FROM `%s`.`_restoring_`", name, db)
+            : NULL;
+    bool set = value != NULL && ls_ctl_exec(to, "ALTER TABLE `%s` ALTER `%s` SET DEFAULT _%s X'%s'",
+                                            table, name, ls_ctl_json_get(column, "charset"), value);
+
+    if (value == NULL) {
+        snprintf(to->error, sizeof(to->error), "cannot read the default of %.200s: %.400s", name,
+                 from->error);
+    }
+    free(value);
+    return set;
+}
+
+bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                                struct ls_ctl_node *to, const char *table)
+{
+    static const char inexact[] =
+        "DATA_TYPE IN ('char', 'varchar', 'binary', 'varbinary')"
+        " AND COLUMN_DEFAULT REGEXP '^''([^'']|'''')*''$' AND LOCATE('?', COLUMN_DEFAULT) > 0";
+    json_t *columns = ls_ctl_rows(
+        from,
+        "SELECT COLUMN_NAME AS name,"
+        " COALESCE(CHARACTER_SET_NAME, 'binary') AS charset FROM information_schema.COLUMNS"
+        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND %s",
+        b->layout.db, b->layout.name, inexact);
+    bool done = columns != NULL;
+
+    if (!done) {
+        snprintf(to->error, sizeof(to->error), "cannot read the defaults: %.400s", from->error);
+    }
+    for (size_t i = 0; done && i < json_array_size(columns); i++) {
+        done = copy_default(b, from, json_array_get(columns, i), to, table);
+    }
+    json_decref(columns);
+    return done;
 }
 
 bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,

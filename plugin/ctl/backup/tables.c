@@ -249,6 +249,7 @@ static enum ls_rc stage(struct job *j, struct table *t, struct ls_error *err)
         ls_ctl_exec(n, "CREATE DATABASE IF NOT EXISTS `%s` COLLATE '%s'", t->db, b->db_collation) &&
         ls_ctl_exec(n, "USE `%s`", t->db) &&
         ls_ctl_exec(n, "CREATE TABLE `%s` %s", t->staged, b->body.text) &&
+        ls_blueprint_mend_defaults(b, j->rebuild->server.node, n, t->staged) &&
         ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
     enum ls_rc rc = outcome(created, j, t, err);
     rc = rc != LS_OK ? rc : check_children(j, t, err);
