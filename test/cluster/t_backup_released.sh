@@ -11,6 +11,7 @@ must "$LS_ROOT/scripts/build-release" 983d4120
 released=$LS_ROOT/build/releases/983d4120/lockstepctl
 NODE_CNF="plugin-load=provider_lz4
 innodb-compression-algorithm=lz4"
+NODE_OPTIONS="cluster.format=4" # the last whose log 0.2.0 reads
 must cluster_start 1
 lists() { exits_with "$1" on 1 backup list "$LS_WORK/archive" --json && ctl_json "[b['suspect'] for b in j['backups']] == $2"; }
 updated_rows() { sql 2 "SELECT SUM(n) FROM t.packed"; }
