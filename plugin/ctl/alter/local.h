@@ -16,7 +16,7 @@ struct ls_alter_local {
     bool open;     /* which has not ended, or may not have */
     bool changed;  /* it has ended with the change made */
     bool settles;  /* the cluster can end it by itself (settle.h) */
-    bool released; /* and has to: some workers have given up their locks */
+    bool released; /* and has to: some workers have released their locks */
     int64_t tended_us;
 
     struct ls_alter_worker *workers; /* sorted by UUID, the order in which runs take the locks */

@@ -164,7 +164,7 @@ static bool is_used(const struct ls_backups *backups, size_t first, const char *
     return false;
 }
 
-/* A backup that no record names may still be running. It is given up when it began before all that
+/* A backup that no record names may still be running. It is discarded when it began before all that
  * stay, or a day before the newest. If it does still run, it finds its objects gone, and fails. */
 static bool goes(const struct ls_backups *backups, size_t first_kept, const char *folder)
 {

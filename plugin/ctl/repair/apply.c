@@ -353,7 +353,7 @@ static bool is_passing(const struct ls_verify *v)
 }
 
 /* Goes through the entries, in batches or as one. It keeps those in the list that a unique key
- * rejects, because a wrong row of a later batch has the value. False: the table is given up. */
+ * rejects, because a wrong row of a later batch has the value. False: the table is skipped. */
 static bool repair_entries(struct work *w, const struct ls_repair_entry **entries, size_t *count,
                            bool as_one)
 {

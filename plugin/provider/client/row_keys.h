@@ -19,7 +19,7 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
                            enum ls_key_type type);
 
 /* When the write-set has all its rows: adds their keys for unique indexes USING HASH. If rows may
- * have given up values that are not known, it adds LS_WS_PA_UNSAFE to *flags. */
+ * have released values that are not known, it adds LS_WS_PA_UNSAFE to *flags. */
 enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx, uint32_t *flags);
 
 #endif

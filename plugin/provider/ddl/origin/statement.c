@@ -183,7 +183,7 @@ static enum ls_ddl_next drive(struct ls_provider *p, int64_t seqno, struct ls_dd
     return next;
 }
 
-/* The client has given up its statement. waiter: the seqno with which it was in a deadlock, or 0.
+/* The client has cancelled its statement. waiter: the seqno with which it was in a deadlock, or 0.
  */
 static void fail_waiting(enum ls_ddl_next fate, int64_t waiter)
 {
