@@ -18,6 +18,10 @@
 #define MEMBER_EARLY_VOTE 8
 #define MEMBER_EXPECTED 16
 #define HAS_MISSING 0x40 /* since format 4: the missing nodes come last */
+#define MEMBER_PLACED 32 /* since format 5, also of a missing node: its place comes last */
+#define PLACE_REPLICA 1
+#define PLACE_STAYS 2
+#define HAS_PRIMARY_SITE 0x20 /* since format 5: it follows the missing nodes */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -35,11 +39,67 @@ struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
     if (format < LS_FORMAT_EXPECTED) {
         known.expected = 0;
     }
+    if (format < LS_FORMAT_REPLICAS) {
+        known.replica = 0;
+        known.stays_replica = 0;
+        memset(known.site, 0, sizeof(known.site));
+    }
     return known;
+}
+
+bool ls_site_parse(const char *text, char site[LS_SITE_SIZE])
+{
+    size_t length =
+        strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+
+    memset(site, 0, LS_SITE_SIZE);
+    if (text[length] != '\0' || length >= LS_SITE_SIZE) {
+        return false;
+    }
+    for (size_t i = 0; i < length; i++) {
+        site[i] = (char)(text[i] >= 'A' && text[i] <= 'Z' ? text[i] - 'A' + 'a' : text[i]);
+    }
+    if (strcmp(site, LS_SITE_DEFAULT) == 0) {
+        memset(site, 0, LS_SITE_SIZE);
+    }
+    return true;
+}
+
+const char *ls_site_name(const char *site)
+{
+    return site[0] != '\0' ? site : LS_SITE_DEFAULT;
+}
+
+/* A node's place: its role and its site. */
+static bool is_placed(uint8_t replica, const char *site)
+{
+    return replica || site[0] != '\0';
+}
+
+static void put_place(struct ls_writer *w, uint8_t replica, uint8_t stays, const char *site)
+{
+    ls_put_u8(w, (uint8_t)((replica ? PLACE_REPLICA : 0) | (replica && stays ? PLACE_STAYS : 0)));
+    ls_put_str(w, site);
+}
+
+static void get_place(struct ls_reader *r, uint8_t *replica, uint8_t *stays, char *site)
+{
+    uint8_t flags = ls_get_u8(r);
+    char text[LS_SITE_SIZE] = "";
+
+    *replica = (flags & PLACE_REPLICA) != 0;
+    *stays = (flags & PLACE_STAYS) != 0;
+    ls_get_str(r, text, sizeof(text));
+    if (r->failed || (flags & ~(PLACE_REPLICA | PLACE_STAYS)) != 0 || *stays > *replica ||
+        !ls_site_parse(text, site) || strcmp(text, site) != 0 || !is_placed(*replica, site)) {
+        r->failed = true;
+    }
 }
 
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
 {
+    bool placed = is_placed(m->replica, m->site);
+
     ls_put_bytes(w, m->id.b, sizeof(m->id.b));
     ls_put_u64(w, m->incarnation);
     ls_put_u8(w, m->role);
@@ -49,12 +109,15 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w,
               (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0) |
                         (m->reader ? MEMBER_READER : 0) | (m->early_vote ? MEMBER_EARLY_VOTE : 0) |
-                        (m->expected ? MEMBER_EXPECTED : 0)));
+                        (m->expected ? MEMBER_EXPECTED : 0) | (placed ? MEMBER_PLACED : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
     ls_put_str(w, m->incoming);
     ls_put_str(w, m->addr);
+    if (placed) {
+        put_place(w, m->replica, m->stays_replica, m->site);
+    }
     return !w->failed;
 }
 
@@ -80,9 +143,13 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     ls_get_str(r, out->name, sizeof(out->name));
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
+    if ((flags & MEMBER_PLACED) != 0) {
+        get_place(r, &out->replica, &out->stays_replica, out->site);
+    }
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
+        (out->replica && out->role == LS_MEMBER_VOTER) ||
         (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER | MEMBER_EARLY_VOTE |
-                   MEMBER_EXPECTED)) != 0 ||
+                   MEMBER_EXPECTED | MEMBER_PLACED)) != 0 ||
         ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }
@@ -121,13 +188,17 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
     ls_put_u32(w, c->missing_count);
     for (uint32_t i = 0; i < c->missing_count; i++) {
         const struct ls_missing *m = &c->missing[i];
+        bool placed = c->format >= LS_FORMAT_REPLICAS && is_placed(m->replica, m->site);
 
         ls_put_bytes(w, m->id.b, sizeof(m->id.b));
         ls_put_u8(w, m->absence);
         ls_put_u8(w, m->weight);
-        ls_put_u8(w, m->no_data);
+        ls_put_u8(w, (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (placed ? MEMBER_PLACED : 0)));
         ls_put_str(w, m->name);
         ls_put_str(w, m->addr);
+        if (placed) {
+            put_place(w, m->replica, m->stays_replica, m->site);
+        }
     }
 }
 
@@ -136,6 +207,7 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
     uint32_t count = ls_get_u32(r);
     enum ls_absence last =
         c->format >= LS_FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
+    uint8_t known = MEMBER_NO_DATA | (c->format >= LS_FORMAT_REPLICAS ? MEMBER_PLACED : 0);
 
     if (c->format < LS_FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
         return false;
@@ -146,11 +218,15 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
         ls_get_bytes(r, m->id.b, sizeof(m->id.b));
         m->absence = ls_get_u8(r);
         m->weight = ls_get_u8(r);
-        m->no_data = ls_get_u8(r);
+        uint8_t flags = ls_get_u8(r);
+        m->no_data = (flags & MEMBER_NO_DATA) != 0;
         ls_get_str(r, m->name, sizeof(m->name));
         ls_get_str(r, m->addr, sizeof(m->addr));
-        if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > last || m->no_data > 1 ||
-            ls_uuid_is_zero(&m->id)) {
+        if ((flags & MEMBER_PLACED) != 0) {
+            get_place(r, &m->replica, &m->stays_replica, m->site);
+        }
+        if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > last ||
+            (flags & ~known) != 0 || ls_uuid_is_zero(&m->id)) {
             return false;
         }
     }
@@ -158,18 +234,29 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
     return true;
 }
 
+static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
+{
+    char site[LS_SITE_SIZE];
+
+    ls_get_str(r, c->primary_site, sizeof(c->primary_site));
+    return !r->failed && c->format >= LS_FORMAT_REPLICAS && ls_site_parse(c->primary_site, site) &&
+           strcmp(c->primary_site, ls_site_name(site)) == 0;
+}
+
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
+    bool has_site = c->format >= LS_FORMAT_REPLICAS && c->primary_site[0] != '\0';
+
     ls_put_u8(w, CONFIG_VERSION);
     ls_put_bytes(w, c->group.b, sizeof(c->group.b));
     ls_put_u64(w, c->epoch);
     ls_put_bytes(w, c->epoch_id.b, sizeof(c->epoch_id.b));
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
-    ls_put_u8(w,
-              (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
-                        (c->view_seqno != 0 ? HAS_LINK : 0) |
-                        (c->missing_count > 0 ? HAS_MISSING : 0)));
+    ls_put_u8(
+        w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
+                     (c->view_seqno != 0 ? HAS_LINK : 0) |
+                     (c->missing_count > 0 ? HAS_MISSING : 0) | (has_site ? HAS_PRIMARY_SITE : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -182,6 +269,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (c->missing_count > 0) {
         put_missing(c, w);
+    }
+    if (has_site) {
+        ls_put_str(w, c->primary_site);
     }
     return !w->failed;
 }
@@ -220,7 +310,9 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         out->count = 0;
         return newer(out->format, LS_RECORD_FORMAT, err);
     }
-    if (r.failed || (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_LINK | HAS_MISSING)) != 0 ||
+    if (r.failed ||
+        (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_LINK | HAS_MISSING | HAS_PRIMARY_SITE)) !=
+            0 ||
         out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
         out->view > LS_COUNT_MAX) {
         out->count = 0;
@@ -242,6 +334,9 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     if ((flags & HAS_MISSING) != 0 && !get_missing(&r, out)) {
         return ls_error_set(err, LS_E_CORRUPT,
                             "configuration record: the list of missing nodes is corrupt");
+    }
+    if ((flags & HAS_PRIMARY_SITE) != 0 && !get_primary_site(&r, out)) {
+        return ls_error_set(err, LS_E_CORRUPT, "configuration record: the primary site is corrupt");
     }
     if (ls_reader_left(&r) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record has trailing bytes");

@@ -19,12 +19,15 @@
 #define LS_FORMAT_EARLY_VOTE 4   /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5 /* the first with LS_ABSENCE_INCONSISTENT */
 #define LS_FORMAT_EXPECTED 4     /* the first with ls_member.expected and ls_config.missing */
+#define LS_FORMAT_REPLICAS 5     /* the first with replicas and sites (rule 48) */
 
 #define LS_MAX_MEMBERS 32
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
 #define LS_NAME_CUT_MIN 61   /* a longer one was cut to this or more, between two characters */
 #define LS_INCOMING_SIZE 256 /* client address and NUL */
 #define LS_ADDR_SIZE 264     /* replication address "host:port" and NUL; DNS names have up to 253 */
+#define LS_SITE_SIZE 33      /* name of a site and NUL */
+#define LS_SITE_DEFAULT "default" /* how the site "" is shown and named */
 
 enum ls_member_role {
     LS_MEMBER_LEARNER = 0, /* in the server's view, but counts for no quorum (rule 9) */
@@ -67,11 +70,14 @@ struct ls_member {
     uint8_t reader;        /* 1: may hold a read lease, read.mode=lease */
     uint8_t early_vote;    /* 1: a voter that is still receiving its SST (rule 36) */
     uint8_t expected;      /* 1: it is missing when it is no member any more (rule 40) */
+    uint8_t replica;       /* 1: it stays a learner, and takes no writes (rule 48) */
+    uint8_t stays_replica; /* 1: a replica also while its site is the primary one */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
     char incoming[LS_INCOMING_SIZE];
     char addr[LS_ADDR_SIZE];
+    char site[LS_SITE_SIZE]; /* node.site; "": the default site */
 };
 
 /* It votes, and has a database unless its process has lost it since. */
@@ -107,8 +113,11 @@ struct ls_missing {
     uint8_t absence; /* enum ls_absence */
     uint8_t weight;
     uint8_t no_data;
+    uint8_t replica;
+    uint8_t stays_replica;
     char name[LS_NAME_SIZE];
     char addr[LS_ADDR_SIZE];
+    char site[LS_SITE_SIZE];
 };
 
 /* The members of the cluster, from the log entry that holds this configuration on. */
@@ -123,6 +132,9 @@ struct ls_config {
     uint16_t format;      /* the cluster format (rule 27) */
     int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
     struct ls_view_link previous; /* the view before that; only with view_seqno */
+    /* ls_site_name() of the site to which the votes were last moved. A node that is new in another
+     * site is admitted as a replica. "": they never were. */
+    char primary_site[LS_SITE_SIZE];
     uint32_t count;
     struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
     uint32_t missing_count;                    /* with count, at most LS_MAX_MEMBERS */
@@ -141,7 +153,8 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (128 + LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE))
+    (128 + LS_SITE_SIZE +                                                                          \
+     LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w);
@@ -176,6 +189,12 @@ uint32_t ls_config_weight(const struct ls_config *c);
  * ls_config_weight(). */
 uint32_t ls_config_votes(const struct ls_config *c);
 uint32_t ls_member_votes(const struct ls_member *m, uint32_t weight);
+
+/* Reads the name of a site as a user writes it: letters, digits, '.', '_' and '-', in any case. The
+ * result is in lower case, and empty for the default site. False: it is no such name. */
+bool ls_site_parse(const char *text, char site[LS_SITE_SIZE]);
+/* LS_SITE_DEFAULT for "". */
+const char *ls_site_name(const char *site);
 
 const char *ls_node_state_name(enum ls_node_state s);
 

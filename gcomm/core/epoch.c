@@ -272,6 +272,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     first.from_empty = ls_uuid_equal(&c->latest.group, group) ? c->latest.from_empty : from_empty;
     first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
+    me.replica = 0;
     me.state = LS_NODE_JOINED;
     ls_config_add(&first, &me);
     core_missing_record(c, &first); /* before the log is reset */
@@ -583,6 +584,7 @@ static void readmit(struct ls_core *c, struct ls_member *m)
         *m = c->me; /* restarted: name and addresses may be new */
     }
     m->role = LS_MEMBER_VOTER;
+    m->replica = 0;
     m->early_vote = m->early_vote && !me;
     if (me ? core_needs_view(c) || core_is_joining(c) : p == NULL || !p->primary) {
         m->joined_index = c->last.index + 1;

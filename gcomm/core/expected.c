@@ -28,10 +28,15 @@ static void add(struct ls_config *c, const struct ls_member *m, enum ls_absence 
     }
     struct ls_missing *entry = &c->missing[c->missing_count++];
 
-    *entry = (struct ls_missing){
-        .id = m->id, .absence = (uint8_t)absence, .weight = m->weight, .no_data = m->no_data};
+    *entry = (struct ls_missing){.id = m->id,
+                                 .absence = (uint8_t)absence,
+                                 .weight = m->weight,
+                                 .no_data = m->no_data,
+                                 .replica = m->replica,
+                                 .stays_replica = m->stays_replica};
     memcpy(entry->name, m->name, sizeof(entry->name));
     memcpy(entry->addr, m->addr, sizeof(entry->addr));
+    memcpy(entry->site, m->site, sizeof(entry->site));
 }
 
 /* Several nodes may have one name, such as the default of arbitrators. */

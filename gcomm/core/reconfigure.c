@@ -258,7 +258,8 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 
     LS_ASSERT(c->role == LS_ROLE_LEADER && !core_is_leaving(c));
     LS_ASSERT(p->up && p->join.wanted);
-    m.role = old != NULL && old->role == LS_MEMBER_VOTER && core_reconfigure_can_continue(c, p)
+    m.role = !m.replica && old != NULL && old->role == LS_MEMBER_VOTER &&
+                     core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
                  : LS_MEMBER_LEARNER;
     /* A new process that can continue its log has its data. */
@@ -346,6 +347,7 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
                 uint8_t role = m->role;
                 *m = c->me; /* restarted: name and addresses may be new */
                 m->role = role;
+                m->replica = 0;
             }
             m->joined_index = c->last.index + 1;
             m->state = LS_NODE_JOINER;
@@ -408,8 +410,8 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
         struct ls_member *m = &next->members[i];
         struct peer *p = core_peers_find(c, &m->id);
         bool full = ls_node_is_full(m->state);
-        if (m->role == LS_MEMBER_LEARNER && p != NULL && p->up && p->progress.match > 0 &&
-            (full || core_early_vote_is_wanted(next, m, p))) {
+        if (m->role == LS_MEMBER_LEARNER && !m->replica && p != NULL && p->up &&
+            p->progress.match > 0 && (full || core_early_vote_is_wanted(next, m, p))) {
             m->role = LS_MEMBER_VOTER;
             if (holds_enough(c, p, next)) {
                 m->early_vote = !full;

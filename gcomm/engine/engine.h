@@ -43,7 +43,9 @@ struct ls_engine_options {
     const char *advertise;   /* host[:port] for other nodes; NULL: as they see it */
     uint8_t segment;
     bool stateless;
-    bool read_lease; /* read.mode=lease */
+    bool replica;            /* node.role=replica; the cluster's record prevails (rule 48) */
+    char site[LS_SITE_SIZE]; /* node.site, from ls_site_parse() */
+    bool read_lease;         /* read.mode=lease */
     uint8_t weight;
     uint16_t format;   /* of a cluster that this node starts; 0: the newest */
     uint8_t no_data;   /* arbitrator */

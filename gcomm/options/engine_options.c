@@ -60,6 +60,8 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->segment = s->segment;
     o->read_lease = s->read_lease;
     o->stateless = s->stateless;
+    o->replica = s->replica;
+    memcpy(o->site, s->site, sizeof(o->site));
     o->weight = s->weight;
     o->format = s->format;
     ls_settings_fill_params(s, &o->params);

@@ -259,11 +259,28 @@ static enum ls_rc derive_guarantees(struct ls_options *o, struct ls_error *err)
     return rc;
 }
 
+static enum ls_rc check_site(const struct ls_options *o, struct ls_error *err)
+{
+    const char *text = ls_options_get_text(o, "node.site");
+    char site[LS_SITE_SIZE];
+
+    if (ls_site_parse(text, site)) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "option node.site: '%.100s' is no name of a site. Use up to %d letters, "
+                        "digits, dots, hyphens and underscores",
+                        text, LS_SITE_SIZE - 1);
+}
+
 static enum ls_rc derive_defaults(struct ls_provider_options *po, struct ls_error *err)
 {
     struct ls_options *o = po->options;
     enum ls_rc rc = derive_tls(o, err);
 
+    if (rc == LS_OK) {
+        rc = check_site(o, err);
+    }
     if (rc == LS_OK) {
         rc = derive_guarantees(o, err);
     }
@@ -664,6 +681,8 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");
+    out->replica = strcasecmp(ls_options_get_text(o, "node.role"), "replica") == 0;
+    (void)ls_site_parse(ls_options_get_text(o, "node.site"), out->site);
     read_log(po, out);
     out->log_sync_majority = strcasecmp(ls_options_get_text(o, "log.sync"), "majority") == 0;
     out->log_discard = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};

@@ -5,6 +5,7 @@
 #ifndef LS_OPTIONS_PROVIDER_OPTIONS_H
 #define LS_OPTIONS_PROVIDER_OPTIONS_H
 
+#include "gcomm/core/config.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/uuid.h"
@@ -44,6 +45,8 @@ struct ls_provider_settings {
     uint32_t bootstrap_expect;
     uint8_t segment;
     bool stateless;
+    bool replica;            /* node.role=replica */
+    char site[LS_SITE_SIZE]; /* node.site, from ls_site_parse() */
 
     int64_t gcache_size;
     bool gcache_size_given; /* by the user, at the start */

@@ -112,8 +112,12 @@ static void add_members(struct text *t, const struct ls_members *all)
         } else {
             more(t, "%s", state);
         }
-        more(t, ", weight %u%s", m->weight,
-             m->role == LS_MEMBER_VOTER ? "" : ", does not vote yet");
+        if (m->replica) {
+            more(t, ", replica");
+        } else {
+            more(t, ", weight %u%s", m->weight,
+                 m->role == LS_MEMBER_VOTER ? "" : ", does not vote yet");
+        }
     }
 }
 
@@ -168,6 +172,9 @@ static json_t *member_table(const struct ls_members *all)
         json_object_set_new(o, "state", json_integer(m->state));
         json_object_set_new(o, "votes", json_integer(m->role == LS_MEMBER_VOTER));
         json_object_set_new(o, "no_data", json_integer(m->no_data));
+        if (m->replica) {
+            json_object_set_new(o, "replica", json_integer(1));
+        }
         if (ls_members_is_stale(all, m)) {
             json_object_set_new(o, "stale", json_integer(1));
         }
@@ -264,7 +271,7 @@ static void add_stall(struct ls_provider *p, struct text *t)
     ls_mutex_unlock(&p->lock);
 }
 
-/* It has all LOCKSTEP_STATUS_VARS in use: new variables go into fill_more(). */
+/* It has all LOCKSTEP_STATUS_VARS in use: new variables go into fill_newest(). */
 static void fill(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -354,6 +361,16 @@ static void add_format(struct text *t, const struct ls_members *all)
     more(t, "%s", format > 0 && format < LS_RECORD_FORMAT ? "checks of DDL" : "");
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
+}
+
+static void add_place(struct text *t, const struct ls_members *all)
+{
+    begin(t, "role");
+    more(t, "%s", all->self.replica ? "replica" : "voter");
+    begin(t, "site");
+    more(t, "%s", ls_site_name(all->self.site));
+    begin(t, "primary_site");
+    more(t, "%s", all->config.primary_site);
 }
 
 static void add_transfer(struct ls_provider *p, struct text *t)
@@ -472,6 +489,7 @@ static void add_cluster(struct ls_provider *p, struct text *t)
     more(t, "%s", atomic_load(&p->cluster.flow_recent) ? "ON" : "OFF");
 }
 
+/* It has nearly all LOCKSTEP_STATUS_VARS in use too. */
 static void fill_more(struct ls_provider *p, struct text *t)
 {
     struct ls_members *all = ls_members_read(p);
@@ -502,6 +520,27 @@ static void fill_more(struct ls_provider *p, struct text *t)
     more(t, "%s", p->compat.missing);
     begin(t, "server_tested");
     more(t, "%s", p->compat.untested ? "OFF" : "ON");
+}
+
+static void fill_newest(struct text *t, const struct ls_members *all)
+{
+    add_place(t, all);
+}
+
+/* They travel with the rows, which every release of the plugin shows whatever their names. */
+static void add_newest(const struct ls_members *all, const struct ls_status_rows *rows)
+{
+    struct text t = {.out = malloc(sizeof(*t.out))};
+
+    if (t.out == NULL) {
+        return;
+    }
+    t.out->count = 0;
+    fill_newest(&t, all);
+    for (size_t i = 0; i < t.out->count; i++) {
+        rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
+    }
+    free(t.out);
 }
 
 static int export_status(struct lockstep_status *out,
@@ -537,6 +576,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
         rows->prefix = "member_row";
         all = ls_members_read(p);
         if (all != NULL) {
+            add_newest(all, rows);
             ls_members_add_rows(all, rows);
             rows->prefix = "missing_row";
             rows->count = 0;

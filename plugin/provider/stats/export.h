@@ -36,7 +36,7 @@ typedef int (*lockstep_variables_fn)(void (*fn)(void *ctx, const char *name, con
 
 /* The lists (rows.h). */
 enum lockstep_rows {
-    LOCKSTEP_ROWS_MEMBERS = 1,       /* and after them the missing nodes and the jobs */
+    LOCKSTEP_ROWS_MEMBERS = 1,       /* with the newest variables, the missing nodes and the jobs */
     LOCKSTEP_ROWS_CONFLICTS = 2,     /* without key values */
     LOCKSTEP_ROWS_CONFLICT_KEYS = 3, /* the same with them, for a reader with the privilege */
     LOCKSTEP_ROWS_EVENTS = 4,

@@ -39,6 +39,8 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     } else {
         ls_text_copy(all->self.name, sizeof(all->self.name), p->server.node_name);
         ls_text_copy(all->self.incoming, sizeof(all->self.incoming), p->server.incoming);
+        all->self.replica = p->settings.replica;
+        ls_text_copy(all->self.site, sizeof(all->self.site), p->settings.site);
     }
     int phase = atomic_load(&p->state.phase);
     all->inconsistent = atomic_load(&p->state.inconsistent);
@@ -85,6 +87,9 @@ static const char *role_name(const struct ls_members *all, const struct ls_membe
 {
     if (m->no_data) {
         return "arbitrator";
+    }
+    if (m->replica) {
+        return "replica";
     }
     if (ls_uuid_equal(&m->id, &all->stats.leader)) {
         return "leader";
@@ -180,6 +185,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     ls_rows_set_text(row, "uuid", ls_uuid_is_zero(&m->id) ? "" : LS_UUID_STR(&m->id));
     json_object_set_new(row, "self", json_boolean(self));
     ls_rows_set_text(row, "role", is_member ? role_name(all, m) : "");
+    ls_rows_set_text(row, "site", m->site);
     ls_rows_set_text(row, "state",
                      ls_node_state_text(self && all->inconsistent ? LS_NODE_ERROR : m->state));
     json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
@@ -224,6 +230,10 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         ls_rows_set_text(row, "uuid", LS_UUID_STR(&m->id));
         ls_rows_set_text(row, "reason", ls_absence_name(m->absence));
         json_object_set_new(row, "arbitrator", json_boolean(m->no_data));
+        if (m->replica) {
+            json_object_set_new(row, "replica", json_true());
+        }
+        ls_rows_set_text(row, "site", m->site);
         ls_rows_set_number(row, "weight", m->weight);
         ls_rows_set_text(row, "group_address", m->addr);
         ls_rows_add(rows, row);

@@ -223,6 +223,36 @@ static void test_member_limit(void **state)
     assert_int_equal(config.count, 32);
 }
 
+static void test_role_and_site_are_kept(void **state)
+{
+    struct ls_member m = member("a", "x:1");
+
+    config.format = LS_FORMAT_REPLICAS;
+    strcpy(config.primary_site, LS_SITE_DEFAULT);
+    m.role = LS_MEMBER_LEARNER;
+    m.state = LS_NODE_SYNCED;
+    m.replica = m.stays_replica = 1;
+    assert_true(ls_site_parse("West-2", m.site));
+    m = join(m);
+    assert_true(ls_config_find(&config, &m.id)->replica);
+    assert_string_equal(ls_config_find(&config, &m.id)->site, "west-2");
+    leave(m, LS_ABSENCE_FAILED);
+    assert_true(config.missing[0].replica && config.missing[0].stays_replica);
+    assert_string_equal(config.missing[0].site, "west-2");
+    assert_string_equal(config.primary_site, LS_SITE_DEFAULT);
+}
+
+static void test_site_names(void **state)
+{
+    char site[LS_SITE_SIZE];
+
+    assert_true(ls_site_parse("Default", site));
+    assert_string_equal(site, "");
+    assert_true(ls_site_parse("12345678901234567890123456789012", site));
+    assert_false(ls_site_parse("123456789012345678901234567890123", site));
+    assert_false(ls_site_parse("new york", site));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -231,6 +261,8 @@ int main(void)
         cmocka_unit_test_setup(test_shared_name, begin),
         cmocka_unit_test_setup(test_guest, begin),
         cmocka_unit_test_setup(test_other_cluster_and_older_format, begin),
+        cmocka_unit_test_setup(test_role_and_site_are_kept, begin),
+        cmocka_unit_test(test_site_names),
         cmocka_unit_test_setup(test_limit, begin),
         cmocka_unit_test_setup(test_member_limit, begin),
     };
