@@ -33,6 +33,14 @@ static const char *join(const char *dir, const char *name, char out[PATH_MAX])
     return snprintf(out, PATH_MAX, "%s/%s", dir, name) < PATH_MAX ? out : "";
 }
 
+static enum ls_rc make_dir_like(const char *path, const char *like, struct ls_error *err)
+{
+    unsigned mode = 0;
+    enum ls_rc rc = ls_tree_mode(like, &mode, err);
+
+    return rc == LS_OK && ls_tree_make_dir(path, mode, err) == LS_OK ? LS_OK : LS_E_IO;
+}
+
 static bool begins(const char *name, const char *prefix)
 {
     return strncmp(name, prefix, strlen(prefix)) == 0;
@@ -152,7 +160,7 @@ static enum ls_rc link_tree(const char *from, const char *to, unsigned depth, st
         return ls_error_set(err, LS_E_INVAL, "%s leads out of the data directory, or is unreadable",
                             from);
     }
-    enum ls_rc rc = ls_tree_make_dir(to, from, err);
+    enum ls_rc rc = make_dir_like(to, from, err);
     if (rc == LS_OK) {
         rc = ls_file_list_dir(from, "", "", &list, err);
     }
@@ -217,7 +225,7 @@ void ls_kept_drop(const char *data_dir, int lock_fd)
 
 enum ls_rc ls_kept_make(const struct ls_kept_dirs *dirs, int *lock_fd, struct ls_error *err)
 {
-    enum ls_rc rc = ls_tree_make_dir(PATH(dirs->data, LS_KEPT_DIR), dirs->data, err);
+    enum ls_rc rc = make_dir_like(PATH(dirs->data, LS_KEPT_DIR), dirs->data, err);
 
     *lock_fd = -1;
     if (rc != LS_OK) {
@@ -368,7 +376,7 @@ static enum ls_rc make_aside_dir(const char *data_dir, char out[PATH_MAX], struc
     do {
         snprintf(name, sizeof(name), LS_KEPT_ASIDE_DIR, ++number);
     } while (ls_file_exists(join(data_dir, name, out)));
-    return ls_tree_make_dir(out, data_dir, err);
+    return make_dir_like(out, data_dir, err);
 }
 
 static enum ls_rc set_aside(const char *data_dir, const struct ls_kept_evidence *e,

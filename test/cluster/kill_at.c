@@ -5,15 +5,18 @@
 #include <dlfcn.h>
 #include <regex.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 int mysql_real_query(void *mysql, const char *sql, unsigned long size);
 
+static pid_t self;
+
 __attribute__((constructor)) static void spare_children(void)
 {
+    self = getpid();
     unsetenv("LD_PRELOAD");
 }
 
@@ -26,7 +29,7 @@ static void step(const char *kind, const char *detail, size_t size)
     snprintf(text, sizeof(text), "%s %.*s", kind, (int)size, detail);
     if (pattern != NULL && regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) == 0) {
         if (regexec(&regex, text, 0, NULL, 0) == 0) {
-            raise(SIGKILL);
+            sigqueue(self, SIGKILL, (union sigval){0});
         }
         regfree(&regex);
     }
@@ -54,15 +57,14 @@ int kill(pid_t pid, int signal)
     return result;
 }
 
-int posix_spawn(pid_t *pid, const char *path, const posix_spawn_file_actions_t *files,
-                const posix_spawnattr_t *attributes, char *const argv[], char *const environment[])
+/* Called in the child, which goes on. */
+int execvpe(const char *path, char *const argv[], char *const environment[])
 {
-    int result = REAL(posix_spawn)(pid, path, files, attributes, argv, environment);
     char words[256] = "";
 
     for (size_t i = 0; argv[i] != NULL; i++) {
         snprintf(words + strlen(words), sizeof(words) - strlen(words), "%s ", argv[i]);
     }
     step("spawn", words, strlen(words));
-    return result;
+    return REAL(execvpe)(path, argv, environment);
 }

@@ -2,6 +2,8 @@
 #include "wsrep/os/process.h"
 
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
 #include "wsrep/os/thread.h"
 
 #include <errno.h>
@@ -11,7 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,7 +20,7 @@
 #define ANCESTORS_MAX 64
 #define ARGUMENTS_MAX ((size_t)1 << 20)
 #define POLL_MS 100
-#define EXIT_DENIED 126 /* as shells report it */
+#define EXIT_NOT_RUN 127 /* as shells report it */
 
 void ls_process_abort(void)
 {
@@ -143,29 +144,6 @@ const char *ls_process_directory(char *out, size_t size)
     return getcwd(out, size);
 }
 
-/* Runs in the child of a threaded process, so it may make only async-signal-safe calls. */
-static _Noreturn void exec_self(const char *const argv[], const char *dir, const char *input,
-                                int output, pid_t parent)
-{
-    sigset_t none;
-    int source = open(input, O_RDONLY);
-
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() == parent && source >= 0 && dup2(source, STDIN_FILENO) >= 0 &&
-        dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
-        if (dir != NULL && chdir(dir) != 0) {
-            errno = 0; /* missing or inaccessible: only relative paths need it */
-        }
-        execv("/proc/self/exe", (char *const *)(uintptr_t)argv);
-        if (errno == EACCES || errno == EPERM) {
-            _exit(EXIT_DENIED);
-        }
-    }
-    _exit(127);
-}
-
 static int64_t now_ms(void)
 {
     return ls_clock_us() / 1000;
@@ -184,16 +162,12 @@ static int wait_for(pid_t child, const char *output, bool (*has_result)(const ch
         }
         if (result_ms >= 0 && now_ms() - result_ms >= grace_ms) {
             kill(child, SIGKILL);
-            while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
-            }
+            (void)ls_spawn_wait(child);
             return LS_PROCESS_KILLED;
         }
         ls_thread_sleep(POLL_MS * 1000);
     }
-    if (ended != child || !WIFEXITED(status)) {
-        return -1;
-    }
-    return WEXITSTATUS(status) == EXIT_DENIED ? LS_PROCESS_DENIED : WEXITSTATUS(status);
+    return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 int ls_process_run_self(const char *const argv[], const char *output,
@@ -205,27 +179,30 @@ int ls_process_run_self(const char *const argv[], const char *output,
 int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
                            bool (*has_result)(const char *output), int64_t grace_ms)
 {
-    int fd = open(output, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    pid_t parent = getpid(), child;
-    const char *socket = getenv("NOTIFY_SOCKET");
-    char *manager = socket != NULL ? strdup(socket) : NULL;
+    int out = open(output, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600), child = -1;
 
-    if (fd < 0) {
-        free(manager);
+    if (out < 0) {
         return -1;
     }
-    unsetenv("NOTIFY_SOCKET"); /* systemd must not take the child's messages for ours */
-    const char *dir = getenv("PWD");
-    child = fork();
-    if (child == 0) {
-        exec_self(argv, dir, input, fd, parent);
+    const char *dir =
+        getenv("PWD"); /* it may be gone or closed to us: only relative paths need it */
+    struct ls_spawn_plan plan = {
+        .argv = argv,
+        .program = "/proc/self/exe",
+        .input = open(input, O_RDONLY | O_CLOEXEC),
+        .output = out,
+        .errors = out,
+        .setting = "NOTIFY_SOCKET", /* systemd must not take the child's messages for ours */
+        .dir = dir != NULL && faccessat(AT_FDCWD, dir, X_OK, AT_EACCESS) == 0 ? dir : NULL,
+        .dies_with_us = true,
+    };
+    int error = plan.input >= 0 ? ls_spawn(&plan, &child) : ENOENT;
+    ls_file_close(plan.input);
+    ls_file_close(out);
+    if (error != 0) {
+        return error == EACCES || error == EPERM ? LS_PROCESS_DENIED : EXIT_NOT_RUN;
     }
-    if (manager != NULL) {
-        setenv("NOTIFY_SOCKET", manager, 1);
-    }
-    free(manager);
-    close(fd);
-    return child > 0 ? wait_for(child, output, has_result, grace_ms) : -1;
+    return wait_for(child, output, has_result, grace_ms);
 }
 
 bool ls_process_host_is(const char *name)

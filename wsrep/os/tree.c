@@ -74,13 +74,23 @@ bool ls_tree_is_dots(const char *name)
     return strcmp(name, ".") == 0 || strcmp(name, "..") == 0;
 }
 
-enum ls_rc ls_tree_make_dir(const char *path, const char *like, struct ls_error *err)
+enum ls_rc ls_tree_make_dir(const char *path, unsigned mode, struct ls_error *err)
+{
+    if (mkdir(path, mode) == 0) {
+        return LS_OK;
+    }
+    return errno == EEXIST ? ls_error_set(err, LS_E_EXISTS, "%s exists already", path)
+                           : ls_error_errno(err, errno, "cannot create %s", path);
+}
+
+enum ls_rc ls_tree_mode(const char *path, unsigned *mode, struct ls_error *err)
 {
     struct stat st;
 
-    if (stat(like, &st) != 0 || mkdir(path, st.st_mode & ALLPERMS) != 0) {
-        return ls_error_set(err, LS_E_IO, "cannot create %s: %s", path, strerror(errno));
+    if (stat(path, &st) != 0) {
+        return ls_error_set(err, LS_E_IO, "cannot read %s: %s", path, strerror(errno));
     }
+    *mode = st.st_mode & ALLPERMS;
     return LS_OK;
 }
 

@@ -25,8 +25,11 @@ enum ls_tree_kind { LS_TREE_UNKNOWN, LS_TREE_FILE, LS_TREE_DIR, LS_TREE_LINK, LS
 enum ls_tree_kind ls_tree_kind(const char *path);
 /* "." or "..". */
 bool ls_tree_is_dots(const char *name);
-/* A new directory with the permissions of the directory `like`. */
-enum ls_rc ls_tree_make_dir(const char *path, const char *like, struct ls_error *err);
+/* A new directory in an existing one; the umask applies. LS_E_EXISTS if the name is taken. */
+enum ls_rc ls_tree_make_dir(const char *path, unsigned mode, struct ls_error *err);
+#define LS_TREE_PRIVATE 0700U /* a mode: for its owner alone */
+/* The permissions of a file or directory, as a mode. */
+enum ls_rc ls_tree_mode(const char *path, unsigned *mode, struct ls_error *err);
 /* Removes a file, or a directory with all that it holds on its file system. Follows no link. LS_OK
  * also if it is missing. */
 enum ls_rc ls_tree_remove(const char *path, struct ls_error *err);

@@ -1,6 +1,8 @@
 /* Creates and checks the working directory of a service. */
 #include "wsrep/service/service.h"
 
+#include "wsrep/os/tree.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -25,9 +27,7 @@ enum ls_rc ls_service_own_dir(const char *path, struct ls_error *err)
         }
         memcpy(part, path, i);
         part[i] = '\0';
-        if (mkdir(part, 0750) != 0 && errno != EEXIST && errno != EROFS && errno != EACCES) {
-            break; /* stat() below reports it, whatever the reason */
-        }
+        (void)ls_tree_make_dir(part, 0750, NULL); /* stat() below reports any failure */
     }
     if (stat(path, &st) != 0) {
         return ls_error_set(err, LS_E_IO, "cannot create or access the directory '%.200s': %s",

@@ -68,15 +68,6 @@ enum ls_rc ls_folder_walk(const char *dir, ls_folder_fn *fn, void *ctx, struct l
     return traverse(dir, visit, &(struct walk){fn, ctx, strlen(dir)}, err);
 }
 
-enum ls_rc ls_folder_make(const char *dir, struct ls_error *err)
-{
-    if (mkdir(dir, 0700) == 0) {
-        return LS_OK;
-    }
-    return errno == EEXIST ? ls_error_set(err, LS_E_EXISTS, "%s exists already", dir)
-                           : ls_error_errno(err, errno, "cannot create %s", dir);
-}
-
 static enum ls_rc remove_one(void *keep, const FTSENT *e, struct ls_error *err)
 {
     if (e->fts_info == FTS_D || ((e->fts_level == 0 || is_lost_and_found(e)) && *(bool *)keep) ||

@@ -21,8 +21,6 @@ typedef enum ls_rc ls_folder_fn(void *ctx, const struct ls_folder_entry *e, stru
 /* Calls fn for everything below dir, a directory before its content, until an error. */
 enum ls_rc ls_folder_walk(const char *dir, ls_folder_fn *fn, void *ctx, struct ls_error *err);
 
-/* For its owner alone. LS_E_EXISTS if it is there. */
-enum ls_rc ls_folder_make(const char *dir, struct ls_error *err);
 /* Removes the content, and unless `keep` also dir and its LS_FOLDER_LOST. */
 enum ls_rc ls_folder_remove(const char *dir, bool keep, struct ls_error *err);
 /* As root: gives dir and its content to the owner of `model`. For another user it does nothing. */

@@ -2,6 +2,8 @@
 #include "wsrep/service/host.h"
 
 #include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
+#include "wsrep/os/tree.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -11,8 +13,6 @@
 #include <net/if.h>
 #include <netdb.h>
 #include <pwd.h>
-#include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -128,12 +128,14 @@ static enum ls_rc sync_parent(const char *path, struct ls_error *err)
 enum ls_rc ls_host_make_dir(const char *path, unsigned mode, const char *owner,
                             struct ls_error *err)
 {
-    if (mkdir(path, mode) != 0) {
-        return errno == EEXIST ? LS_OK : ls_error_errno(err, errno, "cannot create %s", path);
+    enum ls_rc rc = ls_tree_make_dir(path, mode, err);
+
+    if (rc != LS_OK) {
+        return rc == LS_E_EXISTS ? LS_OK : rc;
     }
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    enum ls_rc rc = fd >= 0 ? set_access(fd, path, mode, owner, err)
-                            : ls_error_errno(err, errno, "cannot open %s", path);
+    rc = fd >= 0 ? set_access(fd, path, mode, owner, err)
+                 : ls_error_errno(err, errno, "cannot open %s", path);
     ls_file_close(fd);
     return rc == LS_OK ? sync_parent(path, err) : rc;
 }
@@ -188,33 +190,21 @@ char *ls_host_own_program(void)
     return realpath("/proc/self/exe", NULL);
 }
 
-/* The program inherits neither our blocked signals nor a descriptor, such as the pipe of a caller
- * that waits for the end of our output. */
+/* Detached, because a caller may wait for the end of a pipe that we have inherited. */
 enum ls_rc ls_host_launch(const char *const argv[], const char *dir, const char *output, int *pid,
                           struct ls_error *err)
 {
-    posix_spawn_file_actions_t files;
-    posix_spawnattr_t attributes;
-    sigset_t signals;
+    int out = open(output, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600);
+    struct ls_spawn_plan plan = {.argv = argv,
+                                 .input = LS_SPAWN_NOTHING,
+                                 .output = out,
+                                 .errors = out,
+                                 .dir = dir,
+                                 .own_session = true,
+                                 .detached = true};
+    int error = out < 0 ? errno : ls_spawn(&plan, pid);
 
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, output,
-                                     O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW, 0600);
-    posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO);
-    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    posix_spawn_file_actions_addchdir_np(&files, dir);
-    posix_spawnattr_init(&attributes);
-    sigemptyset(&signals);
-    posix_spawnattr_setsigmask(&attributes, &signals);
-    sigfillset(&signals);
-    posix_spawnattr_setsigdefault(&attributes, &signals);
-    posix_spawnattr_setflags(&attributes,
-                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-    int error =
-        posix_spawn(pid, argv[0], &files, &attributes, (char *const *)(uintptr_t)argv, environ);
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&files);
+    ls_file_close(out);
     return error == 0
                ? LS_OK
                : ls_error_errno(err, error, "cannot run %s with output to %s", argv[0], output);

@@ -1,7 +1,8 @@
-/* Creates key files and their directories. */
+/* Creates key files. */
 #include "wsrep/service/secret.h"
 
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,14 +12,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-enum ls_rc ls_secret_make_dir(const char *path, struct ls_error *err)
-{
-    if (mkdir(path, 0700) != 0 && errno != EEXIST) {
-        return ls_error_errno(err, errno, "cannot create the directory '%s'", path);
-    }
-    return LS_OK;
-}
 
 enum ls_rc ls_secret_create(const char *path, unsigned mode, const char *text, struct ls_error *err)
 {
@@ -49,15 +42,16 @@ enum ls_rc ls_secret_replace(const char *path, const char *text, struct ls_error
         return ls_error_set(err, LS_E_INVAL, "path too long: %.200s", path);
     }
     const char *dir = dirname(memcpy(copy, tmp, strlen(tmp) + 1));
-    if (mkdir(dir, 0755) != 0 && errno != EEXIST) {
-        return ls_error_errno(err, errno, "cannot create the directory '%s'", dir);
+    enum ls_rc rc = ls_tree_make_dir(dir, 0755, err);
+    if (rc != LS_OK && rc != LS_E_EXISTS) {
+        return rc;
     }
     struct stat st;
     if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode)) {
         return ls_error_set(err, LS_E_INVAL, "'%.300s' is not a regular file", path);
     }
     (void)unlink(tmp);
-    enum ls_rc rc = ls_secret_create(tmp, 0600, text, err);
+    rc = ls_secret_create(tmp, 0600, text, err);
     rc = rc != LS_OK ? rc : ls_file_rename(tmp, path, err);
     return rc != LS_OK ? rc : ls_file_sync_dir(dir, err);
 }

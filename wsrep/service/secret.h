@@ -1,11 +1,8 @@
-/* Creates files and directories for secrets: never readable by others. */
+/* Creates files for secrets: never readable by others. */
 #ifndef LS_SERVICE_SECRET_H
 #define LS_SERVICE_SECRET_H
 
 #include "wsrep/base/error.h"
-
-/* Mode 0700, unless the directory exists. Its parent must. */
-enum ls_rc ls_secret_make_dir(const char *path, struct ls_error *err);
 
 /* Writes and syncs a file with exactly this mode. LS_E_EXISTS if the name is taken, also by a
  * symbolic link. After another failure the file is gone again. */

@@ -18,8 +18,8 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/admin.h"
-#include "wsrep/service/folder.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -265,7 +265,7 @@ static enum ls_rc continue_timeline(struct archiver *a, struct ls_error *err)
     struct ls_log_reader *r = ls_log_reader_create(&a->files);
     char *dir = ls_timeline_dir(a->store, a->timeline);
     struct ls_log_copy *copy = NULL;
-    enum ls_rc rc = r != NULL ? ls_folder_make(dir, err)
+    enum ls_rc rc = r != NULL ? ls_tree_make_dir(dir, LS_TREE_PRIVATE, err)
                               : ls_error_set(err, LS_E_NOMEM, "no memory to read the log");
 
     if (rc == LS_OK || rc == LS_E_EXISTS) {

@@ -17,6 +17,7 @@
 #include "plugin/ctl/history/source.h"
 #include "sst/transport/data_size.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
@@ -225,7 +226,7 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
 
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
     rc = rc != LS_OK ? rc : ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
-    rc = rc != LS_OK ? rc : ls_folder_make(b->dir, err);
+    rc = rc != LS_OK ? rc : ls_tree_make_dir(b->dir, LS_TREE_PRIVATE, err);
     if (rc != LS_OK) {
         return rc;
     }
@@ -348,7 +349,7 @@ static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
 static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
 {
     char *path = ls_ctl_format("%s%s", j->store, name);
-    enum ls_rc rc = ls_folder_make(path, err);
+    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
 
     if (rc == LS_OK) {
         give(j, path);

@@ -4,6 +4,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 
 #include <inttypes.h>
@@ -84,7 +85,8 @@ static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struc
     int from = -1, to = -1;
 
     if (copy != NULL && !(e->is_dir && ls_file_exists(copy))) { /* as lost+found may */
-        rc = e->is_dir ? ls_folder_make(copy, err) : ls_folder_create_file(copy, &to, err);
+        rc = e->is_dir ? ls_tree_make_dir(copy, LS_TREE_PRIVATE, err)
+                       : ls_folder_create_file(copy, &to, err);
     }
     if (rc == LS_OK && !e->is_dir &&
         (rc = ls_file_open(e->path, LS_FILE_READ, &from, err)) == LS_OK) {

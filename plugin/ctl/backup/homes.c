@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 
 #include <stdlib.h>
@@ -184,7 +185,7 @@ static enum ls_rc fill(const char *datadir, const char *option, const char *home
                        const char *prefix, void *made, struct ls_error *err)
 {
     struct ls_file_list list = {0};
-    enum ls_rc rc = ls_folder_make(home, err);
+    enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
 
     rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
     rc = rc != LS_OK ? rc : ls_file_list_dir(datadir, prefix, "", &list, err);

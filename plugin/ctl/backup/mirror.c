@@ -5,6 +5,7 @@
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 
 #include <inttypes.h>
@@ -44,7 +45,7 @@ void ls_mirror_destroy(struct ls_mirror *m)
 /* Frees the path. */
 static enum ls_rc make_folder(char *path, struct ls_error *err)
 {
-    enum ls_rc rc = ls_folder_make(path, err);
+    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
 
     free(path);
     return rc == LS_E_EXISTS ? LS_OK : rc;

@@ -15,6 +15,7 @@
 #include "plugin/ctl/history/moment.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
@@ -45,7 +46,7 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
     }
     char *name =
         ls_ctl_format("%s/lockstep-%016" PRIx64, ls_rebuild_choice.scratch, ls_os_random());
-    enum ls_rc rc = ls_folder_make(name, err);
+    enum ls_rc rc = ls_tree_make_dir(name, LS_TREE_PRIVATE, err);
     if (rc == LS_OK && (*path = ls_service_absolute(name)) == NULL) {
         rc = ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
     }

@@ -8,6 +8,7 @@
 #include "plugin/ctl/history/moment.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
@@ -116,7 +117,7 @@ static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
 {
     enum ls_rc rc = check_target(r, err); /* again, after the question */
 
-    rc = rc != LS_OK || r->exists ? rc : ls_folder_make(r->datadir, err);
+    rc = rc != LS_OK || r->exists ? rc : ls_tree_make_dir(r->datadir, LS_TREE_PRIVATE, err);
     if (rc == LS_OK && (rc = fill(r, err)) != LS_OK) {
         (void)ls_folder_remove(r->datadir, r->exists, NULL);
     }

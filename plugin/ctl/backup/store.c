@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/date.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
@@ -318,7 +319,7 @@ static enum ls_rc refuse_entry(void *ctx, const struct ls_folder_entry *e, struc
 
 enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls_error *err)
 {
-    enum ls_rc rc = ls_folder_make(path, err);
+    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
 
     if (rc == LS_OK ||
         (rc == LS_E_EXISTS && ls_folder_walk(path, refuse_entry, NULL, NULL) == LS_OK)) {

@@ -10,6 +10,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/scratch.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 
 #include <stdlib.h>
@@ -58,7 +59,7 @@ static enum ls_rc make_parents(const struct unpack *u, char *path, struct ls_err
 
     for (char *slash = path + strlen(u->dir); rc == LS_OK && (slash = strchr(slash + 1, '/'));) {
         *slash = '\0';
-        rc = ls_folder_make(path, err);
+        rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
         rc = rc == LS_E_EXISTS ? LS_OK : rc;
         *slash = '/';
     }

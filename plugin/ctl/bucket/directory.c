@@ -4,6 +4,7 @@
 #include "plugin/ctl/bucket/driver.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
@@ -42,7 +43,7 @@ static enum ls_rc make_parents(const struct ls_driver *d, char *path, struct ls_
 
     for (char *slash = path + strlen(top); rc == LS_OK && (slash = strchr(slash + 1, '/'));) {
         *slash = '\0';
-        if ((rc = ls_folder_make(path, err)) == LS_OK) {
+        if ((rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err)) == LS_OK) {
             char *parent = ls_ctl_format("%s/..", path);
 
             (void)ls_folder_give(path, top, NULL); /* NFS may forbid it */

@@ -8,6 +8,7 @@
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 #include "wsrep/service/secret.h"
 #include "wsrep/service/x509.h"
 
@@ -282,16 +283,18 @@ static enum ls_rc put_file(const char *in, const char *name, const char *text, b
 
 static enum ls_rc write_ca(const struct batch *b, struct ls_error *err)
 {
-    enum ls_rc rc = ls_secret_make_dir(dir, err);
+    enum ls_rc rc = ls_tree_make_dir(dir, LS_TREE_PRIVATE, err);
 
+    rc = rc == LS_E_EXISTS ? LS_OK : rc;
     rc = rc == LS_OK ? put_file(dir, LS_TLS_CA_KEY, b->ca_key, true, err) : rc;
     return rc == LS_OK ? put_file(dir, LS_TLS_CA, b->ca, false, err) : rc;
 }
 
 static enum ls_rc write_node(const struct batch *b, const struct node *n, struct ls_error *err)
 {
-    enum ls_rc rc = ls_secret_make_dir(n->dir, err);
+    enum ls_rc rc = ls_tree_make_dir(n->dir, LS_TREE_PRIVATE, err);
 
+    rc = rc == LS_E_EXISTS ? LS_OK : rc;
     rc = rc == LS_OK && !renew ? put_file(n->dir, LS_TLS_KEY, n->key, true, err) : rc;
     rc = rc == LS_OK ? put_file(n->dir, LS_TLS_CERT, n->cert, false, err) : rc;
     rc = rc == LS_OK ? put_file(n->dir, LS_TLS_CA, b->ca, false, err) : rc;

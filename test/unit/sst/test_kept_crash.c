@@ -79,7 +79,7 @@ WRAP_RC(ls_file_rename, (const char *a, const char *b, struct ls_error *err),
         (note_change(b, false), __real_ls_file_rename(a, b, err)))
 WRAP_RC(ls_link_hard, (const char *a, const char *b, struct ls_error *err),
         (note_change(b, false), __real_ls_link_hard(a, b, err)))
-WRAP_RC(ls_tree_make_dir, (const char *a, const char *b, struct ls_error *err),
+WRAP_RC(ls_tree_make_dir, (const char *a, unsigned b, struct ls_error *err),
         (note_change(a, false), __real_ls_tree_make_dir(a, b, err)))
 WRAP_RC(ls_tree_remove, (const char *a, struct ls_error *err),
         (note_removal(a), __real_ls_tree_remove(a, err)))

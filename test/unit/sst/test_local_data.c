@@ -47,8 +47,8 @@ static void test_what_is_not_known_to_be_replicated_counts(void **state)
 
     assert_non_null(mkdtemp(dir));
     assert_int_equal(chdir(dir), 0);
-    assert_int_equal(ls_tree_make_dir("t", dir, NULL), LS_OK);
-    assert_int_equal(ls_tree_make_dir("mysql", dir, NULL), LS_OK);
+    assert_int_equal(ls_tree_make_dir("t", LS_TREE_PRIVATE, NULL), LS_OK);
+    assert_int_equal(ls_tree_make_dir("mysql", LS_TREE_PRIVATE, NULL), LS_OK);
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
         assert_int_equal(ls_file_replace(files[i].name, files[i].bytes, files[i].size, NULL),
                          LS_OK);
