@@ -41,14 +41,17 @@ bool ls_setup_is_arbitrator(void)
 
 static char *settings_text(const struct ls_setup_member *m, const char *peers)
 {
-    return ls_ctl_format(MARK " Keep this line. See garb-systemd(8).\n"
-                              "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
-                              "GALERA_OPTIONS=\"base_host=%s;base_port=%u;"
-                              "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR
-                              "}/key.pem;"
-                              "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"
-                              "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem\"\n",
-                         peers, m->cluster, m->name, m->address.host, m->address.port);
+    const char *site = ls_setup_options.site;
+
+    return ls_ctl_format(
+        MARK " Keep this line. See garb-systemd(8).\n"
+             "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
+             "GALERA_OPTIONS=\"base_host=%s;base_port=%u;%s%s%s"
+             "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/key.pem;"
+             "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"
+             "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem\"\n",
+        peers, m->cluster, m->name, m->address.host, m->address.port,
+        site != NULL ? "node.site=" : "", site != NULL ? site : "", site != NULL ? ";" : "");
 }
 
 static void take(const char *text, const char *before, char *out, size_t size)
@@ -216,8 +219,9 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
     struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     struct ls_setup_member m = {0};
     struct ls_error err;
-    enum ls_ctl_exit code = ls_setup_choose(&m);
+    enum ls_ctl_exit code = ls_setup_need_voter("An arbitrator");
 
+    code = code != LS_CTL_OK ? code : ls_setup_choose(&m);
     code = code != LS_CTL_OK ? code : check_unused();
     if (code == LS_CTL_OK) {
         code = ls_setup_check_port(m.address.port, "Give --address with another port");

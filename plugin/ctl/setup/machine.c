@@ -1,6 +1,7 @@
 /* See machine.h. */
 #include "plugin/ctl/setup/machine.h"
 
+#include "gcomm/core/config.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/identity.h"
 #include "wsrep/base/text.h"
@@ -24,6 +25,14 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "Where the other nodes reach this one. Default: for `init` the machine's only address, for "
      "`join` the one that leads to the inviter; port 4567.",
      .text = &O.address},
+    {"site", "NAME",
+     "The site of this node (`node.site`). Traffic between sites is compressed, and an SST stays "
+     "within a site. Default: `default`.",
+     .text = &O.site},
+    {"replica", NULL,
+     "For `join`: make this node a replica (`node.role`), which serves reads but never votes or "
+     "takes a write. It needs cluster format 5.",
+     .flag = &O.replica},
     {"health-port", "PORT",
      "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "
      "0 turns both off. Default: 9200.",
@@ -68,6 +77,13 @@ enum ls_ctl_exit ls_setup_begin(void)
     if (O.health_port >= UINT16_MAX) {
         return ls_ctl_fail(LS_CTL_USAGE, "--health-port must be at most 65534");
     }
+    char site[LS_SITE_SIZE];
+    if (O.site != NULL && (O.site[0] == '\0' || !ls_site_parse(O.site, site))) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "'%s' is invalid as a site's name. Use up to %d letters, digits, '.', "
+                           "'_' and '-'",
+                           O.site, LS_SITE_SIZE - 1);
+    }
     if (ls_file_open_dir(LS_SETUP_DIR, &fd, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s. Install Lockstep first", err.text);
     }
@@ -102,6 +118,12 @@ enum ls_ctl_exit ls_setup_choose(struct ls_setup_member *m)
                            O.address);
     }
     return LS_CTL_OK;
+}
+
+enum ls_ctl_exit ls_setup_need_voter(const char *what)
+{
+    return O.replica ? ls_ctl_fail(LS_CTL_USAGE, "%s cannot be a replica. Omit --replica", what)
+                     : LS_CTL_OK;
 }
 
 /* With several, a guess could put replication on a public network. */

@@ -14,6 +14,8 @@ struct ls_setup_options {
     const char *name, *address, *provider, *start_command, *stop_command;
     int64_t health_port;
     bool fix_schema;
+    const char *site;
+    bool replica;
 };
 extern struct ls_setup_options ls_setup_options;
 extern const struct ls_ctl_option ls_setup_option_table[];
@@ -35,6 +37,8 @@ enum ls_ctl_exit ls_setup_need_root(void);
 enum ls_ctl_exit ls_setup_begin(void);
 /* The name and address from the options. Without --address the host is "". */
 enum ls_ctl_exit ls_setup_choose(struct ls_setup_member *m);
+/* Refuses --replica. `what` is the subject of the message. */
+enum ls_ctl_exit ls_setup_need_voter(const char *what);
 /* Fills in the host if this machine has only one address. */
 enum ls_ctl_exit ls_setup_find_host(struct ls_setup_member *m);
 /* For a repeated command: refuses options that contradict what has been set up. */

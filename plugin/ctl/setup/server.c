@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 struct ls_ctl_node *ls_setup_server_new(void)
 {
@@ -148,6 +149,24 @@ enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct 
     return rc != LS_OK ? rc : ls_host_put_file(ls_setup_settings_path(), 0644, NULL, settings, err);
 }
 
+/* Once a node is a member, the cluster's record of its role prevails over its file. */
+static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err)
+{
+    const char *site = ls_ctl_status(n, "lockstep_site");
+
+    if (ls_setup_options.replica && !ls_ctl_status_is(n, "lockstep_role", "replica")) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "This node is a voter. Change that with 'lockstepctl role'");
+    }
+    if (ls_setup_options.site != NULL && strcasecmp(site, ls_setup_options.site) != 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "This node is in site '%s'. Check node.site in %s and that the "
+                            "cluster has format 5, and stop the server",
+                            site, ls_setup_settings_path());
+    }
+    return LS_OK;
+}
+
 enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                                   struct ls_error *err)
 {
@@ -158,7 +177,7 @@ enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_s
                                                  : NULL;
 
     if (lacks == NULL) {
-        return LS_OK;
+        return verify_place(n, err);
     }
     char *advice = ls_setup_log_advice("mariadb");
     ls_error_set(err, LS_E_INVAL,

@@ -101,13 +101,21 @@ static char *provider_options(void)
     for (const char *at = others, *from = at;
          at != NULL && ls_options_next_pair(&at, &pair, NULL) == LS_OK; from = at) {
         if (strncmp(pair.name, "socket.ssl", strlen("socket.ssl")) == 0 ||
-            strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0) {
+            strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0 ||
+            (strcmp(pair.name, "node.role") == 0 && ls_setup_options.replica) ||
+            (strcmp(pair.name, "node.site") == 0 && ls_setup_options.site != NULL)) {
             continue;
         }
         for (from += strspn(from, "; "); from < at; from++) {
             ls_ctl_buf_add(&all, "%s%c", strchr("\\\"", *from) != NULL ? "\\" : "", *from);
         }
         ls_ctl_buf_add(&all, "%s", all.text[all.size - 1] != ';' ? ";" : "");
+    }
+    if (ls_setup_options.replica) {
+        ls_ctl_buf_add(&all, "node.role=replica;");
+    }
+    if (ls_setup_options.site != NULL) {
+        ls_ctl_buf_add(&all, "node.site=%s;", ls_setup_options.site);
     }
     ls_ctl_buf_add(&all, "socket.ssl_key=" LS_SETUP_NODE_TLS_DIR "/key.pem;"
                          "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
