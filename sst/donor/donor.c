@@ -15,6 +15,8 @@ struct choice_input {
 /* What counts for a donor, strongest first. */
 struct rank {
     bool ist;
+    bool same_site;
+    bool same_role; /* a voter depends on no replica, and a replica burdens no voter */
     bool same_segment;
     bool not_leader;
     uint32_t load;
@@ -29,6 +31,26 @@ static bool is_eligible(const struct choice_input *in, const struct ls_member *m
 static bool is_ready(const struct choice_input *in, const struct ls_member *m)
 {
     return is_eligible(in, m) && m->state == LS_NODE_SYNCED;
+}
+
+static bool is_in_site(const struct choice_input *in, const struct ls_member *m)
+{
+    return strcmp(m->site, in->joiner->site) == 0;
+}
+
+/* A member of the joiner's site that is on its way to SYNCED (rule 51); NULL if there is none. */
+static const struct ls_member *find_awaited(const struct choice_input *in)
+{
+    for (uint32_t i = 0; i < in->config->count; i++) {
+        const struct ls_member *m = &in->config->members[i];
+
+        if (is_eligible(in, m) && is_in_site(in, m) &&
+            (m->state == LS_NODE_DONOR || m->state == LS_NODE_JOINED ||
+             (m->state == LS_NODE_JOINER && m->joined_index < in->joiner->joined_index))) {
+            return m;
+        }
+    }
+    return NULL;
 }
 
 static bool can_serve_ist(const struct choice_input *in, uint32_t i)
@@ -46,6 +68,8 @@ static struct rank rank_member(const struct choice_input *in, uint32_t i)
 
     return (struct rank){
         .ist = can_serve_ist(in, i),
+        .same_site = is_in_site(in, m),
+        .same_role = m->replica == in->joiner->replica,
         .same_segment = m->segment == in->joiner->segment,
         .not_leader = !ls_uuid_equal(&m->id, in->leader),
         .load = in->facts != NULL ? in->facts[i].load : 0,
@@ -57,6 +81,12 @@ static bool is_better(const struct rank *a, const struct rank *b)
     if (a->ist != b->ist) {
         return a->ist;
     }
+    if (a->same_site != b->same_site) {
+        return a->same_site;
+    }
+    if (a->same_role != b->same_role) {
+        return a->same_role;
+    }
     if (a->same_segment != b->same_segment) {
         return a->same_segment;
     }
@@ -66,8 +96,8 @@ static bool is_better(const struct rank *a, const struct rank *b)
     return a->load < b->load;
 }
 
-/* Returns -1 if no member is ready. */
-static int choose_any(const struct choice_input *in)
+/* Returns -1 if no member is ready, or if *awaited is worth waiting for. */
+static int choose_any(const struct choice_input *in, const struct ls_member **awaited)
 {
     struct rank best = {0};
     int found = -1;
@@ -79,7 +109,8 @@ static int choose_any(const struct choice_input *in)
             found = (int)i;
         }
     }
-    return found;
+    *awaited = found >= 0 && !best.same_site && !best.ist ? find_awaited(in) : NULL;
+    return *awaited != NULL ? -1 : found;
 }
 
 /* Matches the exact name or, as with Galera, a prefix: `db1` matches db1.example.com. A long name
@@ -123,7 +154,8 @@ static int choose_named(const struct choice_input *in, const char *name, size_t 
     return found;
 }
 
-static int choose_from_list(const struct choice_input *in, bool *named, bool *exists)
+static int choose_from_list(const struct choice_input *in, bool *named, bool *exists,
+                            const struct ls_member **awaited)
 {
     const char *p = in->request->donors;
 
@@ -139,7 +171,7 @@ static int choose_from_list(const struct choice_input *in, bool *named, bool *ex
         if (*named) {
             found = choose_named(in, p + skip, n - skip, exists);
         } else {
-            found = choose_any(in);
+            found = choose_any(in, awaited);
             *exists = true;
         }
         if (found >= 0 || p[len] == '\0') {
@@ -150,7 +182,7 @@ static int choose_from_list(const struct choice_input *in, bool *named, bool *ex
 }
 
 static void explain(const struct choice_input *in, int found, bool named, bool exists,
-                    struct ls_donor_choice *out)
+                    const struct ls_member *awaited, struct ls_donor_choice *out)
 {
     const struct ls_config *c = in->config;
     const char *requested = in->request->donors[0] != '\0' ? in->request->donors : "*any*";
@@ -160,6 +192,14 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
         out->line, sizeof(out->line), "Member %d.%u (%s) requested state transfer from '%.200s'",
         ls_config_index_of(c, &in->joiner->id), in->joiner->segment, in->joiner->name, requested);
 
+    if (d == NULL && awaited != NULL) {
+        snprintf(out->line + n, sizeof(out->line) - (size_t)n,
+                 ", but it is impossible to select State Transfer donor: Resource temporarily "
+                 "unavailable, until %s in the same site is Synced. For an SST from another site, "
+                 "name a donor in wsrep_sst_donor",
+                 awaited->name);
+        return;
+    }
     if (d == NULL) {
         snprintf(
             out->line + n, sizeof(out->line) - (size_t)n,
@@ -174,7 +214,9 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
     snprintf(out->line + n, sizeof(out->line) - (size_t)n,
              ". Selected %d.%u (%s)(SYNCED) as donor. (%s%s%s%s)", found, d->segment, d->name,
              named ? "named in the list" : "any member", r.ist ? ", can serve IST" : "",
-             r.same_segment ? ", same segment" : ", other segment",
+             !r.same_site     ? ", other site"
+             : r.same_segment ? ", same segment"
+                              : ", other segment",
              r.not_leader ? "" : ", is the leader");
 }
 
@@ -187,6 +229,7 @@ enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor
                               .leader = leader,
                               .request = request,
                               .joiner = ls_config_find(config, &request->joiner)};
+    const struct ls_member *awaited = NULL;
     bool named = false, exists = false;
     int found;
 
@@ -197,8 +240,8 @@ enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor
                  LS_UUID_STR(&request->joiner));
         return LS_E_NOTFOUND;
     }
-    found = choose_from_list(&in, &named, &exists);
-    explain(&in, found, named, exists, out);
+    found = choose_from_list(&in, &named, &exists, &awaited);
+    explain(&in, found, named, exists, awaited, out);
     if (found < 0) {
         return exists ? LS_E_BUSY : LS_E_NOTFOUND;
     }

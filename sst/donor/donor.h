@@ -25,7 +25,8 @@ struct ls_donor_choice {
  * request come first, in that order, matched by name or, as with Galera, by prefix (`db1` matches
  * db1.example.com). An empty name (a trailing comma, an empty list) stands for any member. Among
  * those the preference is, in this order: it can serve IST if that is wanted, is in the joiner's
- * segment, is not the leader, has less load, comes first.
+ * site, has its role, is in its segment, is not the leader, has less load, comes first. A donor in
+ * another site is not taken while a member of the joiner's site is on its way to SYNCED.
  *
  * LS_E_BUSY: no donor is ready; ask again later. LS_E_NOTFOUND: none of the named nodes is a
  * member, or the joiner is not. */

@@ -93,6 +93,7 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_don
             bool later =
                 c.members[i].state == LS_NODE_DONOR || c.members[i].state == LS_NODE_JOINED;
             c.members[i].state = later ? LS_NODE_SYNCED : c.members[i].state;
+            c.members[i].no_data |= c.members[i].state == LS_NODE_JOINER; /* not waited for */
         }
         rc = ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) == LS_OK ? LS_E_BUSY
                                                                             : LS_E_NOTFOUND;

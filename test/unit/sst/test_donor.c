@@ -250,6 +250,37 @@ static void test_plain_requests(void **state)
     assert_false(ls_sst_request_is_plain("", 0));
 }
 
+static void test_sites(void **state)
+{
+    struct ls_config c = make_config(5);
+    struct ls_sst_request any = make_request(""), named = make_request("n1");
+
+    c.members[0].replica = c.members[4].replica = 1;
+    assert_int_equal(choose(&c, NULL, -1, &any), 4); /* a replica spares the voters */
+    c.members[0].replica = 0;
+    c.members[1].replica = 1;
+    assert_int_equal(choose(&c, NULL, -1, &any), 2);
+
+    strcpy(c.members[0].site, "b");
+    assert_int_equal(choose(&c, NULL, -1, &any), 2); /* the first of its site */
+    strcpy(c.members[4].site, "b");
+    c.members[4].segment = 1;
+    assert_int_equal(choose(&c, NULL, -1, &any), 4); /* before role and segment */
+    c.members[4].state = LS_NODE_DONOR;
+    assert_int_equal(choose(&c, NULL, -1, &any), -LS_E_BUSY);
+    assert_int_equal(choose(&c, NULL, -1, &named), 1);
+    c.members[4].state = LS_NODE_ERROR;
+    assert_int_equal(choose(&c, NULL, -1, &any), 2);
+
+    /* Of two joiners, exactly one waits. */
+    c.members[4].state = LS_NODE_JOINER;
+    c.members[0].joined_index = 9;
+    c.members[4].joined_index = 8;
+    assert_int_equal(choose(&c, NULL, -1, &any), -LS_E_BUSY);
+    any.joiner = id_of(4);
+    assert_int_equal(choose(&c, NULL, -1, &any), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -259,6 +290,7 @@ int main(void)
         cmocka_unit_test(test_stateless_is_never_chosen),
         cmocka_unit_test(test_stateless_needs_format_3),
         cmocka_unit_test(test_ranking),
+        cmocka_unit_test(test_sites),
         cmocka_unit_test(test_lines),
         cmocka_unit_test(test_codec),
         cmocka_unit_test(test_plain_requests),
