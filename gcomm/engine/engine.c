@@ -569,6 +569,8 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .listen_default = e->opt.listen_default,
         .advertise = e->opt.advertise,
         .segment = e->opt.segment,
+        .site = e->opt.site,
+        .compress = e->opt.compress,
         .connect_timeout_us = e->opt.time_wait_us,
         .handshake_timeout_us = e->opt.time_wait_us,
         /* Twice what the window of entries and the local submissions can fill. */

@@ -45,6 +45,7 @@ struct ls_engine_options {
     bool stateless;
     bool replica;            /* node.role=replica; the cluster's record prevails (rule 48) */
     char site[LS_SITE_SIZE]; /* node.site, from ls_site_parse() */
+    bool compress;           /* what is sent to other sites (rule 51) */
     bool read_lease;         /* read.mode=lease */
     uint8_t weight;
     uint16_t format;   /* of a cluster that this node starts; 0: the newest */
@@ -386,6 +387,7 @@ struct ls_engine_stats {
     uint64_t commit_index;
     uint32_t send_queue; /* local submissions in flight */
     uint64_t sent_bytes;
+    uint64_t compression_input_bytes, compression_output_bytes;
     uint64_t fc_paused_ns;
     uint64_t fc_paused_since_ns; /* of it, since ls_engine_reset_stats() */
     uint64_t fc_asked_ns;        /* how long this node has triggered flow control */

@@ -104,6 +104,8 @@ void engine_stats_publish(struct ls_engine *e)
     out->format = st.config != NULL ? st.config->format : 0;
     publish_format_obstacle(e, out);
     out->sent_bytes = net.sent_bytes;
+    out->compression_input_bytes = net.compression_input_bytes;
+    out->compression_output_bytes = net.compression_output_bytes;
     out->evicted_count = st.evicted_count;
     memcpy(out->evicted, st.evicted, st.evicted_count * sizeof(st.evicted[0]));
     ls_mutex_unlock(&e->mutex);

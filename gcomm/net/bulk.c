@@ -139,7 +139,7 @@ static void write_by_main(struct conn *c, struct peer *p)
     }
 }
 
-/* Writes a chunk of the first job. False if the socket is full or broken. */
+/* Writes a chunk of the first job. False if no more can be written in this turn. */
 static bool write_job(struct conn *c, struct peer *p, size_t *total)
 {
     struct ls_piece pieces[JOB_PIECES + 1];
@@ -152,18 +152,17 @@ static bool write_job(struct conn *c, struct peer *p, size_t *total)
         begin_chunk(c, job);
     }
     n = chunk_pieces(job, pieces);
-    if (ls_tcp_write(c->tcp, pieces, n, &written, &err) != LS_OK) {
+    if (ls_stream_write(c, pieces, n, &written, &err) != LS_OK) {
         ls_conn_break(c, err.text);
         return false;
     }
     job->written += written;
     *total += written;
-    c->net->stats.sent_bytes += written;
     if (job->written < sizeof(job->head) + job->size) {
         return false;
     }
     end_chunk(p);
-    return true;
+    return c->zout == NULL; /* one write uses up a turn's time for compression */
 }
 
 void ls_bulk_pump(struct conn *c)
@@ -174,7 +173,7 @@ void ls_bulk_pump(struct conn *c)
     while (p->jobs != NULL && total < TURN_BYTES && !c->broken && write_job(c, p, &total)) {
     }
     if (!c->broken) {
-        ls_tcp_want_write(c->tcp, p->jobs != NULL);
+        ls_tcp_want_write(c->tcp, p->jobs != NULL || ls_stream_has_unsent(c));
     }
     p->bulk_idle_us = ls_clock_us();
 }

@@ -1,6 +1,7 @@
 /* The bytes of one connection: its receive buffer, frames, writes, and closing it. */
 #include "gcomm/net/internal.h"
 
+#include "gcomm/wire/compress.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -43,6 +44,7 @@ void ls_conn_free(struct conn *c)
 {
     LS_ASSERT(c->tcp == NULL);
     ls_outq_clear(&c->out);
+    ls_stream_free(c);
     ls_hasher_destroy(c->long_frame.hasher);
     ls_loop_free(c->net->loop, c->in, c->in_len);
     free(c);
@@ -212,6 +214,11 @@ static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t
         ls_handshake_gossip(c, body, (size_t)f->body_size);
     } else if ((!bulk || !c->dialled) && f->type == LS_FRAME_CHUNK && f->version == c->version) {
         ls_bulk_chunk(c, f, body);
+    } else if (f->type == LS_FRAME_COMPRESS && c->version >= LS_COMPRESS_WIRE_VERSION &&
+               c->zin == NULL && f->payload_size == 0) {
+        if (!ls_stream_decompress(c)) {
+            ls_conn_close(c, "out of memory for the receive buffer");
+        }
     } else if (!bulk && is_signal(f->type)) {
         handle_signal(c, f, body);
     } else if (!bulk && f->type == LS_FRAME_REPORT) {
@@ -320,15 +327,15 @@ static bool read_some(struct conn *c, size_t max, size_t *got)
         return false;
     }
     space = c->in_capacity - c->in_len;
-    rc = ls_tcp_read(c->tcp, c->in + c->in_len, space < max ? space : max, got, &err);
+    rc = ls_stream_read(c, c->in + c->in_len, space < max ? space : max, got, &err);
     c->in_len += *got;
-    c->received_bytes += *got;
-    c->net->stats.received_bytes += *got;
     if (rc == LS_OK) {
         ls_conn_parse(c);
         return c->state != CONN_CLOSED && *got == (space < max ? space : max);
     }
-    if (rc != LS_E_BUSY) {
+    if (rc == LS_E_CORRUPT) {
+        protocol_error(c, err.text);
+    } else if (rc != LS_E_BUSY) {
         bool early = c->state == CONN_HELLO && !c->broken;
         ls_conn_close(c, early ? ls_handshake_lost(c, rc, err.text) : err.text);
     }
@@ -388,7 +395,7 @@ static void conn_writable(void *ctx)
     c->blocked = false;
     ls_conn_flush(c);
     if (c->purpose == LS_HELLO_BULK && c->dialled && c->state == CONN_UP && !c->broken &&
-        c->out.bytes == 0) {
+        !c->blocked) {
         ls_bulk_pump(c);
     }
 }
@@ -425,14 +432,13 @@ static bool write_out(struct conn *c, const struct ls_piece *more, size_t more_c
     for (size_t i = 0; i < more_count; i++) {
         pieces[n++] = more[i];
     }
-    enum ls_rc rc = ls_tcp_write(c->tcp, pieces, n, &written, &err);
+    enum ls_rc rc = ls_stream_write(c, pieces, n, &written, &err);
     if (rc != LS_OK) {
         /* The peer's refusal of our TLS handshake may reach a write before it reaches a read. */
         bool early = c->dialled && c->state == CONN_HELLO;
         ls_conn_break(c, early ? ls_handshake_lost(c, rc, err.text) : err.text);
         return false;
     }
-    c->net->stats.sent_bytes += written;
     if (written <= queued) {
         ls_outq_consume(&c->out, written);
         *more_written = 0;
@@ -453,12 +459,12 @@ void ls_conn_flush(struct conn *c)
     }
     do {
         before = c->out.bytes;
-        if (before > 0 && !write_out(c, NULL, 0, &none)) {
+        if ((before > 0 || ls_stream_has_unsent(c)) && !write_out(c, NULL, 0, &none)) {
             return;
         }
         /* The queue has more blocks than one write takes, and the socket accepted them all. */
     } while (c->out.bytes > 0 && before - c->out.bytes >= WRITE_PIECES * BATCH_BYTES);
-    c->blocked = c->out.bytes > 0;
+    c->blocked = c->out.bytes > 0 || ls_stream_has_unsent(c);
     ls_tcp_want_write(c->tcp, c->blocked);
 }
 
@@ -599,7 +605,7 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
     }
     LS_ASSERT(payload_here == payload_size);
     ls_outq_commit(&c->out, used);
-    if (payload_size >= DIRECT_BYTES && payload->release == NULL) {
+    if (payload_size >= DIRECT_BYTES && payload->release == NULL && c->zout == NULL) {
         direct = write_direct(c, msg, payload);
     }
     if (!c->broken && payload_size > 0 &&
@@ -611,7 +617,8 @@ enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
         return LS_E_CLOSED;
     }
     ls_outq_note(&c->out, size, c->net->queue_limit_bytes);
-    if (c->out.bytes >= BATCH_BYTES || direct > 0) {
+    /* Compression waits for ls_net_flush(), which serves the other peers first. */
+    if (c->zout == NULL && (c->out.bytes >= BATCH_BYTES || direct > 0)) {
         ls_conn_flush(c);
     }
     return c->broken ? LS_E_CLOSED : LS_OK;

@@ -71,6 +71,7 @@ static void send_hello(struct conn *c)
 
     snprintf(h.cluster, sizeof(h.cluster), "%s", net->cluster);
     snprintf(h.name, sizeof(h.name), "%s", net->name);
+    snprintf(h.site, sizeof(h.site), "%s", net->site);
     snprintf(h.host, sizeof(h.host), "%s", net->advertise_host);
     for (const struct peer *p = net->peers; p != NULL; p = p->next) {
         if ((p->main != NULL || p->member) && !leads_to(c, p->shown)) {
@@ -332,6 +333,7 @@ static void bring_up(struct conn *c)
         p->parked = NULL;
     }
     c->state = CONN_UP;
+    ls_stream_start(c);
     p->main = c;
     p->instance = c->instance;
     p->incarnation = c->incarnation;
@@ -556,6 +558,7 @@ static void settle_bulk(struct conn *c)
     }
     c->state = CONN_UP;
     if (c->dialled) {
+        ls_stream_start(c);
         ls_bulk_up(c);
     }
 }
@@ -610,6 +613,7 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
         (uint8_t)(h.version_max < LS_WIRE_VERSION_MAX ? h.version_max : LS_WIRE_VERSION_MAX);
     snprintf(c->name, sizeof(c->name), "%s", h.name);
     c->sst_methods = h.sst_methods;
+    c->other_site = strcmp(h.site, c->net->site) != 0;
     if (c->purpose == LS_HELLO_SST) {
         settle_sst(c, &h);
         return;

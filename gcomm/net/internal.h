@@ -53,6 +53,8 @@ enum foreign {
 struct peer;
 struct endpoint;
 struct allow_check;
+struct compressed_in;
+struct compressed_out;
 
 /* What stall.c has seen of a main connection. */
 struct stall {
@@ -80,7 +82,8 @@ struct conn {
     uint8_t version; /* agreed */
     bool dialled;
     bool connected; /* dialled: the TCP handshake has succeeded */
-    bool blocked;   /* the socket's send buffer is full */
+    bool blocked;   /* writing goes on when the socket is writable */
+    bool other_site;
     /* The peer refused it temporarily. That is no failed reconnect: the peer is alive. */
     bool refused_for_now;
     bool broken;    /* shut down by this node; the event that closes it is pending */
@@ -129,6 +132,8 @@ struct conn {
     struct stall stall;
     struct long_frame long_frame;
     struct ls_outq out;
+    struct compressed_in *zin; /* stream.c; NULL: that direction is plain */
+    struct compressed_out *zout;
 };
 
 struct bulk_job;
@@ -223,6 +228,8 @@ struct ls_net {
     uint64_t incarnation;
     uint64_t instance;
     uint8_t segment;
+    char site[LS_SITE_SIZE];
+    bool compress;
     char listen_text[LS_ADDR_SIZE];
     struct ls_address listen;
     bool listen_default;
@@ -240,6 +247,7 @@ struct ls_net {
     bool tls_dynamic;
     const char *scheme; /* for addresses in messages: "tcp" or "ssl" */
     struct ls_timer *tick;
+    struct ls_async *more_input; /* runs ls_stream_resume() */
     struct ls_tcp_listener *listener;
     struct ls_tcp_listener *listener_ipv6; /* beside one at 0.0.0.0, see ipv6.c */
     char ipv6_host[LS_HOST_SIZE];          /* the host that makes it necessary; empty: none */
@@ -299,6 +307,21 @@ void ls_conn_send(struct conn *c, const void *data, size_t len);
 void ls_conn_signal(struct conn *c, uint8_t type, uint64_t value);
 enum ls_rc ls_conn_send_message(struct conn *c, const struct ls_msg *msg,
                                 struct ls_net_payload *payload);
+
+/* ---- stream.c: between a connection's frames and its socket ---- */
+/* The connection is up: from now on it compresses, if it leads to another site. */
+void ls_stream_start(struct conn *c);
+/* The peer's COMPRESS ends at in_pos. False if memory is out. */
+bool ls_stream_decompress(struct conn *c);
+/* As ls_tcp_read(). LS_E_CORRUPT: the peer's compressed bytes are invalid. */
+enum ls_rc ls_stream_read(struct conn *c, void *buf, size_t size, size_t *got,
+                          struct ls_error *err);
+/* As ls_tcp_write(). If ls_stream_has_unsent() then, call it again once the socket is writable. */
+enum ls_rc ls_stream_write(struct conn *c, const struct ls_piece *pieces, size_t count,
+                           size_t *taken, struct ls_error *err);
+bool ls_stream_has_unsent(const struct conn *c);
+void ls_stream_resume(void *ctx); /* ctx is the net */
+void ls_stream_free(struct conn *c);
 
 /* ---- handshake.c: from a connected socket to a peer that is up ---- */
 void ls_handshake_accepted(void *ctx, struct ls_tcp *tcp); /* listener's callback, ctx is the net */

@@ -229,6 +229,8 @@ static enum ls_rc take_options(struct ls_net *net, const struct ls_net_options *
     net->incarnation = opt->incarnation;
     net->instance = ls_os_random();
     net->segment = opt->segment;
+    snprintf(net->site, sizeof(net->site), "%s", opt->site != NULL ? opt->site : "");
+    net->compress = opt->compress;
     net->connect_timeout_us = opt->connect_timeout_us > 0 ? opt->connect_timeout_us : TIMEOUT_US;
     net->handshake_timeout_us =
         opt->handshake_timeout_us > 0 ? opt->handshake_timeout_us : TIMEOUT_US;
@@ -259,7 +261,11 @@ enum ls_rc ls_net_create(struct ls_loop *loop, const struct ls_net_options *opt,
     if (rc == LS_OK) {
         rc = ls_timer_create(loop, tick, net, &net->tick);
     }
+    if (rc == LS_OK) {
+        rc = ls_async_create(loop, ls_stream_resume, net, &net->more_input);
+    }
     if (rc != LS_OK) {
+        ls_timer_destroy(net->tick);
         free(net);
         return rc;
     }
@@ -273,6 +279,7 @@ void ls_net_destroy(struct ls_net *net)
         return;
     }
     ls_timer_destroy(net->tick);
+    ls_async_destroy(net->more_input);
     ls_tcp_listener_close(net->listener);
     ls_ipv6_destroy(net);
     while (net->conns != NULL) {
@@ -418,13 +425,19 @@ enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum
     return c->broken ? LS_E_CLOSED : LS_OK;
 }
 
-void ls_net_flush(struct ls_net *net)
+static void flush_peers(struct ls_net *net, bool compressed)
 {
     for (const struct peer *p = net->peers; p != NULL; p = p->next) {
-        if (p->main != NULL && p->main->out.bytes > 0) {
+        if (p->main != NULL && p->main->out.bytes > 0 && (p->main->zout != NULL) == compressed) {
             ls_conn_flush(p->main);
         }
     }
+}
+
+void ls_net_flush(struct ls_net *net)
+{
+    flush_peers(net, false);
+    flush_peers(net, true);
 }
 
 bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to)

@@ -41,6 +41,8 @@ struct ls_net_options {
     bool listen_default;     /* listen_addr is the default: IPv6 is added when it is needed */
     const char *advertise;   /* host[:port] sent to peers; NULL: they use our source address */
     uint8_t segment;
+    const char *site;             /* NULL: "" */
+    bool compress;                /* what is sent to peers of other sites */
     int64_t connect_timeout_us;   /* gmcast.peer_timeout, default 3 s */
     int64_t handshake_timeout_us; /* default 3 s */
     size_t queue_limit_bytes;     /* per peer, see ls_net_send(); default 64 MiB */
@@ -170,7 +172,8 @@ enum ls_rc ls_net_send_bulk(struct ls_net *net, const struct ls_uuid *to,
                             const struct ls_sub_id *sub, const struct ls_piece *pieces,
                             size_t piece_count, uint64_t payload_hash,
                             void (*done)(void *arg, enum ls_rc rc), void *arg);
-/* Writes the batched small messages, with one writev per connection. */
+/* Writes the batched small messages, with one writev per connection. Connections that
+ * compress come last. */
 void ls_net_flush(struct ls_net *net);
 
 /* Whether the peer's connection has lost a packet, in either direction, since the last call. */
@@ -206,7 +209,8 @@ bool ls_net_is_vetted(struct ls_net *net, const struct ls_uuid *peer);
 void ls_net_isolate(struct ls_net *net, bool on);
 
 struct ls_net_stats {
-    uint64_t sent_bytes, received_bytes;
+    uint64_t sent_bytes, received_bytes; /* on the sockets */
+    uint64_t compression_input_bytes, compression_output_bytes;
     uint32_t connections;
 };
 /* The port that ls_net_listen() opened; 0 before. */

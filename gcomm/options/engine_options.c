@@ -62,6 +62,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->stateless = s->stateless;
     o->replica = s->replica;
     memcpy(o->site, s->site, sizeof(o->site));
+    o->compress = s->compress;
     o->weight = s->weight;
     o->format = s->format;
     ls_settings_fill_params(s, &o->params);

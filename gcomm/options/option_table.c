@@ -132,6 +132,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"repl.proto_max", LS_OPT_INT, DYN | UNUSED | LAX, "11", RANGE(0, 255)},
 
     {"socket.checksum", LS_OPT_INT, UNUSED | LAX, "2", RANGE(0, 2)},
+    {"socket.compression", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"socket.dynamic", LS_OPT_BOOL, QUIET, "no", ANY},
     {"socket.non_blocking", LS_OPT_BOOL, HIDDEN | UNUSED | LAX, "no", ANY},
     {"socket.recv_buf_size", LS_OPT_STRING, DYN | UNUSED | LAX, "auto", ANY},

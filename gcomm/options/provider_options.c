@@ -683,6 +683,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->stateless = ls_options_get_bool(o, "gcs.stateless");
     out->replica = strcasecmp(ls_options_get_text(o, "node.role"), "replica") == 0;
     (void)ls_site_parse(ls_options_get_text(o, "node.site"), out->site);
+    out->compress = ls_options_get_bool(o, "socket.compression");
     read_log(po, out);
     out->log_sync_majority = strcasecmp(ls_options_get_text(o, "log.sync"), "majority") == 0;
     out->log_discard = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};

@@ -35,6 +35,7 @@ struct ls_provider_settings {
     char advertise[LS_SETTING_ADDR_SIZE];   /* "host:port" for the peers; "" when unknown */
     bool tls;                               /* requested; the files are not checked yet */
     bool tls_dynamic;
+    bool compress; /* socket.compression */
     char tls_key[LS_SETTING_PATH_SIZE];
     char tls_cert[LS_SETTING_PATH_SIZE];
     char tls_ca[LS_SETTING_PATH_SIZE]; /* "": none, here and below */

@@ -29,6 +29,7 @@ size_t ls_hello_encode(const struct ls_hello *h, uint8_t *out, size_t size)
     msg.port = h->port;
     msg.purpose = h->purpose;
     msg.segment = h->segment;
+    msg.site = (char *)(uintptr_t)h->site;
     msg.sst_methods = h->sst_methods;
     msg.sst_index = h->sst_index;
     msg.sst_incarnation = h->sst_incarnation;
@@ -70,6 +71,7 @@ static bool copy_hello(const Lockstep__Hello *msg, struct ls_hello *out)
         msg->version_min > msg->version_max || msg->n_peers > LS_HELLO_PEERS ||
         !copy_text(out->cluster, sizeof(out->cluster), msg->cluster) ||
         !copy_text(out->name, sizeof(out->name), msg->name) ||
+        !copy_text(out->site, sizeof(out->site), msg->site) ||
         !copy_text(out->host, sizeof(out->host), msg->host)) {
         return false;
     }

@@ -33,6 +33,7 @@ struct ls_hello {
     uint16_t port;
     uint8_t purpose; /* enum ls_hello_purpose */
     uint8_t segment;
+    char site[LS_SITE_SIZE];
     uint32_t sst_methods;
     uint64_t sst_index;
     uint64_t sst_incarnation;

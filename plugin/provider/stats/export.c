@@ -373,6 +373,14 @@ static void add_place(struct text *t, const struct ls_members *all)
     more(t, "%s", all->config.primary_site);
 }
 
+static void add_link(struct text *t, const struct ls_members *all)
+{
+    begin(t, "compression_input_bytes");
+    more(t, "%llu", (unsigned long long)all->stats.compression_input_bytes);
+    begin(t, "compression_output_bytes");
+    more(t, "%llu", (unsigned long long)all->stats.compression_output_bytes);
+}
+
 static void add_transfer(struct ls_provider *p, struct text *t)
 {
     struct ls_meter m;
@@ -525,6 +533,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
 static void fill_newest(struct text *t, const struct ls_members *all)
 {
     add_place(t, all);
+    add_link(t, all);
 }
 
 /* They travel with the rows, which every release of the plugin shows whatever their names. */

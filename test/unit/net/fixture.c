@@ -265,6 +265,12 @@ struct node *node_start(const struct node_options *opt)
     o.tls = opt->tls != NULL ? opt->tls : default_tls();
     o.tls_dynamic = opt->tls_dynamic;
     o.sst = opt->sst;
+    o.compress = !opt->plain;
+#ifdef NET_TEST_SITES
+    o.site = name;
+#else
+    o.site = opt->site;
+#endif
     snprintf(name, sizeof(name), "n%u", opt->id);
     snprintf(listen, sizeof(listen), "%s:%u", opt->listen != NULL ? opt->listen : "tcp://127.0.0.1",
              opt->port);

@@ -57,6 +57,8 @@ struct node_options {
     const char *listen; /* default tcp://127.0.0.1 */
     bool listen_default;
     const char *advertise;
+    const char *site; /* NULL: none, but a site of its own in a build with NET_TEST_SITES */
+    bool plain;       /* it compresses nothing */
     bool (*allow)(void *ctx, const char *address);
     size_t queue_limit_bytes;
     struct ls_tls *tls; /* outlives the node; NULL: plain, but for a build with NET_TEST_TLS */
