@@ -1,6 +1,8 @@
 /* See rows.h. The layouts are those of MariaDB's replication protocol. */
 #include "plugin/binlog/rows.h"
 
+#include <string.h>
+
 #define TABLE_ID_SIZE 6
 #define MAP_HAS_TRIGGERS 0x4000
 #define ROWS_V2 30
@@ -24,14 +26,6 @@ static uint64_t get_length(struct ls_reader *r)
     uint8_t first = ls_get_u8(r);
 
     return first < 252 ? first : get_uint(r, first == 252 ? 2 : first == 253 ? 3 : 8);
-}
-
-static void get_name(struct ls_reader *r, char out[256])
-{
-    size_t size = ls_get_u8(r);
-
-    ls_get_bytes(r, out, size + 1);
-    out[size] = '\0';
 }
 
 /* Nine digits take four bytes. */
@@ -117,14 +111,59 @@ uint64_t ls_event_table_id(const struct ls_binlog_event *e)
     return r.failed ? UINT64_MAX : id;
 }
 
-bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out)
+/* Reads a table map up to its columns, and returns its flags. A name has a length byte before it,
+ * and a NUL after it. */
+static uint16_t get_map_head(struct ls_reader *r, struct ls_piece names[2])
+{
+    (void)ls_get_view(r, TABLE_ID_SIZE);
+    uint16_t flags = ls_get_u16(r);
+    for (size_t i = 0; i < 2; i++) {
+        names[i].len = ls_get_u8(r);
+        names[i].data = ls_get_view(r, names[i].len + 1);
+    }
+    return flags;
+}
+
+bool ls_table_map_names(const struct ls_binlog_event *e, struct ls_piece names[2])
 {
     struct ls_reader r = body_of(e);
 
-    out->id = get_uint(&r, TABLE_ID_SIZE);
-    out->has_triggers = (ls_get_u16(&r) & MAP_HAS_TRIGGERS) != 0;
-    get_name(&r, out->db);
-    get_name(&r, out->name);
+    if (e->type != LS_EVENT_TABLE_MAP) {
+        return false;
+    }
+    (void)get_map_head(&r, names);
+    return !r.failed;
+}
+
+bool ls_table_maps_next(struct ls_reader *events, struct ls_piece names[2])
+{
+    struct ls_binlog_event e;
+
+    while (ls_events_next(events, &e)) {
+        if (ls_table_map_names(&e, names)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void copy_name(char out[256], struct ls_piece name)
+{
+    size_t size = name.data != NULL ? name.len : 0;
+
+    memcpy(out, size > 0 ? name.data : "", size);
+    out[size] = '\0';
+}
+
+bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out)
+{
+    struct ls_reader r = body_of(e);
+    struct ls_piece names[2];
+
+    out->id = ls_event_table_id(e);
+    out->has_triggers = (get_map_head(&r, names) & MAP_HAS_TRIGGERS) != 0;
+    copy_name(out->db, names[0]);
+    copy_name(out->name, names[1]);
     uint64_t count = get_length(&r);
     const uint8_t *types = ls_get_view(&r, count);
     uint64_t meta_size = get_length(&r);

@@ -3,6 +3,7 @@
 #define LS_BINLOG_ROWS_H
 
 #include "plugin/binlog/events.h"
+#include "wsrep/base/hash.h"
 
 #define LS_COLUMNS_MAX 4096
 #define LS_ROWS_FLAGS_AT (LS_EVENT_HEADER + 6)
@@ -55,6 +56,10 @@ struct ls_table_map {
 
 /* False for a corrupt event and for an unknown column type. */
 bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out);
+/* Only its database and table, which point into the event. False for any other event. */
+bool ls_table_map_names(const struct ls_binlog_event *e, struct ls_piece names[2]);
+/* The same of the next table map among these events. False at the end. */
+bool ls_table_maps_next(struct ls_reader *events, struct ls_piece names[2]);
 /* Of a table map or a row event; UINT64_MAX if it is too short. */
 uint64_t ls_event_table_id(const struct ls_binlog_event *e);
 

@@ -1,6 +1,6 @@
 /* Binary log events of a member's write-set, which are looked through when they are applied once
  * more: left as they are, or rewritten to CREATE OR REPLACE TABLE. */
-#include "plugin/provider/apply/ctas.h"
+#include "plugin/binlog/ctas.h"
 #include "wsrep/base/assert.h"
 
 #include <stdint.h>

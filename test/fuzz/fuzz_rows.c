@@ -3,7 +3,7 @@
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/history/ddl.h"
 #include "plugin/ctl/history/moment.h"
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>

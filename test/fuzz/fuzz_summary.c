@@ -1,10 +1,11 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
-#include "plugin/provider/ddl/rules/digest_report.h"
+#include "plugin/provider/mariadb/objects.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/shown.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
+#include "plugin/records/digest_report.h"
 #include "wsrep/base/assert.h"
 
 #include <jansson.h>

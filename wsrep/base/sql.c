@@ -20,6 +20,11 @@ static bool is_word_byte(char c)
     return ls_text_is_word(c, "_$") || (unsigned char)c >= 0x80;
 }
 
+static bool is_quote(char c)
+{
+    return c == '`' || c == '\'' || c == '"';
+}
+
 static bool is_in_line(char c)
 {
     return c != '\n';
@@ -77,7 +82,7 @@ struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
     if (is_word_byte(*at)) {
         return extend(LS_SQL_WORD, at, left, 1, is_word_byte);
     }
-    if (*at == '`' || *at == '\'' || *at == '"') {
+    if (is_quote(*at)) {
         return read_quoted(at, left, *at != '`' && backslash == LS_SQL_BACKSLASH_ESCAPES);
     }
     if (begins(at, left, "/*")) {
@@ -88,4 +93,44 @@ struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
         return extend(LS_SQL_COMMENT, at, left, 1, is_in_line);
     }
     return (struct ls_sql_token){.kind = LS_SQL_MARK, .size = 1};
+}
+
+struct ls_sql_token ls_sql_next(const char **at, const char *end, enum ls_sql_backslash backslash,
+                                enum ls_sql_executable executable)
+{
+    const bool is_code = executable == LS_SQL_EXECUTABLE_IS_CODE;
+
+    while (true) {
+        struct ls_sql_token t = ls_sql_token_at(*at, end, backslash);
+
+        if (is_code && begins(*at, (size_t)(end - *at), "*/")) {
+            *at += 2;
+        } else if (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT ||
+                   (is_code && t.kind == LS_SQL_EXECUTABLE)) {
+            *at += t.size;
+        } else {
+            return t;
+        }
+    }
+}
+
+size_t ls_sql_unquote(const char *at, size_t size, enum ls_sql_backslash backslash, char *out,
+                      size_t capacity)
+{
+    const size_t quoted = size > 0 && is_quote(*at);
+    const bool escapes = quoted && *at != '`' && backslash == LS_SQL_BACKSLASH_ESCAPES;
+    size_t length = 0;
+
+    for (size_t i = quoted; i + quoted < size; i++, length++) {
+        if (escapes && at[i] == '\\' && i + 2 < size) {
+            i += at[i + 1] != '%' && at[i + 1] != '_';
+        } else {
+            i += quoted && at[i] == *at;
+        }
+        if (length + 1 < capacity) {
+            out[length] = at[i];
+        }
+    }
+    out[length < capacity ? length : capacity - 1] = '\0';
+    return length;
 }

@@ -30,4 +30,17 @@ struct ls_sql_token {
 struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
                                     enum ls_sql_backslash backslash);
 
+/* Whether the content of an executable comment counts, whatever version it names. If so, its
+ * opening and its end are passed like comments. */
+enum ls_sql_executable { LS_SQL_EXECUTABLE_IS_TOKEN, LS_SQL_EXECUTABLE_IS_CODE };
+
+/* Moves *at past blanks and comments, and returns the token there. */
+struct ls_sql_token ls_sql_next(const char **at, const char *end, enum ls_sql_backslash backslash,
+                                enum ls_sql_executable executable);
+
+/* Copies a token without its quotes, if it has any. Of an escape it keeps the second byte, and both
+ * of \% and \_. Returns the whole length, as snprintf() does; `out` is cut to its capacity. */
+size_t ls_sql_unquote(const char *at, size_t size, enum ls_sql_backslash backslash, char *out,
+                      size_t capacity);
+
 #endif

@@ -1,6 +1,7 @@
 /* The few rules of ALTER TABLE that change.h needs, in MariaDB's default sql_mode. */
 #include "plugin/ctl/alter/change.h"
 
+#include "plugin/ctl/frame/names.h"
 #include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 
@@ -83,15 +84,12 @@ static const struct token *find(struct span s, const char *words, bool nested)
     return s.at;
 }
 
-static char *unquote(const char *at, size_t size)
+/* For free(). */
+static char *name_of(const struct token *t)
 {
-    char *name = ls_ctl_alloc(size + 1);
-    bool quoted = at[0] == '`';
+    char *name = ls_ctl_alloc(t->size + 1);
 
-    for (size_t i = quoted, n = 0; i < size - quoted; i++) {
-        name[n++] = at[i];
-        i += quoted && at[i] == '`';
-    }
+    (void)ls_sql_unquote(t->at, t->size, LS_SQL_BACKSLASH_PLAIN, name, t->size + 1);
     return name;
 }
 
@@ -104,7 +102,7 @@ static void take_name(struct span *s, json_t *names)
     while (s->at < s->end && (last == NULL || take(s, ".")) && s->at < s->end) {
         last = s->at++;
     }
-    char *name = last != NULL ? unquote(last->at, last->size) : NULL;
+    char *name = last != NULL ? name_of(last) : NULL;
     json_array_append_new(names, ls_ctl_json_text(name != NULL ? name : ""));
     free(name);
 }
@@ -154,7 +152,7 @@ static void note_parent(struct span s, struct ls_alter_change *c)
 
     s.at = find(s, "REFERENCES", false);
     for (bool more = take(&s, "REFERENCES"); more && s.at < s.end; more = take(&s, ".")) {
-        char *name = unquote(s.at->at, s.at->size);
+        char *name = name_of(s.at);
         json_array_append_new(names, ls_ctl_json_text(name));
         free(name);
         s.at++;
@@ -355,28 +353,11 @@ void ls_alter_change_free(struct ls_alter_change *c)
     c->columns = c->parents = c->adds_foreign = NULL;
 }
 
-static size_t name_size(const char *s)
-{
-    if (s[0] != '`') {
-        return strcspn(s, ".");
-    }
-    struct ls_sql_token t = ls_sql_token_at(s, s + strlen(s), LS_SQL_BACKSLASH_ESCAPES);
-    return t.unclosed || t.size == 2 ? 0 : t.size;
-}
-
 bool ls_alter_split_name(const char *text, char **db, char **table)
 {
-    size_t first = name_size(text);
-
-    if (first == 0 || text[first] != '.') {
-        return false;
+    if (ls_ctl_split_name(text, db, table) && *table == NULL) {
+        free(*db);
+        *db = NULL;
     }
-    const char *rest = text + first + 1;
-    size_t second = name_size(rest);
-    if (second == 0 || rest[second] != '\0') {
-        return false;
-    }
-    *db = unquote(text, first);
-    *table = unquote(rest, second);
-    return true;
+    return *table != NULL;
 }

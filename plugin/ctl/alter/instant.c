@@ -7,7 +7,7 @@
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/records/facts.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>

@@ -7,7 +7,7 @@
 #include "plugin/ctl/alter/settle.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
 

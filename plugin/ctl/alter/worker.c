@@ -5,7 +5,7 @@
 #include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/alter/table.h"
 #include "plugin/ctl/frame/interrupt.h"
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/listen.h"
 

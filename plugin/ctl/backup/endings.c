@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
-#include "plugin/provider/order/ballot.h"
+#include "plugin/records/vote.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>

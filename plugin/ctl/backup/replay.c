@@ -2,6 +2,7 @@
  * transaction in pieces: nothing reads the database before the replay has ended. */
 #include "plugin/ctl/backup/replay.h"
 
+#include "plugin/binlog/ctas.h"
 #include "plugin/ctl/backup/expiry.h"
 #include "plugin/ctl/backup/scratch.h"
 #include "plugin/ctl/backup/variables.h"
@@ -9,7 +10,6 @@
 #include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/send.h"
 #include "plugin/ctl/history/words.h"
-#include "plugin/provider/apply/ctas.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

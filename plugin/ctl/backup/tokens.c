@@ -8,13 +8,9 @@
 
 void ls_tokens_advance(struct ls_tokens *s)
 {
-    struct ls_sql_token t;
-
-    do {
-        s->at += s->size;
-        t = ls_sql_token_at(s->at, s->end, LS_SQL_BACKSLASH_ESCAPES);
-        s->size = t.size;
-    } while (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT);
+    s->at += s->size;
+    s->size =
+        ls_sql_next(&s->at, s->end, LS_SQL_BACKSLASH_ESCAPES, LS_SQL_EXECUTABLE_IS_TOKEN).size;
 }
 
 struct ls_tokens ls_tokens_of(const char *text, size_t size)

@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/problems/jobs.h"
-#include "plugin/provider/stats/jobs.h"
+#include "plugin/records/job.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/text.h"
 #include "plugin/ctl/history/words.h"
+#include "wsrep/base/sql.h"
 #include "wsrep/writeset/format.h"
 
 #include <inttypes.h>
@@ -226,16 +227,13 @@ static enum ls_rc walk_parts(struct walk *w, struct ls_error *err)
 static char *savepoint_name(const struct ls_transaction *t, const struct ls_query *q,
                             const char *verb)
 {
-    size_t start = strlen(verb), size = 0;
+    size_t start = strlen(verb);
 
     if ((t->flags & LS_WS_ISOLATION) != 0 || q->len <= start || memcmp(q->text, verb, start) != 0) {
         return NULL;
     }
     char *name = ls_ctl_alloc(q->len);
-    char quote = q->text[start] == '`' || q->text[start] == '"' ? q->text[start++] : '\0';
-    for (size_t i = start; i < q->len - (quote != '\0'); i += 1 + (q->text[i] == quote)) {
-        name[size++] = q->text[i];
-    }
+    (void)ls_sql_unquote(q->text + start, q->len - start, LS_SQL_BACKSLASH_PLAIN, name, q->len);
     return name;
 }
 

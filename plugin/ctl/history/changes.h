@@ -6,7 +6,7 @@
 
 #include "plugin/binlog/rows.h"
 #include "plugin/ctl/history/history.h"
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/writeset/writeset.h"
 
 struct ls_change {

@@ -18,10 +18,8 @@ struct scan {
 
 static void advance(struct scan *s)
 {
-    do {
-        s->at += s->token.size;
-        s->token = ls_sql_token_at(s->at, s->end, LS_SQL_BACKSLASH_PLAIN);
-    } while (s->token.kind == LS_SQL_BLANK || s->token.kind == LS_SQL_COMMENT);
+    s->at += s->token.size;
+    s->token = ls_sql_next(&s->at, s->end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_TOKEN);
 }
 
 /* Passes the token if it is one of these, which blanks separate. */

@@ -5,8 +5,8 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/text.h"
 #include "plugin/ctl/history/changes.h"
-#include "plugin/provider/ddl/rules/facts.h"
-#include "plugin/provider/mariadb/definitions.h"
+#include "plugin/records/facts.h"
+#include "plugin/records/note.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 

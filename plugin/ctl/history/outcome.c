@@ -2,9 +2,9 @@
 #include "plugin/ctl/history/outcome.h"
 
 #include "plugin/ctl/frame/text.h"
-#include "plugin/provider/ddl/rules/entry.h"
-#include "plugin/provider/ddl/rules/old_formats.h"
-#include "plugin/provider/ddl/rules/step.h"
+#include "plugin/records/entry.h"
+#include "plugin/records/old_formats.h"
+#include "plugin/records/step.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>

@@ -1,9 +1,12 @@
 /* See words.h. */
 #include "plugin/ctl/history/words.h"
 
+#include "plugin/ctl/frame/names.h"
 #include "wsrep/base/sql.h"
+#include "wsrep/base/text.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -200,22 +203,17 @@ void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, siz
 void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
                      char table[LS_TABLE_NAME_SIZE])
 {
-    bool quoted = false;
-    size_t size = 0;
+    const char *rest = pattern;
+    char *first = ls_ctl_take_name(&rest);
+    bool qualified = *rest == '.';
+    const char *name = qualified ? ++rest : pattern; /* a bare one may have more dots */
+    char *second = qualified ? ls_ctl_take_name(&rest) : NULL;
+    const char *last = qualified ? second : first;
 
-    db[0] = table[0] = '\0';
-    for (const char *c = pattern; *c != '\0'; c++) {
-        if (*c == '`' && !(quoted && c[1] == '`')) {
-            quoted = !quoted;
-        } else if (*c == '.' && !quoted && db[0] == '\0') {
-            memcpy(db, table, size + 1);
-            table[size = 0] = '\0';
-        } else if (size + 1 < LS_TABLE_NAME_SIZE) {
-            table[size++] = *c;
-            table[size] = '\0';
-            c += *c == '`';
-        }
-    }
+    ls_text_copy(db, LS_TABLE_NAME_SIZE, qualified && first != NULL ? first : "");
+    ls_text_copy(table, LS_TABLE_NAME_SIZE, last != NULL && *rest == '\0' ? last : name);
+    free(first);
+    free(second);
 }
 
 const char *ls_tables_hint(const char *pattern)

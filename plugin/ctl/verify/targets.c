@@ -1,40 +1,16 @@
 /* Parses the names of databases and tables, as people type them. */
 #include "plugin/ctl/verify/targets.h"
 
+#include "plugin/ctl/frame/names.h"
 #include "plugin/ctl/frame/output.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Cuts off a name, bare up to the next dot or in backticks. NULL: it is empty or not closed. */
-static char *take_name(const char **cursor)
-{
-    struct ls_ctl_buf name = {0};
-    const char *at = *cursor;
-    bool quoted = *at == '`';
-
-    for (at += quoted; *at != '\0' && (quoted ? *at != '`' || at[1] == '`' : *at != '.'); at++) {
-        at += quoted && *at == '`';
-        ls_ctl_buf_bytes(&name, at, 1);
-    }
-    if (quoted && *at++ != '`') {
-        ls_ctl_buf_free(&name);
-        return NULL;
-    }
-    *cursor = at;
-    return name.text;
-}
-
 static bool parse_target(const char *text, struct ls_verify_target *t)
 {
     t->argument = text;
-    t->db = take_name(&text);
-    if (t->db != NULL && *text == '.') {
-        text++;
-        t->table = take_name(&text);
-        return t->table != NULL && *text == '\0';
-    }
-    return t->db != NULL && *text == '\0';
+    return ls_ctl_split_name(text, &t->db, &t->table);
 }
 
 enum ls_ctl_exit ls_verify_targets_parse(const struct ls_ctl_list *arguments,

@@ -2,8 +2,8 @@
  * both monitors whatever the outcome. */
 #include "plugin/provider/apply/apply.h"
 
+#include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/ctas.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"

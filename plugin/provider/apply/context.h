@@ -3,8 +3,8 @@
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
 #include "plugin/provider/ddl/rules/outcomes.h"
-#include "plugin/provider/ddl/rules/step.h"
 #include "plugin/provider/order/ballot.h"
+#include "plugin/records/step.h"
 
 #include "wsrep/os/thread.h"
 

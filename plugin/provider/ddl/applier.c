@@ -9,6 +9,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
+#include "plugin/provider/mariadb/session.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>

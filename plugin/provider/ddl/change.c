@@ -1,6 +1,7 @@
 /* Orders and applies the records of a schema change; see change.h. */
 #include "plugin/provider/ddl/change.h"
 
+#include "plugin/binlog/rows.h"
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/change_statement.h"
 #include "plugin/provider/ddl/change_table.h"
@@ -8,7 +9,6 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/table_locks.h"
-#include "plugin/provider/mariadb/table_maps.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

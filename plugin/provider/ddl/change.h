@@ -1,5 +1,5 @@
 /* A schema change that lockstepctl alter makes on each node by itself, between two records of the
- * log (rule 39). ddl/rules/change_rule.h has the records and their rules; this file orders and
+ * log (rule 39). plugin/records/change_rule.h has the records and their rules; this file orders and
  * applies them. ddl/origin/table_fence.h keeps statements off the tables meanwhile. */
 #ifndef LS_PROVIDER_DDL_CHANGE_H
 #define LS_PROVIDER_DDL_CHANGE_H

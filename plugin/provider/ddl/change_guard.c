@@ -1,10 +1,10 @@
 /* The gate and the sweeper of a schema change; see change_guard.h. */
 #include "plugin/provider/ddl/change_guard.h"
 
+#include "plugin/binlog/rows.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/mariadb/table_locks.h"
-#include "plugin/provider/mariadb/table_maps.h"
 #include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/assert.h"

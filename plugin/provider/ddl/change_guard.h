@@ -16,7 +16,7 @@
 #ifndef LS_PROVIDER_DDL_CHANGE_GUARD_H
 #define LS_PROVIDER_DDL_CHANGE_GUARD_H
 
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 
 #include <stdatomic.h>
 

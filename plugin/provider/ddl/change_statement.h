@@ -4,7 +4,7 @@
 #ifndef LS_PROVIDER_DDL_CHANGE_STATEMENT_H
 #define LS_PROVIDER_DDL_CHANGE_STATEMENT_H
 
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/api/wsrep_api.h"
 
 struct ls_item;

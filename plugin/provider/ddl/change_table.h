@@ -8,7 +8,7 @@
 #ifndef LS_PROVIDER_DDL_CHANGE_TABLE_H
 #define LS_PROVIDER_DDL_CHANGE_TABLE_H
 
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 
 struct ls_table_watch;
 

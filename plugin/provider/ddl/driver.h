@@ -3,8 +3,8 @@
 #ifndef LS_PROVIDER_DDL_DRIVER_H
 #define LS_PROVIDER_DDL_DRIVER_H
 
-#include "plugin/provider/ddl/rules/step.h"
 #include "plugin/provider/mariadb/definitions.h"
+#include "plugin/records/step.h"
 
 struct ls_provider;
 

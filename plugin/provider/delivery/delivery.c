@@ -8,7 +8,6 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/ddl/rules/entry.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
@@ -16,6 +15,7 @@
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/deferred.h"
 #include "plugin/provider/transfer/requests.h"
+#include "plugin/records/entry.h"
 
 #include "certification/index/index.h"
 #include "wsrep/base/assert.h"

@@ -47,30 +47,22 @@ static const char *one_of(const struct scan *s, const char *const *keywords)
     return *keywords;
 }
 
-static struct ls_sql_token token_at(const struct ls_sql_text *text, const char *at)
-{
-    const char *end = text->at + text->len;
-    bool plain = (text->sql_mode & MODE_NO_BACKSLASH_ESCAPES) != 0 ||
-                 (at < end && *at == '"' && (text->sql_mode & MODE_ANSI_QUOTES) != 0);
-
-    if (end - at >= 2 && memcmp(at, "*/", 2) == 0) { /* ends an executable comment */
-        return (struct ls_sql_token){.kind = LS_SQL_COMMENT, .size = 2};
-    }
-    return ls_sql_token_at(at, end, plain ? LS_SQL_BACKSLASH_PLAIN : LS_SQL_BACKSLASH_ESCAPES);
-}
-
 /* The content of an executable comment counts, whatever version it names. */
 static bool next(struct scan *s)
 {
-    struct ls_sql_token t;
+    const char *end = s->text->at + s->text->len;
+    const bool plain = (s->text->sql_mode & MODE_NO_BACKSLASH_ESCAPES) != 0;
 
     s->qualified = is_mark(s, '.');
     s->depth -= is_mark(s, ')') && s->depth > 0;
-    do {
-        s->at += s->size;
-        t = token_at(s->text, s->at);
-        s->size = t.size;
-    } while (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT || t.kind == LS_SQL_EXECUTABLE);
+    s->at += s->size;
+    struct ls_sql_token t =
+        ls_sql_next(&s->at, end, plain ? LS_SQL_BACKSLASH_PLAIN : LS_SQL_BACKSLASH_ESCAPES,
+                    LS_SQL_EXECUTABLE_IS_CODE);
+    if (t.kind == LS_SQL_QUOTED && *s->at == '"' && (s->text->sql_mode & MODE_ANSI_QUOTES) != 0) {
+        t = ls_sql_token_at(s->at, end, LS_SQL_BACKSLASH_PLAIN);
+    }
+    s->size = t.size;
     s->kind = t.kind;
     s->depth += is_mark(s, '(');
     return s->kind != LS_SQL_END;

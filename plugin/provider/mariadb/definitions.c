@@ -1,10 +1,8 @@
-/* Writes and reads notes, and hashes the .frm and .TRG files that they name. */
+/* Hashes the .frm and .TRG files that a note names. */
 #include "plugin/provider/mariadb/definitions.h"
 
 #include "plugin/provider/mariadb/symbols.h"
 
-#include "wsrep/base/assert.h"
-#include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
 
@@ -13,137 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VERSION 1
-#define HEAD_SIZE 2
-#define NAME_MAX_BYTES 192 /* 64 characters of three bytes */
-#define ASCII_NAME_MAX 64
 #define FILE_NAME_SIZE 1024
 #define FILE_MAX ((size_t)64 << 20)
-
-struct name {
-    const char *schema, *table;
-};
-
-static size_t length_of(const wsrep_buf_t *part)
-{
-    return part->len > 0 ? strnlen(part->ptr, part->len) : 0;
-}
-
-void *ls_note_make(const wsrep_key_t *keys, size_t count, uint8_t repeat, size_t *size)
-{
-    size_t room = HEAD_SIZE;
-
-    for (size_t i = 0; i < count; i++) {
-        for (size_t k = 0; k < keys[i].key_parts_num; k++) {
-            room += keys[i].key_parts[k].len + 1;
-        }
-    }
-    uint8_t *note = malloc(room);
-    LS_ASSERT(note != NULL);
-    struct ls_writer w = ls_writer_init(note, room);
-    ls_put_u8(&w, VERSION);
-    ls_put_u8(&w, repeat);
-    for (size_t i = 0; i < count; i++) {
-        const wsrep_buf_t *part = keys[i].key_parts;
-        if (keys[i].key_parts_num < 2 || length_of(&part[0]) == 0 || length_of(&part[1]) == 0) {
-            continue;
-        }
-        for (size_t k = 0; k < 2; k++) {
-            ls_put_bytes(&w, part[k].ptr, length_of(&part[k]));
-            ls_put_u8(&w, 0);
-        }
-    }
-    *size = (size_t)(w.pos - note);
-    return note;
-}
-
-static bool is_note(const uint8_t *note, size_t size)
-{
-    return size >= HEAD_SIZE && note[0] == VERSION;
-}
-
-uint8_t ls_note_repeat(const void *note, size_t size)
-{
-    return is_note(note, size) ? ((const uint8_t *)note)[1] : 0;
-}
-
-static const char *next_text(struct ls_reader *r)
-{
-    size_t len = strnlen((const char *)r->pos, ls_reader_left(r));
-
-    return len <= NAME_MAX_BYTES ? (const char *)ls_get_view(r, len + 1) : NULL;
-}
-
-static bool next_name(struct ls_reader *r, struct name *out)
-{
-    out->schema = next_text(r);
-    out->table = out->schema != NULL ? next_text(r) : NULL;
-    return out->table != NULL;
-}
-
-static struct ls_reader names_of(const void *note, size_t size)
-{
-    return ls_reader_init((const uint8_t *)note + HEAD_SIZE, size - HEAD_SIZE);
-}
-
-static bool is_plain(const char *name)
-{
-    for (const char *c = name; *c != '\0'; c++) {
-        if (*c < ' ' || *c > '~' || *c == '`' || c - name >= ASCII_NAME_MAX) {
-            return false;
-        }
-    }
-    return true;
-}
-
-bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE])
-{
-    struct name n;
-
-    if (!is_note(note, size)) {
-        return false;
-    }
-    struct ls_reader r = names_of(note, size);
-    if (!next_name(&r, &n) || !is_plain(n.schema) || !is_plain(n.table)) {
-        return false;
-    }
-    snprintf(out, LS_DROP_TEXT_SIZE, "DROP TABLE IF EXISTS `%s`.`%s`", n.schema, n.table);
-    return true;
-}
-
-void ls_note_each(const void *note, size_t size,
-                  void (*fn)(void *ctx, const char *schema, const char *table), void *ctx)
-{
-    struct name n;
-
-    if (is_note(note, size)) {
-        for (struct ls_reader r = names_of(note, size); next_name(&r, &n);) {
-            fn(ctx, n.schema, n.table);
-        }
-    }
-}
-
-struct ls_note_names ls_note_names(const void *note, size_t size, const char *schema,
-                                   const char *table)
-{
-    const struct ls_note_names any = {true, true};
-    struct ls_note_names found = {false, false};
-    struct name n;
-
-    if (!is_note(note, size)) {
-        return any;
-    }
-    struct ls_reader r = names_of(note, size);
-    while (ls_reader_left(&r) > 0) {
-        if (!next_name(&r, &n)) {
-            return any;
-        }
-        bool same = strcmp(n.schema, schema) == 0 && strcmp(n.table, table) == 0;
-        found.table = found.table || same;
-        found.others = found.others || !same;
-    }
-    return found;
-}
 
 /* The server stores a default as it prints it. */
 static bool mentions_sequence(const char *bytes, size_t size)
@@ -159,17 +28,16 @@ static bool mentions_sequence(const char *bytes, size_t size)
 }
 
 /* Adds the file to *hash. Returns whether it exists. */
-static bool add_file(const char *data_dir, const struct name *n, const char *extension,
-                     uint64_t *hash, struct ls_definitions *out)
+static bool add_file(const char *data_dir, const char *schema, const char *table,
+                     const char *extension, uint64_t *hash, struct ls_definitions *out)
 {
     char folder[FILE_NAME_SIZE], file[FILE_NAME_SIZE], path[PATH_MAX];
     char *bytes = NULL;
     size_t size = 0;
     enum ls_rc rc = LS_E_INVAL;
 
-    if (ls_symbols.file_name != NULL &&
-        ls_symbols.file_name(n->schema, folder, sizeof(folder)) > 0 &&
-        ls_symbols.file_name(n->table, file, sizeof(file)) > 0 &&
+    if (ls_symbols.file_name != NULL && ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
+        ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
         snprintf(path, sizeof(path), "%s/%s/%s%s", data_dir, folder, file, extension) <
             (int)sizeof(path)) {
         rc = ls_file_read_small(path, FILE_MAX, &bytes, &size, NULL);
@@ -183,27 +51,37 @@ static bool add_file(const char *data_dir, const struct name *n, const char *ext
     return rc == LS_OK;
 }
 
-void ls_definitions_read(const char *data_dir, const void *note, size_t size,
-                         struct ls_definitions *out)
-{
-    struct name first = {0}, n;
+struct reading {
+    const char *data_dir;
+    const char *schema, *table; /* the first; NULL before that */
+    struct ls_definitions *out;
+};
 
-    *out = (struct ls_definitions){.known = is_note(note, size)};
+static void add_table(void *ctx, const char *schema, const char *table)
+{
+    struct reading *r = ctx;
+    struct ls_definitions *out = r->out;
+
     if (!out->known) {
         return;
     }
-    struct ls_reader r = names_of(note, size);
-    while (out->known && ls_reader_left(&r) > 0) {
-        if (!next_name(&r, &n)) {
-            out->known = false;
-        } else if (first.table == NULL) {
-            first = n;
-            out->first_exists = add_file(data_dir, &n, ".frm", &out->first, out);
-            add_file(data_dir, &n, ".TRG", &out->first, out);
-        } else if (strcmp(n.schema, first.schema) != 0 || strcmp(n.table, first.table) != 0) {
-            add_file(data_dir, &n, ".frm", &out->others, out);
-            add_file(data_dir, &n, ".TRG", &out->others, out);
-        }
+    if (r->table == NULL) {
+        r->schema = schema;
+        r->table = table;
+        out->first_exists = add_file(r->data_dir, schema, table, ".frm", &out->first, out);
+        add_file(r->data_dir, schema, table, ".TRG", &out->first, out);
+    } else if (strcmp(schema, r->schema) != 0 || strcmp(table, r->table) != 0) {
+        add_file(r->data_dir, schema, table, ".frm", &out->others, out);
+        add_file(r->data_dir, schema, table, ".TRG", &out->others, out);
+    }
+}
+
+void ls_definitions_read(const char *data_dir, const void *note, size_t size,
+                         struct ls_definitions *out)
+{
+    *out = (struct ls_definitions){.known = true};
+    if (!ls_note_each(note, size, add_table, &(struct reading){.data_dir = data_dir, .out = out})) {
+        out->known = false;
     }
 }
 

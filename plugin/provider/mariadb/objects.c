@@ -17,61 +17,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define UTF8MB3_BYTES 3
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
-
-static bool copy_utf8mb3(char *out, size_t size, const char *text)
-{
-    size_t len = strlen(text), step = 0;
-    uint32_t code;
-
-    for (size_t at = 0; at < len; at += step) {
-        step = ls_text_decode_utf8(text + at, len - at, &code);
-        if (step == 0 || step > UTF8MB3_BYTES) {
-            return false;
-        }
-    }
-    ls_text_copy(out, size, text);
-    return len < size;
-}
-
-bool ls_object_init(struct ls_object *o, enum ls_object_kind kind, const char *scope,
-                    const char *name)
-{
-    o->kind = kind;
-    return copy_utf8mb3(o->scope, sizeof(o->scope), scope) &&
-           copy_utf8mb3(o->name, sizeof(o->name), name);
-}
-
-int ls_object_compare(const struct ls_object *a, const struct ls_object *b)
-{
-    int order = a->kind != b->kind ? (int)a->kind - (int)b->kind : strcmp(a->scope, b->scope);
-
-    return order != 0 ? order : strcmp(a->name, b->name);
-}
-
-const char *ls_object_kind_name(enum ls_object_kind kind)
-{
-    static const char *const names[LS_OBJECT_KINDS] = {"table", "triggers", "database", "routine",
-                                                       "event", "account",  "server",   "plugin"};
-
-    return names[kind];
-}
-
-const char *ls_object_text(const struct ls_object *o, char out[LS_OBJECT_TEXT_SIZE])
-{
-    if (o->kind == LS_OBJECT_ACCOUNT) {
-        snprintf(out, LS_OBJECT_TEXT_SIZE, "account %s@%s", o->name, o->scope);
-    } else {
-        snprintf(out, LS_OBJECT_TEXT_SIZE, "%s %s%s%s%s", ls_object_kind_name(o->kind),
-                 o->kind == LS_OBJECT_TRIGGERS ? "of " : "", o->scope,
-                 o->scope[0] != '\0' ? "." : "", o->name);
-    }
-    for (char *c = out; *c != '\0'; c++) {
-        *c = ls_text_is_control(*c) ? '?' : *c;
-    }
-    return out;
-}
 
 /* ---- tokens ---- */
 
@@ -88,18 +34,8 @@ struct scan {
  * comment counts. */
 static void advance(struct scan *s, size_t size)
 {
-    while (true) {
-        s->at += size;
-        s->token = ls_sql_token_at(s->at, s->end, s->backslash);
-        if (s->end - s->at >= 2 && memcmp(s->at, "*/", 2) == 0) {
-            size = 2;
-        } else if (s->token.kind == LS_SQL_BLANK || s->token.kind == LS_SQL_COMMENT ||
-                   s->token.kind == LS_SQL_EXECUTABLE) {
-            size = s->token.size;
-        } else {
-            return;
-        }
-    }
+    s->at += size;
+    s->token = ls_sql_next(&s->at, s->end, s->backslash, LS_SQL_EXECUTABLE_IS_CODE);
 }
 
 static bool is_one_of(const struct scan *s, const char *const *words)
@@ -145,21 +81,15 @@ static void skip_condition(struct scan *s)
 /* One name or string, without its quotes. */
 static bool take_name(struct scan *s, char *out, size_t size)
 {
-    const size_t quoted = s->token.kind == LS_SQL_QUOTED;
-    const bool escapes = quoted && *s->at != '`' && s->backslash == LS_SQL_BACKSLASH_ESCAPES;
-    size_t used = 0;
-
-    if (!quoted && s->token.kind != LS_SQL_WORD) {
+    if (s->token.kind != LS_SQL_QUOTED && s->token.kind != LS_SQL_WORD) {
         return false;
     }
-    for (size_t i = quoted; i + quoted < s->token.size && used < size; i++) {
-        bool escape = escapes && s->at[i] == '\\' && i + 2 < s->token.size;
-        i += escape ? s->at[i + 1] != '%' && s->at[i + 1] != '_' : quoted && s->at[i] == *s->at;
-        out[used++] = s->at[i];
-    }
+    bool fits = ls_sql_unquote(s->at, s->token.size, s->backslash, out, size) < size;
     advance(s, s->token.size);
-    out[used < size ? used : 0] = '\0';
-    return used < size;
+    if (!fits) {
+        out[0] = '\0';
+    }
+    return fits;
 }
 
 /* ---- names ---- */
@@ -387,13 +317,13 @@ static char *convert(const char *text, size_t *len, unsigned collation)
         ascii = (text[i] & 0x80) == 0;
     }
     const void *charset = ascii || s->charset == NULL ? NULL : s->charset(collation, 0);
-    if (charset == NULL || *len > UINT32_MAX / UTF8MB3_BYTES || s->convert == NULL ||
+    if (charset == NULL || *len > UINT32_MAX / LS_UTF8MB3_BYTES || s->convert == NULL ||
         s->utf8mb3 == NULL) {
         return NULL;
     }
-    char *copy = malloc(UTF8MB3_BYTES * *len);
+    char *copy = malloc(LS_UTF8MB3_BYTES * *len);
     LS_ASSERT(copy != NULL);
-    *len = s->convert(copy, (unsigned)(UTF8MB3_BYTES * *len), s->utf8mb3, text, (unsigned)*len,
+    *len = s->convert(copy, (unsigned)(LS_UTF8MB3_BYTES * *len), s->utf8mb3, text, (unsigned)*len,
                       charset, &errors);
     return copy;
 }

@@ -1,5 +1,5 @@
 /* Which of the server's errors a TOI statement can have on its origin alone. An error does not say
- * what the statement has changed before (ddl/rules/step.h). */
+ * what the statement has changed before (plugin/records/step.h). */
 #ifndef LS_PROVIDER_MARIADB_REFUSALS_H
 #define LS_PROVIDER_MARIADB_REFUSALS_H
 

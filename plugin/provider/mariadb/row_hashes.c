@@ -2,7 +2,6 @@
 #include "plugin/provider/mariadb/row_hashes.h"
 
 #include "plugin/binlog/rows.h"
-#include "plugin/provider/mariadb/table_maps.h"
 
 #include "wsrep/base/assert.h"
 

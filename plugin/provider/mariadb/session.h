@@ -3,22 +3,11 @@
 #ifndef LS_PROVIDER_MARIADB_SESSION_H
 #define LS_PROVIDER_MARIADB_SESSION_H
 
+#include "plugin/records/facts.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-enum ls_command {
-    LS_COMMAND_UNKNOWN,      /* it cannot be read from this server */
-    LS_COMMAND_CREATE_TABLE, /* checks the account's rights on the sequences of the table late */
-    LS_COMMAND_ALTER_TABLE,  /* likewise, and the session's alter_algorithm; also for an index */
-    LS_COMMAND_MAINTAIN,     /* OPTIMIZE, REPAIR, ANALYZE: the sequences; errors are rows */
-    LS_COMMAND_TRUNCATE,     /* the sequences, if the storage engine creates the table again */
-    LS_COMMAND_RENAME_TABLE,
-    LS_COMMAND_ROWS,  /* DML, which is TOI for MyISAM and Aria tables */
-    LS_COMMAND_PLAIN, /* on tables or databases, with all checks of the account made before */
-    LS_COMMAND_RENAME_USER,
-    LS_COMMAND_OTHER, /* views, accounts, routines and whatever else the server may check late */
-};
 
 /* Looks the variables up; at init, while no plugin is being installed. */
 void ls_session_find(void);

@@ -78,13 +78,9 @@ static bool first_word(struct words *w)
 /* One name, bare or in quotes. The end of an executable comment may come before it. */
 static bool next_name(struct words *w, const char **name, size_t *len)
 {
-    struct ls_sql_token t = peek(w);
+    struct ls_sql_token t =
+        ls_sql_next(&w->at, w->end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_CODE);
 
-    while (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT || t.kind == LS_SQL_EXECUTABLE ||
-           begins(w, "*/")) {
-        w->at += t.kind == LS_SQL_MARK ? 2 : t.size;
-        t = peek(w);
-    }
     *name = w->at;
     *len = t.kind == LS_SQL_WORD || t.kind == LS_SQL_QUOTED ? t.size : 0;
     w->at += *len;
@@ -343,17 +339,15 @@ static bool copy_bracketed(struct words *w, char out[LS_TABLE_NAME_SIZE])
 static bool copy_name(struct words *w, char out[LS_TABLE_NAME_SIZE])
 {
     const char *name;
-    size_t len, used = 0;
+    size_t len;
 
     if (!next_name(w, &name, &len)) {
         return copy_bracketed(w, out);
     }
-    const size_t quoted = name[0] == '`' || name[0] == '"';
-    for (size_t i = quoted; i + quoted < len && used < LS_TABLE_NAME_SIZE; i++) {
-        out[used++] = name[i];
-        i += quoted && name[i] == name[0];
+    if (ls_sql_unquote(name, len, LS_SQL_BACKSLASH_PLAIN, out, LS_TABLE_NAME_SIZE) >=
+        LS_TABLE_NAME_SIZE) {
+        out[0] = '\0';
     }
-    out[used < LS_TABLE_NAME_SIZE ? used : 0] = '\0';
     return out[0] != '\0';
 }
 

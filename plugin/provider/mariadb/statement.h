@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_STATEMENT_H
 #define LS_PROVIDER_MARIADB_STATEMENT_H
 
+#include "plugin/records/facts.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -69,11 +71,7 @@ bool ls_statement_exchanges(const char *text, size_t len);
  * or grants privileges on columns. It errs on the side of yes. */
 bool ls_statement_reads_definitions(const char *text, size_t len);
 
-/* An ALTER TABLE that ends with this and the name of an algorithm has that clause on its origin
- * only (rule 29). Which algorithms a table allows depends on its history on each node. */
-#define LS_STATEMENT_OWN_ALGORITHM " /* lockstep: on the origin only */, ALGORITHM="
-
-/* The length without such an ending. */
+/* The length without an ending of LS_STATEMENT_OWN_ALGORITHM. */
 size_t ls_statement_shared_length(const char *text, size_t len);
 
 #define LS_STATEMENT_WORD_SIZE 16

@@ -1,9 +1,10 @@
 /* Sums up a write-set's row events by table, or takes the subject of its statement. */
 #include "plugin/provider/mariadb/summary.h"
 
-#include "plugin/binlog/events.h"
+#include "plugin/binlog/rows.h"
 #include "plugin/provider/mariadb/statement.h"
 
+#include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 
 #include <ctype.h>
@@ -11,16 +12,14 @@
 #include <string.h>
 #include <zlib.h>
 
-#define EVENT_TABLE_MAP 19
-#define TABLE_ID_SIZE 6
 #define MAPS_MAX 64 /* a statement joins at most 61 tables */
 #define CHANGES_MAX 64
 #define CHANGES_SHOWN 3
 #define EVENTS_MAX 200000 /* 1.6 GB of full row events */
 
 struct table {
-    const uint8_t *id, *db, *name;
-    size_t db_len, name_len;
+    uint64_t id;
+    struct ls_piece names[2]; /* database and table */
 };
 
 struct change {
@@ -87,25 +86,11 @@ static const char *verb_of(uint8_t type)
     return NULL;
 }
 
-static void note_map(struct tally *t, struct ls_reader *r)
+static const struct table *find_map(const struct tally *t, uint64_t id)
 {
-    struct table table = {.id = ls_get_view(r, TABLE_ID_SIZE)};
-
-    (void)ls_get_u16(r); /* flags */
-    table.db_len = ls_get_u8(r);
-    table.db = ls_get_view(r, table.db_len + 1);
-    table.name_len = ls_get_u8(r);
-    table.name = ls_get_view(r, table.name_len + 1);
-    if (!r->failed) {
-        t->maps[t->map_count++ % MAPS_MAX] = table;
-    }
-}
-
-static const struct table *find_map(const struct tally *t, const uint8_t *id)
-{
-    for (size_t age = 1; id != NULL && age <= t->map_count && age <= MAPS_MAX; age++) {
+    for (size_t age = 1; id != UINT64_MAX && age <= t->map_count && age <= MAPS_MAX; age++) {
         const struct table *table = &t->maps[(t->map_count - age) % MAPS_MAX];
-        if (memcmp(table->id, id, TABLE_ID_SIZE) == 0) {
+        if (table->id == id) {
             return table;
         }
     }
@@ -118,7 +103,7 @@ static void note_rows(struct tally *t, const struct table *table, const char *ve
 
     for (size_t i = 0; i < t->change_count; i++) {
         struct change *c = &t->changes[i];
-        if (c->verb == verb && memcmp(c->table.id, table->id, TABLE_ID_SIZE) == 0) {
+        if (c->verb == verb && c->table.id == table->id) {
             c->bytes += bytes;
             return;
         }
@@ -143,9 +128,9 @@ static void put_changes(struct line *l, struct tally *t)
         put(l, i > 0 ? ", " : "");
         put(l, c->verb);
         put(l, " on ");
-        put_bytes(l, c->table.db, c->table.db_len);
+        put_bytes(l, c->table.names[0].data, c->table.names[0].len);
         put(l, ".");
-        put_bytes(l, c->table.name, c->table.name_len);
+        put_bytes(l, c->table.names[1].data, c->table.names[1].len);
     }
     put(l, t->change_count > CHANGES_SHOWN ? " and more" : "");
 }
@@ -196,14 +181,13 @@ static bool read_events(const void *events, size_t size, struct tally *tally,
     struct ls_binlog_event e, last = {0};
 
     for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
-        struct ls_reader body = ls_reader_init(e.bytes + LS_EVENT_HEADER, e.size - LS_EVENT_HEADER);
         const char *verb = verb_of(e.type);
-        const struct table *table =
-            verb != NULL ? find_map(tally, ls_get_view(&body, TABLE_ID_SIZE)) : NULL;
+        struct table map = {.id = ls_event_table_id(&e)};
+        const struct table *table = verb != NULL ? find_map(tally, map.id) : NULL;
         if (table != NULL) {
             note_rows(tally, table, verb, e.size);
-        } else if (e.type == EVENT_TABLE_MAP) {
-            note_map(tally, &body);
+        } else if (ls_table_map_names(&e, map.names)) {
+            tally->maps[tally->map_count++ % MAPS_MAX] = map;
         }
         last = e;
     }
@@ -234,22 +218,12 @@ void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
 /* Copies the identifier at `at` without its quotes, and returns what follows it and its dot. */
 static const char *put_identifier(struct line *l, const char *at, const char *end)
 {
-    char name[LS_SUMMARY_SIZE] = "";
-    bool quoted = *at == '`' || *at == '"';
-    const char *quote = at;
-    size_t len = 0;
+    char name[LS_SUMMARY_SIZE];
+    struct ls_sql_token t = ls_sql_token_at(at, end, LS_SQL_BACKSLASH_PLAIN);
+    size_t len = ls_sql_unquote(at, t.size, LS_SQL_BACKSLASH_PLAIN, name, sizeof(name));
 
-    for (at += quoted; at < end; at++) {
-        bool ends = quoted ? *at == *quote && (++at == end || *at != *quote)
-                           : *at == '.' || isspace((unsigned char)*at);
-        if (ends) {
-            break;
-        }
-        if (len < sizeof(name)) {
-            name[len++] = *at;
-        }
-    }
-    put_bytes(l, name, len);
+    put_bytes(l, name, len < sizeof(name) ? len : sizeof(name) - 1);
+    at += t.size;
     while (at < end && (*at == '.' || isspace((unsigned char)*at))) {
         at++;
     }
@@ -293,8 +267,8 @@ void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
         free(query.inflated);
     } else if (tally.change_count > 0) {
         const struct table *t = &tally.changes[0].table;
-        put_bytes(&(struct line){.text = out->schema}, t->db, t->db_len);
-        put_bytes(&(struct line){.text = out->table}, t->name, t->name_len);
+        put_bytes(&(struct line){.text = out->schema}, t->names[0].data, t->names[0].len);
+        put_bytes(&(struct line){.text = out->table}, t->names[1].data, t->names[1].len);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/session.h"
+#include "wsrep/base/sql.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,18 +73,6 @@ static void quote(char out[QUOTED_SIZE], const char *name, char mark)
     }
     *out++ = mark;
     *out = '\0';
-}
-
-static void unquote(char out[LS_TABLE_NAME_SIZE], const char *name, size_t len)
-{
-    const size_t quoted = len >= 2 && (name[0] == '`' || name[0] == '"');
-    size_t used = 0;
-
-    for (size_t i = quoted; i + quoted < len && used < LS_TABLE_NAME_SIZE - 1; i++) {
-        out[used++] = name[i];
-        i += quoted && name[i] == name[0];
-    }
-    out[used] = '\0';
 }
 
 /* A name as an identifier, and as a string. */
@@ -154,7 +143,8 @@ static bool examine_fill(void *ctx, const struct ls_fill *fill)
     if (fill->kind == LS_FILL_TIME && ls_session_shares_time()) {
         return true;
     }
-    unquote(column, fill->column, fill->column_len);
+    (void)ls_sql_unquote(fill->column, fill->column_len, LS_SQL_BACKSLASH_PLAIN, column,
+                         sizeof(column));
     enum ls_local_answer answer = fills_rows(&q->table, fill, column);
     if (answer == LS_LOCAL_NO) {
         q->result = LS_SAFE_NOW;

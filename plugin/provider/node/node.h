@@ -15,7 +15,6 @@
 
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
-#include "plugin/provider/ddl/rules/change_rule.h"
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/summary.h"
@@ -29,6 +28,7 @@
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/running.h"
 #include "plugin/provider/order/streams.h"
+#include "plugin/records/change_rule.h"
 #include "sst/state/grastate.h"
 #include "sst/transport/meter.h"
 #include "wsrep/api/wsrep_api.h"

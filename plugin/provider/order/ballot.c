@@ -1,51 +1,5 @@
-/* Encodes votes and counts them. */
+/* Counts votes. */
 #include "plugin/provider/order/ballot.h"
-
-#include "wsrep/base/hash.h"
-
-#include <stdio.h>
-
-#define VERSION 1
-
-bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
-{
-    ls_put_u8(w, VERSION);
-    ls_put_u8(w, v->is_result);
-    ls_put_i64(w, v->seqno);
-    ls_put_u64(w, v->value);
-    ls_put_bytes(w, v->writer.b, sizeof(v->writer.b));
-    return !w->failed;
-}
-
-enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err)
-{
-    struct ls_reader r = ls_reader_init(data, size);
-    uint8_t version = ls_get_u8(&r);
-    uint8_t is_result = ls_get_u8(&r);
-
-    out->is_result = is_result == 1;
-    out->seqno = ls_get_i64(&r);
-    out->value = ls_get_u64(&r);
-    ls_get_bytes(&r, out->writer.b, sizeof(out->writer.b));
-    if (r.failed || ls_reader_left(&r) > 0 || version != VERSION || is_result > 1 ||
-        out->seqno <= 0) {
-        return ls_error_set(err, LS_E_PROTO, "a vote on a write-set has impossible fields");
-    }
-    return LS_OK;
-}
-
-uint64_t ls_vote_of_error(const void *text, size_t size)
-{
-    uint64_t hash = ls_hash64(text, size);
-
-    return hash != LS_VOTE_SUCCESS ? hash : 1;
-}
-
-/* The words are those that earlier releases vote with. */
-size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE])
-{
-    return (size_t)snprintf(out, LS_VOTE_HIDDEN_SIZE, "Killed, Error_code: %u;", error);
-}
 
 uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error)
 {

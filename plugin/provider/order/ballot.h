@@ -7,29 +7,9 @@
 #define LS_PROVIDER_ORDER_BALLOT_H
 
 #include "gcomm/core/config.h"
+#include "plugin/records/vote.h"
 
 #define LS_VOTE_LATE_US 3000000 /* the wait for a node that donates or catches up */
-#define LS_VOTE_SUCCESS 0       /* else the hash of an error */
-
-/* Payload of LS_ENTRY_VOTE, unless that is a clearance or an outcome (order/). */
-struct ls_vote {
-    bool is_result;
-    int64_t seqno;
-    uint64_t value;
-    struct ls_uuid writer; /* the origin of the rows if it is gone, since it has them; else zero */
-};
-
-bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w);
-enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err);
-
-/* An error's value in a vote: never LS_VOTE_SUCCESS. */
-uint64_t ls_vote_of_error(const void *text, size_t size);
-
-#define LS_VOTE_HIDDEN_SIZE 40
-/* The text of a statement's error that the server has not passed to the provider. Returns its
- * length. */
-size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
-
 /* Votes on one write-set. All zero: none yet. */
 struct ls_ballot {
     int64_t seqno;

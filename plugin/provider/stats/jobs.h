@@ -10,12 +10,8 @@
 #include "plugin/provider/stats/rows.h"
 
 #include "gcomm/wire/report.h"
+#include "plugin/records/job.h"
 #include "wsrep/base/error.h"
-
-/* Its value is NAME,VERSION,HEX: the version that this replaces (0: none; -1: any), and the JSON
- * object in hexadecimal. Without an object, the status is removed. */
-#define LS_JOB_OPTION "job.status"
-#define LS_JOB_DATA_MAX 1700
 
 struct ls_provider;
 

@@ -6,9 +6,9 @@
 
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/ddl/rules/replacement.h"
-#include "plugin/provider/ddl/rules/step.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/provider/order/streams.h"
+#include "plugin/records/step.h"
 
 #define NODES_MAX 4
 #define ENTRIES_MAX 512

@@ -1,7 +1,7 @@
 /* The log, the membership, the clients and the faults. */
 #include "test/sim/ddl/model.h"
 
-#include "plugin/provider/ddl/rules/old_formats.h"
+#include "plugin/records/old_formats.h"
 
 #include <stdio.h>
 

@@ -62,10 +62,47 @@ static void nothing_past_the_end_counts(void **state)
     assert_true(ls_sql_token_at(comment, comment + 2, LS_SQL_BACKSLASH_PLAIN).unclosed);
 }
 
+static void quotes_are_removed(void **state)
+{
+    static const char *const cases[][2] = {
+        {"plain", "plain"},
+        {"`a``b\\n`", "a`b\\n"},
+        {"\"a\"\"b``\"", "a\"b``"},
+        {"'a\\'b\\_'", "a'b\\_"},
+        {"``", ""},
+        {"`", ""},
+    };
+    char out[16];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        size_t length = ls_sql_unquote(cases[i][0], strlen(cases[i][0]), LS_SQL_BACKSLASH_ESCAPES,
+                                       out, sizeof(out));
+        assert_string_equal(out, cases[i][1]);
+        assert_int_equal(length, strlen(cases[i][1]));
+    }
+    assert_int_equal(ls_sql_unquote("'a\\bc'", 6, LS_SQL_BACKSLASH_PLAIN, out, 3), 4);
+    assert_string_equal(out, "a\\");
+}
+
+static void the_next_token_follows_comments(void **state)
+{
+    const char *text = " /* a */ # b\n/*!50001 */ c", *end = text + strlen(text), *at = text;
+
+    (void)state;
+    assert_int_equal(ls_sql_next(&at, end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_TOKEN).kind,
+                     LS_SQL_EXECUTABLE);
+    assert_int_equal(ls_sql_next(&at, end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_CODE).kind,
+                     LS_SQL_WORD);
+    assert_string_equal(at, "c");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_is_split),
+        cmocka_unit_test(quotes_are_removed),
+        cmocka_unit_test(the_next_token_follows_comments),
         cmocka_unit_test(nothing_past_the_end_counts),
     };
 

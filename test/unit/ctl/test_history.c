@@ -3,9 +3,9 @@
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/outcome.h"
 #include "plugin/ctl/history/words.h"
-#include "plugin/provider/ddl/rules/clearances.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
+#include "plugin/records/clearances.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <setjmp.h>

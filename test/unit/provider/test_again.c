@@ -1,6 +1,6 @@
 /* CREATE TABLE ... SELECT that is applied once more: what is put into its events, and what is left
  * alone. */
-#include "plugin/provider/apply/ctas.h"
+#include "plugin/binlog/ctas.h"
 #include "wsrep/base/cursor.h"
 
 #include <setjmp.h>

@@ -1,7 +1,7 @@
 /* Rule 39: the bytes of its records, and seeded histories in which nodes crash, lose their last
  * positions, or come back from a backup between any two steps. In half of them the changes settle,
  * and the command may vanish. */
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 #include "wsrep/base/prng.h"
 
 #include <setjmp.h>

@@ -1,11 +1,11 @@
 /* The bytes around a TOI statement: clearances, outcomes, notes and rewritten events. */
 #include "plugin/binlog/events.h"
-#include "plugin/provider/ddl/rules/clearances.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/order/ballot.h"
+#include "plugin/records/clearances.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

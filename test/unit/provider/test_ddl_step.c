@@ -1,6 +1,6 @@
 /* The step function of a TOI statement: which word counts, when one is said, and who waits. */
-#include "plugin/provider/ddl/rules/old_formats.h"
-#include "plugin/provider/ddl/rules/step.h"
+#include "plugin/records/old_formats.h"
+#include "plugin/records/step.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* What a write-set's summary shows and hides, and compressed query events. */
-#include "plugin/provider/apply/ctas.h"
+#include "plugin/binlog/ctas.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "wsrep/base/cursor.h"
 

@@ -1,12 +1,13 @@
 /* See evidence.h. */
 #include "plugin/provider/ddl/origin/evidence.h"
 
-#include "plugin/provider/ddl/rules/old_formats.h"
 #include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/old_formats.h"
 
 static bool may_use_sequences(const struct ls_provider *p, const struct ls_local_toi *t)
 {

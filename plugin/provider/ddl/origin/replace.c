@@ -4,7 +4,6 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/statement.h"
-#include "plugin/provider/ddl/rules/facts.h"
 #include "plugin/provider/ddl/rules/replacement.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/provider/mariadb/replace.h"
@@ -12,6 +11,7 @@
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/facts.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

@@ -24,6 +24,7 @@
 #include "plugin/provider/order/ballot.h"
 
 #include "gcomm/log/segment.h"
+#include "plugin/provider/mariadb/session.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 

@@ -14,7 +14,7 @@
 #ifndef LS_PROVIDER_DDL_RULES_COMPARISONS_H
 #define LS_PROVIDER_DDL_RULES_COMPARISONS_H
 
-#include "plugin/provider/ddl/rules/digest_report.h"
+#include "plugin/records/digest_report.h"
 
 #define LS_COMPARE_QUIET_US 400000     /* a dump has several statements for each table */
 #define LS_COMPARE_BUSY_US 2000000     /* after this an object is read even if more come */

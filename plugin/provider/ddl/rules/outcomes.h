@@ -16,34 +16,11 @@
 
 #include "gcomm/core/config.h"
 #include "plugin/provider/ddl/rules/mismatches.h"
-#include "wsrep/base/cursor.h"
+#include "plugin/records/outcome.h"
 
-#define LS_OUTCOME_VERSION 3
-#define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 #define LS_OUTCOME_REPEAT_US 1000000 /* an entry can be lost with its leader */
 #define LS_OUTCOMES_KEPT 1024        /* this node's own errors */
 #define LS_ACKNOWLEDGED_KEPT 64      /* its clients' last successful statements */
-
-enum ls_outcome_kind {
-    LS_OUTCOME_FAILED,    /* seqno failed on `node` with `error` */
-    LS_OUTCOME_MISMATCH,  /* the same, and it succeeded on another node; may be repeated */
-    LS_OUTCOME_DISMISSED, /* the mismatches up to seqno are settled */
-    LS_OUTCOME_RECOVERED, /* its origin was admitted by the view with this seqno */
-    LS_OUTCOME_KINDS,
-};
-
-/* Payload of an LS_ENTRY_VOTE: u8 version (3), u8 kind, i64 seqno, u32 error, string node. */
-struct ls_outcome {
-    enum ls_outcome_kind kind;
-    int64_t seqno;
-    uint32_t error;
-    char node[LS_NAME_SIZE];
-};
-
-/* Returns the size. */
-size_t ls_outcome_encode(const struct ls_outcome *o, uint8_t out[LS_OUTCOME_SIZE_MAX]);
-/* False for any other bytes, such as a vote. */
-bool ls_outcome_decode(const void *data, size_t size, struct ls_outcome *out);
 
 struct ls_outcome_list {
     struct ls_outcome *at;

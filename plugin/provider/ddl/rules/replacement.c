@@ -1,7 +1,7 @@
 /* See replacement.h. */
 #include "plugin/provider/ddl/rules/replacement.h"
 
-#include "plugin/provider/ddl/rules/step.h"
+#include "plugin/records/step.h"
 
 enum ls_replace_action ls_ddl_after_replace(const struct ls_replace_ending *e)
 {

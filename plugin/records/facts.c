@@ -1,5 +1,5 @@
 /* See facts.h. */
-#include "plugin/provider/ddl/rules/facts.h"
+#include "plugin/records/facts.h"
 
 enum ls_ddl_repeat ls_ddl_repeat_of(const struct ls_ddl_facts *f)
 {

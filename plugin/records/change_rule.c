@@ -1,5 +1,5 @@
 /* Encodes, reads and follows the records of a schema change; see change_rule.h. */
-#include "plugin/provider/ddl/rules/change_rule.h"
+#include "plugin/records/change_rule.h"
 
 #include <stdlib.h>
 #include <string.h>

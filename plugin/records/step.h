@@ -2,12 +2,12 @@
  * or lock. Origin, applier, test/sim/ddl and lockstepctl all call it; docs/internals/ddl.md tells
  * the whole way. A timer only makes a node say a word, and no node acts on a word that is not in
  * the log. */
-#ifndef LS_PROVIDER_DDL_RULES_STEP_H
-#define LS_PROVIDER_DDL_RULES_STEP_H
+#ifndef LS_RECORDS_STEP_H
+#define LS_RECORDS_STEP_H
 
 #include "gcomm/core/config.h"
-#include "plugin/provider/ddl/rules/clearances.h"
-#include "plugin/provider/ddl/rules/facts.h"
+#include "plugin/records/clearances.h"
+#include "plugin/records/facts.h"
 
 #define LS_DDL_REPEAT_US 200000     /* a word can be lost with its leader */
 #define LS_DDL_STALL_US 500000      /* between two ticks: this node was stalled itself */

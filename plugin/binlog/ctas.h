@@ -5,8 +5,8 @@
  * database can have the table and an earlier position. No table of that name existed when the
  * write-set was ordered, so we rewrite the statement to CREATE OR REPLACE. That holds with IF NOT
  * EXISTS too, which would add the rows twice: the server orders nothing if the table exists. */
-#ifndef LS_PROVIDER_APPLY_CTAS_H
-#define LS_PROVIDER_APPLY_CTAS_H
+#ifndef LS_BINLOG_CTAS_H
+#define LS_BINLOG_CTAS_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 /* See entry.h. */
-#include "plugin/provider/ddl/rules/entry.h"
+#include "plugin/records/entry.h"
 
 bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
 {

@@ -1,8 +1,25 @@
 /* What the origin knows of a TOI statement before it is ordered, and what follows from that. */
-#ifndef LS_PROVIDER_DDL_RULES_FACTS_H
-#define LS_PROVIDER_DDL_RULES_FACTS_H
+#ifndef LS_RECORDS_FACTS_H
+#define LS_RECORDS_FACTS_H
 
-#include "plugin/provider/mariadb/session.h"
+#include <stdbool.h>
+
+/* An ALTER TABLE that ends with this and the name of an algorithm has that clause on its origin
+ * only (rule 29). Which algorithms a table allows depends on its history on each node. */
+#define LS_STATEMENT_OWN_ALGORITHM " /* lockstep: on the origin only */, ALGORITHM="
+
+enum ls_command {
+    LS_COMMAND_UNKNOWN,      /* it cannot be read from this server */
+    LS_COMMAND_CREATE_TABLE, /* checks the account's rights on the sequences of the table late */
+    LS_COMMAND_ALTER_TABLE,  /* likewise, and the session's alter_algorithm; also for an index */
+    LS_COMMAND_MAINTAIN,     /* OPTIMIZE, REPAIR, ANALYZE: the sequences; errors are rows */
+    LS_COMMAND_TRUNCATE,     /* the sequences, if the storage engine creates the table again */
+    LS_COMMAND_RENAME_TABLE,
+    LS_COMMAND_ROWS,  /* DML, which is TOI for MyISAM and Aria tables */
+    LS_COMMAND_PLAIN, /* on tables or databases, with all checks of the account made before */
+    LS_COMMAND_RENAME_USER,
+    LS_COMMAND_OTHER, /* views, accounts, routines and whatever else the server may check late */
+};
 
 struct ls_ddl_facts {
     enum ls_command command;

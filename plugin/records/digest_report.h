@@ -3,11 +3,11 @@
  * Payload of an LS_ENTRY_VOTE: u8 version (4), i64 the last dismissed seqno, string node, and then
  * for each object: u8 kind, string scope, string name, i64 seqno, u64 digest, i64 from, i64 to,
  * u8 differs, u8 asks. */
-#ifndef LS_PROVIDER_DDL_RULES_DIGEST_REPORT_H
-#define LS_PROVIDER_DDL_RULES_DIGEST_REPORT_H
+#ifndef LS_RECORDS_DIGEST_REPORT_H
+#define LS_RECORDS_DIGEST_REPORT_H
 
 #include "gcomm/core/config.h"
-#include "plugin/provider/mariadb/objects.h"
+#include "plugin/records/object.h"
 #include "wsrep/base/cursor.h"
 
 #define LS_DIGEST_REPORT_VERSION 4

@@ -1,10 +1,10 @@
 /* How TOI statements are held below cluster format 5. Format 2 holds none. In format 3 the origin
  * begins at once, and other nodes end a wait by executing. In format 4 it always claims first,
  * because other nodes soon withdraw a statement. */
-#ifndef LS_PROVIDER_DDL_RULES_OLD_FORMATS_H
-#define LS_PROVIDER_DDL_RULES_OLD_FORMATS_H
+#ifndef LS_RECORDS_OLD_FORMATS_H
+#define LS_RECORDS_OLD_FORMATS_H
 
-#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/records/clearances.h"
 
 #define LS_DDL_FORMAT3_US 5000000 /* from this node's turn */
 #define LS_DDL_FORMAT4_US 1000000 /* from the delivery of the statement */

@@ -1,5 +1,5 @@
 /* Finds the CREATE TABLE among binary log events and rewrites it. */
-#include "plugin/provider/apply/ctas.h"
+#include "plugin/binlog/ctas.h"
 
 #include "plugin/binlog/events.h"
 

@@ -1,5 +1,5 @@
 /* See old_formats.h. */
-#include "plugin/provider/ddl/rules/old_formats.h"
+#include "plugin/records/old_formats.h"
 
 #include "wsrep/writeset/writeset.h"
 

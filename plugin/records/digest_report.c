@@ -1,5 +1,5 @@
 /* Encodes and decodes digest reports. */
-#include "plugin/provider/ddl/rules/digest_report.h"
+#include "plugin/records/digest_report.h"
 
 void ls_digest_report_begin(struct ls_writer *w, int64_t dismissed_upto, const char *node)
 {

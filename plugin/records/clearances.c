@@ -1,5 +1,5 @@
 /* See clearances.h. */
-#include "plugin/provider/ddl/rules/clearances.h"
+#include "plugin/records/clearances.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"

@@ -1,11 +1,11 @@
 /* The payload of an LS_ENTRY_VOTE: what a node says about the result of a write-set. */
-#ifndef LS_PROVIDER_DDL_RULES_ENTRY_H
-#define LS_PROVIDER_DDL_RULES_ENTRY_H
+#ifndef LS_RECORDS_ENTRY_H
+#define LS_RECORDS_ENTRY_H
 
-#include "plugin/provider/ddl/rules/clearances.h"
-#include "plugin/provider/ddl/rules/digest_report.h"
-#include "plugin/provider/ddl/rules/outcomes.h"
-#include "plugin/provider/order/ballot.h"
+#include "plugin/records/clearances.h"
+#include "plugin/records/digest_report.h"
+#include "plugin/records/outcome.h"
+#include "plugin/records/vote.h"
 
 /* The numbers are those of the payload's first byte. */
 enum ls_result_kind {

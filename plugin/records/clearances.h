@@ -8,8 +8,8 @@
  *   EXECUTE --long--> LONG --abandon--> ABANDONED
  *     |                 +----finish---> FINISHED
  *     +--finish, abandon-------------------^ */
-#ifndef LS_PROVIDER_DDL_RULES_CLEARANCES_H
-#define LS_PROVIDER_DDL_RULES_CLEARANCES_H
+#ifndef LS_RECORDS_CLEARANCES_H
+#define LS_RECORDS_CLEARANCES_H
 
 #include "gcomm/core/entry.h"
 

@@ -21,8 +21,8 @@
  *
  * Version 2 is that of a change that settles. Each member ends with a u8 enum ls_change_table, and
  * the end repeats the names and the statement. */
-#ifndef LS_PROVIDER_DDL_RULES_CHANGE_RULE_H
-#define LS_PROVIDER_DDL_RULES_CHANGE_RULE_H
+#ifndef LS_RECORDS_CHANGE_RULE_H
+#define LS_RECORDS_CHANGE_RULE_H
 
 #include "gcomm/core/config.h"
 #include "wsrep/base/cursor.h"

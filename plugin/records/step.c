@@ -1,7 +1,7 @@
 /* See step.h. */
-#include "plugin/provider/ddl/rules/step.h"
+#include "plugin/records/step.h"
 
-#include "plugin/provider/ddl/rules/old_formats.h"
+#include "plugin/records/old_formats.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/writeset/writeset.h"

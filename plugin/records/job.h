@@ -1,0 +1,10 @@
+/* How lockstepctl posts the status of a job to a node: it sets this provider option. */
+#ifndef LS_RECORDS_JOB_H
+#define LS_RECORDS_JOB_H
+
+/* Its value is NAME,VERSION,HEX: the version that this replaces (0: none; -1: any), and the JSON
+ * object in hexadecimal. Without an object, the status is removed. */
+#define LS_JOB_OPTION "job.status"
+#define LS_JOB_DATA_MAX 1700
+
+#endif
