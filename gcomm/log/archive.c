@@ -70,21 +70,3 @@ void ls_archive_failed(struct ls_log *log, size_t i, enum ls_rc rc, const char *
     log->archive.lost = i + 1;
     ls_mutex_unlock(&log->lock);
 }
-
-bool ls_archive_get(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out)
-{
-    struct ls_batch_want want = {.kind = peek ? LS_BATCH_HEADER : LS_BATCH_PAYLOAD, .index = index};
-
-    return index > ls_archive_base(log, log->archive.lost).index &&
-           (ls_prefetch_get(log, index, peek, out) ||
-            (ls_prefetch_read_now(log, &want) && ls_prefetch_get(log, index, peek, out)));
-}
-
-bool ls_archive_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
-{
-    struct ls_batch_want want = {.kind = LS_BATCH_SEQNO, .seqno = seqno};
-
-    return seqno >= ls_archive_base(log, log->archive.lost).seqno &&
-           (ls_prefetch_find_seqno(log, seqno, out) ||
-            (ls_prefetch_read_now(log, &want) && ls_prefetch_find_seqno(log, seqno, out)));
-}

@@ -36,9 +36,6 @@ void ls_archive_free(struct ls_archive *a);
 struct ls_log_pos ls_archive_base(const struct ls_log *log, size_t i);
 uint32_t ls_archive_begun(const struct ls_log *log, size_t i);
 
-/* Both read the file unless a batch has the entry (prefetch.h). */
-bool ls_archive_get(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out);
-bool ls_archive_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 /* Segment i cannot be used. Unless the cause is temporary, the log starts after it from now on. */
 void ls_archive_failed(struct ls_log *log, size_t i, enum ls_rc rc, const char *why);
 

@@ -2,6 +2,8 @@
 #include "gcomm/log/backlog.h"
 
 #include "gcomm/log/log_internal.h"
+#include "gcomm/log/roll.h"
+#include "gcomm/log/write.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -177,6 +179,14 @@ enum ls_rc ls_backlog_add_lent(struct ls_log *log, const struct ls_entry *e,
 
 /* ---- writing ---- */
 
+enum ls_rc ls_backlog_bypass(struct ls_log *log, const struct ls_entry *e,
+                             const struct ls_piece *pieces, size_t count, struct ls_error *err)
+{
+    return ls_log_active(log)->cipher != NULL && e->size >= LS_LOG_DIRECT_BYTES
+               ? ls_large_append(log, e, pieces, count, err)
+               : ls_log_write_entry(log, e, pieces, count, err);
+}
+
 static void drop_first(struct ls_backlog *b, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -211,7 +221,7 @@ static enum ls_rc advance(struct ls_log *log, struct ls_error *err)
         struct ls_piece piece = {.data = item->entry.payload, .len = item->entry.size};
 
         if (done > 0) {
-            rc = ls_log_append_checked(log, &item->entry, &piece, 1, &why);
+            rc = ls_backlog_bypass(log, &item->entry, &piece, 1, &why);
         }
         if (rc == LS_OK && item->context != NULL) {
             rc = ls_log_write_out(log, &why);

@@ -38,6 +38,9 @@ enum ls_rc ls_backlog_add_copy(struct ls_log *log, const struct ls_entry *e,
                                const struct ls_piece *pieces, size_t count, struct ls_error *err);
 enum ls_rc ls_backlog_add_lent(struct ls_log *log, const struct ls_entry *e,
                                const struct ls_log_loan *loan, struct ls_error *err);
+/* Writes such an entry now. The backlog has no earlier one that is still to be written. */
+enum ls_rc ls_backlog_bypass(struct ls_log *log, const struct ls_entry *e,
+                             const struct ls_piece *pieces, size_t count, struct ls_error *err);
 /* The flush of a log with a backlog: publishes what is written, and starts the next large write. */
 enum ls_rc ls_backlog_flush(struct ls_log *log, struct ls_error *err);
 bool ls_backlog_get(const struct ls_log *log, uint64_t index, struct ls_entry *out);

@@ -2,8 +2,8 @@
 #include "gcomm/log/batch.h"
 
 #include "gcomm/log/found.h"
+#include "gcomm/log/keyring.h"
 #include "gcomm/log/log_internal.h"
-#include "gcomm/log/rotate.h"
 #include "gcomm/log/seal.h"
 #include "wsrep/os/file.h"
 
@@ -63,7 +63,7 @@ static enum ls_rc open_archived(struct ls_log *log, struct walk *w)
     if (rc != LS_OK) {
         return rc;
     }
-    if (ls_rotate_unwrap(log, &h, w->path, NULL) != LS_OK || h.number != r->number ||
+    if (ls_keyring_unwrap(log, &h, w->path, NULL) != LS_OK || h.number != r->number ||
         h.base.index != r->base.index || !ls_hash128_equal(h.base.chain, r->base.chain)) {
         rc = ls_error_set(&r->error, LS_E_CORRUPT, "the header of %s is corrupt", w->path);
     } else if (h.key_id != 0 && (w->cipher = ls_cipher_create(h.data_key)) == NULL) {

@@ -2,6 +2,7 @@
 #include "gcomm/log/found.h"
 
 #include "gcomm/core/core.h"
+#include "gcomm/log/scan.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 

@@ -3,6 +3,7 @@
 
 #include "gcomm/log/log_internal.h"
 #include "gcomm/log/seal.h"
+#include "gcomm/log/write.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 

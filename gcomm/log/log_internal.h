@@ -80,18 +80,16 @@ static inline struct ls_segment *ls_log_active(const struct ls_log *log)
     return log->segments[log->segment_count - 1];
 }
 
-/* The first failure counts and stays (rule 19). Returns its code, and its text in err. */
+/* state.c. The first failure counts and stays (rule 19). Returns its code, and its text in err. */
 enum ls_rc ls_log_fail(struct ls_log *log, const struct ls_error *why, struct ls_error *err);
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err);
-
-/* log.c: the end of a segment. The context is for free(); NULL: there is none now. */
-bool ls_log_is_segment_due(const struct ls_log *log, uint64_t used);
-void *ls_log_ask_context(struct ls_log *log, size_t *size);
-enum ls_rc ls_log_roll(struct ls_log *log, const void *context, size_t size, struct ls_error *err);
 
 /* "dir/name" into a buffer on the heap, NULL when memory is short. */
 char *ls_log_path(const struct ls_log *log, const char *name);
 char *ls_log_segment_path(const struct ls_log *log, uint64_t number);
+uint64_t ls_log_table_bytes(const struct ls_log *log);
+/* Limits the messages about a corrupt entry, which is asked for again and again. */
+bool ls_log_may_report_corrupt(struct ls_log *log);
 
 /* space.c: making and removing of files */
 uint64_t ls_log_new_key(void); /* never 0 */
@@ -104,28 +102,12 @@ enum ls_rc ls_log_segment_copy(struct ls_log *log, struct ls_segment *s, uint64_
 enum ls_rc ls_log_table_push(struct ls_log *log, struct ls_segment *s, struct ls_error *err);
 enum ls_rc ls_log_spare_prepare(struct ls_log *log, struct ls_error *err);
 void ls_log_spare_drop(struct ls_log *log);
-uint64_t ls_log_table_bytes(const struct ls_log *log);
 uint64_t ls_log_default_segment_bytes(uint64_t max_bytes);
 /* Writes the end mark behind the last entry, with this durable mark in it. */
 enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error *err);
 
 /* read.c: frees log->plain. */
 void ls_log_forget_plain(struct ls_log *log);
-/* Limits the messages about a corrupt entry, which is asked for again and again. */
-bool ls_log_may_report_corrupt(struct ls_log *log);
-
-/* append.c: writes what is buffered, and publishes it. */
-enum ls_rc ls_log_write_out(struct ls_log *log, struct ls_error *err);
-/* Appends an entry that was checked, past the backlog. */
-enum ls_rc ls_log_append_checked(struct ls_log *log, const struct ls_entry *e,
-                                 const struct ls_piece *pieces, size_t count, struct ls_error *err);
-/* Its steps, for large.c. Each concerns the next entry of the active segment. */
-enum ls_rc ls_log_reserve_offset(struct ls_log *log, struct ls_error *err);
-enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *err);
-struct ls_entry_head ls_log_make_head(struct ls_log *log, const struct ls_entry *e);
-struct ls_piece ls_log_zeros_behind(const struct ls_segment *s, uint64_t bytes);
-void ls_log_publish(struct ls_log *log, uint64_t bytes);
-enum ls_rc ls_log_cannot_encrypt(const struct ls_entry *e, struct ls_error *err);
 
 /* recover.c: fills the table from the directory, or starts a new log in it. */
 enum ls_rc ls_log_recover(struct ls_log *log, const struct ls_log_options *opt, bool *damaged,

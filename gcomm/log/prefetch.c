@@ -35,7 +35,7 @@ void ls_prefetch_evicted(struct ls_log *log, const struct ls_log_pos *end)
     p->aging = p->aging.index < end->index ? *end : p->aging;
 }
 
-static const struct ls_log_pos *before_fresh(const struct ls_log *log, bool later)
+const struct ls_log_pos *ls_prefetch_before_fresh(const struct ls_log *log, bool later)
 {
     const struct ls_log_pos *pos = later ? &log->prefetch.aging : &log->prefetch.aged;
 
@@ -147,7 +147,7 @@ bool ls_prefetch_get(struct ls_log *log, uint64_t index, bool peek, struct ls_en
     struct ls_batch_want want = {.kind = peek ? LS_BATCH_HEADER : LS_BATCH_PAYLOAD, .index = index};
     size_t i;
     const struct ls_batch *b =
-        index <= before_fresh(log, false)->index ? find(log, &want, &i) : NULL;
+        index <= ls_prefetch_before_fresh(log, false)->index ? find(log, &want, &i) : NULL;
 
     if (b != NULL) {
         *out = b->entries[i];
@@ -165,28 +165,6 @@ bool ls_prefetch_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos
         *out = ls_batch_place(b, i).before;
     }
     return b != NULL;
-}
-
-bool ls_log_find_prepared(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
-{
-    *out = log->last.seqno <= seqno ? log->last : *before_fresh(log, false);
-    if (out->seqno > seqno) {
-        return ls_archive_base(log, log->archive.lost).seqno <= seqno &&
-               ls_prefetch_find_seqno(log, seqno, out);
-    }
-    for (uint64_t above = log->last.index; out->index + 1 < above;) {
-        struct ls_entry e;
-
-        if (!ls_log_peek(log, out->index + (above - out->index) / 2, &e)) {
-            return false;
-        }
-        if (e.seqno <= seqno) {
-            *out = ls_entry_pos(&e);
-        } else {
-            above = e.index;
-        }
-    }
-    return true;
 }
 
 static void give_back(void *ctx, const void *payload)
@@ -462,7 +440,7 @@ static bool request(struct ls_log *log, const struct ls_batch_want *want)
 
 bool ls_log_prepare(struct ls_log *log, const struct ls_need *need)
 {
-    const struct ls_log_pos *before = before_fresh(log, need->later);
+    const struct ls_log_pos *before = ls_prefetch_before_fresh(log, need->later);
     struct ls_batch_want want = {.kind = LS_BATCH_HEADER, .index = need->index};
 
     if (need->kind == LS_NEED_SEQNO) {

@@ -43,6 +43,8 @@ struct ls_prefetch {
 };
 
 void ls_prefetch_init(struct ls_log *log, const struct ls_log_options *opt);
+/* The position that the fresh entries follow; if `later`, after the next ls_log_age(). */
+const struct ls_log_pos *ls_prefetch_before_fresh(const struct ls_log *log, bool later);
 /* An entry from a batch, valid until ls_prefetch_trim(). False: no batch has it. */
 bool ls_prefetch_get(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out);
 bool ls_prefetch_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);

@@ -4,7 +4,6 @@
 #include "gcomm/log/seal.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
@@ -12,7 +11,6 @@
 #include <string.h>
 
 #define COPIED_MOST ((uint64_t)16 << 20) /* beyond this, copies are shed */
-#define REPORT_AGAIN_US 5000000
 
 /* The pin of an encrypted or a secured entry. It holds one reference to the segment. */
 struct entry_pin {
@@ -67,15 +65,6 @@ static struct ls_segment *hold_entry(struct ls_log *log, uint64_t index, struct 
     }
     ls_mutex_unlock(&log->lock);
     return s;
-}
-
-bool ls_log_may_report_corrupt(struct ls_log *log)
-{
-    int64_t logged_us = atomic_load(&log->corrupt_logged_us);
-    int64_t now_us = ls_clock_us();
-
-    return (logged_us == 0 || now_us - logged_us >= REPORT_AGAIN_US) &&
-           atomic_compare_exchange_strong(&log->corrupt_logged_us, &logged_us, now_us);
 }
 
 /* Parses what was checked when it was read or written; checked again since the page may have been
@@ -161,11 +150,21 @@ void ls_log_forget_plain(struct ls_log *log)
     }
 }
 
+/* Reads the file unless a batch has the entry. */
+static bool get_archived(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out)
+{
+    struct ls_batch_want want = {.kind = peek ? LS_BATCH_HEADER : LS_BATCH_PAYLOAD, .index = index};
+
+    return index > ls_archive_base(log, log->archive.lost).index &&
+           (ls_prefetch_get(log, index, peek, out) ||
+            (ls_prefetch_read_now(log, &want) && ls_prefetch_get(log, index, peek, out)));
+}
+
 /* The writer's view: published entries without a reference, those not yet written, the archive. */
 static bool get_unpinned(struct ls_log *log, uint64_t index, bool peek, struct ls_entry *out)
 {
     if (index <= log->segments[0]->base.index) {
-        return ls_archive_get(log, index, peek, out);
+        return get_archived(log, index, peek, out);
     }
     if (index > log->tail.index) {
         return ls_backlog_get(log, index, out);
@@ -458,7 +457,34 @@ bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out
 
 bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
 {
-    return seqno < log->segments[0]->base.seqno && ls_archive_find_seqno(log, seqno, out);
+    struct ls_batch_want want = {.kind = LS_BATCH_SEQNO, .seqno = seqno};
+
+    return seqno < log->segments[0]->base.seqno &&
+           seqno >= ls_archive_base(log, log->archive.lost).seqno &&
+           (ls_prefetch_find_seqno(log, seqno, out) ||
+            (ls_prefetch_read_now(log, &want) && ls_prefetch_find_seqno(log, seqno, out)));
+}
+
+bool ls_log_find_prepared(struct ls_log *log, int64_t seqno, struct ls_log_pos *out)
+{
+    *out = log->last.seqno <= seqno ? log->last : *ls_prefetch_before_fresh(log, false);
+    if (out->seqno > seqno) {
+        return ls_archive_base(log, log->archive.lost).seqno <= seqno &&
+               ls_prefetch_find_seqno(log, seqno, out);
+    }
+    for (uint64_t above = log->last.index; out->index + 1 < above;) {
+        struct ls_entry e;
+
+        if (!ls_log_peek(log, out->index + (above - out->index) / 2, &e)) {
+            return false;
+        }
+        if (e.seqno <= seqno) {
+            *out = ls_entry_pos(&e);
+        } else {
+            above = e.index;
+        }
+    }
+    return true;
 }
 
 /* Seqnos have no gaps, so no entry is read. The oldest ones would come from the disk, and the

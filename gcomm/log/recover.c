@@ -9,6 +9,7 @@
 #include "gcomm/log/log_internal.h"
 
 #include "gcomm/log/found.h"
+#include "gcomm/log/scan.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"

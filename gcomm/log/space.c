@@ -5,8 +5,8 @@
  * blocks are there (no full disk) and have been written before (an fdatasync need not journal their
  * first use). What it still holds has the key of an earlier number and is never taken for new. */
 #include "gcomm/log/identity.h"
+#include "gcomm/log/keyring.h"
 #include "gcomm/log/log_internal.h"
-#include "gcomm/log/rotate.h"
 #include "gcomm/log/seal.h"
 
 #include "wsrep/base/assert.h"
@@ -32,32 +32,6 @@ uint64_t ls_log_default_segment_bytes(uint64_t max_bytes)
     n = n < SEGMENT_MIN_BYTES ? SEGMENT_MIN_BYTES : n;
     n = n > SEGMENT_MAX_BYTES ? SEGMENT_MAX_BYTES : n;
     return n & ~(uint64_t)4095;
-}
-
-char *ls_log_path(const struct ls_log *log, const char *name)
-{
-    char *path;
-
-    return asprintf(&path, "%s/%s", log->dir, name) < 0 ? NULL : path;
-}
-
-char *ls_log_segment_path(const struct ls_log *log, uint64_t number)
-{
-    char *path;
-
-    return asprintf(&path, "%s/" LS_LOG_PREFIX "%08" PRIu64 "%s", log->dir, number, log->suffix) < 0
-               ? NULL
-               : path;
-}
-
-uint64_t ls_log_table_bytes(const struct ls_log *log)
-{
-    uint64_t sum = 0;
-
-    for (size_t i = 0; i < log->segment_count; i++) {
-        sum += log->segments[i]->allocated;
-    }
-    return sum;
 }
 
 enum ls_rc ls_log_table_push(struct ls_log *log, struct ls_segment *s, struct ls_error *err)
@@ -290,7 +264,7 @@ enum ls_rc ls_log_segment_create(struct ls_log *log, struct ls_segment_header *h
     h->generation = log->generation;
     h->log_key = log->key;
     h->begun_s = (uint32_t)(ls_clock_wall_ms() / 1000);
-    rc = ls_rotate_prepare(log, h, err);
+    rc = ls_keyring_prepare(log, h, err);
     if (h->key_id != 0 && log->segment_count > 0 && ls_log_active(log)->key_id == 0) {
         ls_log_spare_drop(log); /* it may hold rows in clear */
     }

@@ -6,6 +6,7 @@
  * the file, writes to it and opens it again. */
 #include "gcomm/log/format.h"
 #include "gcomm/log/log.h"
+#include "gcomm/log/scan.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"

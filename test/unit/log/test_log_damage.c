@@ -3,6 +3,7 @@
 #include "test/unit/log/fixture.h"
 
 #include "gcomm/log/format.h"
+#include "gcomm/log/scan.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
