@@ -17,7 +17,7 @@
 
 uint32_t ls_log_context_start(uint16_t format)
 {
-    return LS_SEGMENT_HEADER_BYTES + (format >= LS_LOG_FORMAT_KEYED ? LS_SEGMENT_KEY_BYTES : 0) +
+    return LS_SEGMENT_HEADER_BYTES + LS_SEGMENT_KEY_BYTES +
            (format == LS_LOG_FORMAT_ENCRYPTED ? WRAPPED_BYTES : 0);
 }
 
@@ -29,7 +29,7 @@ uint32_t ls_log_data_start(uint16_t format, uint32_t context_size)
 
 uint64_t ls_log_segment_key(uint64_t log_key, uint64_t number)
 {
-    return log_key == 0 ? 0 : ls_hash64_seeded(&number, sizeof(number), log_key);
+    return ls_hash64_seeded(&number, sizeof(number), log_key);
 }
 
 /* The checksum covers all but itself. `behind`: how many bytes after the fixed part it covers. */
@@ -66,9 +66,7 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
     ls_put_u32(&w, h->data_start);
     ls_put_u32(&w, h->begun_s);
     ls_put_u64(&w, h->durable);
-    if (key_bytes > 0) {
-        ls_put_u64(&w, h->log_key);
-    }
+    ls_put_u64(&w, h->log_key);
     if (encrypted) {
         ls_put_u32(&w, h->key_id);
         ls_put_bytes(&w, &h->wrapped, sizeof(h->wrapped));
@@ -80,17 +78,14 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
     ls_put_u64(&w, header_checksum(buf, key_bytes + h->context_size));
 }
 
-/* The key precedes the context, and counts as part of it in the header's size and checksum. A
- * release that knows no key therefore finds the header intact, and refuses it for its format. */
+/* The key precedes the context, and counts as part of it in the header's size and checksum. */
 static bool decode_key(struct ls_reader *r, struct ls_segment_header *out)
 {
-    if (out->format >= LS_LOG_FORMAT_KEYED) {
-        if (out->context_size < LS_SEGMENT_KEY_BYTES) {
-            return false;
-        }
-        out->context_size -= LS_SEGMENT_KEY_BYTES;
-        out->log_key = ls_get_u64(r);
+    if (out->context_size < LS_SEGMENT_KEY_BYTES) {
+        return false;
     }
+    out->context_size -= LS_SEGMENT_KEY_BYTES;
+    out->log_key = ls_get_u64(r);
     if (out->format == LS_LOG_FORMAT_ENCRYPTED) {
         out->key_id = ls_get_u32(r);
         ls_get_bytes(r, &out->wrapped, sizeof(out->wrapped));

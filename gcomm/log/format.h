@@ -11,8 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_LOG_FORMAT_LOWEST 1    /* oldest that we read */
-#define LS_LOG_FORMAT_KEYED 2     /* from here on the checksums of entries have a key */
+#define LS_LOG_FORMAT_LOWEST 2    /* oldest that we read */
 #define LS_LOG_FORMAT_CURRENT 2   /* what we write without a key */
 #define LS_LOG_FORMAT_ENCRYPTED 3 /* and with one, see seal.c */
 #define LS_LOG_FORMAT_NEWEST 3    /* that we read */
@@ -50,7 +49,7 @@ struct ls_segment_header {
     uint32_t context_size;
     uint32_t data_start; /* offset of the first entry */
     uint64_t durable;
-    uint64_t log_key; /* random, the same in all segments of a log; 0 before LS_LOG_FORMAT_KEYED */
+    uint64_t log_key; /* random, the same in all segments of a log */
     uint32_t begun_s; /* Unix time; 0: not stored */
     uint32_t key_id;  /* 0: not encrypted */
     struct ls_wrapped_key wrapped;
@@ -111,7 +110,7 @@ static inline uint64_t ls_log_stride(bool encrypted, uint32_t size)
 /* Offsets of the context and of the first entry. */
 uint32_t ls_log_context_start(uint16_t format);
 uint32_t ls_log_data_start(uint16_t format, uint32_t context_size);
-/* The seed of a segment's entry checksums; 0 (none) for a log key of 0. It differs for each segment
+/* The seed of a segment's entry checksums. It differs for each segment
  * number, so that the old content of a recycled file is never valid. */
 uint64_t ls_log_segment_key(uint64_t log_key, uint64_t number);
 

@@ -57,11 +57,6 @@
  * segment's key can be had from any other's header: one that has lost its own is still searched for
  * lost entries.
  *
- * FORMAT 1 has no log key (the context starts at 96) and no seed. Its segments are read; none is
- * begun any more, and one that is found active ends with the first flush. A version that knows
- * format 1 only refuses a log with segments of format 2, with a clear error: header and checksum
- * are where it looks for them.
- *
  * FORMAT 3 is written in place of format 2 while the log is encrypted; see seal.c.
  *
  * The durable mark is the highest index known to be synced when the bytes were written. If entries
@@ -115,11 +110,9 @@ enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err)
         rc = log->backlog.count > 0 ? ls_backlog_flush(log, err) : ls_log_write_out(log, err);
     }
     ls_log_forget_plain(log);
-    /* A segment begun by an older release is ended at once: its checksums have no key. */
     const struct ls_segment *s = ls_log_active(log);
     if (rc == LS_OK && s->count > 0 && log->backlog.count == 0 &&
-        (ls_log_is_segment_due(log, s->used) || s->format < LS_LOG_FORMAT_CURRENT ||
-         has_other_key(log, s))) {
+        (ls_log_is_segment_due(log, s->used) || has_other_key(log, s))) {
         rc = roll(log, err);
     }
     return rc;

@@ -88,16 +88,14 @@ static bool file_continues(const struct recovery *r, size_t i)
             f->header.generation >= r->generation);
 }
 
-/* Records the result of scanning file i, and searches past its end unless that has an end mark.
- * Without a key a client could have forged the bytes there, so a next segment that continues the
- * log takes precedence. */
+/* Records the result of scanning file i, and searches past its end unless that has an end mark. */
 static void note_scan(struct recovery *r, size_t i, struct ls_scan *scan)
 {
     const struct ls_found_file *f = &r->files[i];
 
     r->pos = scan->pos;
     r->generation = scan->generation;
-    if (!scan->marked && (scan->key != 0 || i + 1 == r->count || !file_continues(r, i + 1))) {
+    if (!scan->marked) {
         r->behind += ls_scan_behind(scan, scan->data, scan->size, scan->offset);
         r->generation = scan->generation;
     }

@@ -2,7 +2,7 @@
  *
  * The first byte says how: bit 0 makes the checksum of the header right, bit 1 those of the entries
  * and their chain as far as their sizes lead, with the key that the header has, so that what lies
- * behind the checksums is reached; both formats are made, as the header says; bit 2 opens a log on
+ * behind the checksums is reached; bit 2 opens a log on
  * the file, writes to it and opens it again. */
 #include "gcomm/log/format.h"
 #include "gcomm/log/log.h"
@@ -55,11 +55,8 @@ static void mend_header(uint8_t *data, size_t size)
     if (size < LS_SEGMENT_HEADER_BYTES + LS_SEGMENT_KEY_BYTES) {
         return;
     }
-    h.format = data[8] == LS_LOG_FORMAT_LOWEST ? LS_LOG_FORMAT_LOWEST : LS_LOG_FORMAT_CURRENT;
-    h.needs = h.format;
-    if (h.format >= LS_LOG_FORMAT_KEYED) {
-        memcpy(&h.log_key, data + LS_SEGMENT_HEADER_BYTES, sizeof(h.log_key));
-    }
+    h.format = h.needs = LS_LOG_FORMAT_CURRENT;
+    memcpy(&h.log_key, data + LS_SEGMENT_HEADER_BYTES, sizeof(h.log_key));
     context_at = ls_log_context_start(h.format);
     memcpy(&h.flags, data + 12, 4);
     memcpy(&h.base.index, data + 32, 8);

@@ -1,5 +1,5 @@
 /* What a client writes never counts as part of the log, wherever it comes to lie: the checksums of
- * entries have a key. And logs of format 1, which had none, go on. */
+ * entries have a key. */
 #include "test/unit/log/fixture.h"
 
 #include "gcomm/log/format.h"
@@ -231,218 +231,24 @@ static void test_lost_header(void **state)
     }
 }
 
-/* ---- format 1 ---- */
-
-#define OLD_BYTES (64u * 1024)
-#define OLD_CONTEXT "context of an old segment"
-
-/* A segment as the version before the key wrote it: `count` entries behind *pos. The rest holds
- * what forge() makes. */
-static uint8_t *old_segment(uint64_t number, struct ls_log_pos *pos, unsigned count)
+/* Format 1 had no key. Its log is refused for its version, and not taken for a corrupt one. */
+static void test_format_without_key_is_refused(void **state)
 {
-    struct ls_segment_header h = {.format = 1,
-                                  .needs = 1,
-                                  .flags = number == 1 ? LS_SEGMENT_RESET : 0,
-                                  .number = number,
-                                  .base = *pos,
-                                  .generation = 1,
-                                  .context_size = sizeof(OLD_CONTEXT)};
-    uint8_t *data = malloc(OLD_BYTES);
-    size_t at;
+    struct ls_segment_header h = {.format = 1, .needs = 1, .number = 1};
+    uint8_t data[4096] = {0};
 
-    assert_non_null(data);
-    h.data_start = ls_log_data_start(1, h.context_size);
-    assert_int_equal(h.data_start, 128);
-    ls_segment_header_encode(&h, OLD_CONTEXT, data);
-    assert_string_equal((const char *)data + 96, OLD_CONTEXT);
-    at = h.data_start;
-    for (unsigned i = 0; i < count; i++) {
-        struct ls_entry e = fixture_entry(pos, 100 + i, 0);
-        struct ls_entry_header eh;
-
-        ls_entry_header_encode(&e, 1, 0, 0, &eh);
-        memset(data + at, 0, ls_log_entry_stride(e.size));
-        memcpy(data + at, &eh, sizeof(eh));
-        fixture_payload(e.index, 0, data + at + sizeof(eh), e.size);
-        at += ls_log_entry_stride(e.size);
-        *pos = ls_entry_pos(&e);
-    }
-    for (; at + FORGED_BYTES <= OLD_BYTES; at += FORGED_BYTES) {
-        forge(data + at);
-    }
-    memset(data + at, 0, OLD_BYTES - at);
-    return data;
-}
-
-/* Entries 1 to 30 in two old segments; behind the first one's stand forged headers, behind the
- * second one's zeros. */
-static void write_old_log(struct fixture *f)
-{
-    struct ls_log_pos pos = {0};
-    uint8_t *data = old_segment(1, &pos, 20);
-    size_t end = 128;
-
-    fixture_write_file(f, FIRST, data, OLD_BYTES);
-    free(data);
-    data = old_segment(2, &pos, 10);
-    for (unsigned i = 0; i < 10; i++) {
-        end += ls_log_entry_stride(100 + i);
-    }
-    memset(data + end, 0, OLD_BYTES - end);
-    fixture_write_file(f, "lockstep-00000002.sst", data, OLD_BYTES);
-    free(data);
-}
-
-static uint16_t format_of(struct fixture *f, const char *name)
-{
-    struct ls_segment_header h;
-    size_t size;
-    uint8_t *image = fixture_read_file(f, name, &size);
-
-    assert_int_equal(ls_segment_header_decode(image, size, &h, NULL), LS_OK);
-    free(image);
-    return h.format;
-}
-
-static void check_old_context(struct fixture *f)
-{
-    size_t size;
-    const char *context = ls_log_context(f->log, &size);
-
-    assert_int_equal(size, sizeof(OLD_CONTEXT));
-    assert_string_equal(context, OLD_CONTEXT);
-}
-
-static void test_old_format_goes_on(void **state)
-{
-    struct fixture *f = *state;
-
-    write_old_log(f);
-    for (int round = 0; round < 2; round++) {
-        fixture_open(f);
-        assert_false(f->damaged);
-        fixture_check_all(f, 30, 0);
-        check_old_context(f);
-        fixture_close(f);
-    }
-    fixture_open(f);
-    fixture_append(f, 3, 50, 0);
-    fixture_flush(f);
-    fixture_append(f, 3, 50, 0);
-    fixture_flush(f);
-    fixture_check_all(f, 36, 0);
-    assert_int_equal(format_of(f, "lockstep-00000002.sst"), 1);
-    assert_int_equal(format_of(f, "lockstep-00000003.sst"), LS_LOG_FORMAT_CURRENT);
-    fixture_close(f);
-    for (int round = 0; round < 2; round++) {
-        f->rebooted = round == 1;
-        fixture_open(f);
-        assert_false(f->damaged);
-        fixture_check_all(f, 36, 0);
-        check_old_context(f);
-        fixture_close(f);
-    }
-}
-
-/* The first batch goes into the old segment, and it is the last one there, also when the core
- * cannot say its context at once. */
-static void test_old_format_ends(void **state)
-{
-    struct fixture *f = *state;
-
-    write_old_log(f);
-    fixture_open(f);
-    f->no_context = true;
-    fixture_append(f, 2, 50, 0);
-    fixture_flush(f);
-    assert_int_equal(fixture_count_files(f, "lockstep-0"), 2);
-    f->no_context = false;
-    fixture_flush(f);
-    assert_int_equal(fixture_count_files(f, "lockstep-0"), 3);
-    fixture_close(f);
-    fixture_open(f);
-    fixture_check_all(f, 32, 0);
-}
-
-/* A cut in an old segment that somebody reads makes a copy, which is an old one, too. */
-static void test_old_format_is_cut(void **state)
-{
-    struct fixture *f = *state;
-    struct ls_log_pin *pin;
-    struct ls_entry e;
-
-    write_old_log(f);
-    fixture_open(f);
-    assert_true(ls_log_get(f->log, 27, &e, &pin));
-    assert_int_equal(ls_log_truncate(f->log, 26, NULL), LS_OK);
-    f->tail = ls_log_last(f->log);
-    fixture_check_entry(&e, 0);
-    ls_log_unpin(pin);
-    fixture_check_all(f, 25, 0);
-    fixture_append(f, 5, 50, 0);
-    fixture_flush(f);
-    fixture_check_reopened(f, 30, 0);
-    fixture_close(f);
-    fixture_wipe(f);
-    write_old_log(f);
-    fixture_open(f);
-    assert_int_equal(ls_log_truncate(f->log, 11, NULL), LS_OK);
-    fixture_check_reopened(f, 10, 0);
-}
-
-/* Real damage in old segments is found as before. */
-static void test_old_format_damage(void **state)
-{
-    struct fixture *f = *state;
-    uint8_t *image;
-    size_t size;
-
-    write_old_log(f);
-    image = fixture_read_file(f, "lockstep-00000002.sst", &size);
-    image[128 + ls_log_entry_stride(100) + 20] ^= 1;
-    fixture_write_file(f, "lockstep-00000002.sst", image, size);
-    free(image);
-    fixture_open(f);
-    assert_true(f->damaged);
-    fixture_check_all(f, 21, 0);
-}
-
-/* What a reader of format 1 looks at before it believes the version: there it finds a whole header,
- * so that it refuses the log for its format and does not take it for a damaged one. */
-static void test_older_reader_refuses(void **state)
-{
-    struct fixture *f = *state;
-    uint64_t checksum;
-    uint32_t behind;
-    uint16_t needs;
-    uint8_t *image;
-    size_t size;
-
-    f->segment_bytes = 4096;
-    fixture_open(f);
-    fixture_append(f, 5, 700, 0);
-    fixture_flush(f);
-    fixture_close(f);
-    image = fixture_read_file(f, "lockstep-00000002.sst", &size);
-    memcpy(&needs, image + 10, sizeof(needs));
-    memcpy(&checksum, image + 16, sizeof(checksum));
-    memcpy(&behind, image + 76, sizeof(behind));
-    assert_memory_equal(image, LS_LOG_MAGIC, 8);
-    assert_true(needs > 1 && behind > LS_SEGMENT_KEY_BYTES && behind <= 1024 * 1024);
-    assert_int_equal(checksum, ls_hash64_pieces((struct ls_piece[]){{.data = image, .len = 16},
-                                                                    {.data = image + 24,
-                                                                     .len = 96 - 24 + behind}},
-                                                2));
-    free(image);
+    (void)state;
+    h.data_start = ls_log_data_start(h.format, 0);
+    ls_segment_header_encode(&h, "", data);
+    assert_int_equal(ls_segment_header_decode(data, sizeof(data), &h, NULL), LS_E_VERSION);
 }
 
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
     const struct CMUnitTest tests[] = {
-        T(test_forged_behind_the_end), T(test_forged_in_torn_batch), T(test_earlier_life),
-        T(test_lost_header),           T(test_old_format_goes_on),   T(test_old_format_ends),
-        T(test_old_format_is_cut),     T(test_old_format_damage),    T(test_older_reader_refuses),
+        T(test_forged_behind_the_end), T(test_forged_in_torn_batch),          T(test_earlier_life),
+        T(test_lost_header),           T(test_format_without_key_is_refused),
     };
     return cmocka_run_group_tests_name("log_key", tests, NULL, NULL);
 }
