@@ -1,6 +1,7 @@
 /* Encodes and decodes the payloads of control entries, and edits and weighs configurations. */
 #include "gcomm/core/config.h"
 
+#include "gcomm/core/trust.h"
 #include "wsrep/base/assert.h"
 
 #include <string.h>
@@ -22,6 +23,7 @@
 #define PLACE_REPLICA 1
 #define PLACE_STAYS 2
 #define HAS_PRIMARY_SITE 0x20 /* since format 5: it follows the missing nodes */
+#define HAS_TRUST 0x04        /* since format 5: it comes last */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -245,6 +247,7 @@ static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
 
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
+    bool has_trust = c->format >= LS_FORMAT_TRUST && !ls_trust_is_empty(&c->trust);
     bool has_site = c->format >= LS_FORMAT_REPLICAS && c->primary_site[0] != '\0';
 
     ls_put_u8(w, CONFIG_VERSION);
@@ -255,7 +258,7 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_u8(w, c->is_view);
     ls_put_u8(
         w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
-                     (c->view_seqno != 0 ? HAS_LINK : 0) |
+                     (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
                      (c->missing_count > 0 ? HAS_MISSING : 0) | (has_site ? HAS_PRIMARY_SITE : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
@@ -272,6 +275,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (has_site) {
         ls_put_str(w, c->primary_site);
+    }
+    if (has_trust) {
+        ls_trust_encode(&c->trust, w);
     }
     return !w->failed;
 }
@@ -311,8 +317,8 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         return newer(out->format, LS_RECORD_FORMAT, err);
     }
     if (r.failed ||
-        (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_LINK | HAS_MISSING | HAS_PRIMARY_SITE)) !=
-            0 ||
+        (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_TRUST | HAS_LINK | HAS_MISSING |
+                   HAS_PRIMARY_SITE)) != 0 ||
         out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
         out->view > LS_COUNT_MAX) {
         out->count = 0;
@@ -337,6 +343,10 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     }
     if ((flags & HAS_PRIMARY_SITE) != 0 && !get_primary_site(&r, out)) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record: the primary site is corrupt");
+    }
+    if ((flags & HAS_TRUST) != 0 &&
+        (out->format < LS_FORMAT_TRUST || !ls_trust_decode(&r, &out->trust))) {
+        return ls_error_set(err, LS_E_CORRUPT, "configuration record: the keys are corrupt");
     }
     if (ls_reader_left(&r) != 0) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record has trailing bytes");

@@ -7,6 +7,7 @@
 
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/error.h"
+#include "wsrep/base/key_id.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdbool.h>
@@ -20,8 +21,10 @@
 #define LS_FORMAT_INCONSISTENT 5 /* the first with LS_ABSENCE_INCONSISTENT */
 #define LS_FORMAT_EXPECTED 4     /* the first with ls_member.expected and ls_config.missing */
 #define LS_FORMAT_REPLICAS 5     /* the first with replicas and sites (rule 48) */
+#define LS_FORMAT_TRUST 5        /* the first with ls_config.trust */
 
 #define LS_MAX_MEMBERS 32
+#define LS_MAX_REMOVED 128
 #define LS_NAME_SIZE 65      /* node name and NUL: Linux has no longer host names */
 #define LS_NAME_CUT_MIN 61   /* a longer one was cut to this or more, between two characters */
 #define LS_INCOMING_SIZE 256 /* client address and NUL */
@@ -120,6 +123,18 @@ struct ls_missing {
     char site[LS_SITE_SIZE];
 };
 
+struct ls_node_key {
+    struct ls_uuid id;
+    struct ls_key_id key;
+};
+
+/* Rule 52; see trust.h. */
+struct ls_trust {
+    uint32_t count, removed_count;
+    struct ls_node_key nodes[LS_MAX_MEMBERS];   /* of members and missing nodes that use TLS */
+    struct ls_node_key removed[LS_MAX_REMOVED]; /* the oldest first; either half may be zero */
+};
+
 /* The members of the cluster, from the log entry that holds this configuration on. */
 struct ls_config {
     struct ls_uuid group; /* the cluster state UUID */
@@ -139,6 +154,7 @@ struct ls_config {
     struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
     uint32_t missing_count;                    /* with count, at most LS_MAX_MEMBERS */
     struct ls_missing missing[LS_MAX_MEMBERS]; /* the oldest first */
+    struct ls_trust trust;
 };
 
 struct ls_member_state {
@@ -153,7 +169,7 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (128 + LS_SITE_SIZE +                                                                          \
+    (128 + sizeof(struct ls_trust) + LS_SITE_SIZE +                                                \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */

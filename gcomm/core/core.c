@@ -11,6 +11,7 @@
 #include "gcomm/core/follower.h"
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/keys.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/members.h"
@@ -225,7 +226,9 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_epoch_on_message(c, p, m);
         break;
     case LS_MSG_CHANGE:
-        core_member_requests_on_message(c, p, m);
+        if (!core_keys_on_message(c, p, m)) {
+            core_member_requests_on_message(c, p, m);
+        }
         break;
     case LS_MSG_SPARE:
         core_leader_on_spare(c, p, m);
@@ -279,6 +282,7 @@ static void on_tick(struct ls_core *c)
     if (c->role != LS_ROLE_LEFT) {
         core_members_tick(c);
         core_member_requests_tick(c);
+        core_keys_tick(c);
         core_epoch_force_tick(c);
         core_epoch_split_brain_tick(c);
         core_ddl_recovery_tick(c);
@@ -392,6 +396,12 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_EVICT:
         core_member_requests_evict(c, &event->u.id);
+        break;
+    case LS_EV_KEY:
+        core_keys_set_own(c, &event->u.node.key);
+        return;
+    case LS_EV_REMOVE:
+        core_keys_request_removal(c, &event->u.node);
         break;
     case LS_EV_FORGET:
         core_missing_request_forget(c, &event->u.id);

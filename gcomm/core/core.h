@@ -169,6 +169,8 @@ enum ls_event_type {
     LS_EV_LOG_WRITTEN,
     LS_EV_FORGET,   /* stop expecting this missing node (rule 40) */
     LS_EV_LOG_READ, /* a read that prepare() began has ended (rule 43) */
+    LS_EV_KEY,      /* node.key is this node's from now on (rule 52) */
+    LS_EV_REMOVE,   /* see ls_trust_remove() */
 };
 
 struct ls_event {
@@ -225,10 +227,11 @@ struct ls_event {
         int64_t seqno;  /* APPLIED */
         uint64_t token; /* READ */
         struct ls_core_params params;
-        uint8_t weight;    /* WEIGHT */
-        uint16_t format;   /* RAISE_FORMAT */
-        bool inconsistent; /* LEAVE: that is why */
-        struct ls_uuid id; /* EVICT, FORGET, RETRANSMITTED */
+        struct ls_node_key node; /* KEY, REMOVE */
+        uint8_t weight;          /* WEIGHT */
+        uint16_t format;         /* RAISE_FORMAT */
+        bool inconsistent;       /* LEAVE: that is why */
+        struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED */
     } u;
 };
 

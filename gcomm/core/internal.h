@@ -175,6 +175,9 @@ struct peer {
     bool wants_weight;   /* another quorum weight */
     uint8_t weight;
 
+    bool key_known; /* it has named its key on this connection (rule 52) */
+    struct ls_key_id key;
+
     /* from its last EPOCH message (rule 17) */
     bool epoch_known;
     bool primary;    /* it is in a primary component */
@@ -582,6 +585,12 @@ struct ls_core {
     int64_t raise_until_us;
     struct ls_uuid forget; /* leader: the missing node to forget, until forget_until_us */
     int64_t forget_until_us;
+    struct {
+        struct ls_key_id own; /* zero without TLS */
+        int64_t sent_us;
+        struct ls_node_key removal; /* leader: asked for, until removal_until_us */
+        int64_t removal_until_us;
+    } keys;
     struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not admitted again */
     bool evicted_gone[LS_CORE_MAX_EVICTED]; /* and seen outside the committed configuration since */
     uint32_t evicted_count;

@@ -13,6 +13,7 @@
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/trust.h"
 
 #include <string.h>
 
@@ -23,7 +24,7 @@ bool core_member_requests_is_evicted(const struct ls_core *c, const struct ls_uu
             return true;
         }
     }
-    return false;
+    return ls_trust_is_removed(&c->latest, id);
 }
 
 static void forget_eviction(struct ls_core *c, uint32_t at)

@@ -13,6 +13,7 @@
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/keys.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
 #include "gcomm/core/lineage.h"
@@ -25,6 +26,7 @@
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/trust.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -421,10 +423,15 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
             "the node UUID in the join request differs from that of the connection");
         return;
     }
+    if (ls_trust_is_removed(&c->latest, &p->id)) {
+        core_members_refuse(c, p, LS_REFUSE_EVICTED, ls_trust_refusal(LS_TRUST_REMOVED));
+        return;
+    }
     if (core_member_requests_is_evicted(c, &p->id)) {
         core_members_refuse(c, p, LS_REFUSE_EVICTED,
                             "this node was evicted (evs.evict). To admit it again, set evs.evict "
-                            "to an empty value on a member and restart this node");
+                            "to an empty value on a member and restart this node. After "
+                            "'lockstepctl remove', it needs a new invitation");
         return;
     }
     /* Withdraw here and not at the admission. The request may be outdated, and then the origin
@@ -702,6 +709,7 @@ void core_members_send_join(struct ls_core *c)
             log_data_protected(c, p);
             continue;
         }
+        core_keys_offer(c, p);
         m = core_send(c, &p->id, LS_MSG_JOIN);
         m->u.join.me = ls_member_at_format(&c->me, p->format);
         m->u.join.pos = pos;

@@ -83,11 +83,18 @@ enum ls_reach_flag {
 };
 
 enum ls_change_kind {
-    LS_CHANGE_WEIGHT = 1, /* `value` is the weight of `id` from now on */
-    LS_CHANGE_EVICT = 2,  /* evict `id`; zero: lift all evictions */
-    LS_CHANGE_FORMAT = 3, /* raise the cluster to the format `value`; since version 3 */
-    LS_CHANGE_FORGET = 4, /* stop expecting the missing node `id`; at cluster format 4 */
+    LS_CHANGE_WEIGHT = 1,  /* `value` is the weight of `id` from now on */
+    LS_CHANGE_EVICT = 2,   /* evict `id`; zero: lift all evictions */
+    LS_CHANGE_FORMAT = 3,  /* raise the cluster to the format `value`; since version 3 */
+    LS_CHANGE_FORGET = 4,  /* stop expecting the missing node `id`; at cluster format 4 */
+    LS_CHANGE_KEY = 12,    /* `key` is the sender's from now on; since version 5 */
+    LS_CHANGE_REMOVE = 13, /* remove `id` for good, and revoke `key`; at cluster format 5 */
 };
+
+static inline bool ls_change_has_key(uint8_t kind)
+{
+    return kind == LS_CHANGE_KEY || kind == LS_CHANGE_REMOVE;
+}
 
 enum ls_append_flag {
     LS_APPEND_META_ONLY = 1, /* the only entry is large, and the receiver holds its payload */
@@ -189,6 +196,7 @@ struct ls_msg {
             uint8_t kind; /* enum ls_change_kind */
             struct ls_uuid id;
             uint32_t value;
+            struct ls_key_id key; /* only if ls_change_has_key() */
         } change;
         struct {
             uint64_t index; /* every voter with data holds it, on disk where log.sync says so */

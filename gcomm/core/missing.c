@@ -3,6 +3,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/expected.h"
+#include "gcomm/core/keys.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/reconfigure.h"
@@ -67,6 +68,11 @@ static enum ls_absence why_gone(void *ctx, const struct ls_member *m, const stru
     return met ? LS_ABSENCE_FAILED : LS_ABSENCE_OUTAGE;
 }
 
+static bool is_to_forget(const struct ls_core *c)
+{
+    return c->now_us <= c->forget_until_us && ls_expected_find(&c->latest, &c->forget) != NULL;
+}
+
 void core_missing_record(struct ls_core *c, struct ls_config *next)
 {
     struct evidence e = {.core = c};
@@ -82,15 +88,16 @@ void core_missing_record(struct ls_core *c, struct ls_config *next)
             p->newcomer_us = c->now_us;
         }
     }
-    if (core_missing_has_request(c)) {
+    if (is_to_forget(c)) {
         ls_expected_forget(next, &c->forget);
         c->forget = ls_uuid_zero;
     }
+    core_keys_record(c, next);
 }
 
 bool core_missing_has_request(const struct ls_core *c)
 {
-    return c->now_us <= c->forget_until_us && ls_expected_find(&c->latest, &c->forget) != NULL;
+    return is_to_forget(c) || core_keys_have_news(c);
 }
 
 void core_missing_request_forget(struct ls_core *c, const struct ls_uuid *id)

@@ -87,6 +87,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     p->join.rebased_us = 0;
     p->epoch_known = false;
     p->fetch.term = 0;
+    p->key_known = false;
     core_epoch_send(c, id);
     core_reach_peer_up(c, p);
     p->progress.probed_us = 0;

@@ -77,6 +77,13 @@ enum ls_rc ls_engine_forget(struct ls_engine *e, const struct ls_uuid *id, struc
     return put(e, &(struct admin_request){.event = LS_EV_FORGET, .id = *id}, err);
 }
 
+enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
+                            struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_REMOVE, .id = node->id, .key = node->key},
+               err);
+}
+
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err)
 {
@@ -103,6 +110,8 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
     }
     if (w->event == LS_EV_WEIGHT) {
         ev.u.weight = w->weight;
+    } else if (w->event == LS_EV_REMOVE) {
+        ev.u.node = (struct ls_node_key){w->id, w->key};
     } else if (w->event == LS_EV_RAISE_FORMAT) {
         ev.u.format = w->format;
     } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {

@@ -33,6 +33,7 @@
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/sync.h"
+#include "gcomm/engine/trust.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/engine/written.h"
 #include "wsrep/base/text.h"
@@ -140,6 +141,7 @@ void engine_config_changed(struct ls_engine *e)
         return;
     }
     engine_joining_set_members(e, c);
+    engine_trust_config_changed(e);
     engine_reports_changed(e);
     uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
     bool lowered = raised_to < e->identity.raised_to;
@@ -357,6 +359,7 @@ static void tick(void *ctx)
     }
     pace_ticks(e);
     engine_corruption_tick(e);
+    engine_trust_tick(e);
     engine_peers_report_resent(e);
     engine_step(e, &ev);
     e->turn_dirty = true;
@@ -636,6 +639,7 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     }
     engine_forming_start(e, peers, count);
     engine_joining_start(e);
+    engine_trust_tick(e);
     engine_config_changed(e); /* the members that the log knows are dialled, too */
     if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
         !ls_thread_start(&e->thread, "ls-engine", loop_thread, e)) {

@@ -363,6 +363,9 @@ enum ls_rc ls_engine_raise_format(struct ls_engine *e, uint16_t format, struct l
 enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err);
 /* Asks once that the cluster stop expecting a missing node. */
 enum ls_rc ls_engine_forget(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err);
+/* The same for ls_trust_remove(). */
+enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
+                            struct ls_error *err);
 /* One more address to contact ("host:port"), or one less. LS_E_INVAL: it is too long; one that is
  * no address is logged and left out. */
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,

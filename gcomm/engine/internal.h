@@ -169,12 +169,20 @@ enum admin_kind {
     ADMIN_REMOVE_PEER, /* addr */
 };
 
+struct engine_trust {
+    uint64_t loads; /* of the TLS files, as last seen */
+    struct ls_key_lines file;
+    int64_t revoke_us;  /* when the file's next revocation may be passed on */
+    int64_t refused_us; /* since when this node is refused as removed; 0: it is not */
+};
+
 struct admin_request {
     enum admin_kind kind;
     uint8_t event; /* enum ls_event_type */
     uint8_t weight;
     uint16_t format;
     struct ls_uuid id;
+    struct ls_key_id key;
     char addr[LS_ADDR_SIZE];
 };
 
@@ -371,11 +379,12 @@ struct ls_engine {
     ls_thread thread;
     bool started;
     bool need_state;
-    bool sync_on;          /* log.sync=majority */
-    bool welcomed;         /* a CONNECTED is in the stream */
-    bool turn_dirty;       /* the core had an event since the last FLUSH */
-    bool log_writing;      /* a large entry was appended, and the core waits for LOG_WRITTEN */
-    bool log_dirty;        /* appended and not flushed */
+    bool sync_on;     /* log.sync=majority */
+    bool welcomed;    /* a CONNECTED is in the stream */
+    bool turn_dirty;  /* the core had an event since the last FLUSH */
+    bool log_writing; /* a large entry was appended, and the core waits for LOG_WRITTEN */
+    bool log_dirty;   /* appended and not flushed */
+    struct engine_trust trust;
     bool config_dirty;     /* engine_config_changed() is due */
     bool message_verdicts; /* the APPEND being stepped carries certification results */
     bool left;

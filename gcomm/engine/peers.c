@@ -13,6 +13,7 @@
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/reports.h"
 #include "gcomm/engine/submit.h"
+#include "gcomm/engine/trust.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -233,6 +234,8 @@ const struct ls_net_callbacks engine_peers_callbacks = {
     .chunk = on_chunk,
     .signal = on_signal,
     .report = on_report,
+    .judge = engine_trust_judge,
+    .refused = engine_trust_refused,
 };
 
 /* ---- waiting for the primary component (rule 18) ---- */

@@ -2,6 +2,7 @@
  * (gcomm/core/start.h), and carries out its plan. */
 #include "gcomm/engine/recovery.h"
 
+#include "gcomm/core/trust.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
@@ -128,6 +129,19 @@ static void close_log(struct ls_engine *e)
     }
 }
 
+/* For a node that has lost its member UUID to a fault, and is neither a copy nor asked to start
+ * afresh: a removal still applies to it (rule 52). */
+static struct ls_uuid next_member_id(const struct ls_engine *e)
+{
+    const struct ls_start_home *before = &e->identity.home, *now = &e->evidence.home;
+    struct ls_uuid id = new_member_id();
+
+    if (before->name == 0 || (before->name == now->name && before->address == now->address)) {
+        ls_trust_inherit(&id, &e->identity.id);
+    }
+    return id;
+}
+
 /* Log and identity go together. After a fault the node still knows its database's epoch. */
 static enum ls_rc drop_log(struct ls_engine *e, struct ls_error *err)
 {
@@ -150,7 +164,7 @@ static enum ls_rc drop_log(struct ls_engine *e, struct ls_error *err)
         rc = open_log(e, false, &damaged, err);
     }
     if (rc == LS_OK) {
-        e->identity = (struct ls_identity){.id = new_member_id(),
+        e->identity = (struct ls_identity){.id = fault ? next_member_id(e) : new_member_id(),
                                            .epoch_id = fault ? e->identity.epoch_id : ls_uuid_zero};
     }
     return rc;

@@ -594,6 +594,11 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     if (!check_hello(c, &h)) {
         return;
     }
+    const char *out_for_good = ls_judge_hello(c, &h);
+    if (out_for_good != NULL) {
+        refuse(c, LS_REFUSED_REMOVED, out_for_good);
+        return;
+    }
     p = ls_peer_get(c->net, &h.id);
     if (p == NULL ||
         (c->dialled && (c->purpose != h.purpose || (c->peer != NULL && c->peer != p)))) {
@@ -675,13 +680,16 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
     }
     if (code == LS_REFUSED_SELF && c->endpoint != NULL) {
         c->endpoint->self = true;
-    } else if (code == LS_REFUSED_OTHER) {
+    } else if (code == LS_REFUSED_OTHER || code == LS_REFUSED_REMOVED) {
         ls_net_warn(c->net, c->dialled ? c->addr : ls_conn_warn_key(c),
                     "the node at %s refuses this node: %s", c->addr, text);
         if (c->endpoint != NULL) {
             c->endpoint->pause_us = LS_NET_PAUSE_REFUSED_US;
         }
         c->dropped = true; /* an early retry would be refused too */
+    }
+    if (code == LS_REFUSED_REMOVED) {
+        ls_judge_refused(c, text);
     }
     c->refused_for_now = code == LS_REFUSED_CONNECTED || code == LS_REFUSED_BUSY;
     c->quiet = true;

@@ -93,6 +93,11 @@ struct ls_net_callbacks {
                   size_t len);
     void (*signal)(void *ctx, const struct ls_uuid *peer, enum ls_signal signal, uint64_t value);
     void (*report)(void *ctx, const struct ls_uuid *peer, const struct ls_report *report);
+    /* Why a peer with these keys (ls_tcp_peer_keys()) is refused, or NULL. May be NULL. */
+    const char *(*judge)(void *ctx, const struct ls_uuid *peer, const struct ls_key_id *chain,
+                         size_t count);
+    /* A listed or member address has refused this node with such a reason. May be NULL. */
+    void (*refused)(void *ctx, const char *addr, const char *text);
     void *ctx;
 };
 
@@ -205,6 +210,9 @@ void ls_net_guard(struct ls_net *net, bool on);
 /* Whether the peer was found allowed in this round (always true without allow()). If not, a check
  * is started, and a later call returns its result. False while the list is not in force. */
 bool ls_net_is_vetted(struct ls_net *net, const struct ls_uuid *peer);
+/* Closes the connections of non-members that judge() now refuses. A member may have changed its key
+ * since it connected. */
+void ls_net_judge_again(struct ls_net *net);
 /* Node isolation: closes all connections and refuses new ones until it is turned off. */
 void ls_net_isolate(struct ls_net *net, bool on);
 

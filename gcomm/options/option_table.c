@@ -163,6 +163,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 5)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cluster.remove", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.unsafe", LS_OPT_ENUM, DYN | QUIET, "refuse", ONE_OF("refuse|report")},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},

@@ -46,6 +46,7 @@ enum ls_refused_code {
     LS_REFUSED_SELF = 2,      /* the node has dialled itself */
     LS_REFUSED_CONNECTED = 3, /* a live connection exists already; not a fault */
     LS_REFUSED_BUSY = 4,      /* not now: try again */
+    LS_REFUSED_REMOVED = 5,   /* the node or its key is out for good (rule 52) */
 };
 
 /* Whole frames into out (the sizes below suffice); the bytes written, 0 when a field is too long.

@@ -127,6 +127,9 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     if (strcmp(name, "cluster.forget") == 0) {
         return ls_forget_node(p, e, value, err);
     }
+    if (strcmp(name, "cluster.remove") == 0) {
+        return ls_remove_node(p, e, value, err);
+    }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);
     }

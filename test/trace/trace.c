@@ -274,6 +274,9 @@ static bool command(struct stage *s, const char *line)
             ev.u.id = stage_id_of(b);
         }
         stage_turn(s, a, &ev);
+    } else if (sscanf(line, "remove n%d n%d", &a, &b) == 2) {
+        struct ls_event ev = {.type = LS_EV_REMOVE, .u.node.id = stage_id_of(b)};
+        stage_turn(s, a, &ev);
     } else if (sscanf(line, "claim n%d n%d %" SCNd64, &a, &b, &n) == 3) {
         struct ls_msg ack = {.type = LS_MSG_ACK, .term = (uint64_t)n};
         struct ls_event ev = {.type = LS_EV_MESSAGE, .u.message.msg = &ack};

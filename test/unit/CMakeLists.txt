@@ -63,6 +63,7 @@ ls_test(test_tunnel SOURCES sst/test_tunnel.c LINK ls_transport PkgConfig::CMOCK
 ls_test(test_file SOURCES os/test_file.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_unsynced SOURCES os/test_unsynced.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_expected SOURCES core/test_expected.c LINK ls_core PkgConfig::CMOCKA)
+ls_test(test_trust SOURCES core/test_trust.c LINK ls_core PkgConfig::CMOCKA)
 ls_test(test_lineage SOURCES core/test_lineage.c LINK ls_simkit ls_provider PkgConfig::CMOCKA)
 ls_test(test_start SOURCES core/test_start.c LINK ls_core PkgConfig::CMOCKA)
 ls_test(test_wire SOURCES wire/test_wire.c wire/samples.c LINK ls_wire PkgConfig::CMOCKA)

@@ -360,6 +360,11 @@ bool ls_tcp_is_secure(const struct ls_tcp *t)
     return t->tls != NULL;
 }
 
+size_t ls_tcp_peer_keys(const struct ls_tcp *t, struct ls_key_id out[LS_TLS_CHAIN_MAX])
+{
+    return t->tls != NULL ? ls_tls_session_peer_keys(t->tls, out) : 0;
+}
+
 static enum ls_rc receive(struct ls_tcp *t, void *buf, size_t size, int flags, size_t *got,
                           struct ls_error *err)
 {

@@ -63,6 +63,8 @@ void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, v
  * return LS_E_PROTO with the reason. */
 enum ls_rc ls_tcp_secure(struct ls_tcp *t, struct ls_tls *tls, bool accepted, struct ls_error *err);
 bool ls_tcp_is_secure(const struct ls_tcp *t);
+/* The keys of the peer's verified certificates, its own first. Returns how many; 0 without TLS. */
+size_t ls_tcp_peer_keys(const struct ls_tcp *t, struct ls_key_id out[LS_TLS_CHAIN_MAX]);
 /* Packets lost in either direction, as far as the kernel can see. The count may fall a little when
  * a packet turns out to be only late. */
 uint32_t ls_tcp_lost_packets(const struct ls_tcp *t);

@@ -7,6 +7,7 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/os/tls_internal.h"
+#include "wsrep/os/tls_keys.h"
 
 #include <errno.h>
 #include <openssl/err.h>
@@ -20,12 +21,16 @@
 #define EXPIRY_WARN_DAYS 30
 #define DAY_S 86400
 #define PASSWORD_MAX 1024
+#define CA_FILE_MAX ((size_t)16 << 20)
 
 struct ls_tls {
     struct ls_tls_files files; /* own copies, NULL: not given */
     ls_mutex lock;             /* guards the fields below */
     SSL_CTX *ctx;
     struct ls_tls_expiry expiry;
+    uint64_t loads;
+    struct ls_key_lines lines;
+    struct ls_key_list anchors;
 };
 
 /* The text of the first error in OpenSSL's queue. Empties the queue. */
@@ -138,6 +143,26 @@ static enum ls_rc take_cipher(SSL_CTX *ctx, const char *cipher, struct ls_error 
                         cipher);
 }
 
+/* While the key is being replaced, its file has the old and the new one, so that either certificate
+ * finds its own. Takes no encrypted key, and leaves OpenSSL's errors as they were. */
+static bool take_matching_key(SSL_CTX *ctx, const char *path)
+{
+    bool taken = false;
+    EVP_PKEY *key;
+
+    ERR_set_mark();
+    BIO *bio = BIO_new_file(path, "r");
+    while (!taken && bio != NULL &&
+           (key = PEM_read_bio_PrivateKey(bio, NULL, give_password, NULL)) != NULL) {
+        taken = X509_check_private_key(SSL_CTX_get0_certificate(ctx), key) == 1 &&
+                SSL_CTX_use_PrivateKey(ctx, key) == 1;
+        EVP_PKEY_free(key);
+    }
+    BIO_free(bio);
+    ERR_pop_to_mark();
+    return taken;
+}
+
 static enum ls_rc take_key_pair(SSL_CTX *ctx, const struct ls_tls_files *files,
                                 struct ls_error *err)
 {
@@ -146,6 +171,9 @@ static enum ls_rc take_key_pair(SSL_CTX *ctx, const struct ls_tls_files *files,
                             "socket.ssl_cert: no certificate can be read from '%s' (%s); give a "
                             "PEM file that the server's user may read",
                             files->cert, openssl_reason());
+    }
+    if (take_matching_key(ctx, files->key)) {
+        return LS_OK;
     }
     struct password_request request = {.file = files->password_file};
     SSL_CTX_set_default_passwd_cb(ctx, give_password);
@@ -194,6 +222,24 @@ static enum ls_rc take_ca(SSL_CTX *ctx, const struct ls_tls_files *files, struct
     return LS_OK;
 }
 
+static enum ls_rc read_key_lines(const char *ca, struct ls_key_lines *out, struct ls_error *err)
+{
+    char *text = NULL;
+    size_t size;
+    enum ls_rc rc = ca != NULL ? ls_file_read_small(ca, CA_FILE_MAX, &text, &size, err) : LS_OK;
+    unsigned invalid = ls_key_lines_parse(text != NULL ? text : "", out);
+
+    free(text);
+    if (rc != LS_OK) {
+        return ls_error_wrap(err, LS_E_INVAL, "socket.ssl_ca");
+    }
+    return invalid == 0 ? LS_OK
+                        : ls_error_set(err, LS_E_INVAL,
+                                       "socket.ssl_ca: line %u of '%s' names no key. Give 32 hex "
+                                       "digits, or delete the line",
+                                       invalid, ca);
+}
+
 /* Logs an expiry on the node that has the file, so that not only its peers report it. */
 static void log_expiry(const struct ls_tls_files *files, const struct ls_tls_expiry *expiry)
 {
@@ -216,7 +262,8 @@ static void log_expiry(const struct ls_tls_files *files, const struct ls_tls_exp
 }
 
 static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
-                       struct ls_tls_expiry *expiry, struct ls_error *err)
+                       struct ls_tls_expiry *expiry, struct ls_key_lines *lines,
+                       struct ls_error *err)
 {
     const char *const paths[] = {files->key, files->cert, files->ca, files->password_file};
     enum ls_rc rc = LS_OK;
@@ -243,6 +290,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
     SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_num_tickets(ctx, 0);
     SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, ls_tls_on_verify);
+    SSL_CTX_set_cert_verify_callback(ctx, ls_tls_verify_chain, NULL);
     rc = take_groups(ctx)
              ? take_cipher(ctx, files->cipher, err)
              : ls_error_set(err, LS_E_INVAL,
@@ -253,6 +301,9 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
     }
     if (rc == LS_OK) {
         rc = take_ca(ctx, files, err);
+    }
+    if (rc == LS_OK) {
+        rc = read_key_lines(files->ca, lines, err);
     }
     if (rc != LS_OK) {
         SSL_CTX_free(ctx);
@@ -305,7 +356,8 @@ enum ls_rc ls_tls_create(const struct ls_tls_files *files, struct ls_tls **out,
                           "connections in a network that only the nodes can reach",
                           tls->files.key == NULL ? "socket.ssl_key" : "socket.ssl_cert");
     } else {
-        rc = load(&tls->files, &tls->ctx, &tls->expiry, err);
+        rc = load(&tls->files, &tls->ctx, &tls->expiry, &tls->lines, err);
+        tls->loads = 1;
     }
     if (rc != LS_OK) {
         ls_tls_destroy(tls);
@@ -331,7 +383,8 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
     SSL_CTX *ctx;
     SSL_CTX *before;
     struct ls_tls_expiry expiry;
-    enum ls_rc rc = load(&tls->files, &ctx, &expiry, err);
+    struct ls_key_lines lines;
+    enum ls_rc rc = load(&tls->files, &ctx, &expiry, &lines, err);
 
     if (rc != LS_OK) {
         return rc;
@@ -340,9 +393,32 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
     before = tls->ctx;
     tls->ctx = ctx;
     tls->expiry = expiry;
+    tls->lines = lines;
+    tls->loads++;
     ls_mutex_unlock(&tls->lock);
     SSL_CTX_free(before);
     return LS_OK;
+}
+
+bool ls_tls_take_keys(struct ls_tls *tls, uint64_t *loads, struct ls_key_id *own,
+                      struct ls_key_lines *lines)
+{
+    ls_mutex_lock(&tls->lock);
+    bool changed = *loads != tls->loads;
+    if (changed) {
+        *loads = tls->loads;
+        *own = ls_tls_own_key(tls->ctx);
+        *lines = tls->lines;
+    }
+    ls_mutex_unlock(&tls->lock);
+    return changed;
+}
+
+void ls_tls_set_anchors(struct ls_tls *tls, const struct ls_key_list *anchors)
+{
+    ls_mutex_lock(&tls->lock);
+    tls->anchors = *anchors;
+    ls_mutex_unlock(&tls->lock);
 }
 
 int64_t ls_tls_end_s(struct ls_tls *tls)
@@ -363,12 +439,13 @@ void ls_tls_tell_end(struct ls_tls *tls)
     log_expiry(&tls->files, &expiry);
 }
 
-SSL *ls_tls_new_ssl(struct ls_tls *tls)
+SSL *ls_tls_new_ssl(struct ls_tls *tls, struct ls_key_list *anchors)
 {
     SSL *ssl;
 
     ls_mutex_lock(&tls->lock);
     ssl = SSL_new(tls->ctx);
+    *anchors = tls->anchors;
     ls_mutex_unlock(&tls->lock);
     return ssl;
 }

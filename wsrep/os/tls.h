@@ -6,8 +6,12 @@
 #define LS_OS_TLS_H
 
 #include "wsrep/base/error.h"
+#include "wsrep/base/key_id.h"
 
+#include <stdbool.h>
 #include <stdint.h>
+
+#define LS_TLS_CHAIN_MAX 102 /* certificates; OpenSSL verifies no longer chain */
 
 struct ls_tls;
 
@@ -28,6 +32,13 @@ void ls_tls_destroy(struct ls_tls *tls); /* NULL is allowed; sessions may live o
 /* Reads the files again, for new connections; open ones are not affected. On failure the previous
  * certificates stay in force. Any thread. */
 enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err);
+
+/* If the files were read since *loads, which starts as 0: gives the key that stands for this node,
+ * and the lines on keys in the CA file. Any thread. */
+bool ls_tls_take_keys(struct ls_tls *tls, uint64_t *loads, struct ls_key_id *own,
+                      struct ls_key_lines *lines);
+/* New connections also accept a certificate below a CA with one of these keys. Any thread. */
+void ls_tls_set_anchors(struct ls_tls *tls, const struct ls_key_list *anchors);
 
 /* When this node's certificate, or a CA in its chain, expires (Unix time); INT64_MAX: unknown. Any
  * thread. */

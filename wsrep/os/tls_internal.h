@@ -19,7 +19,9 @@ struct ls_tls_expiry {
 void ls_tls_find_expiry(SSL_CTX *ctx, struct ls_tls_expiry *out); /* in tls_expiry.c */
 
 /* A connection with the current certificates; NULL: no memory. */
-SSL *ls_tls_new_ssl(struct ls_tls *tls);
+SSL *ls_tls_new_ssl(struct ls_tls *tls, struct ls_key_list *anchors);
+/* Replaces OpenSSL's verification of a chain (tls_session.c). */
+int ls_tls_verify_chain(X509_STORE_CTX *store, void *arg);
 /* OpenSSL's verify callback: records a refused certificate for the error text (tls_session.c). */
 int ls_tls_on_verify(int good, X509_STORE_CTX *store);
 

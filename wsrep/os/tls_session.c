@@ -2,6 +2,7 @@
 #include "wsrep/os/tls_session.h"
 
 #include "wsrep/os/tls_internal.h"
+#include "wsrep/os/tls_keys.h"
 
 #include <errno.h>
 #include <openssl/bio.h>
@@ -24,6 +25,7 @@ struct ls_tls_session {
     int fd;
     char refused[160];    /* subject of the refused certificate */
     char refused_ca[160]; /* subject of the CA that caused it; "": the certificate itself */
+    struct ls_key_list anchors;
 };
 
 /* ---- the socket, for OpenSSL ----
@@ -115,7 +117,7 @@ struct ls_tls_session *ls_tls_session_create(struct ls_tls *tls, int fd, bool ac
         return NULL;
     }
     s->fd = fd;
-    s->ssl = ls_tls_new_ssl(tls);
+    s->ssl = ls_tls_new_ssl(tls, &s->anchors);
     bio = s->ssl != NULL ? socket_bio(fd) : NULL;
     if (bio == NULL) {
         ls_tls_session_free(s);
@@ -137,6 +139,29 @@ void ls_tls_session_free(struct ls_tls_session *s)
         SSL_free(s->ssl);
         free(s);
     }
+}
+
+/* ---- the peer's chain ---- */
+
+int ls_tls_verify_chain(X509_STORE_CTX *store, void *arg)
+{
+    SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+    const struct ls_tls_session *s = SSL_get_app_data(ssl);
+
+    (void)arg;
+    return s != NULL ? ls_tls_verify_with(store, &s->anchors) : X509_verify_cert(store);
+}
+
+size_t ls_tls_session_peer_keys(const struct ls_tls_session *s,
+                                struct ls_key_id out[LS_TLS_CHAIN_MAX])
+{
+    STACK_OF(X509) *chain = SSL_get0_verified_chain(s->ssl);
+    size_t count = 0;
+
+    for (int i = 0; i < sk_X509_num(chain) && count < LS_TLS_CHAIN_MAX; i++) {
+        out[count++] = ls_tls_key_id(sk_X509_value(chain, i), i > 0);
+    }
+    return count;
 }
 
 /* ---- errors ---- */

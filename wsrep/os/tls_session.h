@@ -23,6 +23,9 @@ enum ls_rc ls_tls_session_read(struct ls_tls_session *s, void *buf, size_t size,
 enum ls_rc ls_tls_session_write(struct ls_tls_session *s, const struct ls_piece *pieces,
                                 size_t count, size_t *written, struct ls_error *err);
 
+size_t ls_tls_session_peer_keys(const struct ls_tls_session *s,
+                                struct ls_key_id out[LS_TLS_CHAIN_MAX]);
+
 /* Whether the last read waits for the socket to be writable, and the last write for input. */
 bool ls_tls_session_read_needs_write(const struct ls_tls_session *s);
 bool ls_tls_session_write_needs_read(const struct ls_tls_session *s);

@@ -12,6 +12,7 @@
 #include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
+#include "plugin/provider/stats/trust.h"
 #include "plugin/provider/stats/wsrep.h"
 #include "plugin/provider/transfer/watch.h"
 
@@ -590,6 +591,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
             rows->prefix = "missing_row";
             rows->count = 0;
             ls_members_add_missing_rows(all, rows);
+            ls_trust_add_rows(&all->config.trust, rows);
         }
         free(all);
         ls_jobs_add_rows(p, rows);

@@ -1,0 +1,116 @@
+/* See trust.h. */
+#include "gcomm/engine/trust.h"
+
+#include "gcomm/core/trust.h"
+#include "gcomm/engine/loop.h"
+
+#define REVOKE_US 250000
+#define REFUSED_US 2000000 /* a cluster that does want this node has admitted it by then */
+
+static const struct ls_config *current_config(const struct ls_engine *e)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    return st.config;
+}
+
+static void add_anchor(struct ls_key_list *anchors, const struct ls_key_id *key)
+{
+    if (ls_key_id_is_ca(key)) {
+        ls_key_list_add(anchors, key);
+    }
+}
+
+/* A revoked CA passes the TLS handshake too, so that its node can be told why it is refused. The
+ * keys in use come last, because a full list drops its oldest. */
+static void set_anchors(struct ls_engine *e)
+{
+    const struct ls_trust *t = &current_config(e)->trust;
+    const struct ls_key_lines *file = &e->trust.file;
+    struct ls_key_list anchors = {0};
+
+    for (uint32_t i = 0; i < file->revoked.count && i < LS_MAX_REMOVED; i++) {
+        add_anchor(&anchors, &file->revoked.keys[i]);
+    }
+    for (uint32_t i = 0; i < t->removed_count; i++) {
+        add_anchor(&anchors, &t->removed[i].key);
+    }
+    for (uint32_t i = 0; i < file->trusted.count; i++) {
+        add_anchor(&anchors, &file->trusted.keys[i]);
+    }
+    for (uint32_t i = 0; i < t->count; i++) {
+        add_anchor(&anchors, &t->nodes[i].key);
+    }
+    ls_tls_set_anchors(e->tls, &anchors);
+}
+
+void engine_trust_config_changed(struct ls_engine *e)
+{
+    if (e->tls != NULL) {
+        set_anchors(e);
+    }
+    if (e->net != NULL) {
+        ls_net_judge_again(e->net);
+    }
+}
+
+/* So a revocation also reaches a cluster that was restored from a backup. */
+static void pass_on_revocation(struct ls_engine *e)
+{
+    const struct ls_key_list *revoked = &e->trust.file.revoked;
+
+    for (uint32_t i = 0; i < revoked->count; i++) {
+        struct ls_event ev = {.type = LS_EV_REMOVE, .u.node.key = revoked->keys[i]};
+
+        if (ls_trust_can_remove(current_config(e), &ev.u.node)) {
+            engine_step(e, &ev);
+            return;
+        }
+    }
+}
+
+void engine_trust_tick(struct ls_engine *e)
+{
+    struct engine_trust *t = &e->trust;
+    struct ls_event ev = {.type = LS_EV_KEY};
+
+    if (e->open) {
+        t->refused_us = 0;
+    }
+    if (e->tls != NULL && ls_tls_take_keys(e->tls, &t->loads, &ev.u.node.key, &t->file)) {
+        ev.u.node.key = ls_key_id_is_zero(&t->file.next) ? ev.u.node.key : t->file.next;
+        engine_step(e, &ev);
+        engine_trust_config_changed(e);
+    }
+    if (e->open && e->now_us >= t->revoke_us) {
+        t->revoke_us = e->now_us + REVOKE_US;
+        pass_on_revocation(e);
+    }
+}
+
+const char *engine_trust_judge(void *ctx, const struct ls_uuid *peer, const struct ls_key_id *chain,
+                               size_t count)
+{
+    const struct ls_engine *e = ctx;
+    enum ls_trust_verdict verdict =
+        ls_trust_judge(current_config(e), &e->trust.file, peer, chain, count);
+
+    return verdict == LS_TRUST_ADMITTED ? NULL : ls_trust_refusal(verdict);
+}
+
+/* One refusal may come from a copy of the cluster that has an address of the original. */
+void engine_trust_refused(void *ctx, const char *addr, const char *text)
+{
+    struct ls_engine *e = ctx;
+
+    if (e->open || e->left) {
+        return;
+    }
+    if (e->trust.refused_us == 0) {
+        e->trust.refused_us = e->now_us;
+    } else if (e->now_us - e->trust.refused_us >= REFUSED_US) {
+        ls_error_log("The node at %s refused to admit this node: %s", addr, text);
+        engine_finish(e, text);
+    }
+}
