@@ -69,7 +69,7 @@ bool core_arbitrator_is_all_that_is_left(const struct ls_core *c)
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];
         const struct peer *p = core_peers_find(c, &m->id);
-        if (!is_heard(c, p)) {
+        if (!is_heard(c, p) || m->replica) {
             continue;
         }
         if (core_epoch_may_have_data(c, p)) {

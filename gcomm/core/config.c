@@ -22,6 +22,7 @@
 #define MEMBER_PLACED 32 /* since format 5, also of a missing node: its place comes last */
 #define PLACE_REPLICA 1
 #define PLACE_STAYS 2
+#define PLACE_ASKS 4
 #define HAS_PRIMARY_SITE 0x20 /* since format 5: it follows the missing nodes */
 #define HAS_TRUST 0x04        /* since format 5: it comes last */
 #define STATE_VERSION 1
@@ -44,6 +45,7 @@ struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
     if (format < LS_FORMAT_REPLICAS) {
         known.replica = 0;
         known.stays_replica = 0;
+        known.asks_replica = 0;
         memset(known.site, 0, sizeof(known.site));
     }
     return known;
@@ -72,35 +74,44 @@ const char *ls_site_name(const char *site)
     return site[0] != '\0' ? site : LS_SITE_DEFAULT;
 }
 
-/* A node's place: its role and its site. */
-static bool is_placed(uint8_t replica, const char *site)
+/* A node's place is its role and its site. That of a voter in the default site is left out. */
+static uint8_t place_flags(uint8_t replica, uint8_t stays, uint8_t asks)
 {
-    return replica || site[0] != '\0';
+    return (uint8_t)((replica ? PLACE_REPLICA : 0) | (replica && stays ? PLACE_STAYS : 0) |
+                     (asks ? PLACE_ASKS : 0));
 }
 
-static void put_place(struct ls_writer *w, uint8_t replica, uint8_t stays, const char *site)
+static bool is_placed(uint8_t flags, const char *site)
 {
-    ls_put_u8(w, (uint8_t)((replica ? PLACE_REPLICA : 0) | (replica && stays ? PLACE_STAYS : 0)));
+    return flags != 0 || site[0] != '\0';
+}
+
+static void put_place(struct ls_writer *w, uint8_t flags, const char *site)
+{
+    ls_put_u8(w, flags);
     ls_put_str(w, site);
 }
 
-static void get_place(struct ls_reader *r, uint8_t *replica, uint8_t *stays, char *site)
+static void get_place(struct ls_reader *r, uint8_t *replica, uint8_t *stays, uint8_t *asks,
+                      char *site)
 {
     uint8_t flags = ls_get_u8(r);
     char text[LS_SITE_SIZE] = "";
 
     *replica = (flags & PLACE_REPLICA) != 0;
     *stays = (flags & PLACE_STAYS) != 0;
+    *asks = (flags & PLACE_ASKS) != 0;
     ls_get_str(r, text, sizeof(text));
-    if (r->failed || (flags & ~(PLACE_REPLICA | PLACE_STAYS)) != 0 || *stays > *replica ||
-        !ls_site_parse(text, site) || strcmp(text, site) != 0 || !is_placed(*replica, site)) {
+    if (r->failed || flags != place_flags(*replica, *stays, *asks) || !ls_site_parse(text, site) ||
+        strcmp(text, site) != 0 || !is_placed(flags, site)) {
         r->failed = true;
     }
 }
 
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
 {
-    bool placed = is_placed(m->replica, m->site);
+    uint8_t place = place_flags(m->replica, m->stays_replica, m->asks_replica);
+    bool placed = is_placed(place, m->site);
 
     ls_put_bytes(w, m->id.b, sizeof(m->id.b));
     ls_put_u64(w, m->incarnation);
@@ -118,7 +129,7 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_str(w, m->incoming);
     ls_put_str(w, m->addr);
     if (placed) {
-        put_place(w, m->replica, m->stays_replica, m->site);
+        put_place(w, place, m->site);
     }
     return !w->failed;
 }
@@ -146,7 +157,7 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     ls_get_str(r, out->incoming, sizeof(out->incoming));
     ls_get_str(r, out->addr, sizeof(out->addr));
     if ((flags & MEMBER_PLACED) != 0) {
-        get_place(r, &out->replica, &out->stays_replica, out->site);
+        get_place(r, &out->replica, &out->stays_replica, &out->asks_replica, out->site);
     }
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
         (out->replica && out->role == LS_MEMBER_VOTER) ||
@@ -190,7 +201,8 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
     ls_put_u32(w, c->missing_count);
     for (uint32_t i = 0; i < c->missing_count; i++) {
         const struct ls_missing *m = &c->missing[i];
-        bool placed = c->format >= LS_FORMAT_REPLICAS && is_placed(m->replica, m->site);
+        uint8_t place = place_flags(m->replica, m->stays_replica, m->asks_replica);
+        bool placed = c->format >= LS_FORMAT_REPLICAS && is_placed(place, m->site);
 
         ls_put_bytes(w, m->id.b, sizeof(m->id.b));
         ls_put_u8(w, m->absence);
@@ -199,7 +211,7 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
         ls_put_str(w, m->name);
         ls_put_str(w, m->addr);
         if (placed) {
-            put_place(w, m->replica, m->stays_replica, m->site);
+            put_place(w, place, m->site);
         }
     }
 }
@@ -225,7 +237,7 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
         ls_get_str(r, m->name, sizeof(m->name));
         ls_get_str(r, m->addr, sizeof(m->addr));
         if ((flags & MEMBER_PLACED) != 0) {
-            get_place(r, &m->replica, &m->stays_replica, m->site);
+            get_place(r, &m->replica, &m->stays_replica, &m->asks_replica, m->site);
         }
         if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > last ||
             (flags & ~known) != 0 || ls_uuid_is_zero(&m->id)) {
@@ -454,15 +466,55 @@ bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id)
     return true;
 }
 
+bool ls_config_is_replica(const struct ls_config *c, const struct ls_uuid *id)
+{
+    for (uint32_t i = 0; i < c->count; i++) {
+        if (c->members[i].replica && ls_uuid_equal(&c->members[i].id, id)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        if (c->missing[i].replica && ls_uuid_equal(&c->missing[i].id, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_config_names_replica(const struct ls_config *c, const char *name)
+{
+    for (uint32_t i = 0; i < c->count; i++) {
+        if (c->members[i].replica && strcmp(c->members[i].name, name) == 0) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        if (c->missing[i].replica && strcmp(c->missing[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t ls_config_count_without_replicas(const struct ls_config *c)
+{
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        count += !c->members[i].replica;
+    }
+    return count;
+}
+
 uint32_t ls_config_databases(const struct ls_config *c)
 {
     uint32_t count = 0;
 
     for (uint32_t i = 0; i < c->count; i++) {
-        count += !c->members[i].no_data;
+        count += !c->members[i].no_data && !c->members[i].replica;
     }
     for (uint32_t i = 0; i < c->missing_count; i++) {
-        count += !c->missing[i].no_data;
+        count += !c->missing[i].no_data && !c->missing[i].replica;
     }
     return count;
 }

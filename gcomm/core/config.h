@@ -75,6 +75,7 @@ struct ls_member {
     uint8_t expected;      /* 1: it is missing when it is no member any more (rule 40) */
     uint8_t replica;       /* 1: it stays a learner, and takes no writes (rule 48) */
     uint8_t stays_replica; /* 1: a replica also while its site is the primary one */
+    uint8_t asks_replica;  /* 1: node.role=replica, whatever its role is */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
@@ -118,6 +119,7 @@ struct ls_missing {
     uint8_t no_data;
     uint8_t replica;
     uint8_t stays_replica;
+    uint8_t asks_replica;
     char name[LS_NAME_SIZE];
     char addr[LS_ADDR_SIZE];
     char site[LS_SITE_SIZE];
@@ -196,7 +198,12 @@ int ls_config_index_of(const struct ls_config *c, const struct ls_uuid *id);
 bool ls_config_add(struct ls_config *c, const struct ls_member *m);
 bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id);
 
-/* The members and missing nodes that are no arbitrators. */
+/* Whether this member or missing node is a replica; the same for any with this name. */
+bool ls_config_is_replica(const struct ls_config *c, const struct ls_uuid *id);
+bool ls_config_names_replica(const struct ls_config *c, const char *name);
+/* The members that are no replicas. */
+uint32_t ls_config_count_without_replicas(const struct ls_config *c);
+/* The members and missing nodes that are neither arbitrators nor replicas. */
 uint32_t ls_config_databases(const struct ls_config *c);
 /* Sum of the voters' weights. */
 uint32_t ls_config_weight(const struct ls_config *c);

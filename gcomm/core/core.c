@@ -24,6 +24,7 @@
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/read_lease.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -406,6 +407,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_FORGET:
         core_missing_request_forget(c, &event->u.id);
         break;
+    case LS_EV_ROLE:
+        core_roles_request(c, &event->u.role.id, event->u.role.replica);
+        break;
     case LS_EV_FLUSH:
         if (c->role == LS_ROLE_LEADER) {
             core_leader_flush(c);
@@ -428,6 +432,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->last = core->last;
     out->commit = core->commit;
     out->primary = core_is_primary(core);
+    out->replica = core_roles_is_own_replica(core);
     out->majority = !core_reconfigure_is_quorum_lost(core, core->params.quiet_us);
     out->unbacked_us =
         core->now_us -
@@ -468,10 +473,10 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
 }
 
 /* Whether the leader keeps its log for this peer. A member whose progress is still unknown in this
- * term may need all of it. */
+ * term may need all of it. A replica gets only what the log keeps in any case. */
 static bool pins(const struct ls_core *c, const struct peer *p, uint64_t min_match)
 {
-    return core_peers_is_member(c, &p->id) &&
+    return core_peers_is_member(c, &p->id) && !core_roles_is_replica(c, &p->id) &&
            (p->progress.match == 0 || p->progress.match >= min_match);
 }
 

@@ -104,7 +104,7 @@ void ls_core_params_default(struct ls_core_params *p);
 
 /* What a core starts from: identity and durable state (rule 16). */
 struct ls_core_start {
-    struct ls_member me; /* id, incarnation, weight, name, addresses */
+    struct ls_member me; /* id, incarnation, weight, name, addresses, site, asks_replica */
     uint64_t term;       /* durable */
     struct ls_uuid vote; /* durable, zero: none in this term */
     /* The lowest term to campaign in after a total outage, derived from the time of day; see
@@ -171,6 +171,7 @@ enum ls_event_type {
     LS_EV_LOG_READ, /* a read that prepare() began has ended (rule 43) */
     LS_EV_KEY,      /* node.key is this node's from now on (rule 52) */
     LS_EV_REMOVE,   /* see ls_trust_remove() */
+    LS_EV_ROLE,     /* make a member a replica or a voter, if that is possible now (rule 48) */
 };
 
 struct ls_event {
@@ -223,6 +224,10 @@ struct ls_event {
             uint64_t archived; /* entries up to here are kept only for other nodes' IST */
             uint32_t age_s;    /* of the log's base */
         } reach;
+        struct {
+            struct ls_uuid id;
+            bool replica;
+        } role;
         uint64_t index; /* LOG_HELD, DELIVERED */
         int64_t seqno;  /* APPLIED */
         uint64_t token; /* READ */
@@ -368,6 +373,7 @@ struct ls_core_status {
     struct ls_log_pos last;
     uint64_t commit;
     bool primary;                   /* as last reported to the server */
+    bool replica;                   /* by its log, or else by its option */
     bool forcing;                   /* an attempt to force a primary component is running */
     bool force_failed;              /* the last one was refused or has timed out, as logged */
     bool majority;                  /* a quorum was heard within quiet_us, or the leader was */

@@ -26,6 +26,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 
 #define FORCE_TIMEOUT_US 10000000
@@ -262,6 +263,13 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     if (c->role != LS_ROLE_IDLE) {
         return;
     }
+    if (ls_uuid_equal(&c->latest.group, group) ? core_roles_is_own_replica(c)
+                                               : c->me.asks_replica) {
+        core_members_failed(c, "not bootstrapping: this node is a replica. Bootstrap a voter, and "
+                               "start this node without --wsrep-new-cluster. If the voters are "
+                               "lost for good, run 'lockstepctl recover'");
+        return;
+    }
     if (!c->me.no_data) {
         c->keep = *group;
     }
@@ -272,7 +280,6 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     first.from_empty = ls_uuid_equal(&c->latest.group, group) ? c->latest.from_empty : from_empty;
     first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
-    me.replica = 0;
     me.state = LS_NODE_JOINED;
     ls_config_add(&first, &me);
     core_missing_record(c, &first); /* before the log is reset */
@@ -338,7 +345,8 @@ bool core_epoch_may_force(const struct ls_core *c)
 {
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
-    if (c->me.no_data || core_needs_sst(c) || c->awaits_data || later_is_known(c)) {
+    if (c->me.no_data || core_needs_sst(c) || c->awaits_data || later_is_known(c) ||
+        core_roles_is_own_replica(c)) {
         return false;
     }
     if (me == NULL) {
@@ -370,6 +378,9 @@ static bool may_force(struct ls_core *c, const char **why)
     } else if (sees_primary_peer(c)) {
         *why = "a reachable node is in one already. Fix the connections between this node and the "
                "other nodes; it then rejoins automatically";
+    } else if (core_roles_is_own_replica(c) && !core_epoch_may_force(c)) {
+        *why = "it is a replica. Set pc.bootstrap on a voter. If the voters are lost for good, run "
+               "'lockstepctl recover'";
     } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_force(c)) {
         *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
                "such node has data, stop this server and run 'lockstepctl recover'";
@@ -584,7 +595,7 @@ static void readmit(struct ls_core *c, struct ls_member *m)
         *m = c->me; /* restarted: name and addresses may be new */
     }
     m->role = LS_MEMBER_VOTER;
-    m->replica = 0;
+    m->replica = m->stays_replica = 0;
     m->early_vote = m->early_vote && !me;
     if (me ? core_needs_view(c) || core_is_joining(c) : p == NULL || !p->primary) {
         m->joined_index = c->last.index + 1;

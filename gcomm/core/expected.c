@@ -7,8 +7,7 @@
  * UUID, and in a container a new address too. */
 enum likeness { SAME_ID, SAME_NAME_AND_ADDRESS, SAME_NAME, SAME_ADDRESS, LIKENESSES };
 
-/* A guest that takes a backup, or a new node whose first SST fails, is never expected. */
-static bool is_established(const struct ls_member *m)
+bool ls_expected_is_established(const struct ls_member *m)
 {
     return m->expected || ls_node_is_full(m->state) ||
            (m->role == LS_MEMBER_VOTER && !m->early_vote);
@@ -33,7 +32,8 @@ static void add(struct ls_config *c, const struct ls_member *m, enum ls_absence 
                                  .weight = m->weight,
                                  .no_data = m->no_data,
                                  .replica = m->replica,
-                                 .stays_replica = m->stays_replica};
+                                 .stays_replica = m->stays_replica,
+                                 .asks_replica = m->asks_replica};
     memcpy(entry->name, m->name, sizeof(entry->name));
     memcpy(entry->addr, m->addr, sizeof(entry->addr));
     memcpy(entry->site, m->site, sizeof(entry->site));
@@ -96,8 +96,9 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
 
         is_new[i] = old == NULL;
         m->expected = 0; /* what a joiner claims for itself does not count */
-        m->expected = next->format >= LS_FORMAT_EXPECTED &&
-                      (is_established(m) || (old != NULL && is_established(old)));
+        m->expected =
+            next->format >= LS_FORMAT_EXPECTED &&
+            (ls_expected_is_established(m) || (old != NULL && ls_expected_is_established(old)));
     }
     if (!continues || next->format < LS_FORMAT_EXPECTED) {
         return;
@@ -107,7 +108,7 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
     for (uint32_t i = 0; i < before->count; i++) {
         const struct ls_member *m = &before->members[i];
 
-        if (is_established(m) && ls_config_find(next, &m->id) == NULL) {
+        if (ls_expected_is_established(m) && ls_config_find(next, &m->id) == NULL) {
             enum ls_absence absence = why(ctx, m, next);
 
             if (absence != LS_ABSENCE_NONE) {

@@ -15,6 +15,9 @@ typedef enum ls_absence ls_expected_why(void *ctx, const struct ls_member *m,
 void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
                         ls_expected_why *why, void *ctx);
 
+/* Whether the member would be missing without being one. A guest that takes a backup, or a new node
+ * whose first SST fails, would not. */
+bool ls_expected_is_established(const struct ls_member *m);
 /* NULL if no missing node has this member UUID. */
 const struct ls_missing *ls_expected_find(const struct ls_config *c, const struct ls_uuid *id);
 /* False if no missing node has it. */

@@ -13,6 +13,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_lease.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -174,7 +175,10 @@ static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
     bool reader = ((m->flags & LS_APPEND_LEASED) != 0 || core_read_lease_is_held(c)) &&
                   core_read_grant_is_reader(&c->old, &c->me.id);
 
-    for (uint32_t i = 0; i < m->u.append.count && !c->params.ack_all; i++) {
+    if (c->params.ack_all || core_roles_is_replica(c, &c->me.id)) {
+        return;
+    }
+    for (uint32_t i = 0; i < m->u.append.count; i++) {
         const struct ls_entry *e = &m->u.append.entries[i];
         const struct ls_uuid *o = &e->sub.origin;
         uint32_t k = 0;

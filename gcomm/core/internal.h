@@ -442,6 +442,14 @@ struct ddl_state {
     int64_t since_us;
 };
 
+/* roles.c, on the leader: the change of role that was asked for (rule 48). */
+struct roles_state {
+    struct ls_uuid id;
+    bool replica;
+    uint64_t term;
+    int64_t until_us;
+};
+
 /* read_index.c (rule 25) */
 struct reads_state {
     struct read_waiter *waiters;
@@ -607,6 +615,7 @@ struct ls_core {
     struct reach_state reach;
     struct epoch_state epoch;
     struct ddl_state ddl;
+    struct roles_state roles;
     struct reads_state reads;
     struct read_lease_state read_lease;
     struct submit_state submit;

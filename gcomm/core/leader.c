@@ -16,6 +16,7 @@
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 
 #include <string.h>
@@ -222,6 +223,13 @@ static bool is_awaited(const struct peer *p, uint64_t sent, uint64_t now)
     return sent < now && (p->progress.own_sent > sent || now + 1 >= p->progress.next);
 }
 
+/* A replica has been told that all it was sent is committed. Notices of later commits would queue
+ * behind its window without a limit. */
+static bool is_told_enough(const struct ls_core *c, const struct peer *p)
+{
+    return p->progress.commit_sent + 1 >= p->progress.next && core_roles_is_replica(c, &p->id);
+}
+
 /* A peer that is a quorum with the leader (P6) needs no notice of the commit. It needs to learn at
  * once that our disk holds what it was sent: with that and its own disk, it commits after one round
  * trip. */
@@ -245,7 +253,8 @@ static bool needs_notice(struct ls_core *c, const struct peer *p)
  * notice after all. */
 static bool lacks_commit_index(const struct ls_core *c, const struct peer *p)
 {
-    return p->progress.commit_sent < c->commit && p->progress.match < c->commit;
+    return p->progress.commit_sent < c->commit && p->progress.match < c->commit &&
+           !is_told_enough(c, p);
 }
 
 static void send_to(struct ls_core *c, struct peer *p)
@@ -274,7 +283,7 @@ static void send_to(struct ls_core *c, struct peer *p)
     }
     while (p->progress.next <= limit && send_next(c, p, limit, verdicts)) {
     }
-    if (needs_notice(c, p)) {
+    if (!is_told_enough(c, p) && needs_notice(c, p)) {
         core_leader_heartbeat(c, p);
     }
 }
@@ -457,7 +466,7 @@ static bool holds_cut(const struct ls_core *c, const struct ls_member *m, const 
         c->applied - p->progress.applied > c->params.lag_limit && has_log(c, p)) {
         return false;
     }
-    return !m->no_data && !ls_uuid_equal(&m->id, &c->me.id) &&
+    return !m->no_data && !m->replica && !ls_uuid_equal(&m->id, &c->me.id) &&
            (m->state == LS_NODE_UNDEFINED || ls_node_is_full(m->state));
 }
 
@@ -465,7 +474,8 @@ static bool any_is_low_on_space(const struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (p->up && p->progress.low_on_space && core_peers_is_member(c, &p->id)) {
+        if (p->up && p->progress.low_on_space && core_peers_is_member(c, &p->id) &&
+            !core_roles_is_replica(c, &p->id)) {
             return true;
         }
     }

@@ -13,6 +13,7 @@
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/trust.h"
 
 #include <string.h>
@@ -133,6 +134,10 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
     } else if (m->u.change.kind == LS_CHANGE_FORGET) {
         if (c->role == LS_ROLE_LEADER) {
             core_missing_request_forget(c, &m->u.change.id);
+        }
+    } else if (m->u.change.kind == LS_CHANGE_ROLE) {
+        if (c->role == LS_ROLE_LEADER) {
+            core_roles_request(c, &m->u.change.id, m->u.change.value != 0);
         }
     } else if (m->u.change.kind == LS_CHANGE_EVICT) {
         take_eviction(c, &m->u.change.id);

@@ -24,6 +24,7 @@
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 #include "gcomm/core/trust.h"
@@ -70,6 +71,7 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
 
     LS_ASSERT(core_is_joining(c));
     *copy = *config;
+    core_roles_admitted(c, config);
     core_states_join(&c->states, JOIN_ON_ADMIT);
     c->ddl.interrupted = false;
     c->ddl.chosen = false;
@@ -133,6 +135,13 @@ void core_members_failed(struct ls_core *c, const char *text)
     end(c, LS_LOGGER_ERROR, text);
 }
 
+bool core_members_is_last(const struct ls_core *c)
+{
+    return c->latest.count == 1 ||
+           (c->pending_index == 0 && ls_config_count_without_replicas(&c->latest) == 1 &&
+            core_quorum_is_voter(&c->latest, &c->me.id));
+}
+
 void core_members_start_leave(struct ls_core *c, bool inconsistent)
 {
     if (c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
@@ -145,7 +154,7 @@ void core_members_start_leave(struct ls_core *c, bool inconsistent)
     c->asked_us = c->now_us - LEAVE_INTERVAL_US;
     if (c->role == LS_ROLE_IDLE || core_is_joining(c) || !core_is_primary(c)) {
         core_members_left(c, "left while non-primary");
-    } else if (c->latest.count == 1) {
+    } else if (core_members_is_last(c)) {
         core_members_left(c, "left as the last member");
     } else if (c->role == LS_ROLE_LEADER) {
         core_reconfigure_propose(c);
@@ -699,8 +708,9 @@ void core_members_send_join(struct ls_core *c)
     if (!core_store_pos_at(c, c->data_index > c->commit ? c->data_index : c->commit, &pos)) {
         pos = c->base;
     }
-    for (uint32_t i = 0; i < c->peer_count; i++) {
+    for (uint32_t i = 0; i < c->peer_count && c->role != LS_ROLE_LEFT; i++) {
         struct ls_msg *m;
+        struct ls_member me;
         const struct peer *p = &c->peers[i];
         if (!p->up) {
             continue;
@@ -709,9 +719,12 @@ void core_members_send_join(struct ls_core *c)
             log_data_protected(c, p);
             continue;
         }
+        if (!core_roles_claim(c, p, &me)) {
+            continue;
+        }
         core_keys_offer(c, p);
         m = core_send(c, &p->id, LS_MSG_JOIN);
-        m->u.join.me = ls_member_at_format(&c->me, p->format);
+        m->u.join.me = me;
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = core_needs_sst(c);

@@ -16,6 +16,8 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
 void core_members_rebase_voters(struct ls_core *c);
 void core_members_start_join(struct ls_core *c, bool need_state);
 void core_members_send_join(struct ls_core *c);
+/* No other member could commit the removal of this one: they are replicas, or there is none. */
+bool core_members_is_last(const struct ls_core *c);
 void core_members_start_leave(struct ls_core *c, bool inconsistent);
 void core_members_sample_commit(struct ls_core *c); /* leader's tick: for promotions */
 void core_members_tick(struct ls_core *c);          /* join and leave requests, loss of quorum */

@@ -87,6 +87,7 @@ enum ls_change_kind {
     LS_CHANGE_EVICT = 2,   /* evict `id`; zero: lift all evictions */
     LS_CHANGE_FORMAT = 3,  /* raise the cluster to the format `value`; since version 3 */
     LS_CHANGE_FORGET = 4,  /* stop expecting the missing node `id`; at cluster format 4 */
+    LS_CHANGE_ROLE = 5,    /* `id` is to be a replica (`value` 1) or a voter; at cluster format 5 */
     LS_CHANGE_KEY = 12,    /* `key` is the sender's from now on; since version 5 */
     LS_CHANGE_REMOVE = 13, /* remove `id` for good, and revoke `key`; at cluster format 5 */
 };

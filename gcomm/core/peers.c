@@ -13,6 +13,7 @@
 #include "gcomm/core/prefetch.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -133,7 +134,9 @@ void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreac
     p->up = false;
     p->unreachable = unreachable;
     p->unreachable_us = c->now_us;
-    core_lease_reset(c);
+    if (!core_roles_is_replica(c, id)) {
+        core_lease_reset(c);
+    }
     if (ls_uuid_equal(id, &c->leader_id) && c->role != LS_ROLE_LEADER) {
         /* Rule 13: a closed connection makes the leader suspect. A short random delay keeps two
          * followers from campaigning at the same moment. */

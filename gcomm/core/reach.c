@@ -10,6 +10,7 @@
 #include "gcomm/core/lease.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 
 #include <stdio.h>
@@ -188,9 +189,22 @@ static const struct peer *find_source(struct ls_core *c, const struct peer *join
     return best;
 }
 
+/* No leader moves for a replica: its clients would have to move too. */
+static bool is_for_replica(const struct ls_core *c, const struct peer *p)
+{
+    struct ls_member m = p->join.member;
+
+    if (!p->join.wanted) {
+        return core_roles_is_replica(c, &p->id);
+    }
+    core_roles_admit(c, &m);
+    return m.replica;
+}
+
 static bool transfer_for_ist(struct ls_core *c, struct peer *joiner)
 {
-    const struct peer *source = joiner->reach.want.known ? find_source(c, joiner) : NULL;
+    const struct peer *source =
+        joiner->reach.want.known && !is_for_replica(c, joiner) ? find_source(c, joiner) : NULL;
 
     if (source == NULL) {
         return false;
@@ -266,7 +280,7 @@ bool core_reach_could_serve_all(const struct ls_core *c, const struct peer *succ
         uint64_t holds =
             p->progress.match > p->progress.floor ? p->progress.match : p->progress.floor;
 
-        if (p == successor || !p->up) {
+        if (p == successor || !p->up || is_for_replica(c, p)) {
             continue;
         }
         if (m != NULL && !m->no_data && holds >= own.index && holds < its.index) {

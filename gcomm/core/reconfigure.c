@@ -16,6 +16,7 @@
 #include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 
 #include <stdio.h>
@@ -138,7 +139,7 @@ static bool all_leave(struct ls_core *c)
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];
         const struct peer *p = core_peers_find(c, &m->id);
-        if (p != NULL && p->up && !m->no_data && !p->wants_leave) {
+        if (p != NULL && p->up && !m->no_data && !m->replica && !p->wants_leave) {
             return false;
         }
     }
@@ -258,6 +259,7 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
 
     LS_ASSERT(c->role == LS_ROLE_LEADER && !core_is_leaving(c));
     LS_ASSERT(p->up && p->join.wanted);
+    core_roles_admit(c, &m);
     m.role = !m.replica && old != NULL && old->role == LS_MEMBER_VOTER &&
                      core_reconfigure_can_continue(c, p)
                  ? LS_MEMBER_VOTER
@@ -316,7 +318,7 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         struct peer *p = &c->peers[i];
         /* It may have asked before its eviction. */
         p->join.wanted &= !core_member_requests_is_evicted(c, &p->id);
-        if (!p->join.wanted || !p->up || core_format_refuses(c, p) ||
+        if (!p->join.wanted || !p->up || core_format_refuses(c, p) || core_roles_refuses(c, p) ||
             !core_prefetch_admission(c, p) || core_reach_defers_join(c, p)) {
             continue;
         }
@@ -347,7 +349,6 @@ static bool change_nonprimary(struct ls_core *c, struct ls_config *next)
                 uint8_t role = m->role;
                 *m = c->me; /* restarted: name and addresses may be new */
                 m->role = role;
-                m->replica = 0;
             }
             m->joined_index = c->last.index + 1;
             m->state = LS_NODE_JOINER;
@@ -410,11 +411,13 @@ static bool change_promotions(struct ls_core *c, struct ls_config *next)
         struct ls_member *m = &next->members[i];
         struct peer *p = core_peers_find(c, &m->id);
         bool full = ls_node_is_full(m->state);
-        if (m->role == LS_MEMBER_LEARNER && !m->replica && p != NULL && p->up &&
-            p->progress.match > 0 && (full || core_early_vote_is_wanted(next, m, p))) {
+        if (m->role == LS_MEMBER_LEARNER && (!m->replica || core_roles_wants_vote(c, m)) &&
+            p != NULL && p->up && p->progress.match > 0 &&
+            (full || core_early_vote_is_wanted(next, m, p))) {
             m->role = LS_MEMBER_VOTER;
             if (holds_enough(c, p, next)) {
                 m->early_vote = !full;
+                m->replica = m->stays_replica = 0;
                 return true; /* one at a time, so that each is checked against the quorum */
             }
             m->role = LS_MEMBER_LEARNER;
@@ -472,7 +475,7 @@ void core_reconfigure_propose(struct ls_core *c)
         c->commit < c->term_first || core_is_removed(c)) {
         return;
     }
-    if (core_is_leaving(c) && c->latest.count == 1) {
+    if (core_is_leaving(c) && core_members_is_last(c)) {
         core_members_left(c, "left as the last member");
         return;
     }
@@ -485,8 +488,8 @@ void core_reconfigure_propose(struct ls_core *c)
     is_view |= change_failed(c, &next);
     if (core_is_leaving(c)) {
         /* An empty configuration could never commit, so the last member leaves without an entry. */
-        is_view |= next.count > 1 && may_remove_leaver(c, c->leave_us) &&
-                   ls_config_remove(&next, &c->me.id);
+        is_view |= ls_config_count_without_replicas(&next) > 1 &&
+                   may_remove_leaver(c, c->leave_us) && ls_config_remove(&next, &c->me.id);
     } else {
         is_view |= change_joiners(c, &next);
         is_view |= change_nonprimary(c, &next);
@@ -499,6 +502,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
+    changed |= !is_view && core_roles_demote(c, &next);
     changed |= core_early_vote_review(c, &next);
     changed |= core_missing_has_request(c);
     if (!is_view && !change_promotions(c, &next) && !changed) {
@@ -514,6 +518,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     log_removals(c, &next);
     core_missing_record(c, &next);
+    core_roles_proposed(c, &next);
     core_members_propose_config(c, &next, is_view, false);
     core_quorum_advance_commit(c);
 }

@@ -15,6 +15,7 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 
 #include <stdlib.h>
@@ -166,11 +167,13 @@ static bool is_overdue(const struct ls_core *c, const struct submission *s,
     return c->now_us - k->sent_us > timeout_us;
 }
 
+/* A replica gets the payload with its entry, from the log, so no origin keeps it for a slow one. */
 static void send_to_members(struct ls_core *c, struct submission *s)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
         const struct peer *p = core_peers_find(c, &c->latest.members[i].id);
-        struct recipient *k = p != NULL && p->up ? recipient_find(s, &p->id) : NULL;
+        bool wanted = p != NULL && p->up && !core_roles_is_replica(c, &p->id);
+        struct recipient *k = wanted ? recipient_find(s, &p->id) : NULL;
         if (k != NULL && !k->held && (k->times == 0 || is_overdue(c, s, k))) {
             send_payload(c, s, k);
         }
@@ -214,7 +217,7 @@ void core_submit_bulk_resend(struct ls_core *c, const struct ls_uuid *to, bool f
     struct submission *s;
     uint64_t id = 0;
 
-    while ((s = next(c, &id)) != NULL) {
+    while (!core_roles_is_replica(c, to) && (s = next(c, &id)) != NULL) {
         struct recipient *k = needs_sending(c, s) ? recipient_find(s, to) : NULL;
         if (k != NULL && (fresh || !k->held) && core_peers_is_member(c, to)) {
             k->times = 0;

@@ -84,6 +84,12 @@ enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
                err);
 }
 
+enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, bool replica,
+                              struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_ROLE, .id = *id, .replica = replica}, err);
+}
+
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err)
 {
@@ -112,6 +118,9 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
         ev.u.weight = w->weight;
     } else if (w->event == LS_EV_REMOVE) {
         ev.u.node = (struct ls_node_key){w->id, w->key};
+    } else if (w->event == LS_EV_ROLE) {
+        ev.u.role.id = w->id;
+        ev.u.role.replica = w->replica;
     } else if (w->event == LS_EV_RAISE_FORMAT) {
         ev.u.format = w->format;
     } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {

@@ -91,7 +91,7 @@ static const struct ls_member *silent_arbitrator(const struct ls_engine *e,
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
-        if (!is_heard(e, &m->id)) {
+        if (!is_heard(e, &m->id) && !m->replica) {
             arbitrator = m->no_data ? m : arbitrator;
             data_is_silent |= !m->no_data;
         }

@@ -366,6 +366,9 @@ enum ls_rc ls_engine_forget(struct ls_engine *e, const struct ls_uuid *id, struc
 /* The same for ls_trust_remove(). */
 enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
                             struct ls_error *err);
+/* Asks once that a member become a replica or a voter (rule 48). */
+enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, bool replica,
+                              struct ls_error *err);
 /* One more address to contact ("host:port"), or one less. LS_E_INVAL: it is too long; one that is
  * no address is logged and left out. */
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
@@ -386,6 +389,7 @@ struct ls_engine_stats {
     bool majority; /* heard recently; turns false before the view turns non-primary */
     bool twin;     /* see ls_core_status */
     bool read_lease;
+    bool replica; /* by the end of its log, or else by its option */
     uint64_t last_index;
     uint64_t commit_index;
     uint32_t send_queue; /* local submissions in flight */

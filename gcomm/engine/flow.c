@@ -131,7 +131,7 @@ static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char 
             continue;
         }
         m = ls_config_find(st.config, &p->id);
-        if (m != NULL && m->state == LS_NODE_SYNCED) {
+        if (m != NULL && m->state == LS_NODE_SYNCED && !m->replica) {
             snprintf(out, LS_FLOW_TEXT_SIZE, "%s: %s", m->name, reason_text(p->pause));
             memcpy(name, m->name, LS_NAME_SIZE);
             return true;

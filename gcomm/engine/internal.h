@@ -139,6 +139,7 @@ struct engine_peer {
     /* peer_applied.c */
     bool wants_applied;       /* it has subscribed to this node's position */
     int64_t applied_sent;     /* the position last sent to it */
+    int64_t applied_due_us;   /* no report goes to it before */
     int64_t applied;          /* the position that it reported; -1: none yet */
     int64_t applied_moved_us; /* its last report, or when it last had all that was awaited */
     bool applied_stalled;     /* it stalled: not waited for until it has caught up */
@@ -180,6 +181,7 @@ struct admin_request {
     enum admin_kind kind;
     uint8_t event; /* enum ls_event_type */
     uint8_t weight;
+    bool replica;
     uint16_t format;
     struct ls_uuid id;
     struct ls_key_id key;

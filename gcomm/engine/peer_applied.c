@@ -10,6 +10,7 @@
 #include "gcomm/engine/peers.h"
 
 #define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
+#define REPLICA_US 100000   /* between reports to a replica, whose link may be thin */
 #define RECHECK_US 50000    /* a waiter rechecks that the node is still primary */
 
 static bool is_awaited(const struct ls_engine *e)
@@ -88,7 +89,7 @@ void engine_peer_applied_reported(struct ls_engine *e, struct engine_peer *p, in
 static bool counts(struct ls_engine *e, const struct ls_member *m, struct engine_peer *p,
                    int64_t wanted)
 {
-    if (m->no_data || m->state != LS_NODE_SYNCED || p == NULL) {
+    if (m->no_data || m->replica || m->state != LS_NODE_SYNCED || p == NULL) {
         return false;
     }
     if (p->applied >= wanted) {
@@ -137,6 +138,18 @@ void engine_peer_applied_update(struct ls_engine *e)
     ls_mutex_unlock(&e->mutex);
 }
 
+static bool is_report_due(struct ls_engine *e, struct engine_peer *p)
+{
+    struct ls_core_status st;
+
+    if (e->now_us < p->applied_due_us) {
+        return false;
+    }
+    ls_core_get_status(e->core, &st);
+    p->applied_due_us = ls_config_is_replica(st.config, &p->id) ? e->now_us + REPLICA_US : 0;
+    return true;
+}
+
 /* In each turn: follows a change of the option, and reports this node's position to subscribers. */
 void engine_peer_applied_turn(struct ls_engine *e)
 {
@@ -164,7 +177,8 @@ void engine_peer_applied_turn(struct ls_engine *e)
     int64_t here = atomic_load_explicit(&e->applied_here, memory_order_relaxed);
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
-        if (p->up && p->wants_applied && p->applied_sent != here && here >= 0) {
+        if (p->up && p->wants_applied && p->applied_sent != here && here >= 0 &&
+            is_report_due(e, p)) {
             p->applied_sent = here;
             (void)ls_net_send_signal(e->net, &p->id, LS_SIGNAL_APPLIED, (uint64_t)here);
         }

@@ -552,7 +552,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     me->segment = e->opt.segment;
     me->reader = e->opt.read_lease && !e->opt.no_data;
     me->stateless = e->opt.stateless;
-    me->replica = e->opt.replica;
+    me->asks_replica = e->opt.replica;
     memcpy(me->site, e->opt.site, sizeof(me->site));
     me->no_data = e->opt.no_data;
     me->proto_app = e->opt.proto_app;

@@ -95,6 +95,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->primary = e->open;
     out->majority = st.majority && !e->minority;
     out->twin = st.split_brain;
+    out->replica = st.replica;
     out->read_lease = st.read_lease;
     if (e->open) {
         out->waiting_for[0] = '\0';

@@ -5,6 +5,7 @@
 #include "test/sim/hands.h"
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
+#include "test/sim/replicas.h"
 #include "test/sim/server.h"
 
 #include <stddef.h>
@@ -83,6 +84,8 @@ static void undo(struct ls_world *w, const struct ls_undo *u)
         break;
     case LS_UNDO_LOST_DONOR:
         ls_donors_check(w, n);
+        break;
+    case LS_UNDO_ROLE:
         break;
     case LS_UNDO_FULL_DISK:
         n->disk.full = false;
@@ -478,6 +481,7 @@ static const struct kind {
     {RATE(upgrades), ls_releases_restart, false},
     {RATE(backups), ls_backups_take, true},
     {RATE(lost_donors), ls_donors_lose, false},
+    {RATE(role_changes), ls_replicas_change_role, false},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

@@ -2,6 +2,7 @@
 
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
+#include "test/sim/replicas.h"
 #include "test/sim/server.h"
 
 /* All is well: every node is in the view, synced but for arbitrators, votes, and nothing ends
@@ -16,7 +17,7 @@ bool ls_hands_all_well(const struct ls_world *w)
         }
     }
     for (uint32_t i = 0; i < w->config.count; i++) {
-        if (w->config.members[i].role != LS_MEMBER_VOTER) {
+        if (w->config.members[i].role != LS_MEMBER_VOTER && !w->config.members[i].replica) {
             return false;
         }
     }
@@ -70,7 +71,7 @@ void ls_hands_lose_database(struct ls_world *w)
 {
     struct ls_node *n = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
 
-    if (n->arbiter || w->count < 2 || !ls_hands_all_well(w)) {
+    if (n->arbiter || w->count < 2 || !ls_hands_all_well(w) || !ls_replicas_has_other_voter(n)) {
         return;
     }
     ls_host_crash(n, false);
@@ -135,7 +136,7 @@ void ls_hands_lose_majority(struct ls_world *w)
     }
     for (int i = 0; i < w->count; i++) {
         struct ls_node *n = &w->nodes[(first + i) % w->count];
-        n->survives = kept < keep && !n->leaving && knows_all(w, n);
+        n->survives = kept < keep && !n->leaving && !ls_replicas_is(n) && knows_all(w, n);
         kept += n->survives;
     }
     if (kept == 0) {

@@ -4,6 +4,7 @@
 #include "test/sim/background.h"
 #include "test/sim/backups.h"
 #include "test/sim/releases.h"
+#include "test/sim/replicas.h"
 #include "test/sim/server.h"
 #include "test/sim/slow_reads.h"
 #include "test/sim/streams.h"
@@ -45,6 +46,7 @@ static struct ls_member describe(const struct ls_node *n)
                           .weight = n->weight,
                           .no_data = n->arbiter,
                           .reader = n->reader,
+                          .asks_replica = n->asks_replica,
                           .proto_app = 4};
 
     snprintf(m.name, sizeof(m.name), "n%d", n->slot);
@@ -471,6 +473,7 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
         m->u.vote.transfer = 1;
     }
     ev.u.message.from = msg->from;
+    ls_replicas_plant(n, &ev.u.message.from, m);
     ev.u.message.msg = m;
     n->event_msg = msg;
     ls_host_step(n, &ev);

@@ -44,7 +44,7 @@ static bool node_settled(struct ls_world *w, const struct ls_node *n, char *why,
         NO("node %d sees %u members of %d", n->slot, st.config->count, w->count);
     }
     for (uint32_t i = 0; i < st.config->count; i++) {
-        if (st.config->members[i].role != LS_MEMBER_VOTER) {
+        if (st.config->members[i].role != LS_MEMBER_VOTER && !st.config->members[i].replica) {
             NO("node %d sees member %u as a learner", n->slot, i);
         }
     }

@@ -31,6 +31,10 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_MUTE_JOINER] = "mute-joiner",
     [LS_PLANT_READ_UNPREPARED] = "read-unprepared",
     [LS_PLANT_TRUST_DIFFERING] = "trust-differing",
+    [LS_PLANT_PROMOTE_UNASKED] = "promote-unasked",
+    [LS_PLANT_TRUST_OPTION] = "trust-option",
+    [LS_PLANT_COUNT_REPLICA] = "count-replica",
+    [LS_PLANT_AWAIT_REPLICA] = "await-replica",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -33,6 +33,10 @@ enum ls_plant {
     LS_PLANT_MUTE_JOINER,       /* a joiner does not offer its vote during its SST */
     LS_PLANT_READ_UNPREPARED,   /* every entry counts as at hand */
     LS_PLANT_TRUST_DIFFERING,   /* the core is not told that its database may differ */
+    LS_PLANT_PROMOTE_UNASKED,   /* the leader overlooks that a joiner is a replica */
+    LS_PLANT_TRUST_OPTION,      /* a rebuilt node gets the role of its option, not of its record */
+    LS_PLANT_COUNT_REPLICA,     /* a replica acknowledges for an absent voter */
+    LS_PLANT_AWAIT_REPLICA,     /* the commit cut waits for the replicas */
     LS_PLANT__COUNT
 };
 

@@ -288,6 +288,7 @@ static const struct ls_profile profiles[] = {
      .nodes_min = 2,
      .nodes_max = 5,
      .sync_majority = 0.5},
+    {.name = "replicas", .replicas = true},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
@@ -306,8 +307,15 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
 {
     static const char *const catching_up[] = {
         "archives", "backups", "pair", "storm", "elections", "churn", "hands", "formats", "odd"};
+    static const char *const with_replicas[] = {"storm",   "elections", "partitions", "crashes",
+                                                "churn",   "disk",      "hands",      "odd",
+                                                "quorums", "archives",  "wan"};
     struct ls_prng rng;
 
+    if (p->replicas) {
+        return ls_profile_find(
+            with_replicas[seed % (sizeof(with_replicas) / sizeof(with_replicas[0]))]);
+    }
     if (p->slow_reads) {
         return ls_profile_find(catching_up[seed % (sizeof(catching_up) / sizeof(catching_up[0]))]);
     }

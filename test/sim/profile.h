@@ -27,6 +27,7 @@ struct ls_profile {
     double evictions, reweighs, lost_databases, lost_majorities;
     double backups;          /* wiped nodes are seeded from the last one (backups.h) */
     double raises, upgrades; /* with mixed releases (releases.h) */
+    double role_changes;     /* with replicas (replicas.h) */
     bool archives;           /* long logs (archive.h) */
     double sync_majority;    /* chance that a run has log.sync=majority */
     double option_changes;   /* of one node, while it runs */
@@ -43,6 +44,7 @@ struct ls_profile {
     bool leases;        /* read leases, under the faults of another profile */
     bool background;    /* large entries are written in the background, likewise */
     bool slow_reads;    /* old entries take a while to read, likewise */
+    bool replicas;      /* some nodes are replicas, likewise */
     bool small_fetches; /* a candidate adopts a log in many pieces */
     double submit_rate; /* write-sets a second and node, on average */
     double big;         /* chance that one is big */
@@ -51,7 +53,7 @@ struct ls_profile {
 
 /* "all": seed chooses among the others and mixes. NULL when there is no such name. */
 const struct ls_profile *ls_profile_find(const char *name);
-/* For "all", "streams", "leases", "large" and "reads": the profile of a seed. */
+/* For "all", "streams", "leases", "large", "reads" and "replicas": the profile of a seed. */
 const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t seed);
 /* Names, one after another, NULL at the end. */
 const char *ls_profile_name(int i);

@@ -3,6 +3,7 @@
 #include "test/sim/archive.h"
 #include "test/sim/backups.h"
 #include "test/sim/host.h"
+#include "test/sim/replicas.h"
 #include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
 
@@ -57,6 +58,7 @@ static void tell_decided(struct ls_node *n, const struct ls_disk *disk, uint64_t
     for (uint64_t i = o->order_count + 1; i <= index; i++) {
         const struct ls_disk_entry *d = ls_disk_find(disk, i);
         if (d != NULL) {
+            ls_replicas_check_decided(n->world, &d->e);
             ls_oracle_decided(o, n->slot, st.term, &d->e);
         }
     }
@@ -310,6 +312,7 @@ static void see_config(struct ls_node *n, const struct ls_entry *e)
         return;
     }
     s->state = me->state;
+    s->replica = me->replica;
     if (me->joined_index == e->index) {
         s->was_nonprimary = false; /* only a view that lets us in again ends it (rule 10) */
     }
@@ -610,7 +613,7 @@ static void report(struct ls_node *n)
     if (!n->running || n->arbiter || !s->data || !s->placed) {
         return;
     }
-    int64_t promise = applied_promise(n);
+    int64_t promise = ls_replicas_plant_applied(n, applied_promise(n));
     if (promise > s->reported_applied) {
         ev.type = LS_EV_APPLIED;
         ev.u.seqno = s->reported_applied = promise;

@@ -95,7 +95,7 @@ static void client_turn(struct ls_node *n, struct ls_sim_client *c)
     if (c->next_at > w->now && !(hurries && ls_world_chance(w, 0.5))) {
         return;
     }
-    if (c->state == LS_CLIENT_FREE && w->workload_on && ls_server_ready(n)) {
+    if (c->state == LS_CLIENT_FREE && w->workload_on && ls_server_ready(n) && !n->srv.replica) {
         begin(n, c);
         think(n, c);
     } else if (c->state == LS_CLIENT_EXECUTING && c->sent > 0 && ls_world_chance(w, 0.05)) {

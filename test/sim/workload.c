@@ -113,7 +113,7 @@ static bool may_write(const struct ls_node *n)
 {
     const struct ls_world *w = n->world;
 
-    return !w->one_writer || w->now / WRITER_US % w->count == n->slot;
+    return !n->srv.replica && (!w->one_writer || w->now / WRITER_US % w->count == n->slot);
 }
 
 void ls_workload_turn(struct ls_node *n)
@@ -124,7 +124,8 @@ void ls_workload_turn(struct ls_node *n)
         return;
     }
     if (n->next_submit <= w->now && !may_write(n)) {
-        n->next_submit = (w->now / WRITER_US + 1) * WRITER_US;
+        n->next_submit =
+            n->srv.replica ? w->now + READ_MEAN_US : (w->now / WRITER_US + 1) * WRITER_US;
     }
     if (n->next_submit <= w->now) {
         int64_t mean = (int64_t)(1e6 / w->profile.submit_rate) / (w->one_writer ? 8 : 1);

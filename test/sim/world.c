@@ -3,6 +3,7 @@
 #include "test/sim/absence.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
+#include "test/sim/replicas.h"
 #include "test/sim/server.h"
 #include "test/sim/workload.h"
 #include "wsrep/base/assert.h"
@@ -140,6 +141,13 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         w->profile.background = true;
         w->profile.big += 0.05;
     }
+    if (profile->replicas) {
+        w->profile.replicas = true;
+        w->profile.role_changes = 0.25;
+        w->profile.nodes_min = w->profile.nodes_min > 2 ? w->profile.nodes_min : 2;
+        w->profile.streams = seed % 5 == 1;
+        w->profile.leases = seed % 5 == 2 && w->profile.clock_jumps == 0;
+    }
     w->plant = plant;
     w->verbose = verbose;
     ls_prng_seed(&w->rng, seed);
@@ -185,6 +193,9 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         }
         n->start_at = i == 0 ? 0 : ls_world_between(w, 0, 3000000);
         ls_disk_init(&n->disk, segment);
+    }
+    if (w->profile.replicas) {
+        ls_replicas_create(w);
     }
     ls_fault_init(w);
 }
@@ -260,6 +271,9 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     }
     if (w->profile.absence && !w->oracle.failed) {
         ls_absence_run(w);
+    }
+    if (w->profile.replicas && !w->oracle.failed) {
+        ls_replicas_run(w);
     }
     ls_fault_heal(w);
     healed = w->now;

@@ -82,6 +82,7 @@ struct ls_server {
     bool connected;      /* WELCOME was given */
     bool in_view;        /* a view with this membership was delivered; cleared by NONPRIMARY */
     bool was_nonprimary; /* NONPRIMARY came, the view that ends it did not yet */
+    bool replica;        /* by the last configuration delivered: it takes no writes */
     bool data;           /* database is valid; false while a snapshot is awaited */
     uint64_t commit;     /* the core said so */
     uint64_t delivered;  /* handed to the server up to here */
@@ -141,7 +142,9 @@ struct ls_node {
     struct ls_backup restored; /* on its disk, until the leader has answered */
     bool used;                 /* takes part in this run */
     bool arbiter;
-    uint8_t weight; /* pc.weight */
+    uint8_t weight;       /* pc.weight */
+    bool asks_replica;    /* node.role=replica */
+    int role_requests[2]; /* to be a voter, and a replica, that have had no effect yet */
     /* machine and process */
     bool running;
     bool paused;
@@ -212,7 +215,8 @@ enum ls_undo_kind {
     LS_UNDO_LIFE,
     LS_UNDO_LAST_COPY,
     LS_UNDO_EVICTION,
-    LS_UNDO_LOST_DONOR
+    LS_UNDO_LOST_DONOR,
+    LS_UNDO_ROLE
 };
 
 struct ls_undo {

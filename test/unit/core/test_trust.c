@@ -157,10 +157,11 @@ static void lines_read_as_people_save_them(void **state)
 {
     const struct ls_key_id one = {.b = {0xab, [15] = 1}};
 
-    assert_int_equal(ls_key_lines_parse("\xef\xbb\xbf Revoked-Key:  AB000000000000000000000000000001"
-                                        " \r\n-----BEGIN CERTIFICATE-----\r\n",
-                                        &file),
-                     0);
+    assert_int_equal(
+        ls_key_lines_parse("\xef\xbb\xbf Revoked-Key:  AB000000000000000000000000000001"
+                           " \r\n-----BEGIN CERTIFICATE-----\r\n",
+                           &file),
+        0);
     assert_true(ls_key_list_has(&file.revoked, &one));
     assert_string_equal(ls_key_id_text(&one).text, "ab000000000000000000000000000001");
     assert_int_equal(ls_key_lines_parse("#\nrevoked-key: ab00\n", &file), 2);
