@@ -27,34 +27,42 @@ struct changes {
     int count;
 };
 
-static bool differs(uint64_t before, uint64_t now)
-{
-    return before != 0 && now != 0 && before != now;
-}
-
 static struct changes changes_of(const struct ls_start_evidence *ev)
 {
     const struct ls_start_home *before = &ev->files.home;
-    struct changes c = {.renamed = differs(before->name, ev->home.name),
-                        .moved = differs(before->address, ev->home.address),
-                        .copied = differs(before->file, ev->home.file)};
+    struct changes c = {.renamed = start_differs(before->name, ev->home.name),
+                        .moved = start_differs(before->address, ev->home.address),
+                        .copied = start_differs(before->file, ev->home.file)};
 
     c.count = c.renamed + c.moved + c.copied;
     return c;
 }
 
-/* Rule 34. Any doubt costs little: the node then finds its cluster through its configuration. A
- * bootstrap only asks the members whether they object, which a copy must not do. */
-static bool remembers(const struct ls_start_evidence *ev)
+static bool is_unchanged(const struct ls_start_evidence *ev)
 {
     const struct ls_start_home *a = &ev->files.home;
     const struct ls_start_home *b = &ev->home;
 
-    if (ev->bootstrap) {
-        return changes_of(ev).count < 2;
-    }
     return a->name == b->name && a->address == b->address && a->file == b->file &&
            a->peers == b->peers;
+}
+
+/* Rule 34. A bootstrap only asks the members whether they object, which a copy must not do. */
+static bool remembers(const struct ls_start_evidence *ev)
+{
+    return ev->bootstrap ? changes_of(ev).count < 2 : is_unchanged(ev);
+}
+
+/* A copy can have every setting of its original, but not its machine. The files must also be those
+ * of this database: one of another cluster was put here to join that. */
+static bool is_in_place(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_home *a = &ev->files.home;
+    const struct ls_start_home *b = &ev->home;
+
+    return (is_unchanged(ev) ||
+            (a->machine != 0 && a->machine == b->machine && a->address == b->address)) &&
+           (!has_position(ev) || ls_uuid_equal(&ev->position.uuid, &ev->files.member_group));
 }
 
 /* A copy must not use the original's member id, but a voter that has only moved must keep it, or a
@@ -277,17 +285,6 @@ static bool is_unsafe(const struct ls_start_evidence *ev, struct ls_start_plan *
     return true;
 }
 
-/* The files were captured while the member was paused, and start under another name or address: a
- * snapshot. The log went on filling during the pause, and the original cluster has those commits.
- */
-static bool is_snapshot(const struct ls_start_evidence *ev, const struct start_loss *l)
-{
-    const struct ls_start_files *f = &ev->files;
-
-    return f->paused_seqno > 0 && l->same && ev->data.stored.seqno >= f->paused_commit &&
-           ev->data.stored.seqno <= f->paused_seqno;
-}
-
 /* The log has commits that the database may lack, and does not continue the position that
  * grastate.dat vouches for. The storage engine's position is not trusted as a starting point, but
  * shows which commits the database has. */
@@ -311,7 +308,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
         plan->action = same ? LS_START_SST : LS_START_NEW_LOG;
     } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
         start_loss_permit(plan, same ? LS_START_SST : LS_START_NEW_LOG, l.text);
-    } else if (elsewhere && is_snapshot(ev, &l)) {
+    } else if (elsewhere && start_is_snapshot(ev, &l)) {
         start_plan_set(plan, LS_START_NEW_LOG, LS_WHY_SNAPSHOT, LS_LOGGER_INFO,
                        "This data directory is a snapshot of another node, which was paused at "
                        "seqno %lld of cluster %s. Bootstrapping a new cluster from that state, "
@@ -433,7 +430,9 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
     plan->empty = is_empty(ev);
     plan->fresh = plan->empty && !has_position(ev) && start_is_saved_missing(ev);
     plan->remembers = !logless && remembers(ev);
+    plan->in_place = is_in_place(ev);
     if (!logless && plan->action != LS_START_NEW_MEMBER && is_copy(ev)) {
+        plan->in_place = false;
         start_plan_set(
             plan, LS_START_NEW_MEMBER, LS_WHY_COPY, LS_LOGGER_INFO,
             "This data directory was last used under another node %s, so it is taken for a copy. "

@@ -13,8 +13,14 @@
 struct ls_start_home {
     uint64_t name;
     uint64_t address;
-    uint64_t file;  /* of the identity file; a copy that was made file by file has another */
-    uint64_t peers; /* wsrep_cluster_address */
+    uint64_t file;    /* of the identity file; a copy that was made file by file has another */
+    uint64_t peers;   /* wsrep_cluster_address */
+    uint64_t machine; /* its IP address and hardware address, which a clone of its disks lacks */
+};
+
+/* Hashes of the addresses at which it has met members from that home (rule 53); 0 ends them. */
+struct ls_start_met {
+    uint32_t addresses[LS_MAX_MEMBERS];
 };
 
 enum ls_start_saved {
@@ -56,6 +62,7 @@ struct ls_start_files {
     uint64_t durable_index;
     int64_t ahead_seqno, paused_seqno, refused_seqno; /* see struct ls_identity */
     struct ls_start_home home;
+    struct ls_start_met met;
     struct ls_uuid group; /* the log's cluster state UUID; zero: unknown */
     int64_t base_seqno;
     struct ls_log_pos last;
@@ -122,6 +129,7 @@ struct ls_start_plan {
     bool empty;              /* no file shows that this node was ever in a cluster, */
     bool fresh;              /* and it has no grastate.dat */
     bool remembers;          /* the members and addresses in the log count (rule 34) */
+    bool in_place;           /* this is the member of the identity file, and no copy of it */
     uint8_t level;           /* enum ls_logger_level, of: */
     char text[LS_START_TEXT_SIZE]; /* the reason, for the error log; may be empty */
 };
@@ -137,16 +145,6 @@ bool ls_start_view_fits(const struct ls_lineage *stored, const struct ls_config 
                         bool beyond_log);
 
 /* ---- what the cluster answers (start_answer.c) ---- */
-
-/* A peer, or this node itself, as far as it has announced its cluster. */
-struct ls_start_peer {
-    bool vouches; /* it is at an address in wsrep_cluster_address, or is a member that counts */
-    struct ls_uuid group, epoch_id; /* zero: not announced */
-};
-
-/* Rule 34: whether this node may join the cluster of `peer`. `known` includes this node. */
-bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_peer *known,
-                       size_t count);
 
 struct ls_start_answer {
     struct ls_gtid joined; /* the view that admits this node */

@@ -5,20 +5,6 @@
 
 #include <stdio.h>
 
-/* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
- * keeps. An epoch's id is random. */
-bool ls_start_leads_to(const struct ls_start_peer *peer, const struct ls_start_peer *known,
-                       size_t count)
-{
-    bool leads = peer->vouches;
-
-    for (size_t i = 0; i < count && !ls_uuid_is_zero(&peer->epoch_id); i++) {
-        leads = leads || (known[i].vouches && ls_uuid_equal(&known[i].group, &peer->group) &&
-                          ls_uuid_equal(&known[i].epoch_id, &peer->epoch_id));
-    }
-    return leads;
-}
-
 /* The cluster's seqno rises with every refused attempt, so a refusal is remembered. */
 void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                        int64_t committed, bool by_view, struct ls_start_plan *plan)
@@ -49,6 +35,16 @@ void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start
     start_loss_refuse(plan, what, loss, "stop that cluster and bootstrap this node", &last);
 }
 
+/* Nothing shows that the files are not those of a member that has crashed during a pause. */
+static bool is_untouched(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_home *a = &ev->files.home;
+    const struct ls_start_home *b = &ev->home;
+
+    return !start_differs(a->name, b->name) && !start_differs(a->address, b->address) &&
+           !start_differs(a->machine, b->machine);
+}
+
 void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                        struct ls_start_plan *plan)
 {
@@ -76,6 +72,12 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
                        "The cluster was bootstrapped without this node, where %s. Those that the "
                        "bootstrap node did not have are lost",
                        l.text);
+    } else if (!same_cluster && start_is_snapshot(ev, &l) && !is_untouched(ev)) {
+        start_plan_set(plan, LS_START_CONTINUE, LS_WHY_SNAPSHOT, LS_LOGGER_INFO,
+                       "This data directory is a snapshot of a node that was paused at seqno %lld "
+                       "of cluster %s. Joining the new cluster, without the later commits in its "
+                       "write-set log (up to seqno %lld)",
+                       (long long)f->paused_seqno, LS_UUID_STR(&f->group), (long long)last.seqno);
     } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
         start_loss_permit(plan, LS_START_CONTINUE, l.text);
     } else if (ev->data.stored.seqno >= 0 && !l.same) {

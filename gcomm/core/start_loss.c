@@ -44,6 +44,14 @@ struct start_loss start_loss_measure(const struct ls_start_evidence *ev)
     return l;
 }
 
+bool start_is_snapshot(const struct ls_start_evidence *ev, const struct start_loss *l)
+{
+    const struct ls_start_files *f = &ev->files;
+
+    return start_is_saved_missing(ev) && f->paused_seqno > 0 && l->same &&
+           ev->data.stored.seqno >= f->paused_commit && ev->data.stored.seqno <= f->paused_seqno;
+}
+
 bool start_loss_is_permitted(const struct ls_start_evidence *ev, const struct ls_uuid *group,
                              int64_t seqno)
 {

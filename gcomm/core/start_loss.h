@@ -13,6 +13,10 @@ struct start_loss {
 };
 
 struct start_loss start_loss_measure(const struct ls_start_evidence *ev);
+/* The files were captured while the member was paused, and have lost their grastate.dat. The log
+ * went on filling during the pause, so elsewhere they are a snapshot, and the original cluster has
+ * those commits. */
+bool start_is_snapshot(const struct ls_start_evidence *ev, const struct start_loss *l);
 /* Whether log.discard names this commit. */
 bool start_loss_is_permitted(const struct ls_start_evidence *ev, const struct ls_uuid *group,
                              int64_t seqno);
@@ -23,6 +27,12 @@ void start_loss_refuse(struct ls_start_plan *plan, const char *what, const char 
 void start_plan_set(struct ls_start_plan *plan, enum ls_start_action action,
                     enum ls_start_reason reason, enum ls_logger_level level, const char *fmt, ...)
     __attribute__((format(printf, 5, 6)));
+
+/* For a field of struct ls_start_home. */
+static inline bool start_differs(uint64_t before, uint64_t now)
+{
+    return before != 0 && now != 0 && before != now;
+}
 
 static inline bool start_is_saved_missing(const struct ls_start_evidence *ev)
 {

@@ -10,6 +10,7 @@
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
+#include "gcomm/core/start_peers.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
@@ -132,6 +133,7 @@ struct engine_peer {
     /* joining.c */
     bool listed; /* it was found at an address in wsrep_cluster_address */
     bool foreign_logged;
+    bool primary;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
     int64_t announced_us;
     /* forming.c */
@@ -225,16 +227,11 @@ struct forming {
 
 /* joining.c; loop thread */
 struct joining {
-    /* The members in a log that may be a copy, until the configuration has led to them. */
-    struct {
-        struct ls_uuid id;
-        uint64_t incarnation;
-    } inherited[LS_MAX_MEMBERS];
-    uint32_t inherited_count;
-    bool inherits; /* there were such members at the start */
-    bool settled;  /* the identity file names this place as its home */
+    struct ls_start_peers rule;
+    bool settled; /* the identity file names this place as its home */
     bool port_closed;
-    uint64_t joined_index;
+    int64_t tried_us; /* when every listed address had answered or failed; 0: not yet */
+    int64_t update_us, tell_us;
     int64_t started_us;
 };
 

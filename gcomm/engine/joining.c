@@ -1,9 +1,8 @@
-/* Collects what the peers answer for the decisions of gcomm/core/start.h, and enforces them.
+/* Collects what the peers answer for the decisions of gcomm/core/start.h and start_peers.h, and
+ * enforces them.
  *
  * Any node with the cluster's name may connect, since clusters dial addresses that other nodes have
- * by now. But a node asks for admission only where its own configuration leads. Files that are not
- * provably at home bring members and addresses of the original's cluster: each of those counts only
- * once the configuration has led to it. */
+ * by now. But a node asks for admission only where its own configuration or its own log leads. */
 #include "gcomm/engine/joining.h"
 
 #include "gcomm/engine/forming.h"
@@ -12,7 +11,14 @@
 #include "gcomm/engine/recovery.h"
 #include "gcomm/log/evidence.h"
 
+#include <string.h>
+
 #define FOREIGN_PATIENCE_US 5000000 /* the listed nodes may answer a moment later */
+#define ANNOUNCE_US 500000          /* a peer announces its epoch as soon as it is connected */
+#define LIST_LIMIT_US 10000000      /* a name server may never answer */
+#define UPDATE_US 200000
+#define TELL_US 1000000
+#define EXPECTS_VERSION 5 /* the first wire version with LS_SIGNAL_EXPECTS */
 
 static const struct ls_config *current_config(const struct ls_engine *e)
 {
@@ -22,80 +28,83 @@ static const struct ls_config *current_config(const struct ls_engine *e)
     return st.config;
 }
 
-static void inherit(struct ls_engine *e, const struct ls_config *config)
-{
-    struct joining *j = &e->joining;
-
-    j->inherited_count = 0;
-    for (uint32_t i = 0; i < config->count && !e->plan.remembers; i++) {
-        if (!ls_uuid_equal(&config->members[i].id, &e->identity.id)) {
-            j->inherited[j->inherited_count].id = config->members[i].id;
-            j->inherited[j->inherited_count++].incarnation = config->members[i].incarnation;
-        }
-    }
-}
-
 void engine_joining_start(struct ls_engine *e)
 {
     e->joining.started_us = ls_clock_us();
-    inherit(e, current_config(e));
-    e->joining.inherits = e->joining.inherited_count > 0;
+    ls_start_peers_init(&e->joining.rule, &e->evidence, &e->plan, &e->identity.id,
+                        current_config(e));
 }
 
-static bool is_inherited(const struct joining *j, const struct ls_member *m)
+/* Another member with this node's address; NULL if there is none. It is usually this node's former
+ * self. */
+static const struct ls_member *find_double(const struct ls_engine *e, const struct ls_config *c)
 {
-    for (uint32_t i = 0; i < j->inherited_count; i++) {
-        if (ls_uuid_equal(&j->inherited[i].id, &m->id) &&
-            j->inherited[i].incarnation == m->incarnation) {
-            return true;
+    const struct ls_member *me = e->welcomed ? ls_config_find(c, &e->identity.id) : NULL;
+
+    for (uint32_t i = 0; me != NULL && me->addr[0] != '\0' && i < c->count; i++) {
+        if (strcmp(c->members[i].addr, me->addr) == 0 &&
+            c->members[i].joined_index < me->joined_index) {
+            return &c->members[i];
         }
     }
-    return false;
+    return NULL;
 }
 
 void engine_joining_set_members(struct ls_engine *e, const struct ls_config *config)
 {
+    const struct ls_member *twin = find_double(e, config);
     struct ls_config known = *config;
 
-    for (uint32_t i = 0; i < known.count; i++) {
-        if (is_inherited(&e->joining, &known.members[i])) {
-            known.members[i].addr[0] = '\0';
-        }
+    ls_start_peers_filter(&e->joining.rule, &known);
+    if (twin != NULL) {
+        known.members[twin - config->members] = *twin; /* for check_address() */
     }
     ls_net_set_members(e->net, &known);
+    ls_net_set_missing(e->net, &known);
 }
 
 /* ---- rule 34 ---- */
 
-static struct ls_start_peer describe(struct ls_engine *e, struct engine_peer *p,
-                                     const struct ls_config *config)
+struct scene {
+    struct ls_start_scene now;
+    struct ls_start_peer peers[PEERS_MAX]; /* in the order of the engine's */
+};
+
+static void describe(struct ls_engine *e, struct scene *s)
 {
-    const struct ls_member *m = ls_config_find(config, &p->id);
-
-    p->listed = p->listed || ls_net_is_listed(e->net, &p->id);
-    return (struct ls_start_peer){
-        .vouches = p->listed || (m != NULL && !is_inherited(&e->joining, m)),
-        .group = p->group,
-        .epoch_id = p->epoch_id,
-    };
-}
-
-static bool is_at_home(const struct ls_engine *e)
-{
-    return e->plan.remembers || e->welcomed;
-}
-
-static bool leads_to(struct ls_engine *e, struct engine_peer *p)
-{
-    const struct ls_config *config = current_config(e);
-    struct ls_start_peer known[PEERS_MAX + 1];
-    const struct ls_start_peer peer = describe(e, p, config);
-
-    known[0] = (struct ls_start_peer){is_at_home(e), config->group, config->epoch_id};
+    s->now = (struct ls_start_scene){current_config(e), s->peers, e->peer_count};
     for (size_t i = 0; i < e->peer_count; i++) {
-        known[i + 1] = describe(e, &e->peers[i], config);
+        struct engine_peer *p = &e->peers[i];
+
+        p->listed = p->listed || ls_net_is_listed(e->net, &p->id);
+        s->peers[i] = (struct ls_start_peer){.id = p->id,
+                                             .incarnation = p->incarnation,
+                                             .up = p->up,
+                                             .listed = p->listed,
+                                             .primary = p->primary,
+                                             .group = p->group,
+                                             .epoch_id = p->epoch_id};
     }
-    return ls_start_leads_to(&peer, known, e->peer_count + 1);
+}
+
+static bool leads_to(struct ls_engine *e, const struct engine_peer *p)
+{
+    struct scene s;
+
+    describe(e, &s);
+    return ls_start_peers_leads_to(&e->joining.rule, &s.now, &s.peers[p - e->peers]);
+}
+
+bool engine_joining_is_wary(const struct ls_engine *e)
+{
+    return ls_start_peers_is_wary(&e->joining.rule) && !e->bootstrap.requested;
+}
+
+bool engine_joining_ignores(struct ls_engine *e, const struct ls_uuid *peer)
+{
+    const struct engine_peer *p = engine_joining_is_wary(e) ? engine_peers_find(e, peer) : NULL;
+
+    return p != NULL && !leads_to(e, p);
 }
 
 bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
@@ -106,7 +115,11 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
     if (msg->type == LS_MSG_JOIN && !ls_forming_may_join(&e->forming.rule)) {
         return false;
     }
-    if (p == NULL || leads_to(e, p)) {
+    if (p == NULL) {
+        /* Silence shows the peer that this node does not count for its quorum. */
+        return msg->type == LS_MSG_EPOCH || !engine_joining_ignores(e, to);
+    }
+    if (leads_to(e, p)) {
         return true;
     }
     if (!p->foreign_logged && !ls_uuid_is_zero(&p->group) &&
@@ -114,7 +127,7 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
         p->foreign_logged = true;
         ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
                 "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
-                "its address there%s",
+                "its address there and restart this node%s",
                 p->name, p->addr, LS_UUID_STR(&p->group),
                 ls_uuid_equal(&p->group, &current_config(e)->group)
                     ? ". If it runs on a copy of this cluster's data, stop it, and restart this "
@@ -181,13 +194,11 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
 bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
                                 const struct ls_msg *msg)
 {
-    bool replaces = msg->type == LS_MSG_WELCOME;
-
     if (msg->type == LS_MSG_APPEND && is_foreign_leader(e, from)) {
         return false;
     }
-    if (is_at_home(e) && !replaces && msg->type != LS_MSG_EPOCH) {
-        return true;
+    if (msg->type != LS_MSG_WELCOME && msg->type != LS_MSG_EPOCH) {
+        return !engine_joining_ignores(e, from);
     }
     struct engine_peer *p = engine_peers_find(e, from);
     if (p == NULL || e->left) {
@@ -197,45 +208,29 @@ bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
         p->announced_us = ls_uuid_is_zero(&p->group) ? e->now_us : p->announced_us;
         p->group = msg->u.epoch.group;
         p->epoch_id = msg->u.epoch.epoch_id;
+        p->primary = msg->u.epoch.primary != 0;
         return true;
     }
-    /* A copy may have its original's member id, and must not vote in its place. */
-    if (!is_at_home(e) && e->joining.inherits && !e->bootstrap.requested && !leads_to(e, p)) {
-        return false;
-    }
-    return !replaces || may_be_replaced(e, msg);
+    return !engine_joining_ignores(e, from) && may_be_replaced(e, msg);
 }
 
 /* ---- settling ---- */
 
-/* A cluster that has resumed from cloned disks has members of the original for some seconds. The
- * members that run are found by gossip. */
 void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config,
                              uint64_t joined_index)
 {
-    if (!e->welcomed) {
-        e->joining.joined_index = joined_index;
-        inherit(e, config);
-    }
+    ls_start_peers_welcomed(&e->joining.rule, config, joined_index);
 }
 
-static void confirm_inherited(struct ls_engine *e)
+static bool is_list_tried(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
-    const struct ls_config *config = current_config(e);
 
-    for (uint32_t i = j->inherited_count; i-- > 0;) {
-        struct engine_peer *p = engine_peers_find(e, &j->inherited[i].id);
-        const struct ls_member *m = ls_config_find(config, &j->inherited[i].id);
-        bool gone = e->welcomed && (m == NULL || !is_inherited(j, m));
-
-        /* The same process: its address in the log is the one that it has. */
-        if (gone || (p != NULL && p->up && p->incarnation == j->inherited[i].incarnation &&
-                     leads_to(e, p))) {
-            j->inherited[i] = j->inherited[--j->inherited_count];
-            e->config_dirty = true;
-        }
+    if (j->tried_us == 0 &&
+        (e->now_us - j->started_us >= LIST_LIMIT_US || ls_net_has_tried(e->net))) {
+        j->tried_us = e->now_us;
     }
+    return j->tried_us != 0 && e->now_us - j->tried_us >= ANNOUNCE_US;
 }
 
 /* Until the log ends in members that count, the next start must find the files as foreign as this
@@ -243,18 +238,79 @@ static void confirm_inherited(struct ls_engine *e)
 static void settle(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
+    bool fell_back = j->rule.falls_back;
+    struct scene s;
 
-    confirm_inherited(e);
-    if (!e->welcomed || j->inherited_count > 0 ||
-        (j->inherits && e->last_appended < j->joined_index)) {
+    describe(e, &s);
+    if (ls_start_peers_update(&j->rule, &s.now, j->rule.falls_back && is_list_tried(e))) {
+        e->config_dirty = true;
+    }
+    if (fell_back && !j->rule.falls_back) {
+        ls_info("wsrep_cluster_address leads to no other cluster, so this node looks for the one "
+                "that it was last in");
+    }
+    if (j->settled ? memcmp(&e->identity.met, &j->rule.met, sizeof(j->rule.met)) == 0
+                   : !ls_start_peers_is_settled(&j->rule, e->last_appended)) {
         return;
     }
-    j->settled = true;
     ls_mutex_lock(&e->identity_mutex);
-    e->identity.home = e->evidence.home;
-    e->identity.refused_seqno = 0;
+    if (!j->settled) {
+        e->identity.home = e->evidence.home;
+        e->identity.refused_seqno = 0;
+    }
+    e->identity.met = j->rule.met;
     ls_mutex_unlock(&e->identity_mutex);
+    j->settled = true;
     (void)engine_recovery_write_identity(e);
+}
+
+/* A donor would send this node's SST to that member. Equal texts alone do no harm: each node may
+ * have guessed the same local address. */
+static void check_address(struct ls_engine *e)
+{
+    const struct ls_member *m = find_double(e, current_config(e));
+
+    if (m == NULL || e->opt.no_data) {
+        return;
+    }
+    const struct ls_uuid there = ls_net_find_node(e->net, m->addr);
+    if (ls_uuid_equal(&there, &m->id) && ls_core_sees(e->core, &m->id)) {
+        ls_error_log("Not joining the cluster: this node announces the address %s, where the "
+                     "member %s is running. If this machine is a clone of that one, give it its "
+                     "own wsrep_node_address and wsrep_node_name, and start it again",
+                     m->addr, m->name);
+        engine_finish(e, "another member has this node's address, see above");
+    }
+}
+
+/* ---- rule 53 ---- */
+
+static void tell_missing(struct ls_engine *e)
+{
+    if (!e->welcomed || current_config(e)->missing_count == 0) {
+        return;
+    }
+    struct ls_config known = *current_config(e);
+
+    ls_start_peers_filter(&e->joining.rule, &known);
+    for (uint32_t i = 0; i < known.count; i++) {
+        const struct ls_uuid *to = &known.members[i].id;
+
+        for (uint32_t k = 0; k < known.missing_count; k++) {
+            if (known.missing[k].addr[0] != '\0' &&
+                ls_net_peer_version(e->net, to) >= EXPECTS_VERSION) {
+                (void)ls_net_send_signal(e->net, to, LS_SIGNAL_EXPECTS,
+                                         ls_start_address_hash(known.missing[k].addr));
+            }
+        }
+    }
+}
+
+void engine_joining_told(struct ls_engine *e, const struct ls_uuid *from, uint64_t address)
+{
+    if (ls_start_peers_told(&e->joining.rule, current_config(e), from, (uint32_t)address)) {
+        e->config_dirty = true;
+    }
 }
 
 /* ---- the port of an empty node ---- */
@@ -293,8 +349,18 @@ static void update_port(struct ls_engine *e)
 
 void engine_joining_tick(struct ls_engine *e)
 {
-    if (!e->left && !e->joining.settled) {
+    struct joining *j = &e->joining;
+
+    if (!e->left && !j->settled) {
         update_port(e);
+    }
+    if (!e->left && (!j->settled || e->now_us >= j->update_us)) {
+        j->update_us = e->now_us + UPDATE_US;
         settle(e);
+        check_address(e);
+    }
+    if (!e->left && e->now_us >= j->tell_us) {
+        j->tell_us = e->now_us + TELL_US;
+        tell_missing(e);
     }
 }

@@ -1,4 +1,4 @@
-/* Which cluster this node may join, and at what cost (rules 34 and 35). Loop thread. */
+/* Which cluster this node may join, and at what cost (rules 34, 35 and 53). Loop thread. */
 #ifndef LS_ENGINE_JOINING_H
 #define LS_ENGINE_JOINING_H
 
@@ -6,14 +6,20 @@
 
 /* Before the first ls_net_set_members(). */
 void engine_joining_start(struct ls_engine *e);
-/* Passes the members to the network, without the addresses that a copy must not dial. */
+/* Passes the members and missing nodes to the network, without the addresses that a copy must not
+ * dial. */
 void engine_joining_set_members(struct ls_engine *e, const struct ls_config *config);
 /* False: the message must not be sent, or must not reach the core. */
 bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
                              const struct ls_msg *msg);
 bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
                                 const struct ls_msg *msg);
-/* Before `welcomed` is set. */
+/* The files may be a copy, so the members in the log are not dialled. */
+bool engine_joining_is_wary(const struct ls_engine *e);
+/* For that reason this node exchanges nothing with a connected peer. */
+bool engine_joining_ignores(struct ls_engine *e, const struct ls_uuid *peer);
+/* LS_SIGNAL_EXPECTS has arrived. */
+void engine_joining_told(struct ls_engine *e, const struct ls_uuid *from, uint64_t address);
 void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config,
                              uint64_t joined_index);
 void engine_joining_tick(struct ls_engine *e);

@@ -208,6 +208,9 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_EMPTY:
         p->statement = value;
         break;
+    case LS_SIGNAL_EXPECTS:
+        engine_joining_told(e, peer, value);
+        break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value != 0);
         break;
@@ -245,12 +248,11 @@ struct line {
     size_t len;
 };
 
-static void line_add(struct line *l, const char *name, const char *addr, bool no_vote)
+static void line_add(struct line *l, const char *name, const char *addr, const char *remark)
 {
-    int n =
-        snprintf(l->text + l->len, sizeof(l->text) - l->len, "%s%s (%s%s)", l->len > 0 ? ", " : "",
-                 name[0] != '\0' ? name : "unnamed", addr[0] != '\0' ? addr : "address unknown",
-                 no_vote ? ", has no vote yet" : "");
+    int n = snprintf(l->text + l->len, sizeof(l->text) - l->len, "%s%s (%s%s)",
+                     l->len > 0 ? ", " : "", name[0] != '\0' ? name : "unnamed",
+                     addr[0] != '\0' ? addr : "address unknown", remark);
 
     if (n > 0 && (size_t)n < sizeof(l->text) - l->len) {
         l->len += (size_t)n;
@@ -278,6 +280,13 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
+    if (engine_joining_is_wary(e) && missing->len > 0) {
+        ls_info(
+            "These files were last used at another address or on another machine, and may be a "
+            "copy. So this node looks only for the nodes in wsrep_cluster_address. If it is the "
+            "member and has moved, list a missing node there and restart it%s",
+            e->opt.no_data ? "" : ", or run 'lockstepctl move'");
+    }
     if (e->was_primary) {
         if (missing->len > 0 && !e->opt.no_data) {
             ls_info(
@@ -389,6 +398,32 @@ static bool lacks_vote(const struct ls_core_status *st, const struct ls_uuid *id
            (m->role != LS_MEMBER_VOTER || before == NULL || before->role != LS_MEMBER_VOTER);
 }
 
+static bool takes_part(struct ls_engine *e, const struct ls_uuid *id)
+{
+    return ls_core_sees(e->core, id) && !engine_joining_ignores(e, id);
+}
+
+static void note_absent(struct ls_engine *e, const struct ls_config *config,
+                        const struct ls_member *m, struct line *missing, struct line *renewed)
+{
+    const struct engine_peer *p = engine_peers_find(e, &m->id);
+
+    if (ls_uuid_equal(&m->id, &e->identity.id) || takes_part(e, &m->id)) {
+        return;
+    }
+    if (is_renewed(e, config, m)) {
+        line_add(missing, m->name, "back without its log", "");
+        line_add(renewed, m->name, m->addr, "");
+    } else if (p == NULL || !p->up) {
+        line_add(missing, m->name, m->addr, "");
+    } else {
+        line_add(missing, m->name, p->addr,
+                 engine_joining_ignores(e, &p->id)
+                     ? ", connected, but wsrep_cluster_address does not lead to it"
+                     : ", connected but silent: see its error log");
+    }
+}
+
 void engine_peers_log_waiting(struct ls_engine *e)
 {
     struct line missing = {.len = 0};
@@ -397,26 +432,22 @@ void engine_peers_log_waiting(struct ls_engine *e)
     char text[LS_WAITING_TEXT_SIZE] = "";
     char obstacle[OBSTACLE_SIZE];
     struct ls_core_status st;
-    uint32_t members = 0;
 
     ls_core_get_status(e->core, &st);
     for (size_t i = 0; i < e->peer_count; i++) {
         const struct engine_peer *p = &e->peers[i];
 
-        if (p->up && ls_core_sees(e->core, &p->id)) {
-            line_add(&here, p->name, p->addr, lacks_vote(&st, &p->id));
+        if (p->up && takes_part(e, &p->id)) {
+            line_add(&here, p->name, p->addr, lacks_vote(&st, &p->id) ? ", has no vote yet" : "");
         }
     }
-    for (uint32_t i = 0; st.config != NULL && i < st.config->count; i++) {
-        const struct ls_member *m = &st.config->members[i];
-
-        members++;
-        if (!ls_uuid_equal(&m->id, &e->identity.id) && !ls_core_sees(e->core, &m->id)) {
-            bool back = is_renewed(e, st.config, m);
-            line_add(&missing, m->name, back ? "back without its log" : m->addr, false);
-            if (back) {
-                line_add(&renewed, m->name, m->addr, false);
-            }
+    const uint32_t members = st.config->count;
+    for (uint32_t i = 0; i < st.config->count; i++) {
+        note_absent(e, st.config, &st.config->members[i], &missing, &renewed);
+    }
+    for (uint32_t i = 0; i < st.old->count; i++) { /* a change needs their quorum too (rule 8) */
+        if (ls_config_find(st.config, &st.old->members[i].id) == NULL) {
+            note_absent(e, st.config, &st.old->members[i], &missing, &renewed);
         }
     }
     obstacle_text(e, obstacle);

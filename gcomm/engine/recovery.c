@@ -13,6 +13,7 @@
 #include "gcomm/log/evidence.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/machine.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -263,6 +264,15 @@ static uint64_t hash_text(const char *text)
     return text != NULL ? ls_hash64(text, strlen(text)) : 0;
 }
 
+static uint64_t hash_machine(const struct ls_engine *e)
+{
+    const char *text = e->opt.advertise != NULL ? e->opt.advertise : e->opt.listen_addr;
+    struct ls_address a;
+
+    return ls_machine_fingerprint(
+        text != NULL && ls_address_parse(text, 0, &a, NULL) == LS_OK ? a.host : "");
+}
+
 /* Without a position, a start that is asked to start over needs nothing of the files. */
 static bool starts_over(const struct ls_start_evidence *ev)
 {
@@ -372,7 +382,8 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
         .permit = state->permit,
         .home = {.name = hash_text(e->opt.node_name),
                  .address = hash_text(e->opt.advertise) ^ hash_text(e->opt.listen_addr) << 1,
-                 .peers = hash_text(state->cluster_address)},
+                 .peers = hash_text(state->cluster_address),
+                 .machine = hash_machine(e)},
         .position = state->position,
         .data = state->data,
     };

@@ -99,6 +99,7 @@ void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_
         .paused_seqno = id->paused_seqno,
         .refused_seqno = id->refused_seqno,
         .home = id->home,
+        .met = id->met,
         .last_commit = LS_SEQNO_UNDEFINED,
         .paused_commit = LS_SEQNO_UNDEFINED,
         .voted = LS_SEQNO_UNDEFINED,

@@ -20,9 +20,12 @@
  *    176     32   home: name, address, file, cluster address
  *    208      8   seqno at which the provider is paused
  *    216      8   seqno of a commit that a cluster lacked
- *    224          zeros
+ *    224      8   home: machine
+ *    232    128   hashes of the addresses at which members were met, 4 bytes each
+ *    360          zeros
  *
- * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on.
+ * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on, and
+ * 983d4120 those from 224 on.
  *
  * Formats 1 to 4 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
@@ -98,6 +101,10 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     ls_put_u64(&w, id->home.peers);
     ls_put_i64(&w, id->paused_seqno);
     ls_put_i64(&w, id->refused_seqno);
+    ls_put_u64(&w, id->home.machine);
+    for (size_t i = 0; i < LS_MAX_MEMBERS; i++) {
+        ls_put_u32(&w, id->met.addresses[i]);
+    }
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -136,6 +143,10 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     out->id.home.peers = ls_get_u64(&r);
     out->id.paused_seqno = ls_get_i64(&r);
     out->id.refused_seqno = ls_get_i64(&r);
+    out->id.home.machine = ls_get_u64(&r);
+    for (size_t i = 0; i < LS_MAX_MEMBERS; i++) {
+        out->id.met.addresses[i] = ls_get_u32(&r);
+    }
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||

@@ -26,6 +26,7 @@ struct ls_identity {
     uint16_t raised_to;     /* the cluster format if that is 3 or more; else 0 */
     /* where it was last admitted: distinguishes a copy from the original */
     struct ls_start_home home;
+    struct ls_start_met met;
     int64_t paused_seqno;  /* the provider is paused there, as for a snapshot; else 0 */
     int64_t refused_seqno; /* a cluster was not joined because it lacks this commit; else 0 */
 };

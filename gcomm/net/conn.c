@@ -199,7 +199,8 @@ static void handle_signal(struct conn *c, const struct ls_frame *f, const uint8_
 static bool is_signal(uint8_t type)
 {
     return (type >= LS_FRAME_PING && type <= LS_FRAME_FLOW) || type == LS_FRAME_WANT_APPLIED ||
-           type == LS_FRAME_APPLIED || type == LS_FRAME_EMPTY || type == LS_FRAME_SST_BYTES;
+           type == LS_FRAME_APPLIED || type == LS_FRAME_EMPTY || type == LS_FRAME_SST_BYTES ||
+           type == LS_FRAME_EXPECTS;
 }
 
 /* Handles a frame on a connection that is up. The body's checksum is verified. */

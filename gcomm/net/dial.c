@@ -1,8 +1,8 @@
 /* Addresses and when to dial them.
  *
  * An endpoint is a numeric address; a name gives endpoints each time it is resolved. An endpoint is
- * dialled while it has a source (the user's list, the membership, a peer's gossip) and the node
- * that is known or expected there is not connected, or its connection is stalled.
+ * dialled while it has a source (the user's list, the members, the missing nodes, a peer's gossip)
+ * and the node that is known or expected there is not connected, or its connection is stalled.
  *
  * The end of a partition shows only when a SYN gets through, and the kernel repeats one after a
  * second or more. So a member that does not answer gets a fresh SYN every MEMBER_PAUSE_US, from a
@@ -192,6 +192,7 @@ static void name_resolved(void *ctx, enum ls_rc rc, const struct ls_dns_result *
             return;
         }
         e->named |= n->sources;
+        e->meant_for = n->meant_for != 0 ? n->meant_for : e->meant_for;
         e->named_until_us = now_us + NAMED_US;
     }
     ls_dial_tick(net, now_us);
@@ -289,6 +290,43 @@ void ls_dial_forget(struct ls_net *net, unsigned source)
     for (struct name *n = net->names; n != NULL; n = n->next) {
         n->sources &= ~source;
     }
+}
+
+static void add_missing(struct ls_net *net, const struct ls_missing *m)
+{
+    uint64_t name = ls_hash64(m->name, strlen(m->name));
+
+    ls_dial_add(net, m->addr, SOURCE_MISSING, NULL);
+    for (struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
+        e->meant_for =
+            (e->sources & SOURCE_MISSING) != 0 && e->meant_for == 0 ? name : e->meant_for;
+    }
+    for (struct name *n = net->names; n != NULL; n = n->next) {
+        n->meant_for =
+            (n->sources & SOURCE_MISSING) != 0 && n->meant_for == 0 ? name : n->meant_for;
+    }
+}
+
+void ls_net_set_missing(struct ls_net *net, const struct ls_config *config)
+{
+    ls_dial_forget(net, SOURCE_MISSING);
+    for (struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
+        e->meant_for = 0;
+    }
+    for (struct name *n = net->names; n != NULL; n = n->next) {
+        n->meant_for = 0;
+    }
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        add_missing(net, &config->missing[i]);
+    }
+}
+
+/* A node may be missing for years, and its address may have gone to a copy of this cluster. */
+uint64_t ls_dial_meant_for(const struct conn *c)
+{
+    const struct endpoint *e = c->endpoint;
+
+    return e != NULL && sources_of(e) == SOURCE_MISSING ? e->meant_for : 0;
 }
 
 /* The addresses that a name resolved to stay until they expire. */

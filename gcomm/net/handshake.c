@@ -65,6 +65,7 @@ static void send_hello(struct conn *c)
                          .purpose = c->purpose,
                          .segment = net->segment,
                          .sst_methods = net->sst.methods,
+                         .meant_for = ls_dial_meant_for(c),
                          .sst_index = c->sst.index,
                          .sst_incarnation = c->sst.incarnation};
     size_t n;
@@ -589,6 +590,10 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     if (ls_hello_decode(body, size, &h, &err) != LS_OK) {
         ls_net_warn(c->net, ls_conn_warn_key(c), "%s is refused: %s", c->addr, err.text);
         refuse(c, LS_REFUSED_OTHER, err.text);
+        return;
+    }
+    if (h.meant_for != 0 && h.meant_for != ls_hash64(c->net->name, strlen(c->net->name))) {
+        refuse(c, LS_REFUSED_BUSY, "this is not the missing node");
         return;
     }
     if (!check_hello(c, &h)) {

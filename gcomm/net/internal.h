@@ -167,9 +167,10 @@ struct peer {
 };
 
 enum endpoint_source {
-    SOURCE_USER = 1,   /* ls_net_know() */
-    SOURCE_MEMBER = 2, /* ls_net_set_members() */
-    SOURCE_GOSSIP = 4, /* a peer's HELLO */
+    SOURCE_USER = 1,    /* ls_net_know() */
+    SOURCE_MEMBER = 2,  /* ls_net_set_members() */
+    SOURCE_GOSSIP = 4,  /* a peer's HELLO */
+    SOURCE_MISSING = 8, /* ls_net_set_missing() */
 };
 
 /* A numeric address that may be dialled. */
@@ -186,6 +187,7 @@ struct endpoint {
     enum foreign foreign; /* at the last attempt */
     bool has_peer;
     struct ls_uuid peer; /* the node that was last found there, or is expected there */
+    uint64_t meant_for;  /* with SOURCE_MISSING: the hash of that node's name */
     uint32_t fails;
     uint32_t refusals; /* consecutive failed attempts that were answered and refused */
     char refusal[LS_TCP_ADDR_SIZE + 200]; /* the address, and why */
@@ -204,6 +206,7 @@ struct name {
     char host[LS_HOST_SIZE];
     uint16_t port;
     unsigned sources;
+    uint64_t meant_for; /* as in struct endpoint */
     struct ls_dns_query *query;
     uint32_t fails;             /* consecutive lookups that led to no connected node */
     bool timed_out;             /* the last lookup timed out */
@@ -386,6 +389,8 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
                      struct ls_error *err);
 void ls_dial_remove(struct ls_net *net, const char *text, unsigned source);
 void ls_dial_forget(struct ls_net *net, unsigned source);
+/* For the HELLO on this connection; see control.proto. */
+uint64_t ls_dial_meant_for(const struct conn *c);
 void ls_dial_free(struct ls_net *net);
 
 /* ---- ipv6.c: the port for IPv6 ---- */

@@ -61,7 +61,8 @@ enum ls_signal {
     LS_SIGNAL_FLOW = LS_FRAME_FLOW, /* enum ls_flow */
     LS_SIGNAL_WANT_APPLIED = LS_FRAME_WANT_APPLIED,
     LS_SIGNAL_APPLIED = LS_FRAME_APPLIED,
-    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY, /* from version 4 on */
+    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY,     /* from version 4 on */
+    LS_SIGNAL_EXPECTS = LS_FRAME_EXPECTS, /* from version 5 on */
 };
 
 /* Why a node triggers flow control. An unknown reason also triggers it. */
@@ -139,6 +140,9 @@ void ls_net_forget(struct ls_net *net, const char *addr);
  * the address where it was seen and at the one in the configuration. A former member is redialled
  * only while ls_net_know() or gossip names its address. */
 void ls_net_set_members(struct ls_net *net, const struct ls_config *config);
+/* Dials the missing nodes of this configuration that have an address, in place of those before.
+ * Only a node of that name accepts. No wait depends on them, and failures are not logged. */
+void ls_net_set_missing(struct ls_net *net, const struct ls_config *config);
 
 /* Sends a message. Small messages are batched until ls_net_flush(), or until the batch is large. A
  * payload of 32 KiB or more is offered to the socket in place and only the remainder is copied, so

@@ -33,6 +33,7 @@ size_t ls_hello_encode(const struct ls_hello *h, uint8_t *out, size_t size)
     msg.sst_methods = h->sst_methods;
     msg.sst_index = h->sst_index;
     msg.sst_incarnation = h->sst_incarnation;
+    msg.meant_for = h->meant_for;
     for (uint32_t i = 0; i < h->peer_count; i++) {
         peers[i] = (char *)(uintptr_t)h->peers[i];
     }
@@ -86,6 +87,7 @@ static bool copy_hello(const Lockstep__Hello *msg, struct ls_hello *out)
     out->sst_methods = msg->sst_methods;
     out->sst_index = msg->sst_index;
     out->sst_incarnation = msg->sst_incarnation;
+    out->meant_for = msg->meant_for;
     for (size_t i = 0; i < msg->n_peers; i++) {
         if (!copy_text(out->peers[out->peer_count], LS_ADDR_SIZE, msg->peers[i])) {
             return false;

@@ -37,6 +37,7 @@ struct ls_hello {
     uint32_t sst_methods;
     uint64_t sst_index;
     uint64_t sst_incarnation;
+    uint64_t meant_for;
     uint32_t peer_count;
     char peers[LS_HELLO_PEERS][LS_ADDR_SIZE];
 };

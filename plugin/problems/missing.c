@@ -358,10 +358,10 @@ static void check_unused_entries(struct ls_problems *p, const struct ls_facts *f
         format_left(m, count, entries, sizeof(entries));
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_UNUSED_ADDRESS, f->node,
                         "has nodes in wsrep_cluster_address that the cluster does not expect");
-        ls_problems_detail(
-            p,
-            "%s. They were removed, have not joined yet, or were down when the format was raised",
-            entries);
+        ls_problems_detail(p,
+                           "%s. They were removed, which needs no edit, have not joined yet, or "
+                           "were down when the format was raised",
+                           entries);
     }
     json_decref(rows);
     free(m);

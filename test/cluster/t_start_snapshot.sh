@@ -37,6 +37,13 @@ for name in node3 node2; do
         "$(status 1 wsrep_cluster_state_uuid)" "$(status 3 wsrep_cluster_state_uuid)"
 done
 
+must node_prepare 4
+must lists 4 3 4
+must put 4 "$LS_WORK/locked"
+expect "a second volume from that snapshot joins the new cluster" node_start 4
+expect_same "with the same rows" 30 "$(rows 4)"
+node_kill 4
+
 must put 3 "$LS_WORK/unlocked"
 node_launch 3 --wsrep-new-cluster
 expect "a snapshot without the lock is refused" ends_within 60 3

@@ -19,7 +19,8 @@ add_test(NAME sim_replicas COMMAND ls-sim --seeds 1..110 --profile replicas)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)
 set_tests_properties(sim_plants PROPERTIES TIMEOUT 300) # searches seeds for each planted bug
 
-add_executable(ls-starts starts/machine.c starts/main.c starts/operators.c starts/process.c)
+add_executable(ls-starts starts/machine.c starts/main.c starts/operators.c starts/process.c
+    starts/turnover.c)
 target_link_libraries(ls-starts PRIVATE ls_simkit)
 add_test(NAME sim_starts COMMAND ls-starts 1 60)
 add_test(NAME sim_starts_plants COMMAND ls-starts plants)

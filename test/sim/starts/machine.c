@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define LIST_TRIED_US 2000000
+
 static const struct ls_gtid nowhere = {.seqno = LS_SEQNO_UNDEFINED};
 
 static struct ls_gtid position_of(const struct volume *v)
@@ -41,6 +43,7 @@ static void read_files(struct machine *m)
         .paused_seqno = v->paused_seqno,
         .refused_seqno = v->refused_seqno,
         .home = m->world->plant == PLANT_FORGET_HOME ? m->ev.home : v->home,
+        .met = v->met,
         .base_seqno = ls_disk_base(&v->disk).seqno,
         .last = ls_disk_last(&v->disk),
         .last_commit = LS_SEQNO_UNDEFINED,
@@ -72,7 +75,11 @@ static void decide(struct machine *m, bool bootstrap)
     *ev = (struct ls_start_evidence){
         .bootstrap = bootstrap,
         .permit = m->permit,
-        .home = {m->name, (uint64_t)m->address + 1, v->inode, (uint64_t)m->site + 1},
+        .home = {m->name, (uint64_t)m->address + 1, v->inode,
+                 (uint64_t)m->list << 2 | (m->site == 0 ? 1u : 2u),
+                 m->world->plant == PLANT_FORGET_MACHINE
+                     ? 0
+                     : m->hardware * MACHINES + (uint64_t)m->address + 1},
         .position = vouched ? position_of(v) : nowhere,
         .data = {.saved = v->saved, .named = vouched, .clean = v->clean, .stored = nowhere},
     };
@@ -94,6 +101,7 @@ static void decide(struct machine *m, bool bootstrap)
         read_files(m);
     }
     m->plan.remembers = m->plan.remembers || m->world->plant == PLANT_KEEP_ADDRESSES;
+    m->plan.in_place = m->plan.in_place || m->world->plant == PLANT_TRUST_MACHINE;
     m->world->plans[m->plan.action]++;
     sites_trace(m, "%s: plan %u, reason %u. %s", bootstrap ? "bootstraps" : "starts",
                 m->plan.action, m->plan.reason, m->plan.text);
@@ -109,6 +117,7 @@ static void carry_out(struct machine *m)
         v->disk.db = db;
         v->member_group = v->member_epoch = ls_uuid_zero;
         v->home = (struct ls_start_home){0};
+        v->met = (struct ls_start_met){0};
         v->refused_seqno = 0;
     }
     if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER) {
@@ -158,6 +167,7 @@ static void create_core(struct machine *m)
         s.lineage = m->ev.data.view;
     }
     (void)snprintf(s.me.addr, sizeof(s.me.addr), "%d", m->address);
+    (void)snprintf(s.me.name, sizeof(s.me.name), "%llu", (unsigned long long)m->name);
     ls_core_params_default(&s.params);
     m->core = ls_core_create(&s, &err);
     if (m->core == NULL) {
@@ -201,55 +211,64 @@ void machine_start(struct machine *m, bool bootstrap)
     }
     m->welcomed = m->open = m->reported = m->paused = m->ends = m->has_data = false;
     m->delivered = m->commit = 0;
-    m->inherited = m->plan.remembers ? (struct ls_config){0} : *process_config(m);
-    ls_config_remove(&m->inherited, &m->v.disk.id);
+    m->started_us = m->world->now_us;
+    ls_start_peers_init(&m->rule, &m->ev, &m->plan, &m->v.disk.id, process_config(m));
     join.u.join.need_state = !m->plan.log_usable;
     process_step(m, bootstrap ? bootstrap_event(m) : join);
 }
 
 /* ---- which peers count ---- */
 
-static bool counts(const struct machine *m, const struct ls_member *member)
+static bool is_at(const char *address, const struct machine *m)
 {
-    const struct ls_member *old = ls_config_find(&m->inherited, &member->id);
+    return address[0] != '\0' && strtol(address, NULL, 10) == m->address;
+}
 
-    return old == NULL || old->incarnation != member->incarnation;
+static bool dials_missing(const struct machine *m, const struct ls_config *known, uint32_t i,
+                          const struct machine *to)
+{
+    const struct ls_config *c =
+        m->world->plant == PLANT_DIAL_ALL_MISSING && m->welcomed ? process_config(m) : known;
+
+    return m->world->plant != PLANT_DIAL_NO_MISSING && is_at(c->missing[i].addr, to) &&
+           strtoull(c->missing[i].name, NULL, 10) == to->name;
 }
 
 bool machine_dials(struct machine *m, const struct machine *to)
 {
-    const struct ls_config *c = process_config(m);
-    bool dials = m->site == to->site;
+    struct ls_config known = *process_config(m);
+    bool dials = m->site == to->site && (m->list >> to->address & 1) != 0;
 
-    for (uint32_t i = 0; i < c->count; i++) {
-        const struct ls_member *member = &c->members[i];
-        dials = dials || (strtol(member->addr, NULL, 10) == to->address && counts(m, member) &&
-                          !ls_uuid_equal(&member->id, &m->v.disk.id));
+    ls_start_peers_filter(&m->rule, &known);
+    for (uint32_t i = 0; i < known.count; i++) {
+        dials = dials || (is_at(known.members[i].addr, to) &&
+                          !ls_uuid_equal(&known.members[i].id, &m->v.disk.id));
+    }
+    for (uint32_t i = 0; i < known.missing_count; i++) {
+        dials = dials || dials_missing(m, &known, i, to);
+    }
+    for (int i = 0; i < MACHINES; i++) { /* gossip */
+        dials = dials || (m->peers[i].up && to->peers[i].up);
     }
     return dials;
 }
 
-static struct ls_start_peer describe(const struct machine *m, const struct machine *peer)
+static struct ls_start_scene scene_of(const struct machine *m)
 {
-    const struct peer *p = &m->peers[peer->address];
-    const struct ls_member *member = ls_config_find(process_config(m), &peer->v.disk.id);
-    bool vouches = m->site == peer->site || (member != NULL && counts(m, member));
-
-    return (struct ls_start_peer){p->up && vouches, p->group, p->epoch_id};
+    return (struct ls_start_scene){process_config(m), m->peers, MACHINES};
 }
 
 bool machine_leads_to(struct machine *m, const struct machine *to)
 {
-    const struct ls_config *c = process_config(m);
-    const struct ls_start_peer peer = describe(m, to);
-    struct ls_start_peer known[MACHINES];
+    const struct ls_start_scene now = scene_of(m);
 
-    for (int i = 0; i < MACHINES; i++) {
-        known[i] = describe(m, &m->world->machines[i]);
-    }
-    known[m->address] =
-        (struct ls_start_peer){m->plan.remembers || m->welcomed, c->group, c->epoch_id};
-    return m->world->plant == PLANT_JOIN_ANYONE || ls_start_leads_to(&peer, known, MACHINES);
+    return m->world->plant == PLANT_JOIN_ANYONE ||
+           ls_start_peers_leads_to(&m->rule, &now, &m->peers[to->address]);
+}
+
+bool machine_ignores(struct machine *m, const struct machine *peer)
+{
+    return ls_start_peers_is_wary(&m->rule) && !machine_leads_to(m, peer);
 }
 
 static int64_t last_committed(const struct machine *m)
@@ -300,37 +319,48 @@ bool machine_may_receive(struct machine *m, const struct machine *from, const st
     if (msg->type == LS_MSG_EPOCH) {
         m->peers[from->address].group = msg->u.epoch.group;
         m->peers[from->address].epoch_id = msg->u.epoch.epoch_id;
+        m->peers[from->address].primary = msg->u.epoch.primary != 0;
         return true;
     }
-    if (!m->welcomed && m->inherited.count > 0 && !machine_leads_to(m, from)) {
+    if (machine_ignores(m, from)) {
         return false;
     }
     return msg->type != LS_MSG_WELCOME || msg->u.welcome.from_log || m->open ||
            (msg->flags & LS_WELCOME_VOTER) != 0 || may_be_replaced(m, msg);
 }
 
-void machine_settle(struct machine *m)
+static void tell_missing(const struct machine *m)
 {
-    const struct ls_config *c = process_config(m);
-    bool foreign = false;
+    struct ls_config known = *process_config(m);
 
-    if (c->count > 0) {
-        m->v.member_group = c->group;
-        m->v.member_epoch = c->epoch_id;
-    }
+    ls_start_peers_filter(&m->rule, &known);
     for (int i = 0; i < MACHINES; i++) {
-        const struct machine *peer = &m->world->machines[i];
-        const struct ls_member *old = ls_config_find(&m->inherited, &peer->v.disk.id);
-        if (old != NULL && m->peers[i].up && old->incarnation == peer->v.disk.incarnation &&
-            machine_leads_to(m, peer)) {
-            ls_config_remove(&m->inherited, &peer->v.disk.id);
+        struct machine *to = &m->world->machines[i];
+
+        for (uint32_t k = 0; k < known.missing_count && m->peers[i].up; k++) {
+            if (known.missing[k].addr[0] != '\0') {
+                (void)ls_start_peers_told(&to->rule, process_config(to), &m->v.disk.id,
+                                          ls_start_address_hash(known.missing[k].addr));
+            }
         }
     }
-    for (uint32_t i = 0; i < c->count; i++) {
-        foreign = foreign || !counts(m, &c->members[i]);
+}
+
+void machine_settle(struct machine *m)
+{
+    const struct ls_start_scene now = scene_of(m);
+
+    if (now.config->count > 0) {
+        m->v.member_group = now.config->group;
+        m->v.member_epoch = now.config->epoch_id;
     }
-    if (m->welcomed && !foreign && ls_disk_last(&m->v.disk).index >= m->joined.index) {
+    (void)ls_start_peers_update(&m->rule, &now, m->world->now_us - m->started_us >= LIST_TRIED_US);
+    if (ls_start_peers_is_settled(&m->rule, ls_disk_last(&m->v.disk).index)) {
         m->v.home = m->ev.home;
+        m->v.met = m->rule.met;
         m->v.refused_seqno = 0;
+    }
+    if (m->welcomed && now.config->missing_count > 0) {
+        tell_missing(m);
     }
 }

@@ -19,6 +19,10 @@ static const struct {
     [PLANT_TRUST_SEQNO] = {"trust-seqno", "history:"},
     [PLANT_SKIP_VIEW] = {"skip-view", "history:"},
     [PLANT_NEVER_REFUSE] = {"never-refuse", "kept:"},
+    [PLANT_FORGET_MACHINE] = {"forget-machine", "returns:"},
+    [PLANT_TRUST_MACHINE] = {"trust-machine", "site:"},
+    [PLANT_DIAL_NO_MISSING] = {"dial-no-missing", "returns:"},
+    [PLANT_DIAL_ALL_MISSING] = {"dial-all-missing", "site:"},
 };
 
 static struct sites world;
@@ -56,7 +60,11 @@ static bool passes(uint64_t seed, enum plant plant, bool verbose)
     world.verbose = verbose;
     world.queue_end = &world.queue;
     ls_prng_seed(&world.rng, seed);
-    operators_play(&world);
+    if (seed % 4 == 0) {
+        turnover_play(&world);
+    } else {
+        operators_play(&world);
+    }
     return world.finding[0] == '\0';
 }
 

@@ -4,7 +4,6 @@
 #include "test/sim/starts/sites.h"
 
 #define ROUNDS 30
-#define SECOND_US INT64_C(1000000)
 
 /* The volumes of one site at one moment. */
 struct snapshot {
@@ -18,14 +17,14 @@ static uint64_t draw(struct sites *w, uint64_t bound)
     return ls_prng_below(&w->rng, bound);
 }
 
-static void copy_volume(struct volume *to, const struct volume *from)
+void operators_copy_volume(struct volume *to, const struct volume *from)
 {
     ls_disk_free(&to->disk);
     *to = *from;
     ls_disk_copy(&to->disk, &from->disk);
 }
 
-static void wipe(struct machine *m)
+void operators_wipe(struct machine *m)
 {
     process_kill(m);
     ls_disk_free(&m->v.disk);
@@ -53,7 +52,7 @@ static void start(struct machine *m)
     machine_start(m, false);
 }
 
-static void work(struct sites *w, int ticks)
+void operators_work(struct sites *w, int ticks)
 {
     for (int i = 0; i < ticks; i++) {
         process_write(&w->machines[draw(w, MACHINES)]);
@@ -77,7 +76,7 @@ static void take_snapshot(struct sites *w, int site, struct snapshot *s)
     for (int i = 0; i < MACHINES; i++) {
         if (w->machines[i].site == site) {
             s->names[s->count] = w->machines[i].name;
-            copy_volume(&s->volumes[s->count++], &w->machines[i].v);
+            operators_copy_volume(&s->volumes[s->count++], &w->machines[i].v);
         }
     }
 }
@@ -87,11 +86,11 @@ static void restore_snapshot(struct sites *w, int site, const struct snapshot *s
 {
     int next = 0;
 
-    each_of_site(w, site, wipe);
+    each_of_site(w, site, operators_wipe);
     for (int i = 0; i < MACHINES && next < s->count; i++) {
         if (w->machines[i].site == site) {
             w->machines[i].name = s->names[next];
-            copy_volume(&w->machines[i].v, &s->volumes[next++]);
+            operators_copy_volume(&w->machines[i].v, &s->volumes[next++]);
         }
     }
 }
@@ -114,7 +113,7 @@ static void seed(struct machine *m, const struct volume *backup)
     const int64_t written = backup->written;
 
     if (db.valid) {
-        wipe(m);
+        operators_wipe(m);
         m->v.disk.db = db;
         m->v.group = group;
         m->v.written = written;
@@ -130,12 +129,12 @@ static void copy_across(struct machine *m)
     if (draw(m->world, 2) == 0) {
         process_stop(m);
     }
-    each_of_site(m->world, to->site, wipe);
-    copy_volume(&to->v, &m->v);
+    each_of_site(m->world, to->site, operators_wipe);
+    operators_copy_volume(&to->v, &m->v);
     to->v.inode += draw(m->world, 2);
     to->twin = to->v.home.name != 0;
     start(to);
-    work(m->world, 12);
+    operators_work(m->world, 12);
     to->twin = false;
     bootstrap(to);
 }
@@ -148,11 +147,11 @@ static void snapshot_across(struct machine *m)
     if (m->core == NULL || !m->reported || !m->has_data) {
         return;
     }
-    each_of_site(m->world, to->site, wipe);
+    each_of_site(m->world, to->site, operators_wipe);
     m->paused = true;
     m->v.paused_seqno = m->v.disk.db.seqno;
-    work(m->world, 4);
-    copy_volume(&to->v, &m->v);
+    operators_work(m->world, 4);
+    operators_copy_volume(&to->v, &m->v);
     m->paused = false;
     m->v.paused_seqno = 0;
     const struct volume locked = {.disk.db = to->v.disk.db, .group = to->v.group};
@@ -184,8 +183,9 @@ static bool shares_epoch(const struct sites *w)
 static void reuse_address(struct machine *m)
 {
     if (m->address >= 2 && !shares_epoch(m->world)) {
-        wipe(m);
+        operators_wipe(m);
         m->site = 1 - m->site;
+        m->hardware++;
     }
 }
 
@@ -199,7 +199,7 @@ static void run_other_provider(struct machine *m)
         return;
     }
     m->paused = true;
-    work(m->world, 4);
+    operators_work(m->world, 4);
     process_kill(m);
     db->view = (struct ls_lineage){.view = 1, .view_seqno = ++db->seqno};
     (void)ls_lineage_add_member(&db->view, &member);
@@ -222,7 +222,7 @@ static void fork_and_seed(struct machine *m, struct snapshot *s)
         each_of_site(w, site, start);
     }
     sites_run(w, 8 * SECOND_US);
-    work(w, 12);
+    operators_work(w, 12);
     seed(m, &across(m)->v);
 }
 
@@ -274,28 +274,36 @@ static void act(struct machine *m, struct snapshot *s)
     }
 }
 
-void operators_play(struct sites *w)
+void operators_end(struct sites *w)
 {
-    static struct snapshot snapshot;
-
-    for (int i = 0; i < MACHINES; i++) {
-        w->machines[i] = (struct machine){.world = w, .address = i, .site = i % 2};
-        wipe(&w->machines[i]);
-    }
-    bootstrap(&w->machines[0]);
-    bootstrap(&w->machines[1]);
-    for (int round = 0; round < ROUNDS && w->finding[0] == '\0'; round++) {
-        each_of_site(w, 0, start);
-        each_of_site(w, 1, start);
-        work(w, 8 + (int)draw(w, 24));
-        act(&w->machines[draw(w, MACHINES)], &snapshot);
-    }
     for (int i = 0; i < MACHINES; i++) {
         process_kill(&w->machines[i]);
     }
     sites_run(w, 0);
     for (int i = 0; i < MACHINES; i++) {
         ls_disk_free(&w->machines[i].v.disk);
+    }
+}
+
+void operators_play(struct sites *w)
+{
+    static struct snapshot snapshot;
+
+    for (int i = 0; i < MACHINES; i++) {
+        w->machines[i] =
+            (struct machine){.world = w, .address = i, .site = i % 2, .list = ALL_MACHINES};
+        operators_wipe(&w->machines[i]);
+    }
+    bootstrap(&w->machines[0]);
+    bootstrap(&w->machines[1]);
+    for (int round = 0; round < ROUNDS && w->finding[0] == '\0'; round++) {
+        each_of_site(w, 0, start);
+        each_of_site(w, 1, start);
+        operators_work(w, 8 + (int)draw(w, 24));
+        act(&w->machines[draw(w, MACHINES)], &snapshot);
+    }
+    operators_end(w);
+    for (int i = 0; i < MACHINES; i++) {
         ls_disk_free(&snapshot.volumes[i].disk);
     }
     snapshot.count = 0;

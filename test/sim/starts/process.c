@@ -74,7 +74,8 @@ static void send_to(struct machine *m, const struct ls_uuid *id, const struct ls
 {
     struct machine *to = peer_by_id(m, id);
 
-    if (to == NULL || (msg->type == LS_MSG_JOIN && !machine_leads_to(m, to))) {
+    if (to == NULL || (msg->type == LS_MSG_JOIN && !machine_leads_to(m, to)) ||
+        (msg->type != LS_MSG_EPOCH && machine_ignores(m, to))) {
         return;
     }
     struct message *q = allocate(0, sizeof(*q));
@@ -142,18 +143,29 @@ static void peer_event(struct machine *m, const struct machine *peer, uint8_t ty
     process_step(m, ev);
 }
 
+static void connect_to(struct machine *m, const struct machine *peer)
+{
+    m->peers[peer->address] = (struct ls_start_peer){.id = peer->v.disk.id,
+                                                     .incarnation = peer->v.disk.incarnation,
+                                                     .up = true,
+                                                     .listed = m->site == peer->site &&
+                                                               (m->list >> peer->address & 1) != 0};
+}
+
 /* The handshake refuses a second process with one member id. A dial may take its time. */
 static void dial(struct machine *a, struct machine *b)
 {
-    if (a->core == NULL || b->core == NULL || a->peers[b->address].up || !machine_dials(a, b) ||
+    if (a->core == NULL || b->core == NULL || a->peers[b->address].up ||
         ls_uuid_equal(&a->v.disk.id, &b->v.disk.id) || peer_by_id(a, &b->v.disk.id) != NULL ||
-        peer_by_id(b, &a->v.disk.id) != NULL || !ls_prng_chance(&a->world->rng, 1, 16)) {
+        peer_by_id(b, &a->v.disk.id) != NULL || !ls_prng_chance(&a->world->rng, 1, 16) ||
+        !machine_dials(a, b)) {
         return;
     }
     if (a->site != b->site) {
         sites_trace(a, "dials machine %d of the other site", b->address);
     }
-    a->peers[b->address] = b->peers[a->address] = (struct peer){.up = true};
+    connect_to(a, b);
+    connect_to(b, a);
     peer_event(a, b, LS_EV_PEER_UP);
     peer_event(b, a, LS_EV_PEER_UP);
 }
@@ -197,10 +209,7 @@ static void welcome(struct machine *m, const struct ls_action *a)
     if (!m->welcomed || !a->u.welcome.from_log) {
         m->delivered = m->commit = base.index;
     }
-    if (!m->welcomed && !m->plan.remembers) {
-        m->inherited = *c;
-        ls_config_remove(&m->inherited, &m->v.disk.id);
-    }
+    ls_start_peers_welcomed(&m->rule, c, m->joined.index);
     m->welcomed = m->open = true;
     m->reported = m->v.clean = false;
     m->v.saved = LS_SAVED_OURS;
@@ -404,7 +413,7 @@ void process_kill(struct machine *m)
     for (int i = 0; i < MACHINES; i++) {
         struct machine *peer = &m->world->machines[i];
         if (m->peers[i].up) {
-            m->peers[i] = peer->peers[m->address] = (struct peer){0};
+            m->peers[i] = peer->peers[m->address] = (struct ls_start_peer){0};
             peer_event(peer, m, LS_EV_PEER_DOWN);
         }
     }

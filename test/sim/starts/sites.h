@@ -2,14 +2,17 @@
  *
  * The machines run gcomm/core and decide with gcomm/core/start.h. Their network is perfect and
  * their logs are always on disk: ls-sim has those faults. A machine's address is its number, and
- * its wsrep_cluster_address leads to the machines that are in its site at the time. */
+ * its wsrep_cluster_address leads to those machines of its list that are in its site at the time.
+ */
 #ifndef LS_SIM_STARTS_SITES_H
 #define LS_SIM_STARTS_SITES_H
 
-#include "gcomm/core/start.h"
+#include "gcomm/core/start_peers.h"
 #include "test/sim/disk.h"
 
 #define MACHINES 6
+#define ALL_MACHINES ((1u << MACHINES) - 1)
+#define SECOND_US INT64_C(1000000)
 #define TRUTHS 65536
 
 /* Each is a mistake of the host: it withholds evidence or ignores a decision. */
@@ -21,6 +24,10 @@ enum plant {
     PLANT_TRUST_SEQNO,
     PLANT_SKIP_VIEW,
     PLANT_NEVER_REFUSE,
+    PLANT_FORGET_MACHINE,
+    PLANT_TRUST_MACHINE,
+    PLANT_DIAL_NO_MISSING,
+    PLANT_DIAL_ALL_MISSING,
     PLANT_COUNT,
 };
 
@@ -29,6 +36,7 @@ struct volume {
     struct ls_disk disk; /* log, member id, vote, and the database */
     struct ls_uuid member_group, member_epoch;
     struct ls_start_home home;
+    struct ls_start_met met;
     int64_t paused_seqno, refused_seqno;
     uint64_t inode;
     struct ls_uuid group; /* of the database */
@@ -37,15 +45,11 @@ struct volume {
     int64_t written; /* the database's last write-set; for the oracles only */
 };
 
-struct peer {
-    bool up;
-    struct ls_uuid group, epoch_id;
-};
-
 struct machine {
     struct sites *world;
     int address, site;
-    uint64_t name;
+    uint64_t name, hardware;
+    unsigned list; /* one bit for each machine */
     struct volume v;
     struct ls_gtid permit, refused; /* log.discard, and what the last refusal has named */
     bool twin;                      /* a renamed clone, which must not resume by itself */
@@ -53,8 +57,9 @@ struct machine {
     struct ls_core *core; /* NULL: there is none */
     struct ls_start_evidence ev;
     struct ls_start_plan plan;
-    struct ls_config inherited;
-    struct peer peers[MACHINES];
+    struct ls_start_peers rule;
+    struct ls_start_peer peers[MACHINES];
+    int64_t started_us;
     bool welcomed, open, reported, paused, ends, has_data;
     struct ls_log_pos joined;
     uint64_t delivered, commit;
@@ -86,6 +91,7 @@ void machine_start(struct machine *m, bool bootstrap);
 bool machine_dials(struct machine *m, const struct machine *to);
 bool machine_leads_to(struct machine *m, const struct machine *to);
 bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg);
+bool machine_ignores(struct machine *m, const struct machine *peer);
 void machine_settle(struct machine *m);
 
 /* process.c: the core's host, the network and the database */
@@ -98,5 +104,12 @@ void sites_run(struct sites *w, int64_t duration_us);
 
 /* operators.c */
 void operators_play(struct sites *w);
+void operators_wipe(struct machine *m);
+void operators_copy_volume(struct volume *to, const struct volume *from);
+void operators_work(struct sites *w, int ticks);
+void operators_end(struct sites *w);
+
+/* turnover.c */
+void turnover_play(struct sites *w);
 
 #endif

@@ -1,6 +1,6 @@
 /* The start's decision: a table of data directories, and what must hold for every combination of
  * the evidence. */
-#include "gcomm/core/start.h"
+#include "gcomm/core/start_peers.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -47,6 +47,7 @@ enum trait {
     IN_DDL = 1 << 26,
     UNFLUSHED = 1 << 27, /* the storage engine lacks a commit from before the pause */
     BY_HAND = 1 << 28,
+    CLONED = 1 << 29, /* on another machine */
 };
 
 static bool has(unsigned traits, unsigned any)
@@ -74,7 +75,7 @@ static struct ls_start_files files_of(unsigned t)
         .member_epoch = epoch,
         .durable_index = has(t, LOG_SHORT) ? 200 : 100,
         .paused_seqno = has(t, PAUSED) ? POSITION : 0,
-        .home = {1, 1, 1, 1},
+        .home = {1, 1, 1, 1, 1},
         .group = ours,
         .base_seqno = BASE,
         .last = {.index = 100, .seqno = last},
@@ -112,7 +113,8 @@ static struct ls_start_plan decide(unsigned t, struct ls_start_evidence *ev)
         .bootstrap = has(t, BOOTSTRAP),
         .sync_majority = true,
         .permit = has(t, PERMITTED) ? (struct ls_gtid){ours, files_of(t).last_commit} : nowhere,
-        .home = {1 + has(t, RENAMED), 1 + has(t, MOVED), 1 + has(t, COPIED), 1 + has(t, RELISTED)},
+        .home = {1 + has(t, RENAMED), 1 + has(t, MOVED), 1 + has(t, COPIED), 1 + has(t, RELISTED),
+                 1 + has(t, CLONED)},
         .position = has(t, NO_GRASTATE | NO_POSITION) ? nowhere : database_of(t),
         .data = {.saved = has(t, NO_GRASTATE)          ? LS_SAVED_MISSING
                           : foreign || has(t, BY_HAND) ? LS_SAVED_OTHER
@@ -268,17 +270,115 @@ static void test_every_combination(void **state)
     }
 }
 
-static void test_leads_to(void **state)
+static void test_in_place(void **state)
 {
-    const struct ls_start_peer known[] = {
-        {true, ours, epoch}, {false, theirs, later}, {.vouches = true}};
+    static const struct {
+        unsigned traits;
+        bool in_place;
+    } rows[] = {
+        {0, true},
+        {CLONED, true}, /* its list is the original's */
+        {RELISTED, true},
+        {RELISTED | COPIED, true},
+        {RELISTED | RENAMED, true},
+        {RELISTED | NO_GRASTATE, true},
+        {LOG_DAMAGED, true},
+        {RELISTED | CLONED, false},
+        {COPIED | CLONED, false},
+        {MOVED, false},
+        {CLEAN | RENAMED | COPIED, false},
+        {NO_IDENTITY, false},
+        {OTHER_DATA, false},
+    };
+    struct ls_start_evidence ev;
 
     (void)state;
-    assert_true(ls_start_leads_to(&(struct ls_start_peer){true, theirs, later}, known, 3));
-    assert_true(ls_start_leads_to(&(struct ls_start_peer){false, ours, epoch}, known, 3));
-    assert_false(ls_start_leads_to(&(struct ls_start_peer){false, ours, later}, known, 3));
-    assert_false(ls_start_leads_to(&(struct ls_start_peer){false, theirs, later}, known, 3));
-    assert_false(ls_start_leads_to(&(struct ls_start_peer){0}, known, 3));
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (decide(rows[i].traits, &ev).in_place != rows[i].in_place) {
+            fail_msg("row %zu", i);
+        }
+    }
+}
+
+static const struct ls_uuid self = {{1}};
+static const struct ls_config two = {.group = {{0xc1}},
+                                     .epoch_id = {{0xe1}},
+                                     .count = 2,
+                                     .members = {{.id = {{1}}}, {.id = {{2}}, .addr = "b:1"}}};
+
+static struct ls_start_peers peers_of(unsigned t)
+{
+    struct ls_start_evidence ev;
+    const struct ls_start_plan plan = decide(t, &ev);
+    struct ls_start_peers s;
+
+    ls_start_peers_init(&s, &ev, &plan, &self, &two);
+    return s;
+}
+
+static void test_leads_to(void **state)
+{
+    const struct ls_start_peer p[] = {
+        {.id = {{3}}, .listed = true, .group = theirs, .epoch_id = later},
+        {.id = {{4}}, .group = theirs, .epoch_id = later},
+        {.id = {{5}}, .group = ours, .epoch_id = epoch},
+        {.id = {{2}}, .group = ours},
+        {.id = {{6}}, .group = ours, .epoch_id = later},
+        {.id = {{7}}},
+    };
+    const struct ls_start_scene now = {&two, p, 6};
+    const struct ls_start_peers home = peers_of(0), away = peers_of(MOVED);
+
+    (void)state;
+    for (size_t i = 0; i < now.count; i++) {
+        assert_int_equal(ls_start_peers_leads_to(&home, &now, &p[i]), i < 4);
+        assert_int_equal(ls_start_peers_leads_to(&away, &now, &p[i]), i < 2);
+    }
+}
+
+static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tried)
+{
+    struct ls_start_peers s = peers_of(t);
+    struct ls_config known = two;
+
+    (void)ls_start_peers_update(&s, &(struct ls_start_scene){&two, listed, listed != NULL}, tried);
+    ls_start_peers_filter(&s, &known);
+    return known.members[1].addr[0] != '\0';
+}
+
+static void test_the_list_goes_first(void **state)
+{
+    struct ls_start_peer other = {.up = true, .listed = true, .group = theirs, .epoch_id = later};
+
+    (void)state;
+    assert_false(dials_member(RELISTED, NULL, false));
+    assert_true(dials_member(RELISTED, NULL, true));
+    assert_false(dials_member(RELISTED | CLONED, NULL, true));
+    assert_true(dials_member(RELISTED, &other, true));
+    other.primary = true;
+    assert_false(dials_member(RELISTED, &other, true));
+}
+
+static void test_snapshot_joins(void **state)
+{
+    static const struct {
+        unsigned traits;
+        bool joins;
+    } rows[] = {{PAUSED | MOVED, true},  {PAUSED | RENAMED, true},
+                {PAUSED | CLONED, true}, {PAUSED, false},
+                {MOVED, false},          {PAUSED | MOVED | UNFLUSHED, false}};
+    const struct ls_start_answer answer = {.joined = {theirs, 2}, .epoch_id = later};
+    struct ls_start_evidence ev;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct ls_start_plan plan = decide(NO_GRASTATE | UNAPPLIED | rows[i].traits, &ev);
+
+        ev.data.stored_asked = true;
+        ev.data.stored = database_of(rows[i].traits);
+        ls_start_admitted(&ev, &answer, &plan);
+        assert_int_equal(plan.action, rows[i].joins ? LS_START_CONTINUE : LS_START_REFUSE);
+    }
 }
 
 static void test_welcomed(void **state)
@@ -349,9 +449,14 @@ static void test_admitted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_table),    cmocka_unit_test(test_every_combination),
-        cmocka_unit_test(test_leads_to), cmocka_unit_test(test_welcomed),
+        cmocka_unit_test(test_table),
+        cmocka_unit_test(test_every_combination),
+        cmocka_unit_test(test_leads_to),
+        cmocka_unit_test(test_welcomed),
         cmocka_unit_test(test_admitted),
+        cmocka_unit_test(test_in_place),
+        cmocka_unit_test(test_the_list_goes_first),
+        cmocka_unit_test(test_snapshot_joins),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

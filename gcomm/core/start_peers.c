@@ -1,0 +1,269 @@
+/* Decides which peers count; see start_peers.h. */
+#include "gcomm/core/start_peers.h"
+
+#include <string.h>
+
+/* ---- the members in the log (rule 34) ---- */
+
+static void inherit(struct ls_start_peers *s, const struct ls_config *config)
+{
+    s->inherited_count = 0;
+    for (uint32_t i = 0; i < config->count && !s->remembers; i++) {
+        if (!ls_uuid_equal(&config->members[i].id, &s->self)) {
+            s->inherited[s->inherited_count].id = config->members[i].id;
+            s->inherited[s->inherited_count++].incarnation = config->members[i].incarnation;
+        }
+    }
+}
+
+/* m may be NULL. */
+static bool counts(const struct ls_start_peers *s, const struct ls_member *m)
+{
+    for (uint32_t i = 0; m != NULL && i < s->inherited_count; i++) {
+        if (ls_uuid_equal(&s->inherited[i].id, &m->id) &&
+            s->inherited[i].incarnation == m->incarnation) {
+            return false;
+        }
+    }
+    return m != NULL;
+}
+
+void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidence *ev,
+                         const struct ls_start_plan *plan, const struct ls_uuid *self,
+                         const struct ls_config *config)
+{
+    *s = (struct ls_start_peers){
+        .self = *self,
+        .remembers = plan->remembers,
+        .falls_back = plan->in_place && !plan->remembers && !ev->bootstrap,
+        .group = ev->files.member_group,
+        .epoch_id = ev->files.member_epoch,
+        .met_before = ev->files.met,
+    };
+    if (plan->in_place && plan->remembers) {
+        s->met = s->met_before;
+    }
+    inherit(s, config);
+    s->inherits = s->inherited_count > 0;
+}
+
+static void fall_back(struct ls_start_peers *s)
+{
+    s->falls_back = false;
+    s->remembers = true;
+    s->inherited_count = 0;
+    s->met = s->met_before;
+}
+
+/* A cluster that has resumed from cloned disks has members of the original for some seconds. The
+ * members that run are found by gossip. */
+void ls_start_peers_welcomed(struct ls_start_peers *s, const struct ls_config *config,
+                             uint64_t joined_index)
+{
+    if (s->welcomed) {
+        return;
+    }
+    if (s->falls_back && ls_uuid_equal(&config->epoch_id, &s->epoch_id)) {
+        fall_back(s);
+    }
+    s->falls_back = false;
+    s->welcomed = true;
+    s->joined_index = joined_index;
+    inherit(s, config);
+}
+
+static bool is_in_epoch(const struct ls_start_peer *p, const struct ls_uuid *group,
+                        const struct ls_uuid *epoch_id)
+{
+    return !ls_uuid_is_zero(&p->epoch_id) && ls_uuid_equal(&p->group, group) &&
+           ls_uuid_equal(&p->epoch_id, epoch_id);
+}
+
+/* A member keeps its id when it joins another cluster. */
+static bool vouches(const struct ls_start_peers *s, const struct ls_config *config,
+                    const struct ls_start_peer *p)
+{
+    return p->listed ||
+           (counts(s, ls_config_find(config, &p->id)) && ls_uuid_equal(&p->group, &config->group));
+}
+
+/* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
+ * keeps. An epoch's id is random. */
+bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                             const struct ls_start_peer *peer)
+{
+    const struct ls_config *c = now->config;
+    bool leads = vouches(s, c, peer);
+
+    if (s->remembers || s->welcomed) {
+        leads = leads || (c->count > 0 ? is_in_epoch(peer, &c->group, &c->epoch_id)
+                                       : is_in_epoch(peer, &s->group, &s->epoch_id));
+    }
+    for (size_t i = 0; i < now->count && !leads; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+        leads = vouches(s, c, p) && is_in_epoch(peer, &p->group, &p->epoch_id);
+    }
+    return leads;
+}
+
+bool ls_start_peers_is_wary(const struct ls_start_peers *s)
+{
+    return s->inherits && !s->remembers && !s->welcomed;
+}
+
+static const struct ls_start_peer *connected(const struct ls_start_scene *now,
+                                             const struct ls_uuid *id, uint64_t incarnation)
+{
+    for (size_t i = 0; i < now->count; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+        if (p->up && p->incarnation == incarnation && ls_uuid_equal(&p->id, id)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+static bool confirm_inherited(struct ls_start_peers *s, const struct ls_start_scene *now)
+{
+    uint32_t before = s->inherited_count;
+
+    for (uint32_t i = s->inherited_count; i-- > 0;) {
+        const struct ls_member *m = ls_config_find(now->config, &s->inherited[i].id);
+        /* The same process: its address in the log is the one that it has. */
+        const struct ls_start_peer *p =
+            connected(now, &s->inherited[i].id, s->inherited[i].incarnation);
+
+        if ((s->welcomed && (m == NULL || counts(s, m))) ||
+            (p != NULL && ls_start_peers_leads_to(s, now, p))) {
+            s->inherited[i] = s->inherited[--s->inherited_count];
+        }
+    }
+    return s->inherited_count != before;
+}
+
+/* The operator has pointed this node at a cluster that runs, and is not the one of its log. */
+static bool is_redirected(const struct ls_start_peers *s, const struct ls_start_scene *now)
+{
+    bool redirected = false;
+
+    for (size_t i = 0; i < now->count; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+        redirected = redirected ||
+                     (p->up && p->listed && p->primary && !is_in_epoch(p, &s->group, &s->epoch_id));
+    }
+    return redirected;
+}
+
+bool ls_start_peers_is_settled(const struct ls_start_peers *s, uint64_t last_index)
+{
+    return s->welcomed && s->inherited_count == 0 &&
+           (!s->inherits || last_index >= s->joined_index);
+}
+
+/* ---- the missing nodes (rule 53) ----
+ *
+ * A node that was down while all its peers were replaced can only be dialled. But the missing nodes
+ * of a cluster that was made from a copy are the original's members. So an address is dialled only
+ * if this node has met a member there, or a member says that it dials it. */
+
+uint32_t ls_start_address_hash(const char *address)
+{
+    uint32_t hash = (uint32_t)ls_hash64(address, strlen(address));
+
+    return hash != 0 ? hash : 1;
+}
+
+static bool has_met(const struct ls_start_met *met, uint32_t address)
+{
+    for (uint32_t i = 0; i < LS_MAX_MEMBERS && met->addresses[i] != 0; i++) {
+        if (met->addresses[i] == address) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Keeps them in descending order, so that equal sets have equal bytes. */
+static void add_met(struct ls_start_met *met, uint32_t address)
+{
+    if (has_met(met, address)) {
+        return;
+    }
+    for (uint32_t i = 0; i < LS_MAX_MEMBERS; i++) {
+        uint32_t lower = met->addresses[i] < address ? met->addresses[i] : address;
+
+        met->addresses[i] = met->addresses[i] < address ? address : met->addresses[i];
+        address = lower;
+    }
+}
+
+static bool update_met(struct ls_start_peers *s, const struct ls_start_scene *now)
+{
+    const struct ls_config *c = now->config;
+    struct ls_start_met next = {0};
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        const struct ls_member *m = &c->members[i];
+        uint32_t address = ls_start_address_hash(m->addr);
+
+        if (has_met(&s->met, address) ||
+            (counts(s, m) && connected(now, &m->id, m->incarnation) != NULL)) {
+            add_met(&next, address);
+        }
+    }
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        uint32_t address = ls_start_address_hash(c->missing[i].addr);
+
+        if (has_met(&s->met, address)) {
+            add_met(&next, address);
+        }
+    }
+    bool changed = memcmp(&next, &s->met, sizeof(next)) != 0;
+    s->met = next;
+    return changed;
+}
+
+bool ls_start_peers_told(struct ls_start_peers *s, const struct ls_config *config,
+                         const struct ls_uuid *from, uint32_t address)
+{
+    if (!s->welcomed || !counts(s, ls_config_find(config, from)) || has_met(&s->met, address)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        if (ls_start_address_hash(config->missing[i].addr) == address) {
+            add_met(&s->met, address);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- both ---- */
+
+bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now,
+                           bool list_tried)
+{
+    bool changed = s->falls_back && list_tried && !is_redirected(s, now);
+
+    if (changed) {
+        fall_back(s);
+    }
+    changed = confirm_inherited(s, now) || changed;
+    return (s->welcomed && update_met(s, now)) || changed;
+}
+
+void ls_start_peers_filter(const struct ls_start_peers *s, struct ls_config *config)
+{
+    for (uint32_t i = 0; i < config->count; i++) {
+        if (!counts(s, &config->members[i])) {
+            config->members[i].addr[0] = '\0';
+        }
+    }
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        struct ls_missing *m = &config->missing[i];
+
+        if (m->absence == LS_ABSENCE_EVICTED || !has_met(&s->met, ls_start_address_hash(m->addr))) {
+            m->addr[0] = '\0';
+        }
+    }
+}

@@ -1,0 +1,64 @@
+/* Reads the network interfaces; see machine.h. */
+#include "wsrep/os/machine.h"
+
+#include "wsrep/base/hash.h"
+#include "wsrep/os/address.h"
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <netpacket/packet.h>
+#include <string.h>
+
+/* False: it is no IP address, or one that says nothing of the machine. */
+static bool text_of(const struct ifaddrs *a, char out[INET6_ADDRSTRLEN])
+{
+    const struct sockaddr_in *v4 = (const void *)a->ifa_addr;
+    const struct sockaddr_in6 *v6 = (const void *)a->ifa_addr;
+    int family = a->ifa_addr != NULL ? a->ifa_addr->sa_family : AF_UNSPEC;
+
+    if (family != AF_INET && (family != AF_INET6 || IN6_IS_ADDR_LINKLOCAL(&v6->sin6_addr))) {
+        return false;
+    }
+    const void *bytes = family == AF_INET ? (const void *)&v4->sin_addr : &v6->sin6_addr;
+    return inet_ntop(family, bytes, out, INET6_ADDRSTRLEN) != NULL && !ls_address_is_loopback(out);
+}
+
+/* An address may have a label, such as eth0:1. */
+static uint64_t hardware_of(const struct ifaddrs *all, const char *label)
+{
+    size_t length = strcspn(label, ":");
+
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        const struct sockaddr_ll *link = (const void *)a->ifa_addr;
+
+        if (link != NULL && link->sll_family == AF_PACKET && strlen(a->ifa_name) == length &&
+            strncmp(a->ifa_name, label, length) == 0) {
+            return ls_hash64(link->sll_addr, link->sll_halen < sizeof(link->sll_addr)
+                                                 ? link->sll_halen
+                                                 : sizeof(link->sll_addr));
+        }
+    }
+    return 0;
+}
+
+uint64_t ls_machine_fingerprint(const char *host)
+{
+    struct ifaddrs *all;
+    uint64_t hash = 0;
+
+    if (ls_address_is_loopback(host)) {
+        return ls_hash64(host, strlen(host)); /* its peers are on whichever machine it runs on */
+    }
+    if (getifaddrs(&all) != 0) {
+        return 0;
+    }
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        char text[INET6_ADDRSTRLEN];
+
+        if (text_of(a, text) && (hash == 0 || strcmp(text, host) == 0)) {
+            hash = ls_hash64(text, strlen(text)) ^ hardware_of(all, a->ifa_name);
+        }
+    }
+    freeifaddrs(all);
+    return hash;
+}

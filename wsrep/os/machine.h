@@ -1,0 +1,12 @@
+/* Tells this machine from a clone of its disks. */
+#ifndef LS_OS_MACHINE_H
+#define LS_OS_MACHINE_H
+
+#include <stdint.h>
+
+/* A hash of an IP address of this machine, and of the hardware address of its interface. That is
+ * `host` if the machine has it, and otherwise its first one: `host` may be a name, which is not
+ * resolved, or a gateway's address. 0: unknown. */
+uint64_t ls_machine_fingerprint(const char *host);
+
+#endif
