@@ -57,6 +57,8 @@ spec:
   serviceName: db-nodes
   replicas: 3
   podManagementPolicy: Parallel # a single pod has no quorum, and would never become ready
+  # With Parallel, a RollingUpdate deletes a healthy pod while another is not ready. The script rolling-update does not.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {app: db}
   template:
