@@ -12,13 +12,17 @@ runs() { exits_with "$1" on "$2" lockstepctl "${@:3}" </dev/null; }
 query() { on "$1" mariadb -Ne "$2"; }
 has_rows() { [ "$(query "$1" "SET wsrep_sync_wait=1; SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.item" 2>&1)" = "$2" ]; }
 status_of() { query "$1" "SHOW STATUS LIKE '$2'" | cut -f 2; }
-invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n 's/^lockstepctl join //p'; }
+invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n "s/^lockstepctl join '\(.*\)'\$/\1/p"; }
 listening() { [ -n "$(in_space "$1" ss -Hltn "sport = :$2")" ]; }
 block() { in_space "$1" nft "add table ip t$2; add chain ip t$2 c { type filter hook input priority 0; }; add rule ip t$2 c iifname eth0 tcp dport $2 reject"; }
 unblock() { in_space "$1" nft "delete table ip t$2"; }
 
 # What the commands could change: the settings, the databases, and which process the server is.
-state_of() { on "$1" sh -c 'find /etc/mysql /etc/lockstep /etc/default/garb -printf "%p %s %T@\n"; ls -d /var/lib/mysql/*/; cat /run/mysqld/*.pid 2>/dev/null' | cksum; }
+# A directory counts by its entries, because the trial of an option file comes and goes in it.
+state_of() {
+    on "$1" sh -c 'find /etc/my* /etc/lockstep /etc/default/garb -type d -print -o -printf "%p %s %T@\n"
+        ls -d /var/lib/mysql/*/; cat /run/mysqld/*.pid 2>/dev/null' | sort | cksum
+}
 
 # unchanged CODE I REGEX ARG...: lockstepctl exits so, prints that and changes nothing.
 unchanged() {
@@ -65,6 +69,7 @@ setup_first_node() {
     must runs 0 1 init production --dry-run --json
     expect "--fix-schema leaves only the note on events" ctl_json '[f["check"] for f in j["findings"]] == ["events"]'
     expect "a dry run shows the file" unchanged 0 1 "wsrep_node_address += ${LS_HOST[1]}\$" init production --dry-run
+    expect "  and that the SQL port opens" ctl_said "Open the SQL port 3306 on all addresses"
 
     for step in "${CERTIFICATES[@]}" "$STOPS" "rename $NODE_FILE" "$STARTS" 'query CREATE.* VIEW' 'query GRANT ALL'; do
         expect "killed at: $step" killed_at 1 "$step" init production
@@ -124,6 +129,8 @@ setup_second_node() {
     expect "own databases are named, and stay without --yes" unchanged 4 2 "will be lost: .*mine" join "$WORD"
     expect "a dry run, with a wrapped line" unchanged 0 2 "gcomm://${LS_HOST[1]}:4567,${LS_HOST[2]}:4567" \
         join --dry-run "${WORD:0:40}" "${WORD:40}"$'\r'
+    expect "a line that was broken on its way is pasted into a shell" \
+        exits_with 0 on 2 bash -c "$(on 1 lockstepctl invite | fold -w 70) --dry-run"
     must block 2 4444
     for step in "${CERTIFICATES[@]}" "$STOPS" "rename $NODE_FILE"; do
         expect "killed at: $step" killed_at 2 "$step" join --yes "$WORD"
@@ -157,7 +164,7 @@ setup_arbitrator() {
     for step in "${CERTIFICATES[@]}" 'rename /etc/default/garb' 'spawn .*(start garb|garb-systemd)'; do
         expect "killed at: $step" killed_at 4 "$step" join "$word"
     done
-    must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join $word"
+    must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join '$word'"
     expect "it joins, with the line on standard input" ctl_said "has joined cluster .* as an arbitrator"
     expect "under its name" eval "status_of 1 lockstep_members | grep -q 'db4: Synced'"
     expect "init leaves its CA alone" refuses 4 4 "is an arbitrator" init other --address "${LS_HOST[4]}:4700"
@@ -228,6 +235,8 @@ setup_otherwise() {
     expect "with the way out" ctl_said "remove .*grastate.dat"
     must on 3 rm /var/lib/mysql/grastate.dat
     expect "a rebuilt node makes no second cluster unasked" unchanged 4 3 "dials port 4567" init production
+    expect "nor for a playbook" unchanged 4 3 "give --separate" init production --yes
+    expect "  but with that option" unchanged 0 3 "Bootstrap the cluster" init production --separate --dry-run
     must runs 0 3 init copy --name first --address '[fd00::3]:4600' --health-port 0
     expect "without a health port" eval '! listening 3 9200'
     must exits_with 0 on 3 sh -ec "cd /root; lockstepctl tls init first; cd lockstep-tls
@@ -253,4 +262,37 @@ setup_scenario() {
     setup_arbitrator
     setup_without_first_node
     setup_after_removal
+}
+
+# host_load_start I: a client on that host inserts into load.t, one row after the other, and connects again when it must. It
+# notes each row that is acknowledged, and each error.
+host_load_start() {
+    query "$1" "CREATE DATABASE IF NOT EXISTS \`load\`; CREATE TABLE IF NOT EXISTS \`load\`.t (k VARCHAR(40) PRIMARY KEY)" &&
+        on "$1" sh -c 'cat >/root/writer' <<'SH' && on "$1" setsid -f bash /root/writer "$1-$RANDOM" >>"$LS_WORK/acknowledged.$1" 2>>"$LS_WORK/errors.$1"
+touch /root/writing
+for ((round = 1; ; round++)); do
+    for ((i = 1; ; i++)); do
+        [ -e /root/writing ] && echo "INSERT INTO \`load\`.t VALUES ('$1-$round-$i'); SELECT '$1-$round-$i';" && sleep 0.05 || break
+    done 2>/dev/null | mariadb --unbuffered --skip-reconnect --skip-print-query-on-error -N
+    [ -e /root/writing ] || break
+    sleep 0.2
+done
+touch /root/written
+SH
+}
+host_load_stop() { on "$1" rm /root/writing && wait_until 60 on "$1" rm /root/written 2>/dev/null; }
+host_load_count() { wc -l <"$LS_WORK/acknowledged.$1"; }
+host_load_grows() {
+    local before
+    before=$(host_load_count "$1")
+    wait_until 30 eval "[ \$(host_load_count $1) -gt $before ]"
+}
+
+# host_has_load I WRITER...: host I has every row that was acknowledged to those writers.
+host_has_load() {
+    local writer rows
+    rows=$(query "$1" "SET wsrep_sync_wait=1; SELECT k FROM \`load\`.t" | sort)
+    for writer in "${@:2}"; do
+        [ -s "$LS_WORK/acknowledged.$writer" ] && [ -z "$(sort "$LS_WORK/acknowledged.$writer" | comm -23 - <(echo "$rows"))" ] || return 1
+    done
 }

@@ -74,6 +74,10 @@ static void read_answer(const uint8_t *data, size_t size)
     if (a.result == LS_ENROL_OK) {
         char *text = ls_ctl_format("gcomm://%s", a.peers);
 
+        /* Blanks within a name mean the same there. */
+        for (size_t i = 1; i + 1 < strlen(a.cluster); i++) {
+            a.cluster[i] = (char)(a.cluster[i] == ' ' ? '_' : a.cluster[i]);
+        }
         assert_inert(a.cluster);
         assert_inert(a.peers);
         /* An address without a host would make the joiner bootstrap. */

@@ -25,6 +25,7 @@ struct reader {
     ls_ctl_setting_fn *fn;
     void *ctx;
     struct ls_error *err;
+    void (*dir_fn)(const char *dir, void *ctx); /* may be NULL */
 };
 
 static enum ls_rc read_file(const struct reader *r, const char *path, bool required, int depth);
@@ -100,6 +101,9 @@ static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth
 
     if (ls_file_list_dir(dir, "", ".cnf", &list, NULL) != LS_OK) {
         return LS_OK;
+    }
+    if (r->dir_fn != NULL) {
+        r->dir_fn(dir, r->ctx);
     }
     for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
         char *path = ls_ctl_format("%s/%s", dir, list.names[i]);
@@ -239,7 +243,16 @@ static enum ls_rc read_file(const struct reader *r, const char *path, bool requi
 enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void *ctx,
                                    struct ls_error *err)
 {
-    return read_file(&(struct reader){fn, ctx, err}, path, true, 0);
+    return read_file(&(struct reader){fn, ctx, err, NULL}, path, true, 0);
+}
+
+static void ignore_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+}
+
+void ls_ctl_option_file_dirs(const char *path, void (*fn)(const char *dir, void *ctx), void *ctx)
+{
+    (void)read_file(&(struct reader){ignore_setting, ctx, NULL, fn}, path, false, 0);
 }
 
 static enum ls_rc read_in(const struct reader *r, const char *dir, const char *name)
@@ -260,7 +273,7 @@ enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_
 {
     const struct ls_ctl_file_choice *choice = &ls_ctl_file_choice;
     const char *home = getenv("MARIADB_HOME") != NULL ? "MARIADB_HOME" : "MYSQL_HOME";
-    struct reader r = {fn, ctx, err};
+    struct reader r = {fn, ctx, err, NULL};
     enum ls_rc rc;
 
     if (choice->none) {

@@ -28,6 +28,8 @@ enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_
 /* The same for one file and those that it includes. */
 enum ls_rc ls_ctl_option_file_read(const char *path, ls_ctl_setting_fn *fn, void *ctx,
                                    struct ls_error *err);
+/* Calls fn for each !includedir of that file and of those that it includes, in their order. */
+void ls_ctl_option_file_dirs(const char *path, void (*fn)(const char *dir, void *ctx), void *ctx);
 /* The group is the one of this name, without or with the group suffix. */
 bool ls_ctl_group_is(const char *group, const char *name);
 /* The installed mariadbd reads this group: [mysqld], [galera], [mariadb-10.11] and so on. */

@@ -9,6 +9,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/setup/arbitrator.h"
+#include "plugin/ctl/setup/effect.h"
 #include "plugin/ctl/setup/schema.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
@@ -17,6 +18,7 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/service/terminal.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -76,28 +78,19 @@ static enum ls_ctl_exit check_not_dialled(const struct ls_setup_member *m)
     ls_ctl_warn("Another machine dials port %u here, as a cluster does with a former node. To "
                 "return to that cluster, run 'lockstepctl invite' on one of its nodes instead",
                 port);
+    if (ls_setup_options.separate) {
+        return LS_CTL_OK;
+    }
+    if (ls_ctl_common.yes || !ls_terminal_is(stdin)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "A second cluster %s would take writes beside that one, and nothing was "
+                           "changed. If you do want one, give --separate",
+                           m->cluster);
+    }
     if (!ls_ctl_common.dry_run) {
         ls_ctl_confirm(&code, "Create a separate cluster %s?", m->cluster);
     }
     return code;
-}
-
-/* Data directories from before MariaDB 10.4 lack the account with which a donor makes its copy. */
-static enum ls_rc create_sst_account(struct ls_ctl_node *n, struct ls_error *err)
-{
-    char *count =
-        ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
-                        "GRANTEE = \"'mysql'@'localhost'\" AND PRIVILEGE_TYPE = 'RELOAD'");
-    bool ok = count != NULL &&
-              (strcmp(count, "0") != 0 ||
-               (ls_ctl_exec(n, "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA "
-                               "unix_socket") &&
-                ls_ctl_exec(n, "GRANT RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR ON *.* TO "
-                               "mysql@localhost")));
-
-    free(count);
-    return ok ? LS_OK
-              : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
 }
 
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
@@ -108,7 +101,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
 
     n->timeout_us = 0;
     rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
-    rc = rc != LS_OK ? rc : create_sst_account(n, &err);
+    rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
     if (rc != LS_OK) {
@@ -145,8 +138,10 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
         return code;
     }
     char *settings = ls_setup_settings_text(m, ls_setup_address(&m->address).text, true);
-    code = ls_setup_settings_check(settings);
+    code = ls_setup_effect_check_others(false);
     code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
+    code = code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
+    code = code != LS_CTL_OK ? code : ls_setup_effect_prove(settings);
     code = code != LS_CTL_OK ? code : check_data();
     if (code == LS_CTL_OK && ls_ctl_login_refused(n)) {
         code = ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
@@ -249,11 +244,13 @@ const struct ls_ctl_command ls_ctl_init_command = {
         "Creates a CA and this node's certificate, writes `62-lockstep-node.cnf` beside MariaDB's "
         "other option files, restarts the server as a cluster of one node, and creates the admin "
         "login. The server keeps its databases. Run it as root; then add nodes with `invite`.\n\n"
-        "Before it stops the server, it prints what `doctor` would find in the schema, with the "
+        "Before it stops the server, it has `mariadbd` confirm that it reads the new file and that "
+        "no other one overrides it. It also prints what `doctor` would find in the schema, with "
+        "the "
         "fixes. On a terminal it then asks whether to go on.\n\n"
         "After an interruption, repeat it. On a node of that cluster it changes nothing and never "
         "bootstraps again; it then exits with 1 unless the node is `Synced`. It exits with 4 if "
-        "the server belongs to another cluster.",
+        "the server belongs to another cluster, or if a cluster still dials this machine.",
     .options = ls_setup_option_table,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

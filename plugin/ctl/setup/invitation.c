@@ -30,6 +30,12 @@ bool ls_setup_is_name(const char *text)
            consists_of(text, "._-");
 }
 
+bool ls_setup_is_cluster_name(const char *text)
+{
+    return text[0] != '\0' && ls_text_is_word(text[0], "_") && strlen(text) < LS_SETUP_NAME_SIZE &&
+           consists_of(text, "._- +:@()") && text[strlen(text) - 1] != ' ';
+}
+
 bool ls_setup_is_host(const char *text)
 {
     if (ls_address_is_any(text)) {
@@ -135,7 +141,7 @@ enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, str
 
     *out = (struct ls_invitation){0};
     for (const char *at = word; *at != '\0'; at++) {
-        if (strchr(" \t\r\n", *at) == NULL) {
+        if (strchr(" \t\r\n'\"", *at) == NULL) {
             word[size++] = *at;
         }
     }
@@ -211,7 +217,7 @@ size_t ls_enrol_answer_encode(const struct ls_enrol_answer *in, uint8_t *out)
 
     ls_put_u8(&w, VERSION);
     ls_put_u8(&w, in->result);
-    ls_put_str(&w, in->reason);
+    ls_put_str(&w, in->result == LS_ENROL_OK ? in->needs : in->reason);
     if (in->result == LS_ENROL_OK) {
         ls_put_str(&w, in->cluster);
         ls_put_str(&w, in->series);
@@ -255,7 +261,7 @@ enum ls_rc ls_enrol_answer_decode(const uint8_t *data, size_t size, struct ls_en
         return other_version(err);
     }
     out->result = ls_get_u8(&r);
-    ls_get_str(&r, out->reason, sizeof(out->reason));
+    ls_get_str(&r, out->result == LS_ENROL_OK ? out->needs : out->reason, sizeof(out->reason));
     if (out->result == LS_ENROL_OK) {
         ls_get_str(&r, out->cluster, sizeof(out->cluster));
         ls_get_str(&r, out->series, sizeof(out->series));
@@ -265,7 +271,7 @@ enum ls_rc ls_enrol_answer_decode(const uint8_t *data, size_t size, struct ls_en
         out->port = ls_get_u16(&r);
         ls_get_str(&r, out->peers, sizeof(out->peers));
         ls_get_str(&r, out->chain, sizeof(out->chain));
-        valid = ls_setup_is_name(out->cluster) && are_peers(out->peers);
+        valid = ls_setup_is_cluster_name(out->cluster) && are_peers(out->peers);
     }
     return valid && is_whole(&r) && out->result < LS_ENROL_RESULTS
                ? LS_OK

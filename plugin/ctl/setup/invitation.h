@@ -15,6 +15,8 @@
 
 /* Letters, digits, '.', '_' and '-', with a letter or digit first. */
 bool ls_setup_is_name(const char *text);
+/* The same, but a cluster that came from Galera may also have blanks and "+:@()" within. */
+bool ls_setup_is_cluster_name(const char *text);
 /* A host name or IP address that other machines can be given. */
 bool ls_setup_is_host(const char *text);
 
@@ -28,7 +30,7 @@ struct ls_invitation {
 
 /* One word for a shell, for free(). */
 char *ls_invitation_encode(const struct ls_invitation *in);
-/* Ignores white space, also within, and quotes around it. The error is a whole sentence. */
+/* Ignores white space and quotes, also within. The error is a whole sentence. */
 enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, struct ls_error *err);
 
 struct ls_enrol_request {
@@ -56,6 +58,7 @@ struct ls_enrol_answer {
     char reason[512]; /* for USED, the node that has used it */
     /* The rest only with LS_ENROL_OK. */
     char cluster[LS_SETUP_NAME_SIZE];
+    char needs[512];   /* see needs.h; empty from release 0.2.0 */
     char series[16];   /* of MariaDB: "10.11" */
     uint8_t name_case; /* lower_case_table_names */
     bool reached;      /* the probe has succeeded */

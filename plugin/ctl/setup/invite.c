@@ -143,7 +143,8 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     if (open_invitation(&in, m, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
-    char *word = ls_invitation_encode(&in), *line = ls_ctl_format("lockstepctl join %s", word);
+    /* In quotes, so that the shell passes on a line that a mail or a terminal has broken. */
+    char *word = ls_invitation_encode(&in), *line = ls_ctl_format("lockstepctl join '%s'", word);
     ls_ctl_say(LS_CTL_PLAIN, "%s", line);
     ls_ctl_print_json(json_pack("{s:s,s:s,s:I}", "command", line, "invitation", word, "expires",
                                 (json_int_t)in.expires_s));

@@ -5,14 +5,16 @@
  * command begins again; afterwards it only starts the server, and needs no valid invitation. */
 #include "plugin/ctl/setup/join.h"
 
-#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/setup/arbitrator.h"
+#include "plugin/ctl/setup/effect.h"
 #include "plugin/ctl/setup/enrol.h"
+#include "plugin/ctl/setup/needs.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
+#include "plugin/ctl/setup/upgrade.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/host.h"
 #include "wsrep/service/input.h"
@@ -75,8 +77,9 @@ static char *saved_state_path(void)
 static enum ls_rc forget_position(struct ls_error *err)
 {
     char *path = saved_state_path();
-    enum ls_rc rc = ls_file_unlink(path, err);
+    enum ls_rc rc = ls_setup_upgrade_forget(err);
 
+    rc = rc != LS_OK ? rc : ls_file_unlink(path, err);
     if (rc == LS_OK) {
         *strrchr(path, '/') = '\0';
         rc = ls_file_sync_dir(path, err);
@@ -110,29 +113,6 @@ static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code
     return go;
 }
 
-/* An SST copies files, which only a server of the same kind can open. */
-static enum ls_ctl_exit check_compatible(const struct ls_enrol_answer *a)
-{
-    char series[sizeof(a->series)], *setting = ls_ctl_server_setting("lower-case-table-names");
-    long name_case = setting == NULL ? 0 : setting[0] == '\0' ? 1 : strtol(setting, NULL, 10);
-
-    free(setting);
-    ls_setup_server_series(series, sizeof(series));
-    if (strcmp(series, a->series) != 0) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "The inviter runs MariaDB %s and this machine has %s, so an SST cannot "
-                           "work. Nothing was changed: install the same series",
-                           a->series, series);
-    }
-    if (name_case != a->name_case) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "The cluster has lower_case_table_names=%u, and nothing was changed. "
-                           "Set that here too",
-                           a->name_case);
-    }
-    return LS_CTL_OK;
-}
-
 /* ---- the steps ---- */
 
 static enum ls_rc list_members(const struct ls_ctl_node *n, bool *changed, struct ls_error *err)
@@ -151,6 +131,9 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     enum ls_rc rc = ls_setup_server_start(n, &err);
 
     rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
+    if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
+        rc = ls_setup_upgrade_run(n, &err);
+    }
     if (rc != LS_OK) {
         return ls_setup_failed(&err);
     }
@@ -179,11 +162,11 @@ static enum ls_ctl_exit check(struct ls_ctl_node *n, const struct ls_invitation 
 {
     enum ls_ctl_exit code = ls_setup_choose(m);
 
-    code = code != LS_CTL_OK ? code : ls_setup_settings_check("");
+    code = code != LS_CTL_OK ? code : ls_setup_effect_check_others(false);
     code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
     ls_ctl_disconnect(n);
     code = code != LS_CTL_OK ? code : ls_setup_enrol_check(in, ca, m, answer);
-    return code != LS_CTL_OK ? code : check_compatible(answer);
+    return code != LS_CTL_OK ? code : ls_setup_needs_check(answer, m);
 }
 
 static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation *in,
@@ -197,13 +180,14 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
         return code;
     }
     char *settings = settings_for(&m, answer->peers);
-    code = ls_setup_settings_check(settings);
+    code = ls_setup_effect_prove(settings);
     if (code == LS_CTL_OK) {
         ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as %s at %s:", m.cluster, m.name,
                    ls_setup_address(&m.address).text);
         ls_setup_server_show_plan(settings);
         ls_ctl_say(LS_CTL_PLAIN, "  - Start the server, whose databases and accounts an SST "
                                  "replaces with the cluster's");
+        ls_setup_needs_show_plan(answer);
     }
     if (code == LS_CTL_OK && confirm_loss(&m, &code)) {
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
@@ -246,7 +230,11 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
         return code;
     }
     if (ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n)) {
-        return report_member(n, m);
+        if (!ls_setup_upgrade_is_due(n)) {
+            return report_member(n, m);
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "%s still has the system tables of an older series.", m->name);
+        return ls_setup_go_ahead(&code) ? finish(n, m) : code;
     }
     ls_ctl_say(LS_CTL_PLAIN, "%s is set up as a node of cluster %s, and is not Synced.", m->name,
                m->cluster);
@@ -372,6 +360,9 @@ const struct ls_ctl_command ls_ctl_join_command = {
         "and returns when it is `Synced`. For an arbitrator it writes `/etc/default/garb`. Run it "
         "as root. With `-`, the invitation is read from standard input, where other users cannot "
         "see it.\n\n"
+        "The server may be of a newer series than the cluster's; the command then runs "
+        "`mariadb-upgrade`. It refuses an older series, and a server that lacks the cluster's "
+        "encryption keys.\n\n"
         "An SST replaces the server's databases and accounts. If it has databases of its own, the "
         "command names them and asks first. `--dry-run` leaves the invitation unused.\n\n"
         "After an interruption, repeat it. On a machine that is set up, it needs no invitation: it "

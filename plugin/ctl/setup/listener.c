@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/ledger.h"
+#include "plugin/ctl/setup/needs.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/settings.h"
 #include "wsrep/base/logger.h"
@@ -92,6 +93,9 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
         ls_setup_series_of(ls_ctl_variable(n, "version"), a->series, sizeof(a->series));
         a->name_case = (uint8_t)ls_ctl_json_number(n->variables, "lower_case_table_names", 0);
         a->port = s.member.address.port;
+    }
+    if (rc == LS_OK && r->probe) {
+        rc = ls_setup_needs_describe(n, a->needs, sizeof(a->needs), err);
     }
     ls_ctl_buf_free(&peers);
     ls_ctl_node_free(n);

@@ -41,6 +41,10 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "For `init`: first run the statements that its check of the schema offers. They convert "
      "MyISAM and Aria tables to InnoDB, and give sequences `INCREMENT BY 0`.",
      .flag = &O.fix_schema},
+    {"separate", NULL,
+     "For `init`: create the cluster although another one dials this machine, as it does with a "
+     "former node. `--yes` does not answer that question.",
+     .flag = &O.separate},
     {"provider", "FILE", "The provider. Default: `/usr/lib/lockstep/liblockstep.so`.",
      .text = &O.provider},
     {"start-command", "COMMAND",
@@ -59,6 +63,11 @@ struct ls_setup_address_text ls_setup_address(const struct ls_address *a)
 
     ls_address_format(a->host, a->port, out.text, sizeof(out.text));
     return out;
+}
+
+const char *ls_setup_sst_method(const struct ls_setup_member *m)
+{
+    return m->sst_method[0] != '\0' ? m->sst_method : "mariabackup";
 }
 
 enum ls_ctl_exit ls_setup_need_root(void)

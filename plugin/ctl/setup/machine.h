@@ -13,7 +13,7 @@
 struct ls_setup_options {
     const char *name, *address, *provider, *start_command, *stop_command;
     int64_t health_port;
-    bool fix_schema;
+    bool fix_schema, separate;
     const char *site;
     bool replica;
 };
@@ -24,7 +24,9 @@ extern const struct ls_ctl_option ls_setup_option_table[];
 struct ls_setup_member {
     char cluster[LS_SETUP_NAME_SIZE], name[LS_SETUP_NAME_SIZE];
     struct ls_address address; /* for replication */
+    char sst_method[16];       /* "": mariabackup */
 };
+const char *ls_setup_sst_method(const struct ls_setup_member *m);
 
 /* "host:port". Use as ls_setup_address(&a).text. */
 struct ls_setup_address_text {

@@ -54,20 +54,36 @@ void ls_setup_server_series(char *out, size_t size)
     free(program);
 }
 
+static enum ls_ctl_exit need_program(const char *name, const char *package)
+{
+    char *path = ls_host_find_program(name);
+    bool found = path != NULL;
+
+    free(path);
+    return found ? LS_CTL_OK
+                 : ls_ctl_fail(LS_CTL_FAILED, "A node needs %s. Install the package %s", name,
+                               package);
+}
+
+enum ls_ctl_exit ls_setup_server_check_sst(const char *method)
+{
+    char *script = ls_ctl_format("wsrep_sst_%s", method);
+    enum ls_ctl_exit code = need_program(script, "mariadb-server-galera");
+
+    free(script);
+    if (strcmp(method, "mariabackup") != 0) {
+        return code != LS_CTL_OK ? code : need_program("rsync", "rsync");
+    }
+    code = code != LS_CTL_OK ? code : need_program("mariadb-backup", "mariadb-backup");
+    return code != LS_CTL_OK ? code : need_program("socat", "socat");
+}
+
 static enum ls_ctl_exit check_installed(void)
 {
-    static const char *const needs[][2] = {
-        {"mariadbd", "mariadb-server"}, {"mariadb-backup", "mariadb-backup"}, {"socat", "socat"}};
     const char *provider = ls_setup_options.provider;
 
-    for (size_t i = 0; i < sizeof(needs) / sizeof(needs[0]); i++) {
-        char *path = ls_host_find_program(needs[i][0]);
-
-        if (path == NULL) {
-            return ls_ctl_fail(LS_CTL_FAILED, "A node needs %s. Install the package %s",
-                               needs[i][0], needs[i][1]);
-        }
-        free(path);
+    if (need_program("mariadbd", "mariadb-server") != LS_CTL_OK) {
+        return LS_CTL_FAILED;
     }
     for (const char *at = provider; *at != '\0'; at++) {
         if (provider[0] != '/' || !ls_text_is_word(*at, "/._+-")) {
@@ -106,13 +122,20 @@ static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
 
 enum ls_ctl_exit ls_setup_server_check(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
-    uint16_t health = (uint16_t)ls_setup_options.health_port;
     enum ls_ctl_exit code = check_installed();
 
     code = code != LS_CTL_OK ? code : check_running(n);
     if (code == LS_CTL_OK) {
         code = ls_setup_check_port(m->address.port, "Give --address with another port");
     }
+    return code != LS_CTL_OK ? code : ls_setup_server_check_health_ports();
+}
+
+enum ls_ctl_exit ls_setup_server_check_health_ports(void)
+{
+    uint16_t health = (uint16_t)ls_setup_options.health_port;
+    enum ls_ctl_exit code = LS_CTL_OK;
+
     for (uint16_t i = 0; health > 0 && i < 2 && code == LS_CTL_OK; i++) {
         code = ls_setup_check_port((uint16_t)(health + i),
                                    "Give --health-port with another one, or with 0 if "
@@ -130,6 +153,20 @@ void ls_setup_server_show_plan(const char *settings)
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Write %s", ls_setup_settings_path());
     ls_setup_show_file(settings);
+    ls_setup_server_show_exposure(settings);
+}
+
+void ls_setup_server_show_exposure(const char *settings)
+{
+    char *port = ls_ctl_server_setting("port");
+
+    if (strstr(settings, "\nbind_address ") != NULL) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "  - Open the SQL port %s on all addresses, in place of loopback alone. To "
+                   "choose one, set bind_address first",
+                   port != NULL ? port : "3306");
+    }
+    free(port);
 }
 
 enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
@@ -165,6 +202,23 @@ static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err
                             site, ls_setup_settings_path());
     }
     return LS_OK;
+}
+
+enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
+{
+    char *count =
+        ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
+                        "GRANTEE = \"'mysql'@'localhost'\" AND PRIVILEGE_TYPE = 'RELOAD'");
+    bool ok = count != NULL &&
+              (strcmp(count, "0") != 0 ||
+               (ls_ctl_exec(n, "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA "
+                               "unix_socket") &&
+                ls_ctl_exec(n, "GRANT RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR ON *.* TO "
+                               "mysql@localhost")));
+
+    free(count);
+    return ok ? LS_OK
+              : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
 }
 
 enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,

@@ -11,11 +11,13 @@
 #include "wsrep/service/admin.h"
 #include "wsrep/service/child.h"
 #include "wsrep/service/host.h"
+#include "wsrep/service/input.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000
+#define COMMAND_LINE_MAX_BYTES 65536
 #define REPORT_US 10000000
 #define GONE_US 30000000       /* a supervisor may take a while to run the server */
 #define NO_CLUSTER_US 60000000 /* with an open status socket, so after InnoDB's recovery */
@@ -135,6 +137,28 @@ static int server_pid(void)
 bool ls_setup_server_runs(void)
 {
     return server_pid() != 0;
+}
+
+char *ls_setup_server_own_files(void)
+{
+    int pid = uses_systemd() || ls_setup_options.start_command != NULL ? server_pid() : 0;
+    char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL, *found = NULL;
+    size_t size = 0;
+
+    if (pid > 0 &&
+        ls_service_read_input(path, COMMAND_LINE_MAX_BYTES, &text, &size, NULL) == LS_OK) {
+        for (size_t at = 0; at < size && found == NULL; at += strlen(text + at) + 1) {
+            if (strncmp(text + at, "--defaults-file=", strlen("--defaults-file=")) == 0 ||
+                strncmp(text + at, "--defaults-extra-file=", strlen("--defaults-extra-file=")) ==
+                    0 ||
+                strcmp(text + at, "--no-defaults") == 0) {
+                found = ls_ctl_format("%s", text + at);
+            }
+        }
+    }
+    free(text);
+    free(path);
+    return found;
 }
 
 static enum ls_rc stop_unit(struct ls_error *err)

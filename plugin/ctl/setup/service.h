@@ -30,6 +30,9 @@ enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *s
 char *ls_setup_server_user(void);
 /* It runs on the data directory of the option files, if only to wait for a cluster or an SST. */
 bool ls_setup_server_runs(void);
+/* The argument with which its supervisor has chosen its option files, such as --defaults-file, for
+ * free(); NULL if there is none. */
+char *ls_setup_server_own_files(void);
 /* Returns when it has exited. Also turns socket activation off, with which a node cannot start. */
 enum ls_rc ls_setup_server_stop(struct ls_error *err);
 /* Starts it unless it runs, and returns when n is connected to it, Synced and a voter. */

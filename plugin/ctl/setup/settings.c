@@ -14,19 +14,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#define FILE_NAME "62-lockstep-node.cnf"
-#define DEBIAN_DIR "/etc/mysql/mariadb.conf.d"
-#define OTHER_DIR "/etc/my.cnf.d"
 #define FILE_MAX_BYTES (1 << 20)
 #define LINE "%-32s = %s\n"
-
-const char *ls_setup_settings_path(void)
-{
-    return !ls_file_exists(DEBIAN_DIR) && ls_file_exists(OTHER_DIR) ? OTHER_DIR "/" FILE_NAME
-                                                                    : DEBIAN_DIR "/" FILE_NAME;
-}
 
 /* ---- reading ---- */
 
@@ -137,7 +127,7 @@ static void add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m, c
                    own.text);
     ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE LINE LINE LINE LINE,
                    "wsrep_on", "ON", "wsrep_provider", ls_setup_options.provider,
-                   "wsrep_provider_options", options, "wsrep_sst_method", "mariabackup",
+                   "wsrep_provider_options", options, "wsrep_sst_method", ls_setup_sst_method(m),
                    "wsrep_sst_auth", "mysql:");
     free(url);
     free(options);
@@ -198,105 +188,6 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     free(appliers);
     free(bound);
     return b.text;
-}
-
-struct conflicts {
-    const char *text;
-    bool in_dir; /* the server reads our directory, and has got there */
-    char *node, *override, *no_network, *bootstrap;
-};
-
-static bool is_on(const char *value)
-{
-    bool on = true;
-
-    return value == NULL || !ls_option_parse_bool(value, &on) || on;
-}
-
-/* The new file has this setting with another value. A later file may choose for itself where the
- * cluster does not depend on it. */
-static bool overrides(const char *text, const struct ls_ctl_setting *s)
-{
-    static const char *const free_to_differ[] = {"plugin-load-add", "wsrep-slave-threads",
-                                                 "innodb-flush-log-at-trx-commit"};
-    const char *value = s->value != NULL ? s->value : "";
-    bool may = strcmp(s->name, "bind-address") == 0 && !ls_address_is_loopback(value);
-
-    for (size_t i = 0; i < sizeof(free_to_differ) / sizeof(free_to_differ[0]); i++) {
-        may = may || strcmp(s->name, free_to_differ[i]) == 0;
-    }
-    char *start = ls_ctl_format("\n%-32s = ", s->name);
-    for (char *dash = start; (dash = strchr(dash, '-')) != NULL;) {
-        *dash = '_';
-    }
-    const char *ours = strstr(text, start);
-    ours = ours != NULL ? ours + strlen(start) : NULL;
-    free(start);
-    return !may && ours != NULL &&
-           (strncasecmp(ours, value, strlen(value)) != 0 || ours[strlen(value)] != '\n');
-}
-
-static void set_place(char **place, bool applies, const struct ls_ctl_setting *s)
-{
-    free(*place);
-    *place = applies ? ls_ctl_format("%s in %s, line %d", s->name, s->path, s->line) : NULL;
-}
-
-static void look_for_conflict(const struct ls_ctl_setting *s, void *ctx)
-{
-    struct conflicts *c = ctx;
-    const char *ours = ls_setup_settings_path();
-    bool beside = strncmp(s->path, ours, strlen(ours) - strlen(FILE_NAME)) == 0;
-    bool later = beside ? strcmp(strrchr(s->path, '/') + 1, FILE_NAME) > 0 : c->in_dir;
-
-    c->in_dir = c->in_dir || beside;
-    if (!ls_ctl_is_server_group(s->group)) {
-        return;
-    }
-    if (strcmp(s->name, "wsrep-on") == 0) {
-        set_place(&c->node, is_on(s->value), s);
-    } else if (strcmp(s->name, "skip-networking") == 0) {
-        set_place(&c->no_network, is_on(s->value), s);
-    } else if (strcmp(s->name, "wsrep-new-cluster") == 0) {
-        set_place(&c->bootstrap, is_on(s->value), s);
-    }
-    if (later && overrides(c->text, s)) {
-        set_place(&c->override, true, s);
-    }
-}
-
-enum ls_ctl_exit ls_setup_settings_check(const char *text)
-{
-    struct conflicts c = {.text = text};
-    enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err;
-
-    if (ls_ctl_file_choice.none || ls_ctl_file_choice.only != NULL) {
-        code = ls_ctl_fail(LS_CTL_USAGE, "This command sets up the server of the default option "
-                                         "files. Omit --defaults-file and --no-defaults");
-    } else if (ls_ctl_option_files_read(look_for_conflict, &c, &err) != LS_OK) {
-        code = ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
-    } else if (c.node != NULL) {
-        code = ls_ctl_fail(LS_CTL_REFUSED,
-                           "This server is a cluster node already (%s), and nothing was changed. "
-                           "For a Galera cluster, see 'lockstepctl migrate --help'",
-                           c.node);
-    } else if (c.override != NULL || c.no_network != NULL) {
-        code = ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s conflicts with the cluster's settings, and nothing was changed. "
-                           "Remove that line",
-                           c.override != NULL ? c.override : c.no_network);
-    } else if (c.bootstrap != NULL) {
-        code = ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s would make each start a new cluster, and nothing was changed. "
-                           "Remove that line",
-                           c.bootstrap);
-    }
-    free(c.bootstrap);
-    free(c.node);
-    free(c.override);
-    free(c.no_network);
-    return code;
 }
 
 /* ---- edits ---- */

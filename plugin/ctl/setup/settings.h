@@ -5,19 +5,17 @@
 
 #include "plugin/ctl/frame/node.h"
 #include "plugin/ctl/setup/machine.h"
+#include "plugin/ctl/setup/place.h"
 
 struct ls_setup_settings {
     bool exists, bootstraps;
     struct ls_setup_member member;
 };
 
-const char *ls_setup_settings_path(void);
 enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err);
 
 /* The text of a new file, for free(). It keeps the provider options of the other files. */
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps);
-/* Refuses if the other option files make the server a node, or would override that text. */
-enum ls_ctl_exit ls_setup_settings_check(const char *text);
 /* Removes wsrep_new_cluster. */
 enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err);
 

@@ -15,6 +15,7 @@ for i in 1 2 3; do
     step $i "lockstepctl status"
     prints "healthy, 3 members"
     expect "db$i serves the live page" route_is $i /ui 200
+    expect "db$i runs the scrub, also after a boot" on $i sh -c 'systemctl is-enabled --quiet lockstep-scrub && systemctl is-active --quiet lockstep-scrub'
 done
 step 1 "CREATE DATABASE shop"
 step 3 "SELECT * FROM shop.item"
