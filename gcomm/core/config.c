@@ -24,6 +24,7 @@
 #define PLACE_STAYS 2
 #define PLACE_ASKS 4
 #define HAS_PRIMARY_SITE 0x20 /* since format 5: it follows the missing nodes */
+#define HAS_PLAN 0x10         /* since format 5: it follows the primary site */
 #define HAS_TRUST 0x04        /* since format 5: it comes last */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
@@ -257,10 +258,30 @@ static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
            strcmp(c->primary_site, ls_site_name(site)) == 0;
 }
 
+static void put_plan(const struct ls_cluster_plan *plan, struct ls_writer *w)
+{
+    ls_put_u32(w, plan->version);
+    ls_put_str(w, plan->writer);
+    ls_put_bytes(w, plan->turn.b, sizeof(plan->turn.b));
+    ls_put_u64(w, plan->turn_incarnation);
+}
+
+static bool get_plan(struct ls_reader *r, struct ls_config *c)
+{
+    struct ls_cluster_plan *plan = &c->plan;
+
+    plan->version = ls_get_u32(r);
+    ls_get_str(r, plan->writer, sizeof(plan->writer));
+    ls_get_bytes(r, plan->turn.b, sizeof(plan->turn.b));
+    plan->turn_incarnation = ls_get_u64(r);
+    return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0;
+}
+
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
     bool has_trust = c->format >= LS_FORMAT_TRUST && !ls_trust_is_empty(&c->trust);
     bool has_site = c->format >= LS_FORMAT_REPLICAS && c->primary_site[0] != '\0';
+    bool has_plan = c->format >= LS_FORMAT_PLAN && c->plan.version != 0;
 
     ls_put_u8(w, CONFIG_VERSION);
     ls_put_bytes(w, c->group.b, sizeof(c->group.b));
@@ -268,10 +289,11 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_bytes(w, c->epoch_id.b, sizeof(c->epoch_id.b));
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
-    ls_put_u8(
-        w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
-                     (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
-                     (c->missing_count > 0 ? HAS_MISSING : 0) | (has_site ? HAS_PRIMARY_SITE : 0)));
+    ls_put_u8(w,
+              (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
+                        (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
+                        (c->missing_count > 0 ? HAS_MISSING : 0) |
+                        (has_site ? HAS_PRIMARY_SITE : 0) | (has_plan ? HAS_PLAN : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -287,6 +309,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (has_site) {
         ls_put_str(w, c->primary_site);
+    }
+    if (has_plan) {
+        put_plan(&c->plan, w);
     }
     if (has_trust) {
         ls_trust_encode(&c->trust, w);
@@ -330,7 +355,7 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     }
     if (r.failed ||
         (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_TRUST | HAS_LINK | HAS_MISSING |
-                   HAS_PRIMARY_SITE)) != 0 ||
+                   HAS_PRIMARY_SITE | HAS_PLAN)) != 0 ||
         out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
         out->view > LS_COUNT_MAX) {
         out->count = 0;
@@ -355,6 +380,9 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     }
     if ((flags & HAS_PRIMARY_SITE) != 0 && !get_primary_site(&r, out)) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record: the primary site is corrupt");
+    }
+    if ((flags & HAS_PLAN) != 0 && !get_plan(&r, out)) {
+        return ls_error_set(err, LS_E_CORRUPT, "configuration record: the plan is corrupt");
     }
     if ((flags & HAS_TRUST) != 0 &&
         (out->format < LS_FORMAT_TRUST || !ls_trust_decode(&r, &out->trust))) {

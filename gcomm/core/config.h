@@ -22,6 +22,7 @@
 #define LS_FORMAT_EXPECTED 4     /* the first with ls_member.expected and ls_config.missing */
 #define LS_FORMAT_REPLICAS 5     /* the first with replicas and sites (rule 48) */
 #define LS_FORMAT_TRUST 5        /* the first with ls_config.trust */
+#define LS_FORMAT_PLAN 5         /* the first with ls_config.plan */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -137,6 +138,15 @@ struct ls_trust {
     struct ls_node_key removed[LS_MAX_REMOVED]; /* the oldest first; either half may be zero */
 };
 
+/* What the operator has asked for (rule 54). */
+struct ls_cluster_plan {
+    uint32_t version; /* rises with each change; 0: there has been none */
+    /* The preferred writer; "": none. A name, so that it holds for a rebuilt node too. */
+    char writer[LS_NAME_SIZE];
+    struct ls_uuid turn;       /* the node that may restart now; zero: none */
+    uint64_t turn_incarnation; /* its incarnation when it took the turn */
+};
+
 /* The members of the cluster, from the log entry that holds this configuration on. */
 struct ls_config {
     struct ls_uuid group; /* the cluster state UUID */
@@ -152,6 +162,7 @@ struct ls_config {
     /* ls_site_name() of the site to which the votes were last moved. A node that is new in another
      * site is admitted as a replica. "": they never were. */
     char primary_site[LS_SITE_SIZE];
+    struct ls_cluster_plan plan;
     uint32_t count;
     struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
     uint32_t missing_count;                    /* with count, at most LS_MAX_MEMBERS */
@@ -171,7 +182,7 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (128 + sizeof(struct ls_trust) + LS_SITE_SIZE +                                                \
+    (160 + LS_NAME_SIZE + sizeof(struct ls_trust) + LS_SITE_SIZE +                                 \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */

@@ -18,6 +18,7 @@
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/placement.h"
+#include "gcomm/core/plan.h"
 #include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
@@ -403,6 +404,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         return;
     case LS_EV_REMOVE:
         core_keys_request_removal(c, &event->u.node);
+        break;
+    case LS_EV_PLAN:
+        core_plan_request(c, &c->me.id, &event->u.plan);
         break;
     case LS_EV_FORGET:
         core_missing_request_forget(c, &event->u.id);

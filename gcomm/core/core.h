@@ -172,6 +172,7 @@ enum ls_event_type {
     LS_EV_KEY,      /* node.key is this node's from now on (rule 52) */
     LS_EV_REMOVE,   /* see ls_trust_remove() */
     LS_EV_ROLE,     /* make a member a replica or a voter, if that is possible now (rule 48) */
+    LS_EV_PLAN,     /* prefer a writer, or take or end this node's turn to restart (rule 54) */
 };
 
 struct ls_event {
@@ -231,6 +232,7 @@ struct ls_event {
         uint64_t index; /* LOG_HELD, DELIVERED */
         int64_t seqno;  /* APPLIED */
         uint64_t token; /* READ */
+        struct ls_plan_request plan;
         struct ls_core_params params;
         struct ls_node_key node; /* KEY, REMOVE */
         uint8_t weight;          /* WEIGHT */

@@ -24,6 +24,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/plan.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
@@ -283,6 +284,10 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     me.state = LS_NODE_JOINED;
     ls_config_add(&first, &me);
     core_missing_record(c, &first); /* before the log is reset */
+    if (ls_uuid_equal(&c->latest.group, group)) {
+        first.plan = c->latest.plan;
+        core_plan_record(c, &first);
+    }
 
     core_lineage_link(c, &first);
     if (c->last.seqno != seqno) {

@@ -394,6 +394,9 @@ struct placement_state {
     int64_t tick_us;
     int64_t declined_us; /* when we gave up leadership for a lossy link; 0: never */
     int64_t gap_us;      /* when a leader's heartbeat was last late since then */
+    /* Our last transfer to the preferred writer, the plan's version then, and the wait after it. */
+    int64_t preferred_us, preferred_wait_us;
+    uint32_t preferred_version;
     struct ls_uuid to;
     int64_t due_us;
 };
@@ -599,6 +602,8 @@ struct ls_core {
         struct ls_node_key removal; /* leader: asked for, until removal_until_us */
         int64_t removal_until_us;
     } keys;
+    struct ls_plan_request plan_request; /* leader: until plan_until_us */
+    int64_t plan_until_us;
     struct ls_uuid evicted[LS_CORE_MAX_EVICTED]; /* not admitted again */
     bool evicted_gone[LS_CORE_MAX_EVICTED]; /* and seen outside the committed configuration since */
     uint32_t evicted_count;

@@ -12,6 +12,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/plan.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/trust.h"
@@ -131,6 +132,10 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
         if (c->role == LS_ROLE_LEADER && m->u.change.value <= LS_RECORD_FORMAT) {
             core_format_request(c, (uint16_t)m->u.change.value);
         }
+    } else if (m->u.change.kind >= LS_CHANGE_WRITER && m->u.change.kind <= LS_CHANGE_END_TURN) {
+        core_plan_request(
+            c, &p->id,
+            &(struct ls_plan_request){m->u.change.kind, m->u.change.id, m->u.change.value});
     } else if (m->u.change.kind == LS_CHANGE_FORGET) {
         if (c->role == LS_ROLE_LEADER) {
             core_missing_request_forget(c, &m->u.change.id);

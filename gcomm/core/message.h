@@ -90,6 +90,16 @@ enum ls_change_kind {
     LS_CHANGE_ROLE = 5,    /* `id` is to be a replica (`value` 1) or a voter; at cluster format 5 */
     LS_CHANGE_KEY = 12,    /* `key` is the sender's from now on; since version 5 */
     LS_CHANGE_REMOVE = 13, /* remove `id` for good, and revoke `key`; at cluster format 5 */
+    /* At LS_FORMAT_PLAN, with the version of the plan as `value` (rule 54): */
+    LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
+    LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
+    LS_CHANGE_END_TURN = 18,
+};
+
+struct ls_plan_request {
+    uint8_t kind; /* enum ls_change_kind */
+    struct ls_uuid id;
+    uint32_t version;
 };
 
 static inline bool ls_change_has_key(uint8_t kind)

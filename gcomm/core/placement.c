@@ -1,4 +1,7 @@
-/* Leader placement (rule 7). The leader transfers leadership in three cases.
+/* Leader placement (rule 7). The leader transfers leadership in four cases.
+ *
+ * The operator prefers another member as the writer (rule 54), and that member could lead. While
+ * the preferred writer leads, the next case does not apply.
  *
  * One member originates nearly all write-sets. As the leader it saves the round trip to the
  * leader: on a WAN, with more than three voters, or when it is busy enough that a message and a
@@ -24,6 +27,8 @@
 #include "gcomm/core/reach.h"
 #include "gcomm/core/reconfigure.h"
 
+#include <string.h>
+
 #define SAMPLE_US 1000000
 #define STREAK 5               /* samples in a row that name the same member */
 #define MIN_TENURE_US 10000000 /* a new leader does not transfer to a writer before */
@@ -42,6 +47,10 @@
 #define LINK_RETRY_US 500000 /* the CAMPAIGN message may be lost too */
 #define LINK_DECLINE_US 300000000 /* this node declines leadership for so long, */
 #define LINK_HEALTHY_US 2000000   /* unless its link has been healthy for so long */
+
+#define PREFERRED_WAIT_US 2000000       /* between transfers to the preferred writer; it doubles */
+#define PREFERRED_WAIT_MAX_US 300000000 /* up to this, */
+#define PREFERRED_CALM_US 30000000      /* unless none was needed for so much longer */
 
 void core_placement_reset(struct ls_core *c)
 {
@@ -362,11 +371,53 @@ static void transfer_if_lossy(struct ls_core *c)
     core_lease_transfer(c, &p->id);
 }
 
+static bool is_preferred(const struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct ls_member *m = ls_config_find(&c->old, id);
+
+    return m != NULL && c->old.plan.writer[0] != '\0' && strcmp(m->name, c->old.plan.writer) == 0;
+}
+
+/* The preferred writer may reach this node but no quorum, or lose leadership again and again. Each
+ * transfer interrupts commits, so they become rarer until the plan changes. */
+static void transfer_to_preferred(struct ls_core *c)
+{
+    struct placement_state *s = &c->placement;
+    int64_t since_us = c->now_us - s->preferred_us;
+    bool again = s->preferred_us != 0 && s->preferred_version == c->old.plan.version &&
+                 since_us < s->preferred_wait_us + PREFERRED_CALM_US;
+
+    if (c->old.plan.writer[0] == '\0' || is_preferred(c, &c->me.id) || core_is_leaving(c) ||
+        c->pending_index != 0 || c->commit < c->term_first ||
+        (again && since_us < s->preferred_wait_us) || !core_lease_is_followed(c)) {
+        return;
+    }
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        const struct peer *p = &c->peers[i];
+
+        if (is_preferred(c, &p->id) && could_lead(c, p) && !p->wants_leave &&
+            core_reconfigure_is_fresh(c, &p->id)) {
+            int64_t wait_us = again ? 2 * s->preferred_wait_us : PREFERRED_WAIT_US;
+
+            s->preferred_wait_us =
+                wait_us < PREFERRED_WAIT_MAX_US ? wait_us : PREFERRED_WAIT_MAX_US;
+            s->preferred_us = c->now_us;
+            s->preferred_version = c->old.plan.version;
+            core_log(c, LS_LOGGER_INFO,
+                     "Transferring leadership to node %s: %s is the preferred writer",
+                     LS_UUID_STR(&p->id), c->old.plan.writer);
+            core_lease_transfer(c, &p->id);
+            return;
+        }
+    }
+}
+
 void core_placement_tick(struct ls_core *c)
 {
     struct peer *writer;
     bool busy;
 
+    transfer_to_preferred(c);
     transfer_if_unfit(c);
     transfer_if_lossy(c);
     if (c->now_us < c->placement.due_us) {
@@ -380,7 +431,7 @@ void core_placement_tick(struct ls_core *c)
     c->placement.to = writer != NULL ? writer->id : ls_uuid_zero;
     busy = writer != NULL && writer->placement.wrote >= BUSY_ENTRIES;
     next_sample(c);
-    if (writer == NULL || c->placement.streak < STREAK ||
+    if (writer == NULL || c->placement.streak < STREAK || is_preferred(c, &c->me.id) ||
         c->now_us - c->leader.since_us < MIN_TENURE_US || core_is_leaving(c) ||
         c->pending_index != 0 || !could_lead(c, writer) ||
         (!busy && writer->placement.rtt_us < FAR_US && count_voters(&c->old) <= 3)) {

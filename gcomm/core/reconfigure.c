@@ -13,6 +13,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/missing.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/plan.h"
 #include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
@@ -505,6 +506,7 @@ void core_reconfigure_propose(struct ls_core *c)
     changed |= !is_view && core_roles_demote(c, &next);
     changed |= core_early_vote_review(c, &next);
     changed |= core_missing_has_request(c);
+    changed |= core_plan_has_request(c);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }
@@ -518,6 +520,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     log_removals(c, &next);
     core_missing_record(c, &next);
+    core_plan_record(c, &next);
     core_roles_proposed(c, &next);
     core_members_propose_config(c, &next, is_view, false);
     core_quorum_advance_commit(c);

@@ -90,6 +90,12 @@ enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, boo
     return put(e, &(struct admin_request){.event = LS_EV_ROLE, .id = *id, .replica = replica}, err);
 }
 
+enum ls_rc ls_engine_request_plan(struct ls_engine *e, const struct ls_plan_request *r,
+                                  struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_PLAN, .plan = *r}, err);
+}
+
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err)
 {
@@ -121,6 +127,8 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
     } else if (w->event == LS_EV_ROLE) {
         ev.u.role.id = w->id;
         ev.u.role.replica = w->replica;
+    } else if (w->event == LS_EV_PLAN) {
+        ev.u.plan = w->plan;
     } else if (w->event == LS_EV_RAISE_FORMAT) {
         ev.u.format = w->format;
     } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {

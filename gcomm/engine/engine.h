@@ -369,6 +369,9 @@ enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
 /* Asks once that a member become a replica or a voter (rule 48). */
 enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, bool replica,
                               struct ls_error *err);
+/* Rule 54. The request may be lost; the configuration shows the result. */
+enum ls_rc ls_engine_request_plan(struct ls_engine *e, const struct ls_plan_request *r,
+                                  struct ls_error *err);
 /* One more address to contact ("host:port"), or one less. LS_E_INVAL: it is too long; one that is
  * no address is logged and left out. */
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,

@@ -187,6 +187,7 @@ struct admin_request {
     uint16_t format;
     struct ls_uuid id;
     struct ls_key_id key;
+    struct ls_plan_request plan;
     char addr[LS_ADDR_SIZE];
 };
 

@@ -164,6 +164,8 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.remove", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cluster.writer", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cluster.turn", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.unsafe", LS_OPT_ENUM, DYN | QUIET, "refuse", ONE_OF("refuse|report")},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},

@@ -22,7 +22,9 @@
 #include "plugin/ctl/repair/repair.h"
 #include "plugin/ctl/restart/drain.h"
 #include "plugin/ctl/restart/remove.h"
+#include "plugin/ctl/restart/restart.h"
 #include "plugin/ctl/restart/set.h"
+#include "plugin/ctl/restart/switchover.h"
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/scrub/scrub.h"
@@ -44,6 +46,8 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_join_command,
     &ls_ctl_status_command,
     &ls_ctl_conflicts_command,
+    &ls_ctl_switchover_command,
+    &ls_ctl_restart_command,
     &ls_ctl_drain_command,
     &ls_ctl_undrain_command,
     &ls_ctl_wait_command,

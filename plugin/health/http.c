@@ -200,13 +200,20 @@ static void answered(void *ctx, struct ls_health_sample *sample)
     MHD_resume_connection(r->connection);
 }
 
+static bool asks(const struct request *r, const char *name, const char *value)
+{
+    const char *given = MHD_lookup_connection_value(r->connection, MHD_GET_ARGUMENT_KIND, name);
+
+    return given != NULL && strcmp(given, value) == 0;
+}
+
 static enum MHD_Result send_page(struct ls_health *h, struct request *r,
                                  const struct ls_health_sample *sample)
 {
-    const char *donor = MHD_lookup_connection_value(r->connection, MHD_GET_ARGUMENT_KIND, "donor");
+    struct ls_health_query query = {asks(r, "donor", "429"), asks(r, "drain", "404")};
     struct ls_health_reply out;
 
-    ls_health_render(h, r->page, donor != NULL && strcmp(donor, "429") == 0, sample, &out);
+    ls_health_render(h, r->page, query, sample, &out);
     if (out.body == NULL) {
         return refuse(r->connection, 503, "Out of memory.\r\n");
     }

@@ -40,8 +40,14 @@ struct ls_health_reply {
     char *body;
     size_t size;
 };
-void ls_health_render(const struct ls_health *h, enum ls_health_page page, bool donor_warns,
-                      const struct ls_health_sample *s, struct ls_health_reply *out);
+/* The query of a check. */
+struct ls_health_query {
+    bool donor_warns; /* donor=429 */
+    bool drains;      /* drain=404 */
+};
+void ls_health_render(const struct ls_health *h, enum ls_health_page page,
+                      struct ls_health_query query, const struct ls_health_sample *s,
+                      struct ls_health_reply *out);
 
 /* agent.c: the answer to HAProxy's agent-check. */
 size_t ls_health_agent_line(const struct ls_health_verdict *v, char *out, size_t size);

@@ -35,6 +35,38 @@ static bool deserves_warning(const struct ls_health *h, enum ls_health_page page
     return is_good(page, &as_if);
 }
 
+static bool has_preferred_writer(const struct ls_health_sample *s)
+{
+    json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
+    json_t *missing = ls_health_sample_rows(s, "lockstep_missing_row");
+    bool found = false;
+
+    json_array_extend(rows, missing);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        found = found || json_is_true(json_object_get(json_array_get(rows, i), "preferred_writer"));
+    }
+    json_decref(missing);
+    json_decref(rows);
+    return found;
+}
+
+/* With `http-check disable-on-404`, HAProxy sends a server that answers 404 no new sessions, and
+ * leaves it the open ones. That is for a node that works, and fails the check only by an operator's
+ * wish. A writer that has moved for another reason takes its sessions along, so that they meet no
+ * conflicts. */
+static bool keeps_sessions(const struct ls_health *h, enum ls_health_page page,
+                           const struct ls_health_sample *s, bool disabled)
+{
+    struct ls_health_verdict as_if;
+
+    ls_health_judge(s, &h->opt.policy, false, &as_if);
+    if (page == LS_HEALTH_WRITER) {
+        return as_if.up && !ls_health_sample_is_on(s, "read_only") &&
+               (disabled || has_preferred_writer(s));
+    }
+    return is_good(page, &as_if) || (page == LS_HEALTH_REPLICA && as_if.writer);
+}
+
 static void check_page(const struct ls_health_verdict *v, const char *what, bool good,
                        struct ls_health_reply *out)
 {
@@ -203,8 +235,9 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
     json_decref(o);
 }
 
-void ls_health_render(const struct ls_health *h, enum ls_health_page page, bool donor_warns,
-                      const struct ls_health_sample *s, struct ls_health_reply *out)
+void ls_health_render(const struct ls_health *h, enum ls_health_page page,
+                      struct ls_health_query query, const struct ls_health_sample *s,
+                      struct ls_health_reply *out)
 {
     bool disabled = ls_health_is_disabled(h), good;
     struct ls_health_verdict v;
@@ -212,9 +245,10 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page, bool 
     ls_health_judge(s, &h->opt.policy, disabled, &v);
     *out = (struct ls_health_reply){.body = NULL};
     good = is_good(page, &v);
-    out->status = donor_warns && deserves_warning(h, page, s, disabled, &v) ? 429
-                  : good                                                    ? 200
-                                                                            : 503;
+    out->status = query.donor_warns && deserves_warning(h, page, s, disabled, &v) ? 429
+                  : good                                                          ? 200
+                  : query.drains && keeps_sessions(h, page, s, disabled)          ? 404
+                                                                                  : 503;
     switch (page) {
     case LS_HEALTH_CHECK:
         check_page(&v, "synced", good, out);

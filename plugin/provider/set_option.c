@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/plan.h"
 #include "plugin/provider/raise_format.h"
 #include "plugin/provider/stats/jobs.h"
 
@@ -129,6 +130,12 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "cluster.remove") == 0) {
         return ls_remove_node(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.writer") == 0) {
+        return ls_cluster_set_writer(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.turn") == 0) {
+        return ls_cluster_set_turn(p, e, value, err);
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);

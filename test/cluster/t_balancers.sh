@@ -1,6 +1,6 @@
 # HAProxy with the very files of scripts/examples, before three servers that have addresses, cables and the
 # usual ports of their own: the single writer of OpenStack's guides, the writer that follows the leader,
-# and all writers with agent-check.
+# and all writers, also with agent-check.
 . "$(dirname "$0")/lib.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
@@ -99,7 +99,12 @@ must balance all-writers
 expect "all are up" eval 'for i in 1 2 3; do wait_until 20 is_shown db$i "UP" || exit 1; done'
 expect_same "and used" "node1 node2 node3 " "$(for i in $(seq 12); do used; done | sort -u | tr '\n' ' ')"
 must touch "$LS_WORK/disabled2"
-expect "the agent takes one out" wait_until 10 is_shown db2 DOWN
+expect "a drained one gets no new sessions" wait_until 10 is_shown db2 NOLB
+expect_same "they go to the others" "node1 node3 " "$(for i in $(seq 8); do used; done | sort -u | tr '\n' ' ')"
+haproxy_stop
+sed -i 's/default-server check/& agent-check agent-port 9201 agent-inter 500/' "$LS_WORK/haproxy/cfg"
+haproxy_run "${LS_SPACE[4]}"
+expect "the agent takes it out" wait_until 10 is_shown db2 DOWN
 expect "a write" write_through
 must rm "$LS_WORK/disabled2"
 expect "and lets it in again" wait_until 20 is_shown db2 UP

@@ -117,4 +117,4 @@ borrow() {
     step "$3" "$4"
 }
 
-rolling_restart() { borrow operating/upgrade.md "Rolling restart" "$*" "lockstepctl drain"; }
+rolling_restart() { borrow operating/upgrade.md "Rolling restart" "$*" "lockstepctl restart"; }

@@ -4,19 +4,18 @@
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/fenced.h"
 #include "plugin/ctl/frame/interrupt.h"
-#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/restart/clients.h"
+#include "plugin/ctl/restart/turn.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 #include "wsrep/os/process.h"
 
-#include <inttypes.h>
-#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,6 +25,7 @@
 
 static int64_t timeout_us = 30000000;
 static struct ls_ctl_list extra_files;
+static bool close_rest;
 
 #define FILE_OPTION                                                                                \
     {                                                                                              \
@@ -38,6 +38,8 @@ static struct ls_ctl_list extra_files;
 static const struct ls_ctl_option drain_options[] = {
     {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
      .duration_us = &timeout_us},
+    {"close", NULL, "Then close the connections that remain, each between two of its transactions.",
+     .flag = &close_rest},
     FILE_OPTION,
     {0}};
 static const struct ls_ctl_option undrain_options[] = {FILE_OPTION, {0}};
@@ -60,7 +62,7 @@ static void add_file(json_t *files, const char *path)
 
 /* Those of the provider and of the plugin's health endpoint. A server that takes no SQL can be
  * drained too, so that it comes up out of rotation: the option files name them then. */
-static json_t *disabled_files(const struct ls_ctl_node *n)
+json_t *ls_drain_files(const struct ls_ctl_node *n)
 {
     bool sql = n->mysql != NULL;
     char *own = sql ? ls_ctl_provider_option(n, "writer.disabled_file")
@@ -102,7 +104,7 @@ static json_t *find_files(struct ls_ctl_node *n)
                     host);
         return NULL;
     }
-    files = disabled_files(n);
+    files = ls_drain_files(n);
     if (json_array_size(files) == 0) {
         ls_ctl_fail(LS_CTL_FAILED, "writer.disabled_file of %s is empty. Set it, or give --file",
                     n->name);
@@ -112,30 +114,12 @@ static json_t *find_files(struct ls_ctl_node *n)
     return files;
 }
 
-static bool another_serves(const struct ls_ctl_node *n)
-{
-    json_t *members = ls_ctl_members(n), *m;
-    bool found = false;
-    size_t i;
-
-    json_array_foreach(members, i, m)
-    {
-        const char *state = ls_ctl_json_get(m, "state"); /* absent with Galera */
-
-        found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
-                          !ls_ctl_member_is(m, "stale") && !ls_ctl_member_is(m, "drained") &&
-                          (state[0] == '\0' || strcmp(state, "Synced") == 0));
-    }
-    json_decref(members);
-    return found;
-}
-
 /* In a rolling restart, the previous node was undrained a moment ago. */
 static bool is_last_in_rotation(struct ls_ctl_node *n)
 {
     int64_t deadline = ls_clock_us() + REPORT_US;
 
-    while (n->mysql != NULL && ls_ctl_has_quorum(n) && !another_serves(n)) {
+    while (n->mysql != NULL && ls_ctl_has_quorum(n) && !ls_restart_another_serves(n)) {
         if (ls_clock_us() >= deadline || !ls_ctl_sleep(POLL_US) || !ls_ctl_refresh(n)) {
             return true;
         }
@@ -143,8 +127,10 @@ static bool is_last_in_rotation(struct ls_ctl_node *n)
     return false;
 }
 
-static enum ls_ctl_exit change_files(const json_t *files, bool create)
+/* text: of the files to create; NULL removes them. */
+static enum ls_ctl_exit change_files(const json_t *files, const char *text)
 {
+    bool create = text != NULL;
     const json_t *file;
     size_t i;
 
@@ -162,6 +148,9 @@ static enum ls_ctl_exit change_files(const json_t *files, bool create)
         /* Exclusively, since any user may have put a link into /var/tmp. */
         rc = create ? ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, &err)
                     : ls_file_unlink(path, &err);
+        if (fd >= 0 && (rc = ls_file_write_at(fd, text, strlen(text), 0, path, &err)) != LS_OK) {
+            ls_file_unlink(path, NULL);
+        }
         ls_file_close(fd);
         if (rc != LS_OK && (create ? !ls_file_exists(path) : rc != LS_E_NOTFOUND)) {
             return ls_ctl_fail(LS_CTL_FAILED, "Cannot %s the disabled file: %s",
@@ -171,78 +160,6 @@ static enum ls_ctl_exit change_files(const json_t *files, bool create)
                    rc == LS_OK ? (create ? "Created" : "Removed")
                                : (create ? "Found" : "There is no"),
                    path);
-    }
-    return LS_CTL_OK;
-}
-
-struct clients {
-    int64_t connected, busy;
-    char *users;
-};
-
-/* Clients are connections over TCP, apart from replicas, the scrub and our own. INNODB_TRX also
- * makes the query fail without the PROCESS privilege, where PROCESSLIST alone would look empty. */
-static bool count_clients(struct ls_ctl_node *n, struct clients *out)
-{
-    json_t *rows = ls_ctl_rows(
-        n,
-        "SELECT COUNT(*) AS connected, SUM(p.COMMAND <> 'Sleep' OR t.trx_id IS NOT NULL) AS busy, "
-        "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
-        "(SELECT COUNT(*) FROM information_schema.INNODB_TRX) AS transactions "
-        "FROM information_schema.PROCESSLIST p "
-        "LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID "
-        "WHERE p.ID <> CONNECTION_ID() AND p.HOST LIKE '%%:%%' AND p.COMMAND <> 'Binlog Dump' "
-        "AND p.USER NOT IN ('system user', 'unauthenticated user') "
-        "AND IS_FREE_LOCK(CONCAT('" LS_CTL_JOB_MARK "', p.ID))");
-    const json_t *row = json_array_get(rows, 0);
-
-    free(out->users);
-    out->users = ls_ctl_format("%s", ls_ctl_json_get(row, "users"));
-    out->connected = ls_ctl_json_number(row, "connected", 0);
-    out->busy = ls_ctl_json_number(row, "busy", 0);
-    json_decref(rows);
-    return rows != NULL;
-}
-
-static enum ls_ctl_exit await_clients(struct ls_ctl_node *n, bool last, struct clients *left)
-{
-    int64_t deadline = ls_clock_us() + timeout_us, reported = 0;
-    bool writer;
-
-    do {
-        if (!ls_ctl_refresh(n) || !count_clients(n, left)) {
-            return ls_ctl_fail(LS_CTL_FAILED,
-                               "%s is drained, but its clients cannot be counted: %s%s", n->name,
-                               n->error,
-                               n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR
-                                   ? ". Use another account, or --timeout=0"
-                                   : "");
-        }
-        writer = !last && ls_ctl_status_is(n, "lockstep_writer", "ON");
-        if (left->connected > 0 && left->connected != reported) {
-            ls_ctl_say(LS_CTL_PLAIN, "Waiting for %" PRId64 " client connection%s (%s).",
-                       left->connected, left->connected == 1 ? "" : "s", left->users);
-        }
-        reported = left->connected;
-    } while ((writer || left->connected > 0) && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US));
-    if (ls_ctl_interrupted()) {
-        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s stays drained", n->name);
-    }
-    if (writer) {
-        return ls_ctl_fail(LS_CTL_PROBLEM,
-                           "%s is drained, but still the writer. Check that its server can see the "
-                           "file, and that another node can lead",
-                           n->name);
-    }
-    if (left->busy > 0) {
-        return ls_ctl_fail(LS_CTL_PROBLEM,
-                           "%s is drained, but clients still run statements or have open "
-                           "transactions (%" PRId64 "). Wait longer, or check the load balancer",
-                           n->name, left->busy);
-    }
-    if (left->connected > 0) {
-        ls_ctl_warn("Idle client connections remain (%" PRId64 "). A restart closes them",
-                    left->connected);
     }
     return LS_CTL_OK;
 }
@@ -261,7 +178,7 @@ static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool dra
 }
 
 /* An older daemon, or clustercheck, is recognized by its usual port. */
-static bool has_endpoint(const struct ls_ctl_node *n, const json_t *files)
+bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
 {
     bool found = ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
                  !ls_listen_is_unused("0.0.0.0", HEALTH_PORT);
@@ -269,6 +186,11 @@ static bool has_endpoint(const struct ls_ctl_node *n, const json_t *files)
     for (size_t i = 0; i < json_array_size(files); i++) {
         found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM,
                                               json_string_value(json_array_get(files, i)));
+    }
+    if (!found) {
+        ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "
+                    "Take the node out of them yourself, or set lockstep_health_port",
+                    n->name);
     }
     return found;
 }
@@ -301,11 +223,31 @@ static void await_provider(struct ls_ctl_node *n, bool drained)
     }
 }
 
+enum ls_ctl_exit ls_drain_begin(struct ls_ctl_node *n, const json_t *files, const char *text)
+{
+    enum ls_ctl_exit code = change_files(files, text);
+
+    if (code == LS_CTL_OK && json_array_size(files) > 0) {
+        await_provider(n, true);
+    }
+    return code;
+}
+
+enum ls_ctl_exit ls_drain_end(struct ls_ctl_node *n, const json_t *files)
+{
+    enum ls_ctl_exit code = change_files(files, NULL);
+
+    if (code == LS_CTL_OK) {
+        await_provider(n, ls_ctl_rejects_queries(n));
+    }
+    return code;
+}
+
 static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 {
     bool drained = ls_file_exists(json_string_value(json_array_get(files, 0)));
     bool last = is_last_in_rotation(n);
-    struct clients left = {0};
+    struct ls_clients left = {0};
     enum ls_ctl_exit code;
     json_t *o;
 
@@ -315,24 +257,21 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
             return code;
         }
     }
-    code = change_files(files, true);
+    code = ls_drain_begin(n, files, "");
     if (code != LS_CTL_OK) {
         return code;
     }
-    await_provider(n, true);
     o = result(n, files, drained || !ls_ctl_common.dry_run);
     /* The plugin's endpoint starts with the server. */
-    bool unheeded = n->mysql != NULL && !has_endpoint(n, files);
+    bool unheeded = n->mysql != NULL && !ls_drain_is_heeded(n, files);
     if (n->mysql != NULL) {
         json_object_set_new(o, "health_endpoint", json_boolean(!unheeded));
     }
-    if (unheeded) {
-        ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "
-                    "Take the node out of them yourself, or set lockstep_health_port",
-                    n->name);
-    }
-    if (n->mysql != NULL && timeout_us > 0 && !ls_ctl_common.dry_run) {
-        code = await_clients(n, last, &left);
+    if (n->mysql != NULL && (timeout_us > 0 || close_rest) && !ls_ctl_common.dry_run) {
+        struct ls_clients_wait wait = {timeout_us, .until_quiet = close_rest && !unheeded,
+                                       .close = close_rest, .last = last};
+
+        code = ls_clients_await(n, &wait, &left);
         if (code != LS_CTL_FAILED) {
             json_object_set_new(o, "clients", json_integer(left.connected));
             json_object_set_new(o, "busy_clients", json_integer(left.busy));
@@ -344,18 +283,23 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
         ls_ctl_say(LS_CTL_GOOD, "%s is drained.", n->mysql != NULL ? n->name : "The node");
     }
     ls_ctl_print_json(o);
-    free(left.users);
     return code;
 }
 
 static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
 {
-    enum ls_ctl_exit code = change_files(files, false);
+    enum ls_ctl_exit code = ls_drain_end(n, files);
 
     if (code != LS_CTL_OK) {
         return code;
     }
-    await_provider(n, ls_ctl_rejects_queries(n));
+    if (n->mysql != NULL && !ls_ctl_common.dry_run && ls_restart_turn(n, NULL) >= LS_TURN_OURS) {
+        if (!ls_restart_end_turn(n)) {
+            return ls_ctl_fail(LS_CTL_FAILED, "%s still has the turn to restart: %s", n->name,
+                               n->error);
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "Gave back the turn of an unfinished restart.");
+    }
     if (ls_ctl_rejects_queries(n)) {
         ls_ctl_warn("%s stays out of rotation while wsrep_reject_queries is %s", n->name,
                     ls_ctl_variable(n, "wsrep_reject_queries"));
@@ -401,10 +345,7 @@ const struct ls_ctl_command ls_ctl_drain_command = {
         "if no health endpoint runs.\n\n"
         "It then waits until no client is connected over TCP, which needs the `PROCESS` privilege. "
         "The exit code is 1 if, at the time-out, a client still runs a statement or has an open "
-        "transaction. A rolling restart is, on one node after the other:\n\n"
-        "    lockstepctl drain\n"
-        "    systemctl restart mariadb\n"
-        "    lockstepctl wait --synced && lockstepctl undrain",
+        "transaction. `restart` drains by itself.",
     .options = drain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_drain,
@@ -413,7 +354,8 @@ const struct ls_ctl_command ls_ctl_drain_command = {
 const struct ls_ctl_command ls_ctl_undrain_command = {
     .name = "undrain",
     .summary = "Put this node back into rotation",
-    .description = "Removes the disabled file. Health checks pass again once the node is `Synced`.",
+    .description = "Removes the disabled file. Health checks pass again once the node is `Synced`. "
+                   "It also gives back the turn of a `restart` that is not to be finished.",
     .options = undrain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_undrain,

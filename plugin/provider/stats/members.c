@@ -10,6 +10,7 @@
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 #define SILENT_US 3000000 /* members exchange a PING every second */
@@ -174,6 +175,20 @@ static void set_other(json_t *row, const struct ls_members *all, const struct ls
     }
 }
 
+static void set_plan(json_t *row, const struct ls_cluster_plan *plan, const struct ls_uuid *id,
+                     const char *name, uint64_t incarnation)
+{
+    if (plan->writer[0] != '\0' && strcmp(plan->writer, name) == 0) {
+        json_object_set_new(row, "preferred_writer", json_true());
+    }
+    if (!ls_uuid_is_zero(id) && ls_uuid_equal(&plan->turn, id)) {
+        ls_rows_set_text(row, "turn",
+                         incarnation == 0                        ? "stopped"
+                         : incarnation == plan->turn_incarnation ? "taken"
+                                                                 : "restarted");
+    }
+}
+
 static json_t *row_of(const struct ls_members *all, const struct ls_member *m, bool is_member)
 {
     const struct ls_member_report *k = known_of(all, m);
@@ -202,6 +217,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     if (is_member) {
         ls_rows_set_number(row, "weight", m->weight);
         ls_rows_set_number(row, "segment", m->segment);
+        set_plan(row, &all->config.plan, &m->id, m->name, m->incarnation);
     }
     if (!m->no_data) {
         set_sql_address(row, m, report != NULL ? report->sql_port : 0);
@@ -236,6 +252,7 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         ls_rows_set_text(row, "site", m->site);
         ls_rows_set_number(row, "weight", m->weight);
         ls_rows_set_text(row, "group_address", m->addr);
+        set_plan(row, &all->config.plan, &m->id, m->name, 0);
         ls_rows_add(rows, row);
     }
 }

@@ -73,7 +73,8 @@ void ls_failed_donors_clear(struct ls_provider *p)
 
 /* The member that wsrep_sst_donor leads to, without those that have failed, have a mismatch or, if
  * `equal`, a definition that differs; either list may be NULL. LS_E_BUSY: it is not ready yet. */
-static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_donors *failed,
+static enum ls_rc choose(const struct ls_provider *p, const struct ls_uuid *leader,
+                         const struct ls_failed_donors *failed,
                          const struct ls_mismatches *mismatches, bool equal, const char **name)
 {
     struct ls_sst_request r = {.joiner = p->cluster.self};
@@ -88,7 +89,7 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_don
                       (mismatches != NULL && ls_mismatches_lists(mismatches, m->name)) ||
                       (equal && ls_compare_names(p, m));
     }
-    if (ls_donor_choose(&c, NULL, &ls_uuid_zero, &r, &choice) != LS_OK) {
+    if (ls_donor_choose(&c, NULL, leader, &r, &choice) != LS_OK) {
         for (uint32_t i = 0; i < c.count; i++) {
             bool later =
                 c.members[i].state == LS_NODE_DONOR || c.members[i].state == LS_NODE_JOINED;
@@ -102,23 +103,27 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_failed_don
     return rc;
 }
 
-enum ls_rc ls_failed_donors_list(const struct ls_provider *p, char *out, size_t size)
+enum ls_rc ls_failed_donors_list(const struct ls_provider *p, const struct ls_uuid *leader,
+                                 char *out, size_t size)
 {
     const struct ls_failed_donors *f = &p->transfer->failed;
-    const char *name;
+    const char *name, *usual;
 
     snprintf(out, size, "%s", p->transfer->donor_list);
-    if (f->count == 0) {
+    enum ls_rc rc = choose(p, leader, f, NULL, false, &name);
+    if (f->count == 0 &&
+        (rc != LS_OK || choose(p, &ls_uuid_zero, f, NULL, false, &usual) != LS_OK ||
+         usual == name)) {
         return LS_OK;
     }
-    enum ls_rc rc = choose(p, f, NULL, false, &name);
     if (rc == LS_OK) {
         snprintf(out, size, "%s,%s", name, p->transfer->donor_list);
     }
     return rc;
 }
 
-enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *list, size_t size)
+enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p,
+                                             const struct ls_uuid *leader, char *list, size_t size)
 {
     const struct ls_mismatches *mismatches = ls_outcome_mismatches(p);
     const char *name;
@@ -130,9 +135,10 @@ enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p, char *
     if (!any) {
         return LS_OK;
     }
-    enum ls_rc rc = choose(p, &p->transfer->failed, mismatches, true, &name);
-    rc = rc != LS_E_NOTFOUND ? rc : choose(p, &p->transfer->failed, mismatches, false, &name);
-    rc = rc != LS_E_NOTFOUND ? rc : choose(p, NULL, mismatches, false, &name);
+    enum ls_rc rc = choose(p, leader, &p->transfer->failed, mismatches, true, &name);
+    rc = rc != LS_E_NOTFOUND ? rc
+                             : choose(p, leader, &p->transfer->failed, mismatches, false, &name);
+    rc = rc != LS_E_NOTFOUND ? rc : choose(p, leader, NULL, mismatches, false, &name);
     if (rc != LS_E_NOTFOUND) {
         snprintf(list, size, "%s", name);
         return rc;

@@ -61,10 +61,13 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
+    struct ls_engine_stats stats;
+    ls_engine_get_stats(e, &stats);
     ls_mutex_lock(&p->lock);
-    ls_failed_donors_list(p, r.donors, sizeof(r.donors));
+    ls_failed_donors_list(p, &stats.leader, r.donors, sizeof(r.donors));
     bool waits = !r.ist_wanted &&
-                 ls_failed_donors_avoid_mismatches(p, r.donors, sizeof(r.donors)) == LS_E_NOTFOUND;
+                 ls_failed_donors_avoid_mismatches(p, &stats.leader, r.donors, sizeof(r.donors)) ==
+                     LS_E_NOTFOUND;
     ls_mutex_unlock(&p->lock);
     if (waits) {
         ls_node_drop_engine(p);
@@ -287,7 +290,7 @@ static bool has_other_donor(struct ls_provider *p)
     enum ls_rc rc = LS_E_BUSY;
 
     while (p->transfer->sst.state == LS_SST_GRANTED && !ls_link_is_closing(p->link.state) &&
-           (rc = ls_failed_donors_list(p, donors, sizeof(donors))) == LS_E_BUSY) {
+           (rc = ls_failed_donors_list(p, &ls_uuid_zero, donors, sizeof(donors))) == LS_E_BUSY) {
         ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + RETRY_US);
     }
     return rc == LS_OK;
@@ -571,7 +574,7 @@ static bool has_sound_donor(struct ls_provider *p, struct ls_donor_choice *choic
     }
     snprintf(choice->line, sizeof(choice->line), "%s", ONLY_MISMATCHED);
     ls_mutex_lock(&p->lock);
-    enum ls_rc rc = ls_failed_donors_avoid_mismatches(p, donors, sizeof(donors));
+    enum ls_rc rc = ls_failed_donors_avoid_mismatches(p, &ls_uuid_zero, donors, sizeof(donors));
     ls_mutex_unlock(&p->lock);
     return rc == LS_OK;
 }

@@ -130,7 +130,7 @@ static unsigned warned(const char *changes, enum ls_health_page page, bool avail
     struct ls_health_sample *s = sample(changes);
     struct ls_health_reply reply;
 
-    ls_health_render(&h, page, true, s, &reply);
+    ls_health_render(&h, page, (struct ls_health_query){.donor_warns = true}, s, &reply);
     ls_health_sample_unref(s);
     free(reply.body);
     return reply.status;

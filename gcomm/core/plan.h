@@ -1,0 +1,17 @@
+/* Planned work (rule 54): the preferred writer, and the turn to restart. The configuration holds
+ * both, so the cluster's order decides them. No quorum depends on either. */
+#ifndef LS_CORE_PLAN_H
+#define LS_CORE_PLAN_H
+
+#include "gcomm/core/internal.h"
+
+/* An operator's request on this node, or a member's on the leader. */
+void core_plan_request(struct ls_core *c, const struct ls_uuid *from,
+                       const struct ls_plan_request *r);
+/* Leader: a request would change the latest configuration. */
+bool core_plan_has_request(const struct ls_core *c);
+/* Leader: applies that request to a configuration whose members and missing nodes are final, and
+ * drops what names a node that the cluster no longer knows. */
+void core_plan_record(struct ls_core *c, struct ls_config *next);
+
+#endif
