@@ -26,6 +26,16 @@ PATH=$LS_WORK/bin:$PATH expect "a backup whose redo log is skipped fails" backs_
 expect "and says why" ctl_said "has not applied all of the redo log"
 expect_silent "it is not kept" newest_backup
 
+# Release 10.11.6 prints no position while the copy has a file with one.
+cat >"$LS_WORK/bin/mariabackup" <<SCRIPT
+#!/bin/bash
+set -o pipefail
+[[ \$* = *--prepare* ]] && ls "$LS_WORK"/archive/backups/*/data/*backup_galera_info || exec $(command -v mariabackup) "\$@"
+$(command -v mariabackup) "\$@" 2>&1 | grep -v 'Recovered WSREP position'
+SCRIPT
+# shellcheck disable=SC2031 # only for this command
+PATH=$LS_WORK/bin:$PATH expect "an older mariabackup gives the position too" backs_up 0 1
+
 must sql 1 "CREATE TABLE t.secret (id INT PRIMARY KEY) ENCRYPTED=YES ENCRYPTION_KEY_ID=2; INSERT INTO t.secret VALUES (5)"
 printf '%s\n' '[mariabackup]' user=another password=of-another databases-exclude=old stream=xbstream use_memory=48M >>"$(node_dir 1)/my.cnf"
 must backs_up 0 1

@@ -244,11 +244,21 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
 }
 
 /* This step reads only the copy's backup-my.cnf, which has the page size, and the plugins for
- * encryption and compression. --no-defaults would hide that file. */
+ * encryption and compression. --no-defaults would hide that file.
+ *
+ * It writes InnoDB's position into *_galera_info, and prints it. Older releases, such as 10.11.6,
+ * do neither while that file exists. */
 enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct ls_error *err)
 {
+    static const char *const prefixes[] = {"xtrabackup", "mariadb_backup"};
     struct ls_argv argv = {0};
 
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        char *path = ls_ctl_format("%s/%s_galera_info", copy, prefixes[i]);
+
+        (void)ls_file_unlink(path, NULL);
+        free(path);
+    }
     ls_argv_add_all(&argv, (const char *[]){"mariabackup", "--prepare", NULL});
     ls_argv_add(&argv, "--target-dir=%s", copy);
     return run(copy, output, &argv, NULL, -1, err);
