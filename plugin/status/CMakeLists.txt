@@ -4,6 +4,6 @@ set_target_properties(lockstep_status PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECT
 target_compile_definitions(lockstep_status PRIVATE MYSQL_DYNAMIC_PLUGIN)
 target_compile_options(lockstep_status PRIVATE -fvisibility=default) # the declaration's symbols
 target_include_directories(lockstep_status SYSTEM PRIVATE ${MARIADB_SERVER_INCLUDE})
-target_link_libraries(lockstep_status PRIVATE ls_health ${MARIADB_SERVICES_LIBRARY})
+target_link_libraries(lockstep_status PRIVATE ls_health)
 target_link_options(lockstep_status PRIVATE -Wl,-z,now -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/status.map)
 set_target_properties(lockstep_status PROPERTIES LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/status.map)

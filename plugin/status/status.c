@@ -14,6 +14,13 @@
 #include <stdio.h>
 #include <string.h>
 
+/* The server exports these functions of its plugin interface. The headers would call them through
+ * tables that only libmysqlservices.a declares, and not every distribution ships that. */
+#undef thd_strdup
+#undef my_printf_error
+char *thd_strdup(MYSQL_THD thd, const char *text);
+void my_printf_error(unsigned number, const char *format, unsigned long flags, ...);
+
 #define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX)
 
 static struct st_mysql_show_var *add_rows(struct st_mysql_show_var *row,
@@ -163,15 +170,20 @@ static struct st_mysql_daemon daemon_info = {MYSQL_DAEMON_INTERFACE_VERSION};
 
 /* A server takes a daemon plugin of its very own version only, and would be without this one after
  * each update. What is used here is public and the same throughout a series (10.11), so there the
- * plugin has the version of the server that loads it. */
+ * plugin has the version of the server that loads it. That is read from a built-in storage engine,
+ * because the option --version overwrites server_version. */
 static __attribute__((constructor)) void take_server_version(void)
 {
-    const char *version = dlsym(RTLD_DEFAULT, "server_version");
-    int major, minor, patch;
+    const struct st_maria_plugin *const *built_in = dlsym(RTLD_DEFAULT, "mysql_mandatory_plugins");
 
-    if (version != NULL && sscanf(version, "%d.%d.%d", &major, &minor, &patch) == 3 &&
-        major * 100 + minor == MYSQL_VERSION_ID / 100) {
-        daemon_info.interface_version = (MYSQL_VERSION_ID / 100 * 100 + patch) << 8;
+    for (; built_in != NULL && *built_in != NULL; built_in++) {
+        const struct st_mysql_storage_engine *engine = (*built_in)->info;
+
+        if ((*built_in)->type == MYSQL_STORAGE_ENGINE_PLUGIN && engine != NULL &&
+            (engine->interface_version >> 8) / 100 == MYSQL_VERSION_ID / 100) {
+            daemon_info.interface_version = engine->interface_version;
+            return;
+        }
     }
 }
 

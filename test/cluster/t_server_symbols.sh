@@ -1,5 +1,5 @@
 # The installed server has all internals that the provider uses. A copy of it in which two symbols have other names
-# starts too, with one warning and a status variable that name them and what is lost.
+# starts too, with one warning and a status variable that name them and what is lost. An old release is warned of.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
@@ -30,3 +30,14 @@ flushes() { [ "$(sql 1 "SELECT @@innodb_flush_log_at_trx_commit")" = 1 ]; }
 expect "and syncs InnoDB at each commit" flushes
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 expect "also after that is set back" wait_until 10 flushes
+must node_stop 1
+
+# The plugin was built on another release than this one, which is also too old for lockstepctl alter's way to abort a writer.
+IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
+series=$((major * 10000 + minor * 100))
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" release $((series + patch)) $((series + 4))
+must node_start 1 --wsrep-new-cluster --version=5.7.99
+expect_same "the plugin loads into an older release with another name, which is not a tested one" OFF "$(status 1 lockstep_server_tested)"
+expect "a warning names the release" log_says 1 "never tested with a server as old as $major.$minor.4, .* Update to MariaDB $major.$minor"
+[ "$series" != 101100 ] ||
+    expect "wsrep_abort_thd of 10.11.4 is not used" grep -q "^alter: .*wsrep_abort_thd[^;]*$" <<<"$(status 1 lockstep_server_missing)"

@@ -146,7 +146,8 @@ static void check_status_plugin(struct ls_doctor *d, const struct ls_ctl_node *n
 
 static void check_server_features(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    const char *fix = "Use a stock MariaDB 10.11 or 11.8.";
+    const char *fix = "Use a stock MariaDB 10.11 or 11.8 in its current release, or see what holds "
+                      "with `lockstepctl test-server`.";
 
     if (ls_ctl_status(n, "lockstep_server_missing")[0] != '\0') {
         ls_doctor_report(d, n, LS_DOCTOR_ERROR, fix,
@@ -154,9 +155,10 @@ static void check_server_features(struct ls_doctor *d, const struct ls_ctl_node 
                          ls_ctl_status(n, "lockstep_server_missing"));
     }
     if (ls_ctl_status_is(n, "lockstep_server_tested", "OFF")) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING, fix,
-                         "Lockstep was never tested with the series of MariaDB %s.",
-                         ls_ctl_variable(n, "version"));
+        ls_doctor_report(
+            d, n, LS_DOCTOR_WARNING, fix,
+            "Lockstep was never tested with MariaDB %s, or with an older release of its series.",
+            ls_ctl_variable(n, "version"));
     }
 }
 

@@ -45,7 +45,9 @@ static const struct guarantee {
     {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
 };
 
-static const char *const tested[] = {"10.11", "11.8"};
+/* The oldest release that was tested of each series. */
+static const unsigned tested[] = {101118, 110809};
+#define SERIES "10.11 or 11.8"
 
 /* What is missing for one guarantee. */
 struct list {
@@ -89,20 +91,39 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
 }
 
 /* server_version is the second choice, because the option --version overwrites it. */
-static void find_series(struct ls_compat *c, const struct ls_innodb *innodb)
+static unsigned find_release(const struct ls_innodb *innodb)
 {
-    unsigned long major = innodb->server_version / 10000;
-    unsigned long minor = innodb->server_version / 100 % 100;
+    const char *at = ls_symbols.version;
+    unsigned release = 0;
 
-    if (major == 0 && ls_symbols.version != NULL) {
-        char *end;
-        major = strtoul(ls_symbols.version, &end, 10);
-        minor = *end == '.' ? strtoul(end + 1, NULL, 10) : 0;
+    if (innodb->server_version != 0 || at == NULL) {
+        return innodb->server_version;
     }
-    snprintf(c->series, sizeof(c->series), "%lu.%lu", major % 1000, minor % 1000);
-    c->untested = true;
+    for (int part = 0; part < 3; part++) {
+        char *end;
+        release = release * 100 + (unsigned)(strtoul(at, &end, 10) % 100);
+        at = end + (*end == '.');
+    }
+    return release;
+}
+
+/* Before MDEV-29293, wsrep_abort_thd takes the victim's lock itself. Its caller here holds that
+ * already, and would hang the server. */
+static bool abort_locks_victim(unsigned release)
+{
+    return release < 101105 || (release >= 110000 && release < 110003) ||
+           (release >= 110100 && release < 110102);
+}
+
+static void check_release(struct ls_compat *c, const struct ls_innodb *innodb)
+{
+    c->release = find_release(innodb);
     for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
-        c->untested = c->untested && strcmp(c->series, tested[i]) != 0;
+        c->oldest = c->release / 100 == tested[i] / 100 ? tested[i] : c->oldest;
+    }
+    c->untested = c->oldest == 0 || c->release < c->oldest;
+    if (abort_locks_victim(c->release)) {
+        ls_symbols.abort_transaction = NULL;
     }
 }
 
@@ -113,7 +134,7 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
         ls_symbols.shutting_down == NULL) {
         return;
     }
-    find_series(c, innodb);
+    check_release(c, innodb);
     for (size_t i = 0; i < sizeof(guarantees) / sizeof(guarantees[0]); i++) {
         const struct guarantee *g = &guarantees[i];
         struct list l = {.bit = g->bit};
@@ -132,14 +153,23 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
 
 void ls_compat_warn(const struct ls_compat *c)
 {
-    if (c->untested) {
-        ls_warn("Lockstep was never tested with server series %s, and relies on the server's "
-                "internals. Use MariaDB %s or %s, or test this series before production use",
-                c->series, tested[0], tested[1]);
+    unsigned major = c->release / 10000, minor = c->release / 100 % 100;
+
+    if (c->untested && c->oldest == 0) {
+        ls_warn("Lockstep was never tested with server series %u.%u, and relies on the server's "
+                "internals. Use MariaDB " SERIES ", or run 'lockstepctl test-server' before "
+                "production use",
+                major, minor);
+    } else if (c->untested) {
+        ls_warn("Lockstep was never tested with a server as old as %u.%u.%u, and relies on the "
+                "server's internals. Update to MariaDB %u.%u.%u or later, or run 'lockstepctl "
+                "test-server' before production use",
+                major, minor, c->release % 100, major, minor, c->oldest % 100);
     }
     if (c->missing[0] != '\0') {
-        ls_warn("This server lacks internals that Lockstep relies on. Use a stock MariaDB %s or "
-                "%s. The node starts without these guarantees (lockstep_server_missing): %s",
-                tested[0], tested[1], c->missing);
+        ls_warn("This server lacks internals that Lockstep relies on. Use a current, stock "
+                "MariaDB " SERIES
+                ". The node starts without these guarantees (lockstep_server_missing): %s",
+                c->missing);
     }
 }

@@ -11,12 +11,14 @@ struct ls_innodb;
 /* All empty in a process that is no server. */
 struct ls_compat {
     char missing[LS_COMPAT_TEXT_SIZE]; /* "guarantee: what is lost (missing: symbols); ..." */
-    char series[16];                   /* "10.11" */
+    unsigned release;                  /* 101119 for 10.11.19 */
+    unsigned oldest;                   /* tested release of its series; 0: there is none */
     bool untested;
 };
 
+/* It also takes a symbol out of the table that this release is known to implement differently. */
 void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb);
-/* One warning for all that is missing, and one for an untested series. */
+/* One warning for all that is missing, and one for an untested release. */
 void ls_compat_warn(const struct ls_compat *c);
 
 #endif

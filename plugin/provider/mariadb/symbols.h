@@ -310,7 +310,7 @@ struct ls_symbols {
     size_t binlog_table_size;
 };
 
-/* Constant after ls_symbols_load(). */
+/* Constant after ls_symbols_load() and ls_compat_check(). */
 extern struct ls_symbols ls_symbols;
 
 /* Looks them all up in this process. Only the first call does anything. */

@@ -1,0 +1,49 @@
+#!/usr/bin/env python3
+"""Writes a copy of mariadbd that differs as another build might.
+
+    other_server.py FROM TO hide SYMBOL...   the copy does not export them
+    other_server.py FROM TO stub SYMBOL      it exports the function, which does nothing
+    other_server.py FROM TO release OLD NEW  its plugin interfaces are those of another release, given as 101119
+"""
+import os
+import struct
+import sys
+
+RETURN = {62: b"\xf3\x0f\x1e\xfa\xc3", 183: b"\x5f\x24\x03\xd5\xc0\x03\x5f\xd6"}  # x86-64 and aarch64, each after a landing pad
+PROGBITS, DYNSYM, EXECUTABLE = 1, 11, 4
+
+source, target, action, *arguments = sys.argv[1:]
+with open(source, "rb") as file:
+    image = bytearray(file.read())
+table, = struct.unpack_from("<Q", image, 0x28)
+count, = struct.unpack_from("<H", image, 0x3C)
+sections = [dict(zip(("type", "flags", "address", "offset", "size", "link"), struct.unpack_from("<4xIQQQQI", image, table + 64 * i)))
+            for i in range(count)]
+
+
+def find(symbol):
+    """The offsets of its entry and of its code."""
+    symbols = next(s for s in sections if s["type"] == DYNSYM)
+    names = sections[symbols["link"]]["offset"]
+    for entry in range(symbols["offset"], symbols["offset"] + symbols["size"], 24):
+        name, section, address = struct.unpack_from("<I2xHQ", image, entry)
+        if image.startswith(symbol.encode() + b"\0", names + name):
+            return entry, address - sections[section]["address"] + sections[section]["offset"]
+    sys.exit(f"{source} does not export {symbol}")
+
+
+if action == "hide":
+    for hidden in arguments:
+        struct.pack_into("<I", image, find(hidden)[0], 0)
+elif action == "stub":
+    code, at = RETURN[struct.unpack_from("<H", image, 0x12)[0]], find(arguments[0])[1]
+    image[at:at + len(code)] = code
+else:
+    old, new = (struct.pack("<I", int(number) << 8) for number in arguments)
+    for s in sections:
+        if s["type"] == PROGBITS and not s["flags"] & EXECUTABLE:
+            part = slice(s["offset"], s["offset"] + s["size"])
+            image[part] = image[part].replace(old, new)
+with open(target, "wb") as file:
+    file.write(image)
+os.chmod(target, 0o755)
