@@ -44,6 +44,7 @@ pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
 pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 include(scripts/mariadb.cmake)
+include(scripts/layout.cmake)
 include(scripts/version.cmake)
 
 include_directories(${CMAKE_SOURCE_DIR})

@@ -1,9 +1,5 @@
-# Where the built files go: `cmake --install build` (DESTDIR= works), and with that the Debian package (debian/rules).
-if(CMAKE_INSTALL_PREFIX_INITIALIZED_TO_DEFAULT)
-  set_property(CACHE CMAKE_INSTALL_PREFIX PROPERTY VALUE /usr) # the server looks for its plugins there
-endif()
-set(LS_PLUGIN_DIR lib/mysql/plugin CACHE PATH "the server's plugin_dir")
-
+# Where the built files go: `cmake --install build` (DESTDIR= works), and with that the packages (debian/rules,
+# rpm/lockstep.spec). layout.cmake has the directories that differ between systems.
 install(TARGETS lockstep DESTINATION lib/lockstep)
 install(TARGETS lockstep_status DESTINATION ${LS_PLUGIN_DIR})
 install(FILES plugin/status/views.sql DESTINATION share/lockstep)
@@ -17,12 +13,19 @@ install(CODE "file(CREATE_LINK lockstep-arbitrator \$ENV{DESTDIR}\${CMAKE_INSTAL
 install(PROGRAMS scripts/service/start-mariadb DESTINATION lib/lockstep)
 install(FILES scripts/service/0-lockstep.conf scripts/service/10-lockstep.conf
         DESTINATION lib/systemd/system/mariadb.service.d)
+if(LS_AFTER_GALERA_CONF)
+  install(FILES scripts/service/0-lockstep.conf DESTINATION lib/systemd/system/mariadb.service.d RENAME galera.lockstep.conf)
+endif()
+if(LS_LAYOUT STREQUAL rpm)
+  install(FILES scripts/service/10-lockstep-tmp.conf DESTINATION lib/systemd/system/mariadb.service.d)
+endif()
+install(FILES scripts/service/apparmor-mariadbd DESTINATION share/lockstep)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
               scripts/service/lockstep-backup.service scripts/service/lockstep-backup.timer scripts/service/lockstep-scrub.service
         DESTINATION lib/systemd/system)
 # Settings are whose machine it is: another installation over the first leaves them as they are.
-foreach(settings garb.default=/etc/default/garb health.conf=/etc/lockstep/health.conf
-                 61-lockstep.cnf=/etc/mysql/mariadb.conf.d/61-lockstep.cnf)
+foreach(settings garb.default=${LS_DEFAULTS_DIR}/garb health.conf=/etc/lockstep/health.conf
+                 61-lockstep.cnf=${LS_OPTION_DIR}/61-lockstep.cnf)
   string(REPLACE "=" ";" settings ${settings})
   list(GET settings 0 from)
   list(GET settings 1 to)

@@ -73,6 +73,7 @@ expect_same "not with AppArmor off" no "$(unit_recovers N "$profile")"
 expect_same "not with an empty profile" no "$(unit_recovers Y "# /usr/sbin/mariadbd {")"
 expect_same "not in complain mode" no "$(unit_recovers Y "${profile/attach/complain,attach}")"
 expect_same "not if the exec is allowed" no "$(unit_recovers Y "$profile" "/usr/sbin/mariadbd ix,")"
+expect_same "nor with the installed rules" no "$(unit_recovers Y "$profile" 'include if exists "/usr/share/lockstep/apparmor-mariadbd"')"
 
 # starts_unrecovered GRASTATE: whether start-mariadb starts the server although galera_recovery fails.
 starts_unrecovered() {

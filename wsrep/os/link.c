@@ -41,7 +41,10 @@ enum ls_rc ls_link_set(const char *path, const char *target, struct ls_error *er
 enum ls_rc ls_link_hard(const char *from, const char *to, struct ls_error *err)
 {
     if (link(from, to) != 0) {
-        return ls_error_errno(err, errno, "cannot create the hard link %s to %s", to, from);
+        return ls_error_errno(err, errno, "cannot create the hard link %s to %s%s", to, from,
+                              errno == EACCES ? " (under AppArmor, the server's profile must "
+                                                "include /usr/share/lockstep/apparmor-mariadbd)"
+                                              : "");
     }
     return LS_OK;
 }

@@ -15,6 +15,7 @@
 #include <string.h>
 #include <strings.h>
 
+#define CURL_OLDEST 0x075800 /* RHEL 9 has an older one, which lacks fixes of the signature */
 #define PREFIX_BYTES_MAX 700 /* a key has at most 1,024 */
 #define CREDENTIALS_LAST_US 10000000
 
@@ -398,6 +399,13 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
     }
     if (choice->region != NULL && !is_made_of(choice->region, strlen(choice->region), "-_.")) {
         return ls_error_set(err, LS_E_INVAL, "s3-region must be a name such as us-east-1");
+    }
+    if (curl_version_info(CURLVERSION_NOW)->version_num < CURL_OLDEST) {
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "an s3:// archive needs libcurl 7.88 or later to sign its requests, and "
+            "this machine has %s. Use a directory or a file:// archive",
+            curl_version_info(CURLVERSION_NOW)->version);
     }
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return ls_error_set(err, LS_E_NOMEM, "libcurl cannot be started");

@@ -254,7 +254,7 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
             "Cannot recover the position: the server is not permitted to execute its own "
             "program, as under Debian's AppArmor profile. Without a position this node needs an "
             "SST. Start the server through systemd or mariadbd-safe, which recover it first, or "
-            "add '/usr/sbin/mariadbd ix,' to /etc/apparmor.d/local/mariadbd");
+            "include /usr/share/lockstep/apparmor-mariadbd in /etc/apparmor.d/local/mariadbd");
         (void)ls_file_unlink(output, NULL);
         return LS_E_NOTFOUND;
     }
