@@ -1,6 +1,6 @@
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MARIADB_CLIENT REQUIRED IMPORTED_TARGET libmariadb)
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.88)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.75)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
 # Everything but main(), so that unit tests can link it.
@@ -21,3 +21,5 @@ add_custom_command(OUTPUT ${man} ${completion} DEPENDS lockstepctl
                    COMMAND lockstepctl --generate man > ${man}
                    COMMAND lockstepctl --generate bash > ${completion})
 add_custom_target(lockstepctl_manual ALL DEPENDS ${man} ${completion})
+
+set_source_files_properties(lab/place.c PROPERTIES COMPILE_DEFINITIONS LS_PLUGIN_PATH="${LS_PLUGIN_FULL_DIR}/lockstep_status.so")

@@ -12,6 +12,7 @@
 #include "plugin/ctl/frame/command.h"
 #include "plugin/ctl/history/export.h"
 #include "plugin/ctl/history/list.h"
+#include "plugin/ctl/lab/test_server.h"
 #include "plugin/ctl/migrate/check.h"
 #include "plugin/ctl/migrate/fence.h"
 #include "plugin/ctl/migrate/switch.h"
@@ -58,6 +59,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_recover_command,
     &ls_ctl_recovery_position_command,
     &ls_ctl_doctor_command,
+    &ls_ctl_test_server_command,
     &ls_ctl_verify_command,
     &ls_ctl_scrub_command,
     &ls_ctl_repair_command,
