@@ -27,6 +27,7 @@
 #include "plugin/provider/node/state.h"
 
 #include "gcomm/log/segment.h"
+#include "plugin/provider/mariadb/binlog.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -432,7 +433,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
-    if (meta != NULL && (error == NULL || error->len == 0)) {
+    if (error != NULL && error->len > 0) {
+        ls_binlog_commit_has_error();
+    } else if (meta != NULL) {
         atomic_store_explicit(&p->stored.committing, meta->gtid.seqno, memory_order_relaxed);
     }
     if (*kind == LS_HANDLE_LOCAL) {

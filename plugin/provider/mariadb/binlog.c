@@ -14,11 +14,14 @@
 
 static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
 static ls_server_log_commit *table[TABLE_WORDS_MAX];
+static void (*on_failure)(void *ctx, int64_t seqno);
+static void *on_failure_ctx;
 
 static _Thread_local struct {
     uint64_t seqno;
     enum ls_binlog_way way;
     bool has_xid;
+    bool must_commit;
     bool omitted; /* by ls_binlog_omit() */
 } commit;
 
@@ -56,13 +59,18 @@ static bool set_logging(void *connection, bool on)
 static int log_commit(void *log, void *connection, unsigned long long xid, bool all,
                       bool prepare_ordered, bool commit_ordered)
 {
-    enum ls_binlog_way way = xid == commit.seqno ? commit.way : LS_BINLOG_PLAIN;
+    bool ordered = xid == commit.seqno;
+    enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_PLAIN;
     bool silenced = way == LS_BINLOG_OMITTED && set_logging(connection, false);
 
     commit.way = LS_BINLOG_PLAIN;
     commit.has_xid = true;
     xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
     int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
+    if (cookie == 0 && ordered && commit.must_commit) {
+        on_failure(on_failure_ctx, (int64_t)commit.seqno);
+    }
+    commit.must_commit = false;
     if (silenced) {
         set_logging(connection, true);
     }
@@ -102,7 +110,7 @@ static const void *find_variable(const char *name)
     return ls_symbols.find_variable(name, strlen(name));
 }
 
-bool ls_binlog_hook(void)
+bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx)
 {
     bool missing = false;
 
@@ -118,6 +126,8 @@ bool ls_binlog_hook(void)
         gtid_variable == NULL) {
         return false;
     }
+    on_failure = failed;
+    on_failure_ctx = ctx;
     if (*ls_symbols.binlog_object != table + TABLE_HEAD) {
         /* The server's table is read-only. The provider is never unloaded. */
         memcpy((void *)table, (const void *)ls_symbols.binlog_table, ls_symbols.binlog_table_size);
@@ -132,6 +142,12 @@ void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way)
     commit.seqno = (uint64_t)seqno;
     commit.way = way;
     commit.has_xid = false;
+    commit.must_commit = true;
+}
+
+void ls_binlog_commit_has_error(void)
+{
+    commit.must_commit = false;
 }
 
 void ls_binlog_omit(void)

@@ -23,11 +23,16 @@ enum ls_binlog_way {
 /* Whether this server has the layout that ls_binlog_hook() needs. */
 bool ls_binlog_layout_is_known(void);
 /* Call it once, when the storage engines are up. False: the server has no binary log or lacks what
- * is needed, and the next three functions must not be called. */
-bool ls_binlog_hook(void);
+ * is needed, and the next three functions must not be called.
+ *
+ * The server leaves the commit order before it writes a commit. If that write fails, it rolls the
+ * transaction back and tells the provider nothing. `failed` is called before that rollback. */
+bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx);
 
 /* How the commit for which this thread has just entered the commit order is written. */
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
+/* That commit has an error which the provider knows of, so `failed` is not called for it. */
+void ls_binlog_commit_has_error(void);
 /* SET sql_log_bin=0 for the connection of this thread, until ls_binlog_resume(). */
 void ls_binlog_omit(void);
 /* The same if this thread is leaving the commit order with a commit that has no Xid, and whose GTID

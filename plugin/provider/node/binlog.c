@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/node/node.h"
 
+#include "plugin/provider/node/fatal.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 
@@ -65,9 +66,14 @@ static void find_logged(struct ls_provider *p)
     }
 }
 
+static void write_has_failed(void *p, int64_t seqno)
+{
+    ls_fatal_unlogged(p, seqno);
+}
+
 void ls_node_binlog_open(struct ls_provider *p)
 {
-    if (p->innodb.flush_at_commit != NULL && ls_binlog_hook()) {
+    if (p->innodb.flush_at_commit != NULL && ls_binlog_hook(write_has_failed, p)) {
         p->binlog.after_crash = !p->data.ended_clean;
         atomic_store(&p->binlog.hooked, true);
         find_logged(p);

@@ -195,6 +195,18 @@ void ls_fatal_unrecorded(const char *what, const struct ls_error *err)
     ls_process_abort();
 }
 
+void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno)
+{
+    mark_corrupt(p);
+    ls_exit_position_forget();
+    ls_logger_write(LS_LOGGER_FATAL,
+                    "The server cannot write the commit with seqno %lld to its binary log, and "
+                    "would go on without that commit. The server aborts. Check the binary log's "
+                    "disk, and start the server again: this node will receive an SST",
+                    (long long)seqno);
+    ls_process_abort();
+}
+
 /* How long the storage engine may take to flush what it has. */
 static int64_t flush_us(const struct ls_provider *p)
 {

@@ -25,6 +25,9 @@ _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* A mark cannot be written or removed, and must be before the next step. Aborts at once, which is
  * the same as a crash before that step. Any lock may be held. */
 _Noreturn void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
+/* The server is about to roll back a commit of the cluster, because it cannot write its binary log.
+ * Later commits may be in the database by then, so this marks grastate.dat, and aborts. */
+_Noreturn void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
 _Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
