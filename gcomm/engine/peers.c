@@ -398,6 +398,12 @@ static bool lacks_vote(const struct ls_core_status *st, const struct ls_uuid *id
            (m->role != LS_MEMBER_VOTER || before == NULL || before->role != LS_MEMBER_VOTER);
 }
 
+static bool is_replica(const struct ls_core_status *st, const struct ls_uuid *id)
+{
+    return ls_config_is_replica(st->config, id) &&
+           (ls_config_find(st->old, id) == NULL || ls_config_is_replica(st->old, id));
+}
+
 static bool takes_part(struct ls_engine *e, const struct ls_uuid *id)
 {
     return ls_core_sees(e->core, id) && !engine_joining_ignores(e, id);
@@ -438,12 +444,17 @@ void engine_peers_log_waiting(struct ls_engine *e)
         const struct engine_peer *p = &e->peers[i];
 
         if (p->up && takes_part(e, &p->id)) {
-            line_add(&here, p->name, p->addr, lacks_vote(&st, &p->id) ? ", has no vote yet" : "");
+            line_add(&here, p->name, p->addr,
+                     is_replica(&st, &p->id)   ? ", a replica"
+                     : lacks_vote(&st, &p->id) ? ", has no vote yet"
+                                               : "");
         }
     }
     const uint32_t members = st.config->count;
     for (uint32_t i = 0; i < st.config->count; i++) {
-        note_absent(e, st.config, &st.config->members[i], &missing, &renewed);
+        if (!is_replica(&st, &st.config->members[i].id)) {
+            note_absent(e, st.config, &st.config->members[i], &missing, &renewed);
+        }
     }
     for (uint32_t i = 0; i < st.old->count; i++) { /* a change needs their quorum too (rule 8) */
         if (ls_config_find(st.config, &st.old->members[i].id) == NULL) {

@@ -166,6 +166,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.remove", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.writer", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.turn", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cluster.role", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.unsafe", LS_OPT_ENUM, DYN | QUIET, "refuse", ONE_OF("refuse|report")},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},

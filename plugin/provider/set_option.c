@@ -14,6 +14,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/plan.h"
 #include "plugin/provider/raise_format.h"
+#include "plugin/provider/role.h"
 #include "plugin/provider/stats/jobs.h"
 
 #include "gcomm/options/engine_options.h"
@@ -136,6 +137,9 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "cluster.turn") == 0) {
         return ls_cluster_set_turn(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.role") == 0) {
+        return ls_role_change(p, e, value, err);
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);

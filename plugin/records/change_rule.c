@@ -378,7 +378,7 @@ int64_t ls_change_checked_at(int64_t position, const struct ls_config *c,
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
-        if (m->no_data || m->state == LS_NODE_JOINER || ls_uuid_equal(&m->id, self)) {
+        if (m->no_data || m->replica || m->state == LS_NODE_JOINER || ls_uuid_equal(&m->id, self)) {
             continue;
         }
         alone = false;

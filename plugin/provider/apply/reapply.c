@@ -42,8 +42,9 @@ static bool is_applied_elsewhere(struct ls_provider *p, int64_t seqno)
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct ls_member_report *r = &reports->others[i];
         const struct ls_member *m = ls_config_find(&p->cluster.config, &r->id);
-        applied = applied || (m != NULL && !m->no_data && ls_node_is_full(m->state) &&
-                              r->connected && r->report.calm_at >= seqno);
+        applied =
+            applied || (m != NULL && !m->no_data && !m->replica && ls_node_is_full(m->state) &&
+                        r->connected && r->report.calm_at >= seqno);
     }
     ls_mutex_unlock(&p->lock);
     free(reports);

@@ -8,6 +8,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/order/ballot.h"
 
 #include "sst/donor/request.h"
@@ -169,7 +170,7 @@ static void note_next(struct ls_provider *p)
 
 /* ---- answering, and comparing with the result ---- */
 
-static void submit(struct ls_provider *p, const struct ls_vote *vote)
+static void order(struct ls_provider *p, const struct ls_vote *vote)
 {
     uint8_t buf[64];
     struct ls_writer w = ls_writer_init(buf, sizeof(buf));
@@ -180,6 +181,14 @@ static void submit(struct ls_provider *p, const struct ls_vote *vote)
         LS_ASSERT(fits);
         ls_engine_submit_control(e, LS_ENTRY_VOTE, buf, (size_t)(w.pos - buf));
         ls_node_drop_engine(p);
+    }
+}
+
+/* A replica neither asks nor answers. It orders only an error that the voters share. */
+static void submit(struct ls_provider *p, const struct ls_vote *vote)
+{
+    if (!ls_replica_is(p)) {
+        order(p, vote);
     }
 }
 
@@ -277,7 +286,8 @@ static bool writer_is_awaited(const struct ls_provider *p, const struct ls_votin
 {
     const struct ls_member *m = ls_config_find(&p->cluster.config, &v->writer);
 
-    return m != NULL && m->state == LS_NODE_SYNCED && !ls_ballot_get(&v->ballot, &v->writer, NULL);
+    return m != NULL && m->state == LS_NODE_SYNCED && !m->replica &&
+           !ls_ballot_get(&v->ballot, &v->writer, NULL);
 }
 
 /* `lock` is held. */
@@ -400,7 +410,7 @@ void ls_votes_skip(struct ls_provider *p, int64_t seqno)
     v->failed = true;
     v->own = v->result;
     ls_mutex_unlock(&p->lock);
-    submit(p, &own); /* a joiner that gets this database finds its outcome in the log */
+    order(p, &own); /* a joiner that gets this database finds its outcome in the log */
 }
 
 /* ---- a write-set that failed on this node ---- */
@@ -414,6 +424,24 @@ static bool needs_result(const struct ls_provider *p, const struct ls_voting *v)
     return !v->decided && (v->asks || earlier) && own_value(p, v) != LS_VOTE_SUCCESS;
 }
 
+/* A voter passes a seqno that has failed there only after the result. So where the commit cut has
+ * come first, the voters have had no error. `lock` is held. */
+static void decide_by_cut(struct ls_provider *p)
+{
+    int64_t cut = atomic_load(&p->counters.cert_cut);
+
+    for (size_t i = 0; i < p->apply->votes.count; i++) {
+        struct ls_voting *v = &p->apply->votes.held[i];
+        if (needs_result(p, v) && v->ballot.seqno <= cut) {
+            v->decided = true;
+            v->result = LS_VOTE_SUCCESS;
+            v->result_index = UINT64_MAX;
+            note_next(p);
+            ls_cond_broadcast(&p->changed);
+        }
+    }
+}
+
 /* The origin reports its own outcome: it may have had to replay the transaction, which may have
  * failed too. Once it is gone, it counts as having the rows. */
 void ls_votes_ask_again(struct ls_provider *p)
@@ -424,6 +452,9 @@ void ls_votes_ask_again(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     bool in = atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY;
+    if (ls_replica_is(p)) {
+        decide_by_cut(p);
+    }
     for (size_t i = 0; count < ASKED_AT_ONCE && i < p->apply->votes.count; i++) {
         struct ls_voting *v = &p->apply->votes.held[i];
         v->since_us = in ? v->since_us : ls_clock_us(); /* no node can answer meanwhile */
@@ -524,6 +555,9 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     v->marks = f->statement && !*decided;
     note_next(p);
     ls_mutex_unlock(&p->lock);
+    if (*decided && accepted && ls_replica_is(p)) {
+        order(p, &own); /* as in ls_votes_skip() */
+    }
     return accepted;
 }
 
@@ -560,8 +594,12 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
             p, "a write-set could not be applied because this node's disk or table is full");
         return false;
     }
-    ls_info("Write-set %s failed on this node. Starting an inconsistency vote.",
-            ls_gtid_format(&at, gtid));
+    ls_gtid_format(&at, gtid);
+    if (ls_replica_is(p)) {
+        ls_info("Write-set %s failed on this replica. Waiting for the voters' outcome.", gtid);
+    } else {
+        ls_info("Write-set %s failed on this node. Starting an inconsistency vote.", gtid);
+    }
     if (f->statement) {
         ls_ddl_mark_hold(p, f->seqno);
     }

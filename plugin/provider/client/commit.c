@@ -24,6 +24,7 @@
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 
 #include "gcomm/log/segment.h"
@@ -134,6 +135,12 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
     if (type == WSREP_DATA_ANNOTATION) {
         return WSREP_OK; /* an annotation has no effect, and is not sent */
     }
+    /* The server certifies a fragment in another session, whose error would not reach the client.
+     */
+    if (ls_replica_refuses_write(ls_node_of(self))) {
+        trx->append_rc = LS_E_NOT_PRIMARY;
+        return WSREP_CONN_FAIL;
+    }
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = ls_ws_add_data(trx->builder, data[i].ptr, data[i].len, type == WSREP_DATA_ORDERED);
     }
@@ -188,6 +195,9 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
 static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
                               uint32_t flags, wsrep_trx_meta_t *meta)
 {
+    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_write(p)) {
+        return WSREP_CONN_FAIL;
+    }
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
     }

@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
@@ -280,7 +281,8 @@ static bool can_settle(const struct ls_change_record *r, uint16_t format)
            strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0 && ls_table_locks_known();
 }
 
-/* All must be Synced: an SST that has begun could end at a seqno inside the change. */
+/* All must be Synced: an SST that has begun could end at a seqno inside the change. A replica
+ * takes no part, and follows the end. */
 static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r,
                                struct ls_error *err)
 {
@@ -291,13 +293,19 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
     if (c->format < LS_FORMAT_CHANGES) {
         rc = ls_error_set(err, LS_E_INVAL, "ddl.change needs cluster format %d", LS_FORMAT_CHANGES);
     }
+    if (ls_replica_is(p)) {
+        rc = ls_error_set(err, LS_E_INVAL, "Not beginning a schema change: this node is a replica");
+    }
     r->settles = can_settle(r, c->format);
     for (uint32_t i = 0; rc == LS_OK && i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
-        if (!m->no_data && m->state != LS_NODE_SYNCED) {
+        if (m->no_data || m->replica) {
+            continue;
+        }
+        if (m->state != LS_NODE_SYNCED) {
             rc = ls_error_set(err, LS_E_BUSY, "Not beginning a schema change: %s is not Synced",
                               m->name);
-        } else if (!m->no_data) {
+        } else {
             r->members[r->count++] =
                 (struct ls_change_member){.id = m->id, .incarnation = m->incarnation};
         }
@@ -427,6 +435,9 @@ static bool find_due(struct ls_provider *p, int64_t applied, struct ls_change_re
         return false;
     }
     bool is_member = c->state.role == LS_CHANGE_MEMBER;
+    if (!is_member && ls_replica_is(p)) {
+        return false; /* its table never counts */
+    }
     if (c->begin.settles && (is_member || c->state.touched) &&
         !ls_table_watch_result(c->watch, &self.table) && !is_member) {
         return false;

@@ -13,6 +13,7 @@
 #include "plugin/provider/mariadb/table_cache.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -81,7 +82,10 @@ static enum ls_ddl_next step(struct ls_provider *p, struct ls_ddl *d, struct ls_
 
     ev->members = is_primary(p) ? &p->cluster.config : NULL;
     ev->turn.seen_upto = atomic_load(&p->apply->seen_upto);
-    const struct ls_ddl_actions a = ls_ddl_step(d, ev);
+    struct ls_ddl_actions a = ls_ddl_step(d, ev);
+    if (ls_replica_is(p) && !d->own) { /* its slow link must not end a voter's statement */
+        a.says = LS_WORD_NONE;
+    }
     if (a.says != LS_WORD_NONE || a.leaves || a.releases || a.closes) {
         bool abandoned = d->state == LS_CLEARANCE_ABANDONED;
         ls_mutex_unlock(&p->lock);

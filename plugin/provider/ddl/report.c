@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 
 #include "gcomm/core/expected.h"
 #include "wsrep/base/logger.h"
@@ -165,7 +166,7 @@ static bool is_only_database(const struct ls_provider *p)
 {
     for (uint32_t i = 0; i < p->cluster.config.count; i++) {
         const struct ls_member *m = &p->cluster.config.members[i];
-        if (!m->no_data && !ls_uuid_equal(&m->id, &p->cluster.self)) {
+        if (!m->no_data && !m->replica && !ls_uuid_equal(&m->id, &p->cluster.self)) {
             return false;
         }
     }
@@ -254,6 +255,7 @@ void ls_outcome_send_due(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&p->lock);
+    p->apply->outcomes.is_replica = ls_replica_is(p);
     ls_outcomes_check_late(&p->apply->outcomes, applied, atomic_load(&p->counters.cert_cut));
     while (atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY &&
            !atomic_load(&p->state.inconsistent) &&

@@ -56,6 +56,19 @@ void ls_member_events_view(struct ls_provider *p, const struct ls_config *view, 
                     (long long)view->view, view->count, view->count == 1 ? "" : "s", changes);
 }
 
+void ls_member_events_roles(struct ls_provider *p, const struct ls_config *next)
+{
+    for (uint32_t i = 0; i < next->count; i++) {
+        const struct ls_member *m = &next->members[i];
+        const struct ls_member *before = ls_config_find(&p->cluster.config, &m->id);
+
+        if (before != NULL && before->replica != m->replica) {
+            ls_timeline_add(&p->timeline, "state", LS_TIMELINE_INFO, "%s is a %s", m->name,
+                            m->replica ? "replica" : "voter");
+        }
+    }
+}
+
 static void add_transfer(struct ls_provider *p, const struct ls_member *donor,
                          const struct ls_member_state *s, const struct ls_transfer *t)
 {

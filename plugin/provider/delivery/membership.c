@@ -11,6 +11,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
@@ -42,6 +43,7 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     }
     ls_mutex_lock(&p->lock);
     p->cluster.config = *c;
+    ls_replica_follow(p);
     note_format(p, atomic_load(&p->delivered_seqno));
     p->cluster.group = c->group;
     ls_requests_forget(p, NULL);
@@ -83,6 +85,19 @@ static void clear_outage_marks(struct ls_provider *p)
     }
 }
 
+/* A change of roles is no view, but it may decide whether this node is safe to bootstrap. */
+static void follow_roles(struct ls_provider *p, const struct ls_entry *e, const struct ls_config *c)
+{
+    bool only_voter = ls_replica_is_only_voter(c, &p->cluster.self);
+
+    if (only_voter != ls_replica_is_only_voter(&p->cluster.config, &p->cluster.self)) {
+        ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_ROLES,
+                                                  .mine = only_voter,
+                                                  .seqno = e->seqno,
+                                                  .index = e->index});
+    }
+}
+
 void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
@@ -92,6 +107,9 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
         ls_engine_log_gone(&p->cluster.config, ev->config);
         if ((e->flags & LS_EF_SEQNO) != 0) {
             ls_member_events_view(p, ev->config, e->index);
+        } else {
+            ls_member_events_roles(p, ev->config);
+            follow_roles(p, e, ev->config);
         }
         take_config(p, ev->config);
     }
@@ -250,6 +268,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->config = *ev->config;
     ls_mutex_lock(&p->lock);
     p->cluster.config = *ev->config;
+    ls_replica_follow(p);
     note_format(p, ev->joined.seqno);
     p->cluster.group = ev->config->group;
     p->cluster.joined_seqno = ev->joined.seqno;

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 
 #include "sst/state/exit_position.h"
 #include "wsrep/base/logger.h"
@@ -48,7 +49,8 @@ static void mark_corrupt(struct ls_provider *p)
 /* text: what operators and MariaDB's suites search for. restarts: the data need no inspection. */
 static void leave_different(struct ls_provider *p, const char *text, bool restarts)
 {
-    mark_corrupt(p); /* before anything else can go wrong (trap 40) */
+    restarts = restarts || ls_replica_is(p); /* it has no commit of its own */
+    mark_corrupt(p);                         /* before anything else can go wrong (trap 40) */
     if (!atomic_load(&p->state.storage_up)) {
         ls_fatal_abort(p, text); /* the service manager restarts it, and it receives an SST */
     }
@@ -114,7 +116,9 @@ void ls_fatal_outvoted(struct ls_provider *p, int64_t seqno, uint64_t vote)
 
 void ls_fatal_unconfirmed(struct ls_provider *p, const char *why)
 {
-    if (!atomic_exchange(&p->state.inconsistent, true)) {
+    if (ls_replica_is(p)) {
+        diverge(p, why, true);
+    } else if (!atomic_exchange(&p->state.inconsistent, true)) {
         ls_exit_position_forget();
         ls_error_log("%s. Leaving cluster. The server keeps running, disconnected. Restart it: "
                      "this node will receive an SST.",

@@ -24,8 +24,8 @@ static bool donates(const struct ls_provider *p, const struct ls_uuid *id)
     return false;
 }
 
-/* Counts the other nodes. Joiners and donors are left out, because they throttle no node. `lock` is
- * held. */
+/* Counts the other nodes. Joiners, donors and replicas are left out, because they throttle no node.
+ * `lock` is held. */
 static struct ls_lag_others count_others(const struct ls_provider *p, struct ls_engine *e,
                                          int64_t applied)
 {
@@ -33,7 +33,7 @@ static struct ls_lag_others count_others(const struct ls_provider *p, struct ls_
 
     for (uint32_t i = 0; i < p->cluster.config.count; i++) {
         const struct ls_member *m = &p->cluster.config.members[i];
-        if (m->no_data || ls_uuid_equal(&m->id, &p->cluster.self)) {
+        if (m->no_data || m->replica || ls_uuid_equal(&m->id, &p->cluster.self)) {
             continue;
         }
         if (m->state == LS_NODE_SYNCED) {

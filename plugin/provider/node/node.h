@@ -121,6 +121,7 @@ struct ls_cluster {
     size_t transfer_count;
     /* A view since which the format is LS_FORMAT_EXACT_KEYS or above; 0: it is below. No lock. */
     _Atomic int64_t exact_keys_seqno;
+    _Atomic bool replica; /* see replica.h */
     /* Only shown, and written by any thread. */
     char address[2048];       /* wsrep_cluster_address of this connection; "" if it is longer */
     char fenced_by[128];      /* the owner of a fence that this process has stored */

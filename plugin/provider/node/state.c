@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 
 #include "wsrep/base/logger.h"
 
@@ -107,8 +108,8 @@ void ls_state_check_sync(struct ls_provider *p)
     }
 }
 
-/* gcs.fc_limit grows with the square root of the members that write; a node that donates or is
- * desynced lets its queue grow. */
+/* gcs.fc_limit grows with the square root of the members that write; a replica, and a node that
+ * donates or is desynced, lets its queue grow. */
 void ls_state_update_flow(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
@@ -120,9 +121,10 @@ void ls_state_update_flow(struct ls_provider *p)
     double limit = p->settings.fc_limit;
     double factor = p->settings.fc_factor;
     if (!p->settings.fc_single_primary) {
-        limit *= sqrt((double)(p->cluster.config.count > 0 ? p->cluster.config.count : 1));
+        uint32_t writers = ls_config_count_without_replicas(&p->cluster.config);
+        limit *= sqrt((double)(writers > 0 ? writers : 1));
     }
-    bool part = atomic_load(&p->state.phase) == LS_PHASE_SYNCED;
+    bool part = atomic_load(&p->state.phase) == LS_PHASE_SYNCED && !ls_replica_is(p);
     ls_mutex_unlock(&p->lock);
     ls_engine_set_flow_limit(e, part && limit < UINT32_MAX ? (uint32_t)limit : UINT32_MAX, factor);
     ls_node_drop_engine(p);

@@ -47,7 +47,8 @@ void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter)
 /* After a full outage no node has reported complete data yet, so the voting members are asked. */
 static bool is_asked(const struct ls_member *m)
 {
-    return !m->no_data && (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
+    return !m->no_data && !m->replica &&
+           (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
 }
 
 static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c, uint64_t value)
@@ -56,7 +57,8 @@ static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c
 
     for (uint32_t i = 0; i < b->count; i++) {
         const struct ls_member *m = ls_config_find(c, &b->votes[i].voter);
-        n += b->votes[i].value == value && (m == NULL || is_asked(m));
+        n += b->votes[i].value == value &&
+             (m != NULL ? is_asked(m) : !ls_config_is_replica(c, &b->votes[i].voter));
     }
     return n;
 }

@@ -31,10 +31,10 @@ bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint6
 uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
 
 /* Decides a vote. Members with complete data are asked; a node that has voted and left counts too.
- * The value with the most votes wins. Success wins a tie with any error, and always wins with
- * `enough` votes (gcs.vote_policy; 0: off). False while missing votes could still change the
- * outcome. Once the vote is `late`, nodes that donate or catch up are not waited for, and answers
- * from a majority of the rest are enough. */
+ * A replica never does. The value with the most votes wins. Success wins a tie with any error, and
+ * always wins with `enough` votes (gcs.vote_policy; 0: off). False while missing votes could still
+ * change the outcome. Once the vote is `late`, nodes that donate or catch up are not waited for,
+ * and answers from a majority of the rest are enough. */
 bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
                       bool late, uint64_t *value);
 

@@ -15,6 +15,7 @@ enum ls_item_type {
     LS_ITEM_NONPRIMARY,
     LS_ITEM_DONATE, /* this node was chosen as donor */
     LS_ITEM_SYNCED,
+    LS_ITEM_ROLES,     /* `mine`: this node is the only voter from now on; else it is no longer */
     LS_ITEM_RECOVERED, /* `origin` was the recovery source after interrupted DDL */
     LS_ITEM_LOST,      /* the overflow cannot be read; no later item is handed out */
     LS_ITEM_FINAL,     /* left: the last item */

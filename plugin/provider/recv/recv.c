@@ -33,6 +33,9 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     case LS_ITEM_SYNCED:
         ls_views_synced(p, recv_ctx, item);
         break;
+    case LS_ITEM_ROLES:
+        ls_views_roles(p, item);
+        break;
     case LS_ITEM_RECOVERED:
         ls_apply_wait(p, recv_ctx, item->seqno, -1);
         ls_outcome_recovered(p, item, p->recv->skip_upto);

@@ -18,6 +18,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
@@ -172,7 +173,7 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
 {
     struct ls_grastate s = {
         .position = {.uuid = c->group, .seqno = LS_SEQNO_UNDEFINED},
-        .safe_to_bootstrap = c->count == 1,
+        .safe_to_bootstrap = ls_replica_is_only_voter(c, &p->cluster.self),
     };
     struct ls_error err = {0};
 
@@ -181,6 +182,21 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
     }
     if (ls_gvwstate_write(p->server.data_dir, c, &p->cluster.self, &err) != LS_OK) {
         ls_warn("Cannot write gvwstate.dat: %s. Only tools read it; check the disk", err.text);
+    }
+}
+
+void ls_views_roles(struct ls_provider *p, const struct ls_item *item)
+{
+    struct ls_grastate s;
+    struct ls_error err = {0};
+
+    if (p->recv->no_state || atomic_load(&p->state.inconsistent)) {
+        return;
+    }
+    ls_saved_state_get(p->data.saved, &s);
+    s.safe_to_bootstrap = item->mine;
+    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
+        ls_fatal_unrecorded("whether this node is safe to bootstrap", &err);
     }
 }
 

@@ -15,6 +15,7 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 /* The same for an applier that cannot get to that item, because it waits for a clearance. */
 void ls_views_cut_off(struct ls_provider *p, void *recv_ctx);
+void ls_views_roles(struct ls_provider *p, const struct ls_item *item);
 void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 

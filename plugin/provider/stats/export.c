@@ -128,7 +128,8 @@ static bool may_be_written(const struct ls_config *c, const struct ls_member *me
     bool alone = me->state == LS_NODE_DONOR;
 
     for (uint32_t i = 0; i < c->count; i++) {
-        alone = alone && (c->members[i].no_data || c->members[i].state != LS_NODE_SYNCED);
+        alone = alone && (c->members[i].no_data || c->members[i].replica ||
+                          c->members[i].state != LS_NODE_SYNCED);
     }
     return alone || me->state == LS_NODE_SYNCED;
 }

@@ -40,7 +40,7 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     } else {
         ls_text_copy(all->self.name, sizeof(all->self.name), p->server.node_name);
         ls_text_copy(all->self.incoming, sizeof(all->self.incoming), p->server.incoming);
-        all->self.replica = p->settings.replica;
+        all->self.replica = e != NULL ? all->stats.replica : p->settings.replica;
         ls_text_copy(all->self.site, sizeof(all->self.site), p->settings.site);
     }
     int phase = atomic_load(&p->state.phase);

@@ -264,13 +264,14 @@ static void add_evicted(const struct snapshot *s, struct answer *a)
     add_text(a, "evs_evict_list", "%s", list);
 }
 
-/* Of all members, whether their votes count already or not; none without a primary component. */
+/* Of all members but replicas, whether their votes count already or not; none without a primary
+ * component. */
 static uint32_t cluster_weight(const struct snapshot *s)
 {
     uint32_t sum = 0;
 
     for (uint32_t i = 0; i < s->config.count && s->phase > LS_PHASE_OPEN; i++) {
-        sum += s->config.members[i].weight;
+        sum += s->config.members[i].replica ? 0 : s->config.members[i].weight;
     }
     return sum;
 }

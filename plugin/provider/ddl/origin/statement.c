@@ -20,6 +20,7 @@
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/order/ballot.h"
 
@@ -143,7 +144,8 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
                                   const wsrep_buf_t *event, const wsrep_buf_t *note, bool locked)
 {
     const wsrep_conn_id_t conn = ls_server_connection_id();
-    struct ls_trx *toi = ls_state_accepts_commits(p) ? ls_trx_create(&p->client->tois, conn) : NULL;
+    bool may_write = ls_state_accepts_commits(p) && !ls_replica_is(p);
+    struct ls_trx *toi = may_write ? ls_trx_create(&p->client->tois, conn) : NULL;
     int64_t seqno = LS_SEQNO_UNDEFINED;
 
     if (toi == NULL) {
@@ -346,7 +348,7 @@ static bool await_backup(struct ls_provider *p)
 
 static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
-    if (!await_backup(p)) {
+    if (ls_replica_refuses_write(p) || !await_backup(p)) {
         return WSREP_NOT_ALLOWED;
     }
     if (atomic_load(&p->state.inconsistent)) {

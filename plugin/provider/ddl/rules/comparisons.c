@@ -366,7 +366,7 @@ static bool have_answered(struct ls_comparison *c, const struct ls_compare_now *
     for (uint32_t i = 0; i < now->config->count; i++) {
         const struct ls_member *m = &now->config->members[i];
         const struct ls_node_reading *n = reading_of(c, &m->id);
-        if (takes_part(m)) {
+        if (takes_part(m) && (!m->replica || ls_uuid_equal(&m->id, &now->self))) {
             members++;
             all = all && n != NULL && n->reading.seqno >= c->seqno && n->reading.to >= seqno;
         }
@@ -375,7 +375,7 @@ static bool have_answered(struct ls_comparison *c, const struct ls_compare_now *
     return all || is_alone(now);
 }
 
-/* How many nodes have the digest of n, if n counts; else 0. An older reading counts if a node has
+/* How many voters have the digest of n, if n counts; else 0. An older reading counts if a node has
  * proven the same digest at the common seqno. */
 static size_t group_size(const struct ls_comparison *c, const struct ls_node_reading *n,
                          int64_t common)
@@ -385,7 +385,7 @@ static size_t group_size(const struct ls_comparison *c, const struct ls_node_rea
 
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_reading *r = &c->nodes[i].reading;
-        size += r->digest == n->reading.digest;
+        size += r->digest == n->reading.digest && !c->nodes[i].replica;
         proven = proven || (r->digest == n->reading.digest && r->to >= common);
     }
     return proven ? size : 0;
@@ -396,16 +396,17 @@ static void judge_unequal(const struct trial *t, struct ls_comparison *c, int64_
     size_t largest = 0, in_largest = 0, counted = 0;
 
     for (size_t i = 0; i < c->count; i++) {
-        size_t size = group_size(c, &c->nodes[i], common);
+        size_t size = c->nodes[i].replica ? 0 : group_size(c, &c->nodes[i], common);
         counted += size > 0;
         in_largest = size > largest ? 1 : in_largest + (size == largest);
         largest = size > largest ? size : largest;
     }
-    for (size_t i = 0; i < c->count && counted > 1; i++) {
+    for (size_t i = 0; i < c->count; i++) {
         struct ls_node_reading *n = &c->nodes[i];
         size_t size = group_size(c, n, common);
-        bool differs = size < largest || in_largest > largest;
-        if (size > 0 && (!differs || n->reading.to >= common)) {
+        bool differs = size < largest || (in_largest > largest && !n->replica);
+        bool judged = n->replica ? counted > 0 : counted > 1 && size > 0;
+        if (judged && (!differs || n->reading.to >= common)) {
             set_differs(t, c, n, differs);
         }
     }
@@ -414,6 +415,9 @@ static void judge_unequal(const struct trial *t, struct ls_comparison *c, int64_
 static void judge(const struct trial *t, struct ls_comparison *c)
 {
     drop_predecessors(c, t->now->config);
+    for (size_t i = 0; i < c->count; i++) {
+        c->nodes[i].replica = ls_config_is_replica(t->now->config, &c->nodes[i].id);
+    }
     bool equal = are_all_equal(c);
     int64_t common = common_seqno(c);
 
@@ -493,12 +497,13 @@ bool ls_comparisons_outnumber(const struct ls_comparisons *all, const struct ls_
 {
     for (const struct ls_comparison *c = all->first; c != NULL; c = c->next) {
         const struct ls_node_reading *n = c->seqno > all->dismissed_upto ? reading_of(c, id) : NULL;
-        size_t agree = 0;
+        size_t agree = 0, voters = 0;
 
         for (size_t i = 0; n != NULL && n->differs && i < c->count; i++) {
-            agree += !c->nodes[i].differs;
+            voters += !c->nodes[i].replica;
+            agree += !c->nodes[i].replica && !c->nodes[i].differs;
         }
-        if (2 * agree > c->count) {
+        if (2 * agree > voters) {
             return true;
         }
     }

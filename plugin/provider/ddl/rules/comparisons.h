@@ -7,7 +7,8 @@
  * Unequal digests prove nothing yet: the nodes read at different positions, and a statement can
  * change an object that it does not name. Each node then reads again, until the ranges of seqnos in
  * which they had their digests overlap. A node *differs* if it is then outside the largest group of
- * equal digests. Without one largest group, all do.
+ * equal digests. Without one largest group, all do. A replica is in no group and is not waited
+ * for; it differs unless a largest group has its digest.
  *
  * Each node reads an object that differs again and again, because a repair need not be replicated.
  * The difference ends with equal digests, or is hidden by a dismissal of its seqno. */
@@ -31,6 +32,7 @@ struct ls_node_reading {
     char node[LS_NAME_SIZE];
     struct ls_reading reading;
     bool differs;
+    bool replica; /* as of the last verdict */
 };
 
 struct ls_comparison {

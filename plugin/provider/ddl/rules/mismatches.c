@@ -80,7 +80,8 @@ void ls_mismatches_assess(struct ls_mismatches *all, const struct ls_mismatch *m
     uint32_t failures = 0;
 
     for (size_t i = 0; i < all->count; i++) {
-        failures += all->at[i].seqno == m->seqno;
+        failures +=
+            all->at[i].seqno == m->seqno && !ls_config_names_replica(config, all->at[i].node);
     }
     bool outnumbered = failures > 1 && 2 * failures > ls_config_databases(config) && !acknowledged;
     if ((outnumbered || strcmp(m->node, self) == 0) && m->seqno > all->doubt_upto) {

@@ -132,8 +132,8 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
         note_shared(all, &o);
         o.kind = LS_OUTCOME_MISMATCH;
         const struct ls_mismatch m = mismatch_of(&o);
-        if (o.seqno > all->known_above && ls_outcomes_error(all, o.seqno) == 0 &&
-            !ls_mismatches_is_known(&all->mismatches, &m)) {
+        if (!all->is_replica && o.seqno > all->known_above &&
+            ls_outcomes_error(all, o.seqno) == 0 && !ls_mismatches_is_known(&all->mismatches, &m)) {
             ls_outcomes_say(all, &o);
         }
     }

@@ -45,6 +45,7 @@ struct ls_outcomes {
     uint64_t acknowledged_count;
     struct ls_mismatches mismatches;
     char self[LS_NAME_SIZE]; /* this node's name; set before the first entry is taken */
+    bool is_replica;         /* its success then puts no other node in doubt */
     char donor[LS_NAME_SIZE];
     int64_t copied_upto;  /* the database may have the donor's statements up to here */
     int64_t recovered_at; /* the last seqno before the last RECOVERED that counted; 0: none */

@@ -1,0 +1,18 @@
+/* What differs on a node that is a replica (rule 48). */
+#ifndef LS_PROVIDER_NODE_REPLICA_H
+#define LS_PROVIDER_NODE_REPLICA_H
+
+#include "gcomm/core/config.h"
+
+struct ls_provider;
+
+/* By the last configuration that was delivered with this node in it. Takes no lock. */
+bool ls_replica_is(const struct ls_provider *p);
+/* [D] After p->cluster.config has changed. `lock` is held. */
+void ls_replica_follow(struct ls_provider *p);
+/* Before a client's write is sent. True: it must not be, and the client's error is set. */
+bool ls_replica_refuses_write(const struct ls_provider *p);
+/* Whether no other member of c can have a commit that this node lacks: they are all replicas. */
+bool ls_replica_is_only_voter(const struct ls_config *c, const struct ls_uuid *self);
+
+#endif
