@@ -24,6 +24,7 @@
 #include "plugin/ctl/restart/drain.h"
 #include "plugin/ctl/restart/remove.h"
 #include "plugin/ctl/restart/restart.h"
+#include "plugin/ctl/restart/role.h"
 #include "plugin/ctl/restart/set.h"
 #include "plugin/ctl/restart/switchover.h"
 #include "plugin/ctl/restart/upgrade_format.h"
@@ -53,6 +54,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_undrain_command,
     &ls_ctl_wait_command,
     &ls_ctl_remove_command,
+    &ls_ctl_role_command,
     &ls_ctl_set_command,
     &ls_ctl_upgrade_format_command,
     &ls_ctl_position_command,

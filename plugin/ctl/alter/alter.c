@@ -660,10 +660,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     a->steps = (struct ls_alter_steps){.run = r, .make = make, .ctx = a};
     a->began_us = ls_clock_us();
     if (code == LS_CTL_OK) {
-        ls_ctl_cluster_open(&r->cluster);
+        ls_ctl_cluster_open_voters(&r->cluster);
         r->node = r->cluster.nodes[0];
         if (r->node->mysql == NULL) {
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
+        } else if (ls_ctl_status_is(r->node, "lockstep_role", "replica")) {
+            code = ls_ctl_fail(LS_CTL_REFUSED, "%s is a replica. Run this command on a voter",
+                               r->node->name);
         } else {
             work(a);
             clean_up(a);

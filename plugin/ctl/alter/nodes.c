@@ -16,17 +16,33 @@
     "Use an account that all nodes accept over TCP, and --node if their addresses are not those "  \
     "of wsrep_incoming_addresses"
 
-/* An arbitrator has an empty address. */
+/* The members with data, but for replicas: they only follow the log. */
 static size_t count_data_nodes(const struct ls_ctl_node *n)
 {
-    size_t count = 0;
+    json_t *members = ls_ctl_members(n), *m;
+    size_t i, count = 0;
 
-    for (const char *at = ls_ctl_status(n, "wsrep_incoming_addresses"); *at != '\0';) {
-        size_t size = strcspn(at, ",");
-        count += size > 0;
-        at += size + (at[size] == ',');
+    json_array_foreach(members, i, m)
+    {
+        count += !ls_ctl_member_is_arbitrator(m) && !ls_ctl_member_is_replica(m);
     }
+    json_decref(members);
     return count;
+}
+
+static bool names_replica(const struct ls_ctl_node *n, const char *name)
+{
+    json_t *members = ls_ctl_members(n), *m;
+    bool found = false;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        found =
+            found || (ls_ctl_member_is_replica(m) && strcmp(ls_ctl_json_get(m, "name"), name) == 0);
+    }
+    json_decref(members);
+    return found;
 }
 
 bool ls_alter_nodes_is_member(const struct ls_ctl_cluster *c, size_t index)
@@ -119,7 +135,7 @@ static bool check_differences(struct ls_alter_run *r, enum ls_alter_end end, boo
 
     for (size_t i = 0; ok && i < json_array_size(all); i++) {
         const json_t *d = json_array_get(all, i);
-        ok = !is_ours(r, d, only_triggers) ||
+        ok = !is_ours(r, d, only_triggers) || names_replica(r->node, ls_ctl_json_get(d, "node")) ||
              ls_alter_stop(r, end, "the nodes differ: %s on %s. See that node's error log",
                            ls_ctl_json_get(d, "object"), ls_ctl_json_get(d, "node"));
     }
@@ -186,7 +202,7 @@ static char *find_unseen_replica(const struct ls_alter_run *r)
 
     for (size_t i = 0; name == NULL && i < json_array_size(members); i++) {
         const json_t *m = json_array_get(members, i);
-        if (!ls_ctl_member_is_arbitrator(m) &&
+        if (!ls_ctl_member_is_arbitrator(m) && !ls_ctl_member_is_replica(m) &&
             !is_connected(&r->cluster, ls_ctl_json_get(m, "uuid")) &&
             (!ls_ctl_member_is(m, "no_replica") || ls_ctl_member_is(m, "stale"))) {
             name = ls_ctl_format("%s", ls_ctl_json_get(m, "name"));

@@ -3,8 +3,11 @@
  * A node that takes our connection is asked after every chunk. Of any other, the first node knows
  * what it reports once a second. That is too late to prevent a backlog, so each backlog also
  * lengthens the pause between chunks, and the pause shrinks again while there is none. A donor or a
- * joiner is not waited for: it is out of flow control for as long as its work takes. */
+ * joiner is not waited for: it is out of flow control for as long as its work takes. Nor is a
+ * replica. */
 #include "plugin/ctl/alter/pace.h"
+
+#include "plugin/ctl/frame/members.h"
 
 #include "wsrep/os/clock.h"
 
@@ -72,7 +75,7 @@ static bool reports_backlog(const struct ls_alter_run *r, const struct ls_alter_
     int64_t applied = ls_ctl_json_number(member, "applied", -1);
 
     return applied >= 0 && !json_is_true(json_object_get(member, "stale")) &&
-           !json_is_true(json_object_get(member, "self")) &&
+           !json_is_true(json_object_get(member, "self")) && !ls_ctl_member_is_replica(member) &&
            is_waited_for(ls_ctl_json_get(member, "state")) &&
            !is_asked(r, ls_ctl_json_get(member, "uuid")) &&
            chunks_between(p, applied, applied + ls_ctl_json_number(member, "lag", 0)) >

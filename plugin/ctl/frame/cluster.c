@@ -130,7 +130,8 @@ static void follow_members(struct ls_ctl_cluster *c)
             first->member_index = (int)i;
             continue;
         }
-        if (ls_ctl_member_is_arbitrator(member)) {
+        if (ls_ctl_member_is_arbitrator(member) ||
+            (c->without_replicas && ls_ctl_member_is_replica(member))) {
             continue;
         }
         n = reuse(&old, ls_ctl_json_get(member, "address"));
@@ -225,6 +226,18 @@ static void drop_impostors(struct ls_ctl_cluster *c, bool discovered)
     }
 }
 
+/* For nodes that were named. */
+static void drop_replicas(struct ls_ctl_cluster *c)
+{
+    for (size_t i = c->count; i-- > 1;) {
+        if (c->nodes[i]->mysql != NULL &&
+            ls_ctl_status_is(c->nodes[i], "lockstep_role", "replica")) {
+            ls_ctl_node_free(c->nodes[i]);
+            memmove(&c->nodes[i], &c->nodes[i + 1], (--c->count - i) * sizeof(*c->nodes));
+        }
+    }
+}
+
 static void complete(struct ls_ctl_cluster *c)
 {
     struct ls_ctl_node *first = c->nodes[0];
@@ -245,6 +258,9 @@ static void complete(struct ls_ctl_cluster *c)
         }
     }
     drop_impostors(c, discover);
+    if (c->without_replicas && !discover) {
+        drop_replicas(c);
+    }
 }
 
 struct ls_ctl_node *ls_ctl_first_node(void)
@@ -285,9 +301,9 @@ static size_t count_connected(const struct ls_ctl_cluster *c)
     return count;
 }
 
-static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *listed, bool survey)
+static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *listed)
 {
-    *c = (struct ls_ctl_cluster){.listed = listed->count > 0, .survey = survey};
+    c->listed = listed->count > 0;
     append(c, ls_ctl_node_new(c->listed ? listed->items[0] : NULL));
     for (size_t i = 1; i < listed->count; i++) {
         append(c, ls_ctl_node_new(listed->items[i]));
@@ -302,19 +318,27 @@ static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *liste
 
 bool ls_ctl_cluster_open(struct ls_ctl_cluster *c)
 {
-    return open_nodes(c, &ls_ctl_login.nodes, false);
+    *c = (struct ls_ctl_cluster){0};
+    return open_nodes(c, &ls_ctl_login.nodes);
+}
+
+bool ls_ctl_cluster_open_voters(struct ls_ctl_cluster *c)
+{
+    *c = (struct ls_ctl_cluster){.without_replicas = true};
+    return open_nodes(c, &ls_ctl_login.nodes);
 }
 
 void ls_ctl_cluster_survey(struct ls_ctl_cluster *c)
 {
-    open_nodes(c, &ls_ctl_login.nodes, true);
+    *c = (struct ls_ctl_cluster){.survey = true};
+    open_nodes(c, &ls_ctl_login.nodes);
 }
 
 void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses)
 {
     *c = (struct ls_ctl_cluster){0};
     if (addresses->count > 0) {
-        open_nodes(c, addresses, false);
+        open_nodes(c, addresses);
     }
 }
 

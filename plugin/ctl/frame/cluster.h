@@ -12,6 +12,7 @@ struct ls_ctl_cluster {
     size_t count;
     bool listed; /* the nodes were named, not found */
     bool survey;
+    bool without_replicas; /* but for nodes[0] */
 };
 
 /* Connects to the server that the options name, and to the other members at the addresses in its
@@ -19,8 +20,10 @@ struct ls_ctl_cluster {
  * that fails stays in the list, with mysql NULL and its error. Prints nothing. False: no node is
  * connected. Close the cluster in either case. */
 bool ls_ctl_cluster_open(struct ls_ctl_cluster *c);
-/* The same, but it also finds the other nodes when the local server takes no SQL: by its status
- * socket, or else by wsrep_cluster_address in the option files. */
+/* The same, but it leaves the replicas out, so that none can hold the command up. */
+bool ls_ctl_cluster_open_voters(struct ls_ctl_cluster *c);
+/* As ls_ctl_cluster_open(), but it also finds the other nodes when the local server takes no SQL:
+ * by its status socket, or else by wsrep_cluster_address in the option files. */
 void ls_ctl_cluster_survey(struct ls_ctl_cluster *c);
 /* Connects to exactly these nodes, which may be none. */
 void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses);

@@ -14,6 +14,12 @@ bool ls_ctl_member_is(const json_t *member, const char *flag)
     return json_is_true(json_object_get(member, flag));
 }
 
+bool ls_ctl_member_is_replica(const json_t *member)
+{
+    return strcmp(ls_ctl_json_get(member, "role"), "replica") == 0 ||
+           ls_ctl_member_is(member, "replica");
+}
+
 bool ls_ctl_member_is_arbitrator(const json_t *member)
 {
     return strcmp(ls_ctl_json_get(member, "role"), "arbitrator") == 0;

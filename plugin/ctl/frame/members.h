@@ -11,6 +11,8 @@
 json_t *ls_ctl_members(const struct ls_ctl_node *n);
 
 bool ls_ctl_member_is(const json_t *member, const char *flag);
+/* Also for the row of a missing node. */
+bool ls_ctl_member_is_replica(const json_t *member);
 bool ls_ctl_member_is_arbitrator(const json_t *member);
 /* Whether the node lists itself as a member that does not vote yet. */
 bool ls_ctl_is_learner(const struct ls_ctl_node *n);
