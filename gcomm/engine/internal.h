@@ -232,7 +232,7 @@ struct joining {
     bool settled; /* the identity file names this place as its home */
     bool port_closed;
     int64_t tried_us; /* when every listed address had answered or failed; 0: not yet */
-    int64_t update_us, tell_us;
+    int64_t update_us, tell_us, own_dialled_us;
     int64_t started_us;
 };
 

@@ -16,6 +16,7 @@
 #define FOREIGN_PATIENCE_US 5000000 /* the listed nodes may answer a moment later */
 #define ANNOUNCE_US 500000          /* a peer announces its epoch as soon as it is connected */
 #define LIST_LIMIT_US 10000000      /* a name server may never answer */
+#define OWN_DIAL_US 3000000         /* behind NAT, its own address may lead nowhere */
 #define UPDATE_US 200000
 #define TELL_US 1000000
 #define EXPECTS_VERSION 5 /* the first wire version with LS_SIGNAL_EXPECTS */
@@ -35,30 +36,11 @@ void engine_joining_start(struct ls_engine *e)
                         current_config(e));
 }
 
-/* Another member with this node's address; NULL if there is none. It is usually this node's former
- * self. */
-static const struct ls_member *find_double(const struct ls_engine *e, const struct ls_config *c)
-{
-    const struct ls_member *me = e->welcomed ? ls_config_find(c, &e->identity.id) : NULL;
-
-    for (uint32_t i = 0; me != NULL && me->addr[0] != '\0' && i < c->count; i++) {
-        if (strcmp(c->members[i].addr, me->addr) == 0 &&
-            c->members[i].joined_index < me->joined_index) {
-            return &c->members[i];
-        }
-    }
-    return NULL;
-}
-
 void engine_joining_set_members(struct ls_engine *e, const struct ls_config *config)
 {
-    const struct ls_member *twin = find_double(e, config);
     struct ls_config known = *config;
 
     ls_start_peers_filter(&e->joining.rule, &known);
-    if (twin != NULL) {
-        known.members[twin - config->members] = *twin; /* for check_address() */
-    }
     ls_net_set_members(e->net, &known);
     ls_net_set_missing(e->net, &known);
 }
@@ -191,6 +173,46 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
     return false;
 }
 
+/* Another member with this node's address; NULL if there is none. */
+static const struct ls_member *find_double(const struct ls_engine *e, const struct ls_config *c)
+{
+    const struct ls_member *me = ls_config_find(c, &e->identity.id);
+
+    for (uint32_t i = 0; me != NULL && me->addr[0] != '\0' && i < c->count; i++) {
+        if (&c->members[i] != me && strcmp(c->members[i].addr, me->addr) == 0) {
+            return &c->members[i];
+        }
+    }
+    return NULL;
+}
+
+/* A donor would send this node's SST to that member. But it may be this node's former self, or each
+ * node may have guessed the same local address, so the address is dialled. False: the admission is
+ * ignored, and this node asks again or has left. */
+static bool has_own_address(struct ls_engine *e, const struct ls_config *config)
+{
+    const struct ls_member *m = e->welcomed || e->opt.no_data ? NULL : find_double(e, config);
+    struct joining *j = &e->joining;
+
+    if (m == NULL) {
+        return true;
+    }
+    const struct ls_uuid there = ls_net_find_node(e->net, m->addr);
+    if (ls_uuid_equal(&there, &m->id)) {
+        ls_error_log("Not joining the cluster: this node announces the address %s, where the "
+                     "member %s is running. If this machine is a clone of that one, give it its "
+                     "own wsrep_node_address and wsrep_node_name, and start it again",
+                     m->addr, m->name);
+        engine_finish(e, "another member has this node's address, see above");
+        return false;
+    }
+    if (ls_uuid_is_zero(&there) && j->own_dialled_us == 0) {
+        j->own_dialled_us = e->now_us;
+        ls_net_know(e->net, m->addr);
+    }
+    return !ls_uuid_is_zero(&there) || e->now_us - j->own_dialled_us >= OWN_DIAL_US;
+}
+
 bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
                                 const struct ls_msg *msg)
 {
@@ -211,7 +233,8 @@ bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
         p->primary = msg->u.epoch.primary != 0;
         return true;
     }
-    return !engine_joining_ignores(e, from) && may_be_replaced(e, msg);
+    return !engine_joining_ignores(e, from) && has_own_address(e, msg->u.welcome.config) &&
+           may_be_replaced(e, msg);
 }
 
 /* ---- settling ---- */
@@ -262,25 +285,6 @@ static void settle(struct ls_engine *e)
     ls_mutex_unlock(&e->identity_mutex);
     j->settled = true;
     (void)engine_recovery_write_identity(e);
-}
-
-/* A donor would send this node's SST to that member. Equal texts alone do no harm: each node may
- * have guessed the same local address. */
-static void check_address(struct ls_engine *e)
-{
-    const struct ls_member *m = find_double(e, current_config(e));
-
-    if (m == NULL || e->opt.no_data) {
-        return;
-    }
-    const struct ls_uuid there = ls_net_find_node(e->net, m->addr);
-    if (ls_uuid_equal(&there, &m->id) && ls_core_sees(e->core, &m->id)) {
-        ls_error_log("Not joining the cluster: this node announces the address %s, where the "
-                     "member %s is running. If this machine is a clone of that one, give it its "
-                     "own wsrep_node_address and wsrep_node_name, and start it again",
-                     m->addr, m->name);
-        engine_finish(e, "another member has this node's address, see above");
-    }
 }
 
 /* ---- rule 53 ---- */
@@ -357,7 +361,6 @@ void engine_joining_tick(struct ls_engine *e)
     if (!e->left && (!j->settled || e->now_us >= j->update_us)) {
         j->update_us = e->now_us + UPDATE_US;
         settle(e);
-        check_address(e);
     }
     if (!e->left && e->now_us >= j->tell_us) {
         j->tell_us = e->now_us + TELL_US;
