@@ -193,7 +193,9 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
 
         rc = rc != LS_OK ? rc : ls_setup_server_configure(ca, &m, settings, forget_position, &err);
-        code = rc != LS_OK ? ls_setup_failed(&err) : finish(n, &m);
+        code = rc == LS_OK                     ? finish(n, &m)
+               : answer->result != LS_ENROL_OK ? ls_ctl_fail(LS_CTL_REFUSED, "%s", err.text)
+                                               : ls_setup_failed(&err);
     } else if (code == LS_CTL_OK) {
         ls_setup_print_result(&m, ls_setup_settings_path(), true);
     }

@@ -8,6 +8,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/ledger.h"
 #include "plugin/ctl/setup/needs.h"
+#include "plugin/ctl/setup/reserve.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/settings.h"
 #include "wsrep/base/logger.h"
@@ -106,10 +107,12 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
 static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledger_entry *e,
                          struct ls_enrol_answer *a, struct ls_error *err)
 {
-    char *chain;
+    char *chain = NULL;
     bool changed;
-    enum ls_rc rc = ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
+    enum ls_rc rc = ls_setup_reserve_name(r, err);
 
+    rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
+    rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
     if (rc == LS_OK && !e->used &&
         (rc = ls_ledger_use(own.ca.fingerprint, r, err)) == LS_E_EXISTS) {
         ls_error_set(err, rc, "another node has just used it");
@@ -240,6 +243,9 @@ enum ls_ctl_exit ls_setup_listen(uint16_t port)
             if (ca_is_replaced() || close_if_idle(listener)) {
                 break;
             }
+            ls_mutex_lock(&one_at_a_time);
+            ls_setup_reserve_sweep();
+            ls_mutex_unlock(&one_at_a_time);
             sweep_us = ls_clock_us() + SWEEP_MS * 1000LL;
         }
     }
