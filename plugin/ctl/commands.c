@@ -33,6 +33,7 @@
 #include "plugin/ctl/setup/init.h"
 #include "plugin/ctl/setup/invite.h"
 #include "plugin/ctl/setup/join.h"
+#include "plugin/ctl/setup/move.h"
 #include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/status/conflicts.h"
 #include "plugin/ctl/status/status.h"
@@ -46,6 +47,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_init_command,
     &ls_ctl_invite_command,
     &ls_ctl_join_command,
+    &ls_ctl_move_command,
     &ls_ctl_status_command,
     &ls_ctl_conflicts_command,
     &ls_ctl_switchover_command,

@@ -5,6 +5,7 @@
 #include "plugin/ctl/recover/files.h"
 
 #include "gcomm/core/core.h"
+#include "gcomm/core/start_peers.h"
 #include "gcomm/log/aside.h"
 #include "gcomm/log/evidence.h"
 #include "gcomm/log/identity.h"
@@ -336,6 +337,30 @@ static json_t *members_json(const struct ls_config *config)
     return members;
 }
 
+/* Those that this node would dial if it were at home. */
+static json_t *peer_addresses_json(const struct files *f)
+{
+    const struct ls_start_peers at_home = {.met = f->identity.met};
+    struct ls_config *known = ls_ctl_alloc(sizeof(*known));
+    json_t *addresses = json_array();
+
+    *known = f->config;
+    ls_config_remove(known, &f->identity.id);
+    ls_start_peers_filter(&at_home, known);
+    for (uint32_t i = 0; i < known->count + known->missing_count; i++) {
+        const char *address =
+            i < known->count ? known->members[i].addr : known->missing[i - known->count].addr;
+        bool arbitrates =
+            i < known->count ? known->members[i].no_data : known->missing[i - known->count].no_data;
+
+        if (address[0] != '\0' && !arbitrates) {
+            json_array_append_new(addresses, ls_ctl_json_text(address));
+        }
+    }
+    free(known);
+    return addresses;
+}
+
 /* A bootstrap applies the log, so the log's end counts unless the database is known to be past it.
  */
 static json_t *position_json(const struct files *f, const char *datadir)
@@ -358,6 +383,7 @@ static json_t *position_json(const struct files *f, const char *datadir)
         "former_data_kept", f->kept, "grastate", grastate_json(&f->saved), "log", log_json(f),
         "members", members_json(&f->config));
 
+    json_object_set_new(o, "peer_addresses", peer_addresses_json(f));
     json_object_set_new(o, "may_differ", json_boolean(f->may_differ));
     free(configured);
     return o;

@@ -170,7 +170,7 @@ enum ls_ctl_exit ls_setup_check_same(const struct ls_setup_member *m, const char
           strcmp(given.host, m->address.host) != 0 || given.port != m->address.port))) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "This machine is set up as %s at %s, and nothing was changed. For "
-                           "another name or address, edit %s",
+                           "another name, edit %s; for another address, run 'lockstepctl move'",
                            m->name, ls_setup_address(&m->address).text, path);
     }
     return LS_CTL_OK;

@@ -23,7 +23,7 @@
 struct found {
     struct ls_setup_settings settings;
     char *cluster_address;
-    int address_line, bootstrap_line;
+    int address_line, node_address_line, bootstrap_line;
 };
 
 static void note(const struct ls_ctl_setting *s, void *ctx)
@@ -41,6 +41,7 @@ static void note(const struct ls_ctl_setting *s, void *ctx)
         ls_text_copy(m->name, sizeof(m->name), value);
     } else if (strcmp(s->name, "wsrep-node-address") == 0) {
         (void)ls_address_parse_setting(value, LS_SETUP_PORT, &m->address, NULL);
+        f->node_address_line = s->line;
     } else if (strcmp(s->name, "wsrep-cluster-address") == 0) {
         free(f->cluster_address);
         f->cluster_address = ls_ctl_format("%s", value);
@@ -298,5 +299,30 @@ enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct 
     ls_ctl_buf_free(&all);
     free(f.cluster_address);
     free(more);
+    return rc;
+}
+
+/* The list comes first: with only the new address, a start would find no cluster. */
+enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
+                                  struct ls_error *err)
+{
+    struct ls_setup_address_text own = ls_setup_address(to);
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    if (to->port == LS_SETUP_PORT) {
+        *strrchr(own.text, ':') = '\0';
+    }
+    if (rc == LS_OK) {
+        char *list = ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", peers,
+                                   f.cluster_address + strcspn(f.cluster_address, "?"));
+        char *address = ls_ctl_format(LINE, "wsrep_node_address", own.text);
+
+        rc = replace_line(f.address_line, list, err);
+        rc = rc != LS_OK ? rc : replace_line(f.node_address_line, address, err);
+        free(list);
+        free(address);
+    }
+    free(f.cluster_address);
     return rc;
 }
