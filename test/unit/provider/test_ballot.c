@@ -134,6 +134,16 @@ static void test_only_complete_data_members_count(void **state)
     assert_int_equal(RESULT(&c, 0, !LATE, OK, OK, 7, 7), 7);
 }
 
+static void test_replicas_are_neither_asked_nor_counted(void **state)
+{
+    struct ls_config c = members(3);
+
+    c.members[1].replica = c.members[2].replica = 1;
+    assert_int_equal(RESULT(&c, 0, !LATE, OK, 7, 7), OK);
+    assert_int_equal(RESULT(&c, 0, !LATE, 7, -1, -1), 7);
+    assert_int_equal(RESULT(&c, 0, LATE, -1, 7, 7), -1);
+}
+
 /* The writer has the rows, also when it has died since: a lone survivor decides nothing. */
 static void test_who_has_left_counts(void **state)
 {
@@ -200,6 +210,7 @@ int main(void)
         cmocka_unit_test(test_late_beside_a_donor_a_majority_is_needed),
         cmocka_unit_test(test_vote_policy),
         cmocka_unit_test(test_only_complete_data_members_count),
+        cmocka_unit_test(test_replicas_are_neither_asked_nor_counted),
         cmocka_unit_test(test_who_has_left_counts),
         cmocka_unit_test(test_after_an_outage_voters_are_asked),
         cmocka_unit_test(test_first_vote_counts),

@@ -203,6 +203,23 @@ static void test_a_difference_lasts_until_its_repair(void **state)
     }
 }
 
+static void test_replicas_outnumber_no_voter(void **state)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        begin(seed);
+        w.config.members[1].replica = w.config.members[2].replica = 1;
+        w.nodes[0].stray = 5000;
+        order(true, true);
+        run(30, true);
+        run(120, false);
+        assert_all_name(6);
+        w.nodes[0].stray = 0;
+        run(20, false);
+        assert_all_name(0);
+        assert_all_forgotten();
+    }
+}
+
 static void test_a_dismissal_spreads_and_covers_only_its_seqno(void **state)
 {
     begin(1);
@@ -258,6 +275,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_equal_nodes_raise_no_alarm),
         cmocka_unit_test(test_a_difference_lasts_until_its_repair),
+        cmocka_unit_test(test_replicas_outnumber_no_voter),
         cmocka_unit_test(test_a_dismissal_spreads_and_covers_only_its_seqno),
         cmocka_unit_test(test_nothing_counts_as_compared_before_each_member_has_read),
         cmocka_unit_test(test_a_damaged_report_is_refused),
