@@ -37,7 +37,7 @@ mount -t overlay etc -o "lowerdir=$files/etc:$base/etc,upperdir=$dir/etc,workdir
 for folder in usr/bin usr/lib; do mount -t overlay usr -o "lowerdir=$files/$folder:$base/$folder" "$root/$folder"; done
 for folder in var/lib var/log; do mount --bind "$dir/$folder" "$root/$folder"; done
 mount --bind "$dir/home" "$root/root"
-for folder in run tmp; do mount -t tmpfs tmpfs "$root/$folder"; done
+for folder in run tmp var/tmp; do mount -t tmpfs tmpfs "$root/$folder"; done
 hostname "${dir##*/}"
 mount -t proc proc "$root/proc"
 exec chroot "$root" bash -c 'install -d -o mysql /run/mysqld; touch /run/up; while sleep 1000; do :; done'
