@@ -61,7 +61,7 @@ find %{buildroot} \( ! -type d -printf '/%%P\n' \) -o \( -path '%{buildroot}*/lo
 grep -E '/garb[^/]*$' all.files >garb.files
 grep -vE '/garb[^/]*$' all.files >main.files
 
-# Nothing is enabled, started or restarted: the operator restarts one node at a time. Port 9201 has no type of its own.
+# Only the timer that renews certificates is started: the operator restarts one node at a time. Port 9201 has no type of its own.
 %post
 if command -v semodule >/dev/null && [ -d /etc/selinux/targeted ]; then
     semodule -X 200 -i %{policy} || echo "lockstep: cannot install the SELinux module %{policy}" >&2
@@ -69,6 +69,7 @@ if command -v semodule >/dev/null && [ -d /etc/selinux/targeted ]; then
     restorecon -R /usr/lib/lockstep || :
 fi
 %{reload}
+[ ! -d /run/systemd/system ] || systemctl start --no-block lockstep-renew.timer >/dev/null 2>&1 || :
 
 %preun
 if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then

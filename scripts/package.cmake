@@ -22,7 +22,12 @@ endif()
 install(FILES scripts/service/apparmor-mariadbd DESTINATION share/lockstep)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
               scripts/service/lockstep-backup.service scripts/service/lockstep-backup.timer scripts/service/lockstep-scrub.service
+              scripts/service/lockstep-renew.service scripts/service/lockstep-renew.timer
         DESTINATION lib/systemd/system)
+# Enabled by the package, so that an upgrade gains it. It does nothing on a machine without /etc/lockstep/ca.
+install(CODE "set(wants \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/systemd/system/timers.target.wants)
+              file(MAKE_DIRECTORY \${wants})
+              file(CREATE_LINK ../lockstep-renew.timer \${wants}/lockstep-renew.timer SYMBOLIC)")
 # Settings are whose machine it is: another installation over the first leaves them as they are.
 foreach(settings garb.default=${LS_DEFAULTS_DIR}/garb health.conf=/etc/lockstep/health.conf
                  61-lockstep.cnf=${LS_OPTION_DIR}/61-lockstep.cnf)

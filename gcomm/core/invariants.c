@@ -3,8 +3,10 @@
  * peer can break some of it, and bytes from a peer never meet an assertion. */
 #include "gcomm/core/core.h"
 
+#include "gcomm/core/expected.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/trust.h"
 
 #define REQUIRE(condition)                                                                         \
     do {                                                                                           \
@@ -24,6 +26,19 @@ static const char *check_log(const struct ls_core *c)
     REQUIRE(c->term_first == 0 || c->last.term == c->term);
     REQUIRE(c->cut_committed <= c->cut);
     REQUIRE(c->follower.matched.index <= c->last.index);
+    return NULL;
+}
+
+/* Rule 52. */
+static const char *check_trust(const struct ls_core *c)
+{
+    const struct ls_trust *t = &c->latest.trust;
+
+    for (uint32_t i = 0; i < t->count; i++) {
+        REQUIRE(ls_config_find(&c->latest, &t->nodes[i].id) != NULL ||
+                ls_expected_find(&c->latest, &t->nodes[i].id) != NULL);
+        REQUIRE(!ls_trust_is_revoked(t, &t->nodes[i].key));
+    }
     return NULL;
 }
 
@@ -114,7 +129,8 @@ static const char *check_peers(const struct ls_core *c)
 const char *ls_core_check_invariants(const struct ls_core *core)
 {
     static const char *(*const checks[])(const struct ls_core *) = {
-        check_log, check_configs, check_role, check_states, check_requests, check_peers};
+        check_log,    check_configs,  check_trust, check_role,
+        check_states, check_requests, check_peers};
     const char *broken = NULL;
 
     REQUIRE(!core->states.unexpected_event);

@@ -8,8 +8,11 @@
 #include "gcomm/options/engine_options.h"
 #include "plugin/arbitrator/command.h"
 #include "plugin/arbitrator/member.h"
+#include "plugin/records/arbitrator_keys.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/process.h"
 #include "wsrep/service/service.h"
 
 #include <stdatomic.h>
@@ -30,11 +33,13 @@ struct arbitrator {
     bool dir_is_temporary;
     struct ls_engine *engine;
     struct ls_arbitrator_member member;
+    char keys[LS_ARBITRATOR_KEYS_SIZE]; /* as last written */
 };
 
 /* Read by the signal thread; one arbitrator a process. */
 static _Atomic(struct ls_engine *) running;
 static atomic_bool stopping;
+static atomic_uint reloads;
 
 static void on_signal(void *ctx, enum ls_service_signal signal)
 {
@@ -59,6 +64,7 @@ static void on_signal(void *ctx, enum ls_service_signal signal)
     if (e != NULL && a->settings.tls && ls_engine_reload_tls(e, &err) != LS_OK) {
         ls_warn("Cannot reload the TLS certificates, the previous ones stay in use: %s", err.text);
     } else {
+        atomic_fetch_add(&reloads, e != NULL);
         ls_info("Reopened the log file%s",
                 a->settings.tls ? " and reloaded the TLS certificates" : "");
     }
@@ -222,6 +228,24 @@ static void notify_status(const struct arbitrator *a, char last[sizeof(a->member
     }
 }
 
+/* After a failure it is tried again within a second. */
+static void write_keys(struct arbitrator *a)
+{
+    char text[LS_ARBITRATOR_KEYS_SIZE], *path = NULL;
+
+    if (!a->settings.tls || a->command.sst != NULL) {
+        return;
+    }
+    ls_arbitrator_keys_format((uint32_t)ls_process_id(), atomic_load(&reloads),
+                              a->member.in_view ? &a->member.config : NULL, text);
+    if (strcmp(text, a->keys) != 0 && asprintf(&path, "%s/" LS_ARBITRATOR_KEYS_FILE, a->dir) >= 0) {
+        if (ls_file_replace(path, text, strlen(text), NULL) == LS_OK) {
+            memcpy(a->keys, text, sizeof(text));
+        }
+        free(path);
+    }
+}
+
 /* Follows the stream until it ends, and returns the exit status. */
 static int serve(struct arbitrator *a)
 {
@@ -231,6 +255,8 @@ static int serve(struct arbitrator *a)
 
     while (more) {
         enum ls_rc rc = ls_engine_next(a->engine, &ev);
+        bool news = rc != LS_OK || ev.type != LS_STREAM_ENTRY || ev.entry.type == LS_ENTRY_CONFIG;
+
         if (rc == LS_OK) {
             more = ls_arbitrator_member_take(&a->member, &ev);
         } else if (rc != LS_E_INTERRUPTED) {
@@ -242,6 +268,9 @@ static int serve(struct arbitrator *a)
             ls_engine_leave(a->engine);
         }
         notify_status(a, last);
+        if (news) {
+            write_keys(a);
+        }
     }
     if (a->command.sst == NULL) {
         return atomic_load(&stopping) ? 0 : 1;
@@ -269,6 +298,7 @@ static int run(struct arbitrator *a, struct ls_error *err)
     if (a->command.daemon && a->command.log == NULL) {
         ls_service_log_syslog("garbd");
     }
+    write_keys(a);
     ls_service_background_ready();
     ls_service_notify("READY=1\nSTATUS=looking for the cluster");
     if (a->command.sst != NULL) { /* a backup job must fail rather than wait for ever */

@@ -35,6 +35,7 @@
 #include "plugin/ctl/setup/join.h"
 #include "plugin/ctl/setup/move.h"
 #include "plugin/ctl/setup/renew.h"
+#include "plugin/ctl/setup/replace_ca.h"
 #include "plugin/ctl/status/conflicts.h"
 #include "plugin/ctl/status/status.h"
 #include "plugin/ctl/tls/issue.h"
@@ -71,6 +72,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_tls_init_command,
     &ls_ctl_tls_issue_command,
     &ls_ctl_tls_renew_command,
+    &ls_ctl_tls_replace_ca_command,
     &ls_ctl_tls_status_command,
     &ls_ctl_alter_command,
     &ls_ctl_log_command,

@@ -53,7 +53,7 @@ home_file 2
 # from_page PAGE NAME: runs the page's statements for this account.
 from_page() { grep -E "^ *(CREATE USER|GRANT) .*$2@" "$LS_ROOT/docs/operating/$1" | sed "s/10\.0\.0/$LS_NET/g" | client 1; }
 must from_page verify.md verify
-must from_page security.md admin
+must from_page ../reference/security.md admin
 must sql 2 "SET SESSION wsrep_sync_wait = 15; SELECT 1 FROM t.a LIMIT 0"
 must sql 3 "SET SESSION wsrep_sync_wait = 15; SELECT 1 FROM t.a LIMIT 0"
 expect "the account of verify.md works" root_exits 0 2 verify --user=verify --password=secret

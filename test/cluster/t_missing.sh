@@ -82,5 +82,6 @@ expect "and takes writes" sql "$other" "INSERT INTO t.k VALUES ('after')"
 expect "one of two is removed" ctl_exits 0 "$other" remove --yes "node$((other % 3 + 1))"
 expect "the last one is not" eval "ctl_exits 4 $other remove --yes node$other && ctl_said 'no other data node'"
 expect "and takes writes" wait_until 30 sql "$other" "INSERT INTO t.k VALUES ('alone')"
+must rm "$(node_dir 4)/data/grastate.dat"
 must node_start 4
-expect "a removed node may join again" eventually misses 4 ""
+expect "a removed node joins again as a new one" eventually misses 4 ""

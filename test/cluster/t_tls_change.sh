@@ -1,5 +1,5 @@
 # A cluster that works goes from plain connections to encrypted ones, server by server, and then from one
-# authority to another without a restart: docs/operating/security.md, step by step.
+# authority to another without a restart: docs/reference/security.md, step by step.
 . "$(dirname "$0")/lib.sh"
 test_begin
 . ./certs.sh

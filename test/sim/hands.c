@@ -80,6 +80,22 @@ void ls_hands_lose_database(struct ls_world *w)
     n->start_at = w->now + ls_world_between(w, 50000, 4000000);
 }
 
+/* The node takes a new key, and asks to revoke one that the other may use, or have just
+ * announced. */
+static void change_keys(struct ls_world *w, struct ls_node *n, const struct ls_node *other)
+{
+    struct ls_event own = {.type = LS_EV_KEY}, revoke = {.type = LS_EV_REMOVE};
+
+    own.u.node.key.b[0] = (uint8_t)(n->slot + 1);
+    own.u.node.key.b[1] = (uint8_t)(w->now / 10000000);
+    revoke.u.node.key = own.u.node.key;
+    revoke.u.node.key.b[0] = (uint8_t)(other->slot + 1);
+    ls_host_step(n, &own);
+    if (n->running) {
+        ls_host_step(n, &revoke);
+    }
+}
+
 /* evs.evict: a member that runs or does not is kept out, and later let in again. */
 void ls_hands_evict(struct ls_world *w)
 {
@@ -91,6 +107,9 @@ void ls_hands_evict(struct ls_world *w)
         ls_world_trace(w, n, "--- shuts node %d out", out->slot);
         ls_host_step(n, &ev);
         ls_fault_undo_at(w, LS_UNDO_EVICTION, n->slot, 0, ls_world_between(w, 100000, 15000000));
+        if (n->running) {
+            change_keys(w, n, out);
+        }
     }
 }
 

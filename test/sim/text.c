@@ -213,7 +213,8 @@ static const char *event_name(uint8_t type)
         "SUBMIT",  "GIVE_UP",  "PAYLOAD_HELD", "LOG_HELD", "DELIVERED",
         "APPLIED", "READ",     "PARAMS",       "REFORM",   "WEIGHT",
         "EVICT",   "FLUSH",    "RAISE_FORMAT", "REACH",    "LOG_WRITTEN",
-        "FORGET",  "LOG_READ", "KEY",          "REMOVE",   "PLAN"};
+        "FORGET",  "LOG_READ", "KEY",          "REMOVE",   "ROLE",
+        "PLAN"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

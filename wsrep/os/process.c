@@ -44,6 +44,11 @@ void ls_process_exit(int status)
     _exit(status);
 }
 
+int ls_process_id(void)
+{
+    return getpid();
+}
+
 bool ls_process_term_pending(void)
 {
     sigset_t set;

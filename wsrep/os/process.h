@@ -12,6 +12,8 @@ _Noreturn void ls_process_abort(void);
 /* Exits at once, without the handlers of atexit(). */
 _Noreturn void ls_process_exit(int status);
 
+int ls_process_id(void);
+
 /* Whether a SIGTERM is pending. The server handles it only after its start is complete, so a long
  * wait during the start must check for it. */
 bool ls_process_term_pending(void);

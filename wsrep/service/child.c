@@ -101,6 +101,11 @@ void ls_child_terminate(int pid)
     kill(pid, SIGTERM);
 }
 
+void ls_child_hang_up(int pid)
+{
+    kill(pid, SIGHUP);
+}
+
 void ls_child_kill(int pid)
 {
     kill(pid, SIGKILL);

@@ -26,6 +26,8 @@ enum ls_rc ls_child_read(int pipe_fd, void *out, size_t size, int timeout_ms, si
 bool ls_child_has_ended(int pid, bool *succeeded);
 /* Asks it to end. */
 void ls_child_terminate(int pid);
+/* Sends SIGHUP. */
+void ls_child_hang_up(int pid);
 /* Kills it, and waits. */
 void ls_child_kill(int pid);
 

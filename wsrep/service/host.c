@@ -223,6 +223,14 @@ static bool is_named(const char *pid, const char *name)
     return at != NULL && at[strlen(wanted)] != 'Z';
 }
 
+bool ls_host_is_process(int pid, const char *name)
+{
+    char number[16];
+
+    snprintf(number, sizeof(number), "%d", pid);
+    return pid > 0 && is_named(number, name);
+}
+
 int ls_host_find_process(const char *name, const char *dir)
 {
     DIR *proc = opendir("/proc");

@@ -36,6 +36,7 @@ enum ls_rc ls_host_launch(const char *const argv[], const char *dir, const char 
                           struct ls_error *err);
 /* A process of this name; if dir is given, one that works in that directory. 0: there is none. */
 int ls_host_find_process(const char *name, const char *dir);
+bool ls_host_is_process(int pid, const char *name);
 /* The process that holds a record lock on the file. 0: none; -1: one that we cannot see. */
 int ls_host_lock_holder(const char *path);
 

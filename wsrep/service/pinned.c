@@ -127,21 +127,27 @@ static enum ls_rc shake_hands(int fd, SSL_CTX *ctx, int (*step)(SSL *), int64_t 
 }
 
 /* The handshake has proved that the peer holds the key of its first certificate. Of the rest, only
- * the one with the fingerprint is trusted. */
+ * the one with the fingerprint is trusted. A CA that is named by its key must have signed the first
+ * itself, because one below it may be a removed node's. */
 static enum ls_rc verify(SSL *ssl, const uint8_t fingerprint[LS_X509_DIGEST_SIZE],
                          struct ls_error *err)
 {
     STACK_OF(X509) *chain = SSL_get_peer_cert_chain(ssl), *trusted = sk_X509_new_null();
     X509_STORE_CTX *ctx = X509_STORE_CTX_new();
     enum ls_rc rc = LS_OK;
+    bool by_key = false;
 
     for (int i = 0; i < sk_X509_num(chain); i++) {
+        X509 *cert = sk_X509_value(chain, i);
         uint8_t digest[LS_X509_DIGEST_SIZE];
+        bool has_key = X509_pubkey_digest(cert, EVP_sha256(), digest, NULL) == 1 &&
+                       memcmp(digest, fingerprint, sizeof(digest)) == 0;
 
-        if (X509_digest(sk_X509_value(chain, i), EVP_sha256(), digest, NULL) == 1 &&
-            memcmp(digest, fingerprint, sizeof(digest)) == 0) {
-            sk_X509_push(trusted, sk_X509_value(chain, i));
+        if (has_key || (X509_digest(cert, EVP_sha256(), digest, NULL) == 1 &&
+                        memcmp(digest, fingerprint, sizeof(digest)) == 0)) {
+            sk_X509_push(trusted, cert);
         }
+        by_key = by_key || has_key;
     }
     if (sk_X509_num(trusted) <= 0) {
         rc = ls_error_set(err, LS_E_NOTFOUND, "it has another CA");
@@ -154,6 +160,8 @@ static enum ls_rc verify(SSL *ssl, const uint8_t fingerprint[LS_X509_DIGEST_SIZE
         if (X509_verify_cert(ctx) != 1) {
             rc = ls_error_set(err, LS_E_INVAL, "%s",
                               X509_verify_cert_error_string(X509_STORE_CTX_get_error(ctx)));
+        } else if (by_key && sk_X509_num(X509_STORE_CTX_get0_chain(ctx)) != 2) {
+            rc = ls_error_set(err, LS_E_NOTFOUND, "it has another CA");
         }
     }
     ERR_clear_error();

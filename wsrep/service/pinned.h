@@ -10,7 +10,8 @@
 
 struct ls_pinned;
 
-/* Returns once the peer has proved a certificate below the CA with this fingerprint; until then
+/* Returns once the peer has proved a certificate below the CA with this fingerprint, or
+ * directly below the CA whose key has it; until then
  * only the TLS handshake is sent. LS_E_NOTFOUND: the peer has another CA. LS_E_INVAL: its
  * certificate is invalid. LS_E_PROTO: it does not speak TLS. Otherwise it cannot be reached. */
 enum ls_rc ls_pinned_dial(const struct ls_address *to,

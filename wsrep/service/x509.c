@@ -3,6 +3,7 @@
 
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
+#include "wsrep/os/tls_keys.h"
 
 #include <arpa/inet.h>
 #include <openssl/err.h>
@@ -367,6 +368,28 @@ static enum ls_rc check_purposes(X509 *cert, bool is_ca, struct ls_error *err)
                         is_ca ? "CA" : "certificate", as_server ? "client" : "server");
 }
 
+/* The level that OpenSSL's configuration gives to a node's connections. */
+static int security_level(void)
+{
+    SSL_CTX *ctx = SSL_CTX_new(TLS_method());
+    int level = ctx != NULL ? SSL_CTX_get_security_level(ctx) : 2;
+
+    SSL_CTX_free(ctx);
+    return level;
+}
+
+static enum ls_rc explain_chain(int error, struct ls_error *err)
+{
+    bool weak = error == X509_V_ERR_EE_KEY_TOO_SMALL || error == X509_V_ERR_CA_KEY_TOO_SMALL ||
+                error == X509_V_ERR_CA_MD_TOO_WEAK;
+
+    return ls_error_set(err, LS_E_INVAL,
+                        weak ? "OpenSSL refuses it (%s). Use SHA-256, and keys of P-256 or of RSA "
+                               "with 2048 bits or more"
+                             : "the CA has not signed the certificate (%s)",
+                        X509_verify_cert_error_string(error));
+}
+
 static enum ls_rc check_chain(const char *cert, const char *ca, bool of_node, int64_t *not_after_s,
                               struct ls_error *err)
 {
@@ -382,9 +405,11 @@ static enum ls_rc check_chain(const char *cert, const char *ca, bool of_node, in
     } else {
         X509_STORE_CTX_set0_trusted_stack(ctx, trusted);
         X509_STORE_CTX_set_flags(ctx, X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_NO_CHECK_TIME);
+        if (of_node) {
+            X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(ctx), security_level());
+        }
         if (X509_verify_cert(ctx) != 1) {
-            rc = ls_error_set(err, LS_E_INVAL, "the CA has not signed the certificate (%s)",
-                              X509_verify_cert_error_string(X509_STORE_CTX_get_error(ctx)));
+            rc = explain_chain(X509_STORE_CTX_get_error(ctx), err);
         }
     }
     STACK_OF(X509) *chain = rc == LS_OK ? X509_STORE_CTX_get0_chain(ctx) : NULL;
@@ -432,6 +457,39 @@ enum ls_rc ls_x509_root(const char *chain, char **root, uint8_t fingerprint[LS_X
     }
     sk_X509_pop_free(certs, X509_free);
     return rc;
+}
+
+struct ls_x509_list ls_x509_split(const char *pem)
+{
+    STACK_OF(X509) *certs = read_certs(pem);
+    struct ls_x509_list list = {.count = certs != NULL ? (size_t)sk_X509_num(certs) : 0};
+
+    list.items = calloc(list.count + 1, sizeof(*list.items));
+    for (size_t i = 0; i < list.count; i++) {
+        X509 *cert = sk_X509_value(certs, (int)i);
+        BIO *bio = BIO_new(BIO_s_mem());
+
+        if (list.items == NULL ||
+            take_text(bio, bio != NULL && PEM_write_bio_X509(bio, cert) == 1, &list.items[i].pem,
+                      NULL) != LS_OK ||
+            X509_pubkey_digest(cert, EVP_sha256(), list.items[i].key_digest, NULL) != 1) {
+            abort();
+        }
+        list.items[i].key = ls_tls_key_id(cert, true);
+        list.items[i].not_after_s = seconds_of(X509_get0_notAfter(cert));
+        list.items[i].self_signed = X509_self_signed(cert, 0) == 1;
+    }
+    sk_X509_pop_free(certs, X509_free);
+    return list;
+}
+
+void ls_x509_list_free(struct ls_x509_list *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        free(list->items[i].pem);
+    }
+    free(list->items);
+    *list = (struct ls_x509_list){0};
 }
 
 /* It fails only without memory, and no digest may then stand in for the right one. */

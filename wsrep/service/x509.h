@@ -4,6 +4,7 @@
 #define LS_SERVICE_X509_H
 
 #include "wsrep/base/error.h"
+#include "wsrep/base/key_id.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -45,7 +46,8 @@ enum ls_rc ls_x509_check_key(const char *cert, const char *key, struct ls_error 
  * of the issuer that expires first. */
 enum ls_rc ls_x509_check_issuer(const char *cert, const char *ca, int64_t *not_after_s,
                                 struct ls_error *err);
-/* The same, and the chain is valid for both ends of a connection, as a node's must be. */
+/* The same, and the chain is valid for both ends of a connection, as a node's must be. Its keys
+ * are long enough for this machine's OpenSSL. */
 enum ls_rc ls_x509_check_node(const char *cert, const char *ca, int64_t *not_after_s,
                               struct ls_error *err);
 
@@ -56,6 +58,22 @@ enum ls_rc ls_x509_check_node(const char *cert, const char *ca, int64_t *not_aft
 /* The last certificate of a chain, and the SHA-256 of its DER encoding. root may be NULL. */
 enum ls_rc ls_x509_root(const char *chain, char **root, uint8_t fingerprint[LS_X509_DIGEST_SIZE],
                         struct ls_error *err);
+
+struct ls_x509_item {
+    char *pem;
+    struct ls_key_id key;                    /* as a CA's */
+    uint8_t key_digest[LS_X509_DIGEST_SIZE]; /* SHA-256 of the public key */
+    int64_t not_after_s;
+    bool self_signed;
+};
+struct ls_x509_list {
+    struct ls_x509_item *items;
+    size_t count;
+};
+/* The certificates of a text, in order. Aborts without memory. */
+struct ls_x509_list ls_x509_split(const char *pem);
+void ls_x509_list_free(struct ls_x509_list *list);
+
 /* SHA-256. */
 void ls_x509_digest(const void *data, size_t size, uint8_t out[LS_X509_DIGEST_SIZE]);
 /* Bytes that are fit for a secret. */

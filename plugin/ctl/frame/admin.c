@@ -73,33 +73,38 @@ static bool proves_certificate(const struct ls_ctl_node *n)
            ls_ctl_variable(n, "ssl_cert")[0] == '\0';
 }
 
+static bool write_view(struct ls_ctl_node *n, bool replace, const struct ls_ctl_admin *admin)
+{
+    return ls_ctl_exec(n,
+                       "CREATE %s SQL SECURITY INVOKER VIEW %s mysql." VIEW " AS SELECT " MARK
+                       "%s%s*/ '" LS_CTL_ADMIN_USER "' AS user",
+                       replace ? "OR REPLACE" : "", replace ? "" : "IF NOT EXISTS", admin->password,
+                       admin->verify ? VERIFY_MARK : " ");
+}
+
 /* Reads the result back, since the same command on another node may have come first. */
 static enum ls_rc store(struct ls_ctl_node *n, bool replace, struct ls_ctl_admin *admin,
                         struct ls_error *err)
 {
-    if (!ls_ctl_exec(n,
-                     "CREATE %s SQL SECURITY INVOKER VIEW %s mysql." VIEW " AS SELECT " MARK
-                     "%s%s*/ '" LS_CTL_ADMIN_USER "' AS user",
-                     replace ? "OR REPLACE" : "", replace ? "" : "IF NOT EXISTS", admin->password,
-                     admin->verify ? VERIFY_MARK : " ")) {
-        return failed(n, err);
-    }
-    return ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), admin, err);
+    return write_view(n, replace, admin)
+               ? ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), admin, err)
+               : failed(n, err);
+}
+
+static bool identify(struct ls_ctl_node *n, const char *verb, const char *host,
+                     const char *password)
+{
+    return ls_ctl_exec(n,
+                       "%s " LS_CTL_ADMIN_USER "@'%s' IDENTIFIED VIA mysql_native_password USING "
+                       "PASSWORD('%s') PASSWORD EXPIRE NEVER",
+                       verb, host, password);
 }
 
 static bool grant(struct ls_ctl_node *n, const char *host, const char *password)
 {
-    static const char *const verbs[] = {"CREATE USER IF NOT EXISTS", "ALTER USER"};
-
-    for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++) {
-        if (!ls_ctl_exec(n,
-                         "%s " LS_CTL_ADMIN_USER "@'%s' IDENTIFIED VIA mysql_native_password USING "
-                         "PASSWORD('%s') PASSWORD EXPIRE NEVER",
-                         verbs[i], host, password)) {
-            return false;
-        }
-    }
-    return ls_ctl_exec(n, "GRANT ALL ON *.* TO " LS_CTL_ADMIN_USER "@'%s' WITH GRANT OPTION", host);
+    return identify(n, "CREATE USER IF NOT EXISTS", host, password) &&
+           identify(n, "ALTER USER", host, password) &&
+           ls_ctl_exec(n, "GRANT ALL ON *.* TO " LS_CTL_ADMIN_USER "@'%s' WITH GRANT OPTION", host);
 }
 
 static bool is_listed(const struct ls_ctl_list *list, const char *host)
@@ -172,6 +177,31 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
         rc = failed(n, err);
     }
     json_decref(existing);
+    return rc;
+}
+
+/* The first statement changes nothing: it shows that the session may also alter the account. */
+enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out)
+{
+    json_t *hosts = ls_ctl_rows(n,
+                                "SELECT Host AS host FROM mysql.global_priv WHERE User = '%s' AND "
+                                "EXISTS (SELECT 1 FROM information_schema.TABLES WHERE "
+                                "TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '" VIEW "')",
+                                LS_CTL_ADMIN_USER);
+    size_t count = json_array_size(hosts);
+
+    choose_password(out);
+    out->verify = proves_certificate(n);
+    bool ok = count > 0 &&
+              ls_ctl_exec(n, "ALTER USER " LS_CTL_ADMIN_USER "@'%s' PASSWORD EXPIRE NEVER",
+                          ls_ctl_json_get(json_array_get(hosts, 0), "host")) &&
+              write_view(n, true, out);
+    for (size_t i = 0; ok && i < count; i++) {
+        ok = identify(n, "ALTER USER", ls_ctl_json_get(json_array_get(hosts, i), "host"),
+                      out->password);
+    }
+    enum ls_rc rc = ok ? LS_OK : hosts != NULL && count == 0 ? LS_E_NOTFOUND : LS_E_IO;
+    json_decref(hosts);
     return rc;
 }
 

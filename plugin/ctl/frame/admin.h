@@ -33,6 +33,10 @@ struct ls_ctl_admin_request {
 enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_request *request,
                                struct ls_ctl_admin *out, struct ls_error *err);
 
+/* Gives it a new password, through any connection. LS_E_NOTFOUND: the cluster has no admin login.
+ * LS_E_IO: see n->error; if a privilege is lacking, the login still works. */
+enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out);
+
 /* Reads it from a data directory. LS_E_NOTFOUND: there is none. */
 enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *out,
                                      struct ls_error *err);

@@ -1,20 +1,47 @@
-/* lockstepctl remove: evicts a node if it is a member, and makes the cluster forget it (rule 40).
- * Between the two it is missing, so the command can be repeated after an interruption. */
+/* lockstepctl remove: evicts a node, changes the admin login's password, and has the cluster keep
+ * the node and its key out (rule 52). Until that last step it is missing, so the command can be
+ * repeated after an interruption. */
 #include "plugin/ctl/restart/remove.h"
 
+#include "gcomm/core/config.h"
 #include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/restart/logins.h"
+#include "plugin/ctl/setup/trust.h"
+#include "plugin/ctl/tls/node_tls.h"
 #include "plugin/problems/missing.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 100000
 #define EVICT_US 30000000
 #define FORGET_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+
+static bool keep_login;
+
+static const struct ls_ctl_option options[] = {
+    {"keep-login", NULL,
+     "Do not change the password of the admin login, which the node knows. Copies of `admin.cnf` "
+     "then stay valid.",
+     .flag = &keep_login},
+    {0}};
+
+struct outcome {
+    bool barred;  /* it cannot rejoin */
+    bool revoked; /* nor does its key admit anyone */
+    struct ls_key_id key;
+    enum ls_logins_result logins;
+};
+
+static bool can_bar(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
+}
 
 /* The members and then the missing nodes, which have a "reason". */
 static json_t *expected_nodes(const struct ls_ctl_node *n)
@@ -181,18 +208,75 @@ static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
     return LS_CTL_OK;
 }
 
-static enum ls_ctl_exit take_out(struct ls_ctl_node *agent, const json_t *target)
+/* The key goes along for a node that was still joining, of which the cluster keeps no record. */
+static enum ls_ctl_exit bar(struct ls_ctl_node *agent, const char *uuid, struct outcome *o)
+{
+    struct ls_setup_trust trust;
+    char *value = ls_ctl_format("%s%s%s", uuid, ls_key_id_is_zero(&o->key) ? "" : ":",
+                                ls_key_id_text(&o->key).text);
+
+    o->barred = ls_ctl_set_provider_option(agent, "cluster.remove", value) && ls_ctl_refresh(agent);
+    free(value);
+    ls_setup_trust_read(agent, &trust);
+    o->revoked = ls_key_list_has(&trust.keys.revoked, &o->key);
+    return o->barred ? LS_CTL_OK : fail_on(agent);
+}
+
+static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_node *agent,
+                                 const json_t *target, struct outcome *o)
 {
     const char *uuid = ls_ctl_json_get(target, "uuid");
-    enum ls_ctl_exit code = is_member(target) ? evict(agent, uuid) : LS_CTL_OK;
 
+    o->key = ls_setup_trust_key_of(agent, uuid);
+    enum ls_ctl_exit code = is_member(target) ? evict(agent, uuid) : LS_CTL_OK;
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    o->logins = keep_login ? LS_LOGINS_KEPT : ls_logins_end(c, agent, target);
+    if (o->logins == LS_LOGINS_FAILED) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s: cannot change the password of the admin login: %s. Repeat this "
+                           "command as root on a node that stays",
+                           agent->name, agent->error);
+    }
     agent->timeout_us += FORGET_US;
+    if (can_bar(agent)) {
+        return bar(agent, uuid, o);
+    }
     /* A node that was still joining has never been expected. */
-    if (code == LS_CTL_OK && (!is_member(target) || standing_of(agent, uuid) == MISSING) &&
+    if ((!is_member(target) || standing_of(agent, uuid) == MISSING) &&
         !ls_ctl_set_provider_option(agent, "cluster.forget", uuid)) {
         return fail_on(agent);
     }
-    return code;
+    return LS_CTL_OK;
+}
+
+static void print_outcome(struct ls_ctl_node *agent, const json_t *target, const struct outcome *o)
+{
+    const char *name = ls_ctl_json_get(target, "name");
+
+    ls_ctl_say(LS_CTL_GOOD, "%s is removed.", name);
+    if (o->barred) {
+        ls_ctl_say(LS_CTL_PLAIN, "The cluster refuses it from now on%s.",
+                   !o->revoked                ? ""
+                   : ls_key_id_is_ca(&o->key) ? ", and its certificate and its CA too"
+                                              : ", and its certificate too");
+    } else {
+        ls_ctl_warn("At this cluster format %s may join again, and its certificate stays valid. "
+                    "Stop and disable its %s",
+                    name, has_data(target) ? "server" : "arbitrator");
+    }
+    if (o->barred && !o->revoked && ls_ctl_node_tls(agent).on) {
+        ls_ctl_warn("Its certificate stays valid, because %s. To end that, replace the CA",
+                    ls_key_id_is_zero(&o->key) ? "the cluster has no record of its key"
+                                               : "another node has the same key");
+    }
+    if (o->logins == LS_LOGINS_ROTATED) {
+        ls_ctl_say(LS_CTL_PLAIN, "The admin login has a new password.");
+    }
+    if (has_data(target)) {
+        ls_logins_check_sst_account(agent);
+    }
 }
 
 /* The checks are made again after the question, which may have stood for long. */
@@ -211,6 +295,26 @@ static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const json_t *tar
     }
     json_decref(nodes);
     return code;
+}
+
+/* Such a node has been missing since before the cluster recorded keys. */
+static void warn_of_invitees(const struct ls_ctl_node *agent, const json_t *nodes,
+                             const json_t *target)
+{
+    struct ls_key_id key = ls_setup_trust_key_of(agent, ls_ctl_json_get(target, "uuid"));
+    const json_t *row;
+    size_t i;
+
+    json_array_foreach(nodes, i, row)
+    {
+        struct ls_key_id other = ls_setup_trust_key_of(agent, ls_ctl_json_get(row, "uuid"));
+
+        if (ls_key_id_is_ca(&key) && ls_key_id_is_zero(&other)) {
+            ls_ctl_warn("The cluster has no record of the key of %s. If its CA is below that of "
+                        "%s, it will need a new invitation. To avoid that, start it first",
+                        ls_ctl_json_get(row, "name"), ls_ctl_json_get(target, "name"));
+        }
+    }
 }
 
 static void print_plan(const json_t *nodes, const json_t *target)
@@ -241,23 +345,22 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json
                            "No Synced node other than %s answers. Run the command on one", name);
     }
     print_plan(nodes, target);
+    warn_of_invitees(agent, nodes, target);
+    struct outcome o = {0};
     bool removed = ls_ctl_confirm(&code, "Remove %s from the cluster?", name);
     if (removed) {
         code = check_again(agent, target);
-        code = code == LS_CTL_OK ? take_out(agent, target) : code;
+        code = code == LS_CTL_OK ? take_out(c, agent, target, &o) : code;
     }
     if (code == LS_CTL_OK && removed) {
-        ls_ctl_say(LS_CTL_GOOD, "%s is removed.", name);
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "Stop and disable its %s, or it may join again. Take its address out of "
-                   "wsrep_cluster_address in the other nodes' option files; they need no restart.",
-                   has_data(target) ? "server" : "arbitrator");
+        print_outcome(agent, target, &o);
     }
     if (code == LS_CTL_OK) {
-        ls_ctl_print_json(json_pack("{s:o, s:s, s:b, s:b, s:b}", "node", ls_ctl_json_text(name),
-                                    "uuid", ls_ctl_json_get(target, "uuid"), "member",
-                                    is_member(target), "removed", removed, "dry_run",
-                                    ls_ctl_common.dry_run));
+        ls_ctl_print_json(json_pack("{s:o, s:s, s:b, s:b, s:b, s:b, s:b, s:b}", "node",
+                                    ls_ctl_json_text(name), "uuid", ls_ctl_json_get(target, "uuid"),
+                                    "member", is_member(target), "removed", removed, "dry_run",
+                                    ls_ctl_common.dry_run, "barred", o.barred, "key_revoked",
+                                    o.revoked, "login_changed", o.logins == LS_LOGINS_ROTATED));
     }
     return code;
 }
@@ -306,14 +409,14 @@ const struct ls_ctl_command ls_ctl_remove_command = {
     .max_arguments = 1,
     .summary = "Take a node out of the cluster, whether it runs or not",
     .description =
-        "The cluster stops expecting the node, so that it is not reported as missing. `NODE` is "
-        "its "
-        "name, UUID or replication address. A node that runs is evicted first; its server stays "
-        "up, "
-        "takes no queries, and keeps its data.\n\n"
+        "`NODE` is its name, UUID or replication address. A node that runs is evicted first; its "
+        "server stays up, takes no queries, and keeps its data. The admin login gets a new "
+        "password. From cluster format 5 on, the cluster then refuses the node, its certificate "
+        "and its CA for good. The nodes that it has invited stay.\n\n"
         "The command refuses to evict a node if the running nodes would then be no quorum of those "
         "that the cluster expects, or if no other data node is `Synced`. It needs cluster format 4 "
-        "and the `SUPER` privilege.",
+        "and the `SUPER` privilege. Without all privileges it warns that the password stays.",
+    .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
 };

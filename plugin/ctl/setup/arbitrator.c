@@ -1,14 +1,19 @@
 /* Writes the settings of garb.service, last of all its files, and starts it. */
 #include "plugin/ctl/setup/arbitrator.h"
 
+#include "gcomm/log/identity.h"
+#include "gcomm/log/log.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/enrol.h"
+#include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/tls/files.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/service/admin.h"
+#include "wsrep/service/child.h"
 #include "wsrep/service/host.h"
 
 #include <stdio.h>
@@ -19,6 +24,11 @@
 #define DROP_IN_DIR "/etc/systemd/system/garb.service.d"
 #define DROP_IN DROP_IN_DIR "/lockstep-tls.conf"
 #define KEY_COPY "/run/lockstep-garb/key.pem"
+#define COPY_KEY                                                                                   \
+    "install -m 400 " LS_SETUP_GARB_TLS_DIR "/key.pem " KEY_COPY                                   \
+    " && chown -h --reference=/run/lockstep-garb " KEY_COPY
+#define STATE_DIR "/var/lib/lockstep"
+#define RELOAD_US 60000000
 #define POLL_US 300000
 #define JOIN_US 120000000
 #define STEADY_US 8000000 /* one that the cluster refuses listens until it hears that */
@@ -78,6 +88,93 @@ static enum ls_ctl_exit read_settings(struct ls_setup_member *m)
     free(text);
     return ls_setup_check_same(m, LS_SETUP_GARB_FILE);
 }
+
+/* ---- the running arbitrator ---- */
+
+/* Where garb-systemd has it keep its state; for free(). */
+static char *state_dir(const char *cluster)
+{
+    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
+    char group[LS_SETUP_NAME_SIZE] = "", dir[LS_HOST_SIZE] = "";
+
+    if (text != NULL) {
+        take(text, "\nGALERA_GROUP=\"", group, sizeof(group));
+        take(text, strstr(text, "\nWORK_DIR=\"") != NULL ? "\nWORK_DIR=\"" : "\nWORK_DIR=", dir,
+             sizeof(dir));
+    }
+    free(text);
+    return dir[0] != '\0' ? ls_ctl_format("%s", dir)
+                          : ls_ctl_format(STATE_DIR "/%s", cluster != NULL ? cluster : group);
+}
+
+static bool is_running(const char *dir)
+{
+    struct ls_identity identity;
+    enum ls_rc state;
+    bool in_use = false;
+
+    return ls_identity_peek(dir, &identity, &state, &in_use, NULL) == LS_OK && in_use;
+}
+
+bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out)
+{
+    char *dir = state_dir(NULL), *text = ls_ctl_tls_read(dir, LS_ARBITRATOR_KEYS_FILE, NULL);
+    bool found = text != NULL && is_running(dir) && ls_arbitrator_keys_parse(text, out);
+
+    free(text);
+    free(dir);
+    return found;
+}
+
+/* A member confirms the reload. The pid in its file is checked, since that user may write any. */
+enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + RELOAD_US;
+    struct ls_arbitrator_keys keys = {0};
+    bool confirms = ls_setup_arbitrator_keys(&keys) && keys.member;
+    uint32_t pid = keys.pid, reloads = keys.reloads;
+    enum ls_rc rc = ls_file_exists(KEY_COPY) ? ls_service_run_shell(COPY_KEY, err) : LS_OK;
+
+    *runs = ls_host_has_systemd() && ls_setup_systemctl("is-active", "garb", NULL, NULL) == LS_OK;
+    if (rc == LS_OK && *runs) {
+        rc = ls_setup_systemctl("reload", "garb", NULL, err);
+    } else if (rc == LS_OK) {
+        int found =
+            ls_host_is_process((int)pid, "garbd") ? (int)pid : ls_host_find_process("garbd", NULL);
+        *runs = found > 0;
+        if (*runs) {
+            ls_child_hang_up(found);
+        }
+    }
+    while (rc == LS_OK && confirms && ls_setup_arbitrator_keys(&keys) && keys.pid == pid &&
+           keys.reloads == reloads) {
+        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+            rc = ls_error_set(err, LS_E_TIMEOUT, "it has not loaded them, and its log says why");
+        }
+    }
+    return rc;
+}
+
+/* A machine that takes an invitation is a new member: the cluster may have removed the former one.
+ */
+static enum ls_rc forget_member(const struct ls_setup_member *m, struct ls_error *err)
+{
+    char *dir = state_dir(m->cluster);
+    enum ls_rc rc = ls_host_has_systemd() && ls_identity_is_in(dir)
+                        ? ls_setup_systemctl("stop", "garb", NULL, err)
+                        : LS_OK;
+
+    if (rc == LS_OK && is_running(dir)) {
+        rc = ls_error_set(err, LS_E_BUSY, "An arbitrator uses %.300s. Stop it", dir);
+    } else if (rc == LS_OK && ls_identity_is_in(dir)) {
+        rc = ls_log_remove_all(dir, err);
+        rc = rc != LS_OK ? rc : ls_identity_remove(dir, err);
+    }
+    free(dir);
+    return rc;
+}
+
+/* ---- joining ---- */
 
 /* The package's example has only comments. */
 static enum ls_ctl_exit check_unused(void)
@@ -173,6 +270,7 @@ static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_s
                    "'lockstepctl status' on a data node.",
                    m->name, m->cluster);
     }
+    ls_setup_start_upkeep();
     ls_setup_print_result(m, LS_SETUP_GARB_FILE, !runs);
     return LS_CTL_OK;
 }
@@ -233,11 +331,57 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
     if (code == LS_CTL_OK && ls_setup_go_ahead(&code)) {
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
 
+        rc = rc != LS_OK ? rc : forget_member(&m, &err);
         rc = rc != LS_OK ? rc : write_files(ca, &m, answer->peers, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, &m);
     }
     free(answer);
     return code;
+}
+
+/* Replaces the list in the settings, and keeps their other lines. */
+static enum ls_rc list_peers(const char *peers, struct ls_error *err)
+{
+    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
+    const char *line = text != NULL ? strstr(text, "\nGALERA_NODES=") : NULL;
+    enum ls_rc rc = text != NULL ? LS_OK : err->code;
+
+    if (line != NULL) {
+        char *edited = ls_ctl_format("%.*s\nGALERA_NODES=\"%s\"%s", (int)(line - text), text, peers,
+                                     line + 1 + strcspn(line + 1, "\n"));
+
+        rc = ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, edited, err);
+        free(edited);
+    }
+    free(text);
+    return rc;
+}
+
+/* The certificate is written last, so a repeated command comes here again until then. */
+static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                                  struct ls_setup_member *m)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s was removed from cluster %s, and joins as a new arbitrator.",
+               m->name, m->cluster);
+    if (!ls_setup_go_ahead(&code)) {
+        ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
+        return code;
+    }
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    enum ls_rc rc = forget_member(m, &err);
+
+    rc = rc != LS_OK ? rc : ls_setup_enrol_redeem(in, ca, m, answer, &err);
+    if (rc == LS_OK) {
+        rc = list_peers(answer->peers, &err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, &err);
+    }
+    free(answer);
+    return rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, m);
 }
 
 enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca)
@@ -250,6 +394,12 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
     enum ls_ctl_exit code = read_settings(&m);
     if (code != LS_CTL_OK) {
         return code;
+    }
+    enum ls_enrol_standing standing =
+        in != NULL ? ls_setup_enrol_standing(in, ca, LS_SETUP_GARB_TLS_DIR, &m) : LS_ENROL_KNOWN;
+    if (standing != LS_ENROL_KNOWN) {
+        return standing == LS_ENROL_REVOKED ? come_back(in, ca, &m)
+                                            : ls_setup_enrol_refuse_stranger(LS_SETUP_GARB_FILE);
     }
     ls_ctl_say(LS_CTL_PLAIN, "%s is set up as an arbitrator of cluster %s.", m.name, m.cluster);
     if (ls_ctl_common.dry_run) {

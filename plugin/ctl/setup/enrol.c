@@ -2,6 +2,7 @@
 #include "plugin/ctl/setup/enrol.h"
 
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/tls/files.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
@@ -13,6 +14,7 @@
 #define CONNECTION_US 30000000
 #define PROBE_US 5000000
 #define PROBE_BACKLOG 1024 /* members keep dialling the address of a former node */
+#define MARK_BYTES 8
 #define GET_ANOTHER "Get a new one with 'lockstepctl invite'"
 
 static enum ls_rc expired(const struct ls_invitation *in, struct ls_error *err)
@@ -175,16 +177,97 @@ enum ls_ctl_exit ls_setup_enrol_check(const struct ls_invitation *in, const stru
     return LS_CTL_OK;
 }
 
-/* The key is on disk before it is sent, because it alone can claim the used invitation again. */
+/* A line by which the chain's file names the invitation that it came from. */
+static char *mark_of(const struct ls_invitation *in)
+{
+    uint8_t digest[LS_X509_DIGEST_SIZE];
+    struct ls_ctl_buf mark = {0};
+
+    ls_x509_digest(in->secret, sizeof(in->secret), digest);
+    ls_ctl_buf_add(&mark, "invitation: ");
+    ls_ctl_buf_hex(&mark, digest, MARK_BYTES);
+    return mark.text;
+}
+
+/* The key is on disk before it is sent, because it alone can claim the used invitation again. A key
+ * from an earlier invitation may have been revoked. */
 enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
                                  struct ls_setup_member *m, struct ls_enrol_answer *answer,
                                  struct ls_error *err)
 {
+    char *mark = mark_of(in);
     enum ls_rc rc = LS_OK;
 
-    if (ca->key == NULL || (ca->chain != NULL && !ls_setup_ca_has_root(ca, in->fingerprint))) {
+    if (ca->key == NULL || (ca->chain != NULL && strstr(ca->text, mark) == NULL)) {
         rc = ls_setup_ca_new_key(ca, err);
     }
     rc = rc != LS_OK ? rc : ls_setup_enrol(in, LS_ENROL_REDEEM, ca, m, answer, err);
-    return rc != LS_OK ? rc : ls_setup_ca_adopt(ca, answer->chain, in->fingerprint, err);
+    if (rc == LS_OK) {
+        char *text = ls_ctl_format("%s%s\n", answer->chain, mark);
+
+        rc = ls_setup_ca_adopt(ca, text, in->fingerprint, err);
+        free(text);
+    }
+    free(mark);
+    return rc;
+}
+
+/* As the members would judge it. A chain without a known key is accepted by its root. */
+static enum ls_enrol_standing judge(const char *cert, const struct ls_key_lines *lines,
+                                    enum ls_enrol_standing otherwise)
+{
+    struct ls_x509_list chain = ls_x509_split(cert);
+    enum ls_enrol_standing standing = otherwise;
+
+    for (size_t i = chain.count; i-- > 0;) {
+        if (ls_key_list_has(&lines->trusted, &chain.items[i].key)) {
+            standing = LS_ENROL_KNOWN;
+        } else if (ls_key_list_has(&lines->revoked, &chain.items[i].key)) {
+            standing = LS_ENROL_REVOKED;
+        }
+    }
+    ls_x509_list_free(&chain);
+    return standing;
+}
+
+static bool trusts_inviter(const struct ls_invitation *in, const char *dir)
+{
+    struct ls_key_lines lines;
+    struct ls_key_id key;
+    struct ls_error err;
+    char *text = NULL;
+
+    memcpy(key.b, in->fingerprint, sizeof(key.b));
+    bool trusts = ls_setup_ca_file_read(dir, &text, &lines, &err) == LS_OK &&
+                  ls_key_list_has(&lines.trusted, &key);
+    free(text);
+    return trusts;
+}
+
+enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
+                                               const struct ls_setup_ca *ca, const char *dir,
+                                               struct ls_setup_member *m)
+{
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
+    struct ls_key_lines lines;
+    enum ls_enrol_standing standing =
+        ls_setup_ca_has_root(ca, in->fingerprint) || trusts_inviter(in, dir) ? LS_ENROL_KNOWN
+                                                                             : LS_ENROL_STRANGER;
+
+    if (cert != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK &&
+        ls_key_lines_parse(answer->chain, &lines) == 0) {
+        standing = judge(cert, &lines, standing);
+    }
+    free(cert);
+    free(answer);
+    return standing;
+}
+
+enum ls_ctl_exit ls_setup_enrol_refuse_stranger(const char *path)
+{
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "The invitation is another cluster's: this machine is a member of the one "
+                       "in %s. Nothing was changed",
+                       path);
 }

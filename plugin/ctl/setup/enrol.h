@@ -27,4 +27,13 @@ enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup
                                  struct ls_setup_member *m, struct ls_enrol_answer *answer,
                                  struct ls_error *err);
 
+enum ls_enrol_standing { LS_ENROL_STRANGER, LS_ENROL_KNOWN, LS_ENROL_REVOKED };
+
+/* What a machine that is set up, with its certificate in dir, is to the invitation's cluster. */
+enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
+                                               const struct ls_setup_ca *ca, const char *dir,
+                                               struct ls_setup_member *m);
+/* Prints that the machine is set up, in that file, for another cluster. */
+enum ls_ctl_exit ls_setup_enrol_refuse_stranger(const char *path);
+
 #endif

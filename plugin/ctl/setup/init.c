@@ -10,6 +10,7 @@
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/setup/arbitrator.h"
 #include "plugin/ctl/setup/effect.h"
+#include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/setup/schema.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
@@ -111,6 +112,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
                m->name);
     ls_setup_server_show_page(n, m);
     ls_setup_start_scrub();
+    ls_setup_start_upkeep();
     ls_ctl_say(LS_CTL_PLAIN, "To add a node, run 'lockstepctl invite' here.");
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;

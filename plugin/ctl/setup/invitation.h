@@ -24,7 +24,7 @@ struct ls_invitation {
     bool arbitrator;
     int64_t expires_s;                        /* Unix time */
     struct ls_address inviter;                /* where it listens for joiners */
-    uint8_t fingerprint[LS_X509_DIGEST_SIZE]; /* of the cluster's root CA */
+    uint8_t fingerprint[LS_X509_DIGEST_SIZE]; /* of the inviter's CA's key, or of its root */
     uint8_t secret[LS_SETUP_SECRET_SIZE];
 };
 
@@ -65,7 +65,7 @@ struct ls_enrol_answer {
     bool synced;       /* the joiner is a Synced member */
     uint16_t port;     /* the inviter's, for replication */
     char peers[17000]; /* "host:port,host:port" */
-    char chain[65000]; /* after redeem: the joiner's CA, and its issuers up to the root */
+    char chain[65000]; /* after redeem the joiner's CA and its issuers; then the lines on keys */
 };
 
 /* Return the size; the buffers have LS_SETUP_REQUEST_MAX and LS_SETUP_ANSWER_MAX bytes. */

@@ -2,6 +2,7 @@
  */
 #include "plugin/ctl/setup/invite.h"
 
+#include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/enrol.h"
@@ -9,6 +10,7 @@
 #include "plugin/ctl/setup/listener.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/settings.h"
+#include "plugin/ctl/setup/trust.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
@@ -124,6 +126,19 @@ static enum ls_rc open_invitation(struct ls_invitation *in, struct ls_setup_memb
     return rc;
 }
 
+/* Then the invitation names this machine's CA, and not the root: a removed node can still show a
+ * certificate below that. A joiner of an older release knows only the root. */
+static bool knows_keys(void)
+{
+    struct ls_ctl_node *n = ls_ctl_first_node();
+    struct ls_setup_trust trust;
+
+    ls_ctl_connect(n);
+    ls_setup_trust_read(n, &trust);
+    ls_ctl_node_free(n);
+    return trust.recorded;
+}
+
 static enum ls_ctl_exit invite(struct ls_setup_member *m)
 {
     struct ls_invitation in = {.arbitrator = arbitrator,
@@ -134,7 +149,7 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     enum ls_rc rc = ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, &ca, &err);
 
     in.inviter.port = (uint16_t)listen_port;
-    memcpy(in.fingerprint, ca.fingerprint, sizeof(in.fingerprint));
+    memcpy(in.fingerprint, knows_keys() ? ca.key_digest : ca.fingerprint, sizeof(in.fingerprint));
     ls_setup_ca_free(&ca);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s cannot invite: %s. Invite on another node", m->name,

@@ -11,6 +11,7 @@
 #include "plugin/ctl/setup/effect.h"
 #include "plugin/ctl/setup/enrol.h"
 #include "plugin/ctl/setup/needs.h"
+#include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
@@ -141,6 +142,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
                ls_ctl_status(n, "wsrep_cluster_size"));
     ls_setup_server_show_page(n, m);
     ls_setup_start_scrub();
+    ls_setup_start_upkeep();
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;
 }
@@ -219,9 +221,40 @@ static enum ls_ctl_exit report_member(const struct ls_ctl_node *n, const struct 
     return LS_CTL_OK;
 }
 
+/* It keeps its option file. The certificate is written last, so a repeated command comes here again
+ * until then. */
+static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitation *in,
+                                  struct ls_setup_ca *ca, struct ls_setup_member *m,
+                                  struct ls_enrol_answer *answer)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+    bool changed;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s was removed from cluster %s, and joins as a new node.", m->name,
+               m->cluster);
+    if (!confirm_loss(m, &code)) {
+        if (code == LS_CTL_OK) {
+            ls_setup_print_result(m, ls_setup_settings_path(), true);
+        }
+        return code;
+    }
+    char *user = ls_setup_server_user();
+    enum ls_rc rc = ls_setup_enrol_redeem(in, ca, m, answer, &err);
+
+    rc = rc != LS_OK ? rc : ls_setup_server_stop(&err);
+    rc = rc != LS_OK ? rc : forget_position(&err);
+    rc = rc != LS_OK ? rc : ls_setup_settings_add_peers(answer->peers, &changed, &err);
+    if (rc == LS_OK) {
+        rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, &err);
+    }
+    free(user);
+    return rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
+}
+
 /* A valid invitation tells a node whose listed peers are all gone where the cluster is. */
 static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation *in,
-                               const struct ls_setup_ca *ca, struct ls_setup_member *m,
+                               struct ls_setup_ca *ca, struct ls_setup_member *m,
                                struct ls_enrol_answer *answer)
 {
     enum ls_ctl_exit code = ls_setup_check_same(m, ls_setup_settings_path());
@@ -231,7 +264,15 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
     if (code != LS_CTL_OK) {
         return code;
     }
-    if (ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n)) {
+    enum ls_enrol_standing standing =
+        in != NULL ? ls_setup_enrol_standing(in, ca, LS_SETUP_NODE_TLS_DIR, m) : LS_ENROL_KNOWN;
+    bool synced = ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n);
+    if (standing != LS_ENROL_KNOWN) { /* a copy of a cluster can remove the original's nodes */
+        return standing == LS_ENROL_REVOKED && !synced
+                   ? come_back(n, in, ca, m, answer)
+                   : ls_setup_enrol_refuse_stranger(ls_setup_settings_path());
+    }
+    if (synced) {
         if (!ls_setup_upgrade_is_due(n)) {
             return report_member(n, m);
         }
@@ -246,10 +287,12 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
     }
     if (!changed && n->mysql != NULL && n->provider == LS_CTL_LOCKSTEP &&
         ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected")) {
-        return ls_ctl_fail(LS_CTL_PROBLEM,
-                           "Its server has left the cluster, and the error log says why. Restart "
-                           "it. If the node was removed, stop it, remove %s and run an invitation",
-                           ls_setup_settings_path());
+        return ls_ctl_fail(
+            LS_CTL_PROBLEM,
+            "Its server has left the cluster, and the error log says why. Restart "
+            "it. If the node was removed, run a new invitation; if that ends here too, "
+            "first stop the server and remove %s",
+            ls_setup_settings_path());
     }
     if (!ls_setup_go_ahead(&code)) {
         ls_setup_print_result(m, ls_setup_settings_path(), true);
@@ -292,15 +335,9 @@ static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca 
                            "was changed. Repeat that, or remove %s to give that cluster up",
                            s->member.cluster, ls_setup_settings_path());
     }
-    if (in != NULL && set_up && !ls_setup_ca_has_root(ca, in->fingerprint)) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "The invitation is another cluster's: this machine is a member of the "
-                           "one in %s. Nothing was changed",
-                           s->exists ? ls_setup_settings_path() : LS_SETUP_GARB_FILE);
-    }
     if (in != NULL && set_up && in->arbitrator != arbitrates) {
         return ls_ctl_fail(LS_CTL_REFUSED,
-                           "The invitation is for %s, but this machine is %s of that cluster. "
+                           "The invitation is for %s, but this machine is set up as %s. "
                            "Nothing was changed",
                            arbitrates ? "a data node" : "an arbitrator",
                            arbitrates ? "an arbitrator" : "a data node");

@@ -11,6 +11,7 @@
 #include "plugin/ctl/setup/reserve.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/settings.h"
+#include "plugin/ctl/setup/trust.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -37,6 +38,15 @@ static struct {
 } own;
 static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
 static atomic_int connections;
+
+/* An invitation names this machine's CA, or its root. */
+static const uint8_t *fingerprint_of(const struct ls_enrol_request *r)
+{
+    struct ls_ledger_entry e;
+
+    ls_ledger_find(own.ca.key_digest, r, &e);
+    return e.result != LS_ENROL_UNKNOWN ? own.ca.key_digest : own.ca.fingerprint;
+}
 
 /* A member of the same name and address is this joiner, or the machine that it replaces. */
 static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enrol_request *r,
@@ -68,6 +78,17 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
     return rc;
 }
 
+static void describe_keys(const struct ls_ctl_node *n, struct ls_enrol_answer *a)
+{
+    struct ls_ctl_buf lines = {0};
+    struct ls_setup_trust trust;
+
+    ls_setup_trust_read(n, &trust);
+    ls_setup_add_key_lines(&lines, &trust.keys);
+    ls_text_copy(a->chain, sizeof(a->chain), ls_ctl_buf_text(&lines));
+    ls_ctl_buf_free(&lines);
+}
+
 /* Current members come first, because the list has a limit. */
 static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_answer *a,
                            struct ls_error *err)
@@ -94,6 +115,7 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
         ls_setup_series_of(ls_ctl_variable(n, "version"), a->series, sizeof(a->series));
         a->name_case = (uint8_t)ls_ctl_json_number(n->variables, "lower_case_table_names", 0);
         a->port = s.member.address.port;
+        describe_keys(n, a);
     }
     if (rc == LS_OK && r->probe) {
         rc = ls_setup_needs_describe(n, a->needs, sizeof(a->needs), err);
@@ -113,15 +135,17 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
 
     rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
     rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
-    if (rc == LS_OK && !e->used &&
-        (rc = ls_ledger_use(own.ca.fingerprint, r, err)) == LS_E_EXISTS) {
+    if (rc == LS_OK && !e->used && (rc = ls_ledger_use(fingerprint_of(r), r, err)) == LS_E_EXISTS) {
         ls_error_set(err, rc, "another node has just used it");
     }
     if (rc == LS_OK && !e->arbitrator) {
         rc = ls_setup_settings_add_peers(ls_setup_address(&r->address).text, &changed, err);
     }
     if (rc == LS_OK) {
-        ls_text_copy(a->chain, sizeof(a->chain), chain);
+        char *with_keys = ls_ctl_format("%s%s", chain, a->chain);
+
+        ls_text_copy(a->chain, sizeof(a->chain), with_keys);
+        free(with_keys);
         ls_info("Issued a certificate to %s at %s", r->name, ls_setup_address(&r->address).text);
     }
     free(chain);
@@ -134,7 +158,7 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
     struct ls_error err;
 
     ls_mutex_lock(&one_at_a_time);
-    ls_ledger_find(own.ca.fingerprint, r, &e);
+    ls_ledger_find(fingerprint_of(r), r, &e);
     a->result = (uint8_t)e.result;
     if (e.result == LS_ENROL_USED) {
         ls_text_copy(a->reason, sizeof(a->reason), e.user);

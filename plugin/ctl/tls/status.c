@@ -4,7 +4,10 @@
 
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/facts.h"
+#include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/arbitrator.h"
+#include "plugin/ctl/setup/settings.h"
 #include "plugin/ctl/tls/files.h"
 #include "plugin/ctl/tls/node_tls.h"
 #include "wsrep/os/clock.h"
@@ -209,11 +212,34 @@ static void add_absent(json_t *rows, const struct ls_ctl_cluster *c)
     json_decref(absent);
 }
 
+/* It takes no SQL and has no login for the other nodes, so it shows itself alone. */
+static enum ls_ctl_exit check_arbitrator(void)
+{
+    struct ls_arbitrator_keys keys;
+    json_t *rows = json_array();
+
+    check_certificate(rows, LS_SETUP_GARB_TLS_DIR, false);
+    json_t *row = json_array_get(rows, 0);
+    json_object_set_new(row, "node", ls_ctl_json_text(ls_ctl_json_get(row, "name")));
+    json_object_set_new(row, "address", json_string(""));
+    json_object_set_new(row, "tls", json_string("on"));
+    if (!ls_setup_arbitrator_keys(&keys)) {
+        set_problem(row, "the arbitrator does not run, or has not restarted since the upgrade");
+    } else if (!keys.member) {
+        set_problem(row, "the arbitrator is no member of a cluster with quorum. See its log");
+    }
+    return print(rows, "nodes", "NODE|TLS|>DAYS LEFT|STATUS", "node", "tls");
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_cluster c;
     enum ls_ctl_exit code = LS_CTL_FAILED;
 
+    if (dir == NULL && ls_setup_is_arbitrator() && ls_ctl_login.nodes.count == 0 &&
+        ls_ctl_login.host == NULL && !ls_file_exists(ls_setup_settings_path())) {
+        return check_arbitrator();
+    }
     if (dir != NULL) {
         return check_files();
     }
@@ -237,7 +263,7 @@ const struct ls_ctl_command ls_ctl_tls_status_command = {
     .description =
         "Asks every node whether replication uses TLS, and for how many days the certificate "
         "that it has loaded is valid. A missing node is a problem. An arbitrator cannot be asked: "
-        "check its files.\n\n"
+        "on one that `join` has set up, the command shows that arbitrator alone.\n\n"
         "With `--dir`, checks files instead: the dates, that the key belongs to the certificate "
         "and is not public, and that `ca.pem` has signed it for both ends of a connection. Exits "
         "with 1 if anything is wrong.",

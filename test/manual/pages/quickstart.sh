@@ -24,7 +24,3 @@ says '^1$'
 section operating/setup.md "The list of nodes"
 step 2 "lockstepctl join"
 says "Newer members were added"
-
-section operating/setup.md "Renew certificates"
-step 2 "lockstepctl tls renew"
-step 2 "lockstepctl tls status"

@@ -25,7 +25,7 @@ step 2 "lockstepctl tls status"
 LC_ALL=C sort -o "$LS_WORK/output" "$LS_WORK/output" # the nodes come in the order of the membership
 prints "DAYS LEFT"
 
-section operating/security.md "Renew certificates"
+section reference/security.md "Renew your own certificates"
 EDIT='s/--renew/& --days 500/' step 1 "tls issue --renew"
 for i in 1 2 3; do
     install_files $i lockstep-tls
@@ -34,7 +34,7 @@ for i in 1 2 3; do
     says "^db$i +on +(499|500) +ok"
 done
 
-section operating/security.md "Replace the CA"
+section reference/security.md "Replace your own CA"
 step 1 "--dir new-tls"
 shell 1 "for i in 1 2 3; do mkdir -p both/db\$i next/db\$i; cp lockstep-tls/db\$i/* both/db\$i; cp new-tls/db\$i/* next/db\$i
     cp both.pem both/db\$i/ca.pem; cp both.pem next/db\$i/ca.pem; done"
