@@ -384,6 +384,7 @@ static void tick(void *ctx)
         engine_flow_update(e);
         engine_peer_applied_update(e);
         engine_stats_publish_applied(e);
+        engine_lag_tick(e);
         engine_reports_tick(e);
         engine_bulk_send_retry(e);
         update_guard(e);

@@ -396,6 +396,8 @@ struct ls_engine_stats {
     uint64_t last_index;
     uint64_t commit_index;
     uint32_t send_queue; /* local submissions in flight */
+    int64_t current_us;  /* a replica has applied all commits before this time; 0: unknown */
+    int64_t leader_seqno, leader_seqno_us; /* what it last heard of the leader's log, and when */
     uint64_t sent_bytes;
     uint64_t compression_input_bytes, compression_output_bytes;
     uint64_t fc_paused_ns;

@@ -12,6 +12,7 @@
 
 #include "gcomm/core/start_peers.h"
 #include "gcomm/engine/engine.h"
+#include "gcomm/engine/lag.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
 #include "wsrep/base/assert.h"
@@ -483,6 +484,7 @@ struct ls_engine {
     struct batching batching;
     struct admin admin;
     struct reports reports;
+    struct lag lag;
     struct stream stream;
     struct sync sync;
     struct watchdog watchdog;

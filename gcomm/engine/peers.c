@@ -211,6 +211,11 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_EXPECTS:
         engine_joining_told(e, peer, value);
         break;
+    case LS_SIGNAL_ASK_ORDERED:
+    case LS_SIGNAL_ORDERED:
+    case LS_SIGNAL_ORDERED_BY:
+        engine_lag_signal(e, p, signal, value);
+        break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value != 0);
         break;

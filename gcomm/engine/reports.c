@@ -43,6 +43,10 @@ static struct ls_report own_report(struct ls_engine *e)
                           .format = LS_RECORD_FORMAT,
                           .version = LS_VERSION};
 
+    if (e->lag.marks.current_us != 0) {
+        r.has_lag = true;
+        r.lag_us = e->now_us - e->lag.marks.current_us;
+    }
     if (e->opt.report != NULL) {
         e->opt.report(e->opt.chore_ctx, &r);
     }

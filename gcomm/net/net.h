@@ -61,8 +61,11 @@ enum ls_signal {
     LS_SIGNAL_FLOW = LS_FRAME_FLOW, /* enum ls_flow */
     LS_SIGNAL_WANT_APPLIED = LS_FRAME_WANT_APPLIED,
     LS_SIGNAL_APPLIED = LS_FRAME_APPLIED,
-    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY,     /* from version 4 on */
-    LS_SIGNAL_EXPECTS = LS_FRAME_EXPECTS, /* from version 5 on */
+    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY,             /* from version 4 on */
+    LS_SIGNAL_EXPECTS = LS_FRAME_EXPECTS,         /* from version 5 on */
+    LS_SIGNAL_ASK_ORDERED = LS_FRAME_ASK_ORDERED, /* these three from version 5 on */
+    LS_SIGNAL_ORDERED = LS_FRAME_ORDERED,
+    LS_SIGNAL_ORDERED_BY = LS_FRAME_ORDERED_BY,
 };
 
 /* Why a node triggers flow control. An unknown reason also triggers it. */

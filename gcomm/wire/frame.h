@@ -43,6 +43,9 @@ enum ls_frame_type {
     LS_FRAME_WANT_APPLIED = 71, /* 1: subscribe to the applied seqno, 0: unsubscribe */
     LS_FRAME_APPLIED = 72,      /* a seqno */
     LS_FRAME_COMPRESS = 73,     /* a signal: what follows it is compressed (compress.h) */
+    LS_FRAME_ASK_ORDERED = 74,  /* a replica's time */
+    LS_FRAME_ORDERED = 75,      /* the leader's last seqno */
+    LS_FRAME_ORDERED_BY = 76,   /* the time of the question that the last ORDERED answers */
     LS_FRAME_EXPECTS = 77,      /* the hash of a missing node's address, which the sender dials */
     LS_FRAME_EMPTY = 78,        /* a statement of gcomm/core/forming.h */
     LS_FRAME_REPORT = 79,       /* report.h */

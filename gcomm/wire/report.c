@@ -47,12 +47,15 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u8(&w, (r->drained ? DRAINED : 0) | (r->no_replica ? NO_REPLICA : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    if (r->transfer.phase != 0 || r->job_size > 0) {
+    if (r->transfer.phase != 0 || r->job_size > 0 || r->has_lag) {
         put_transfer(&w, &r->transfer);
     }
-    if (r->job_size > 0) {
+    if (r->job_size > 0 || r->has_lag) {
         ls_put_u16(&w, (uint16_t)r->job_size);
         ls_put_bytes(&w, r->job, r->job_size);
+    }
+    if (r->has_lag) {
+        ls_put_i64(&w, r->lag_us);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -84,6 +87,9 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
         out->job = (const char *)job;
         out->job_size = job_size;
     }
+    int64_t lag_us = ls_get_i64(&later);
+    out->has_lag = !later.failed && lag_us >= 0 && lag_us <= LS_COUNT_MAX;
+    out->lag_us = out->has_lag ? lag_us : 0;
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -18,6 +18,9 @@
  * The status of a job may follow, as a string (plugin/provider/stats/jobs.h). It is unknown to
  * 0.2.0. Without an SST or IST, a transfer with the phase 0 stands before it.
  *
+ * A replica's lag may follow, in microseconds (8). The status of a job is then empty if there is
+ * none.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -30,7 +33,7 @@
 #define LS_REPORT_JOB_SIZE 2000
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
-     LS_REPORT_JOB_SIZE)
+     LS_REPORT_JOB_SIZE + 8)
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
@@ -51,6 +54,8 @@ struct ls_report {
     /* Not terminated, and below LS_REPORT_JOB_SIZE. When decoded, it points into the body. */
     const char *job;
     size_t job_size;
+    bool has_lag;
+    int64_t lag_us;
 };
 
 /* Writes the whole frame, and returns its size. */

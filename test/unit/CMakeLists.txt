@@ -55,6 +55,7 @@ ls_test(test_identity_raised SOURCES log/test_identity_raised.c log/fixture.c LI
 ls_test(test_stream SOURCES engine/test_stream.c log/fixture.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_retention SOURCES engine/test_retention.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_gather SOURCES engine/test_gather.c log/fixture.c LINK ls_options PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_log_sync)
+ls_test(test_lag_marks SOURCES engine/test_lag_marks.c LINK ls_engine PkgConfig::CMOCKA)
 ls_test(test_batching SOURCES engine/test_batching.c LINK ls_engine PkgConfig::CMOCKA -Wl,--wrap=ls_clock_us -Wl,--wrap=ls_thread_yield)
 ls_test(test_meter SOURCES sst/test_meter.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_session SOURCES sst/test_session.c LINK ls_transport PkgConfig::CMOCKA)

@@ -377,6 +377,17 @@ static void add_place(struct text *t, const struct ls_members *all)
 
 static void add_link(struct text *t, const struct ls_members *all)
 {
+    int64_t lag_us = ls_members_lag_us(all), seqnos = ls_members_lag_seqnos(all);
+
+    begin(t, "replica_lag_seconds");
+    if (lag_us >= 0) {
+        more(t, "%lld.%03lld", (long long)((lag_us + 999) / 1000000),
+             (long long)((lag_us + 999) / 1000 % 1000));
+    }
+    begin(t, "replica_lag_seqnos");
+    if (seqnos >= 0) {
+        more(t, "%lld", (long long)seqnos);
+    }
     begin(t, "compression_input_bytes");
     more(t, "%llu", (unsigned long long)all->stats.compression_input_bytes);
     begin(t, "compression_output_bytes");

@@ -13,7 +13,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define SILENT_US 3000000 /* members exchange a PING every second */
+#define SILENT_US 3000000  /* members exchange a PING every second */
+#define OVERDUE_US 2000000 /* after a report: the replica may have applied nothing since */
 
 struct ls_members *ls_members_read(struct ls_provider *p)
 {
@@ -53,6 +54,25 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     all->stale = self == NULL || paused || all->inconsistent || phase < LS_PHASE_PRIMARY ||
                  !all->stats.primary || !all->stats.majority;
     return all;
+}
+
+int64_t ls_members_lag_us(const struct ls_members *all)
+{
+    return all->self.replica && all->applied >= 0 && all->stats.current_us != 0
+               ? all->now_us - all->stats.current_us
+               : -1;
+}
+
+int64_t ls_members_lag_seqnos(const struct ls_members *all)
+{
+    const struct ls_engine_stats *s = &all->stats;
+    int64_t last = s->leader_seqno > all->ordered ? s->leader_seqno : all->ordered;
+
+    if (!all->self.replica || all->applied < 0 || !s->primary || s->leader_seqno_us == 0 ||
+        all->now_us - s->leader_seqno_us >= SILENT_US) {
+        return -1;
+    }
+    return last > all->applied ? last - all->applied : 0;
 }
 
 static bool is_self(const struct ls_members *all, const struct ls_member *m)
@@ -149,6 +169,26 @@ static void set_position(json_t *row, int64_t applied, int64_t ordered)
     }
 }
 
+static void set_lag_seconds(json_t *row, int64_t us)
+{
+    int64_t ms = (us + 999) / 1000;
+
+    if (us >= 0) {
+        json_object_set_new(row, "lag_seconds", json_real((double)ms / 1000));
+    }
+}
+
+static void set_own_position(json_t *row, const struct ls_members *all)
+{
+    int64_t seqnos = ls_members_lag_seqnos(all);
+
+    set_position(row, all->applied, seqnos >= 0 ? all->applied + seqnos : all->ordered);
+    if (all->self.replica && seqnos < 0) {
+        json_object_del(row, "lag");
+    }
+    set_lag_seconds(row, ls_members_lag_us(all));
+}
+
 static void set_other(json_t *row, const struct ls_members *all, const struct ls_member *m,
                       const struct ls_member_report *k)
 {
@@ -166,6 +206,11 @@ static void set_other(json_t *row, const struct ls_members *all, const struct ls
     }
     if (reachable && all->now_us - k->reported_us < SILENT_US) {
         json_object_set_new(row, "transfer", ls_transfer_reported(&k->report.transfer));
+    }
+    if (m->replica && k->report.has_lag) {
+        int64_t age_us = all->now_us - k->reported_us;
+
+        set_lag_seconds(row, k->report.lag_us + (age_us > OVERDUE_US ? age_us : 0));
     }
     if (reachable && k->round_trip_us >= 0) {
         set_ms(row, "rtt_ms", k->round_trip_us);
@@ -207,7 +252,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     json_object_set_new(row, "stale", json_boolean(ls_members_is_stale(all, m)));
     if (self) {
         report = all->reports.own.format != 0 ? &all->reports.own : NULL;
-        set_position(row, all->applied, all->ordered);
+        set_own_position(row, all);
     } else if (k != NULL) {
         set_other(row, all, m, k);
     }

@@ -26,6 +26,9 @@ struct ls_members *ls_members_read(struct ls_provider *p);
 bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m);
 /* Whether the member's state and role are only the last known ones. */
 bool ls_members_is_stale(const struct ls_members *all, const struct ls_member *m);
+/* This node's lag (rule 51). -1: it is no replica, or does not know. */
+int64_t ls_members_lag_us(const struct ls_members *all);
+int64_t ls_members_lag_seqnos(const struct ls_members *all);
 
 /* A row for each member, and one for this node if it is none. */
 void ls_members_add_rows(const struct ls_members *all, struct ls_status_rows *rows);

@@ -107,14 +107,27 @@ static void test_job(void **state)
     }
 }
 
+static void test_lag(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.has_lag = true, .lag_us = 81000}, got;
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+    assert_true(ls_report_decode(body, size, &got));
+    assert_true(got.has_lag && got.lag_us == 81000 && got.job == NULL && got.transfer.phase == 0);
+    assert_true(ls_report_decode(body, size - 1, &got));
+    assert_false(got.has_lag);
+    r.lag_us = -1;
+    assert_true(ls_report_decode(body, ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE, &got));
+    assert_false(got.has_lag);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_transfer),
-        cmocka_unit_test(test_round_trip_with_later_fields),
-        cmocka_unit_test(test_job),
-        cmocka_unit_test(test_invalid),
-        cmocka_unit_test(test_longest_version),
+        cmocka_unit_test(test_transfer), cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_job),      cmocka_unit_test(test_lag),
+        cmocka_unit_test(test_invalid),  cmocka_unit_test(test_longest_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
