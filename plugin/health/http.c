@@ -6,6 +6,7 @@
  * its answer fits the socket's buffer whether or not the client reads it. */
 #include "plugin/health/internal.h"
 #include "plugin/health/web/files.h"
+#include "wsrep/base/options.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
@@ -32,6 +33,7 @@ struct connection {
 struct request {
     struct MHD_Connection *connection;
     enum ls_health_page page;
+    double max_lag_s; /* 0: not given */
     _Atomic(struct ls_health_sample *) sample;
 };
 
@@ -192,6 +194,17 @@ static enum ls_health_page page_of(const char *url)
     return 0;
 }
 
+/* A mistyped limit must not pass for none. */
+static bool read_max_lag(struct MHD_Connection *connection, double *seconds)
+{
+    static const char name[] = "max_lag_seconds";
+    const char *text = NULL;
+
+    return MHD_lookup_connection_value_n(connection, MHD_GET_ARGUMENT_KIND, name, strlen(name),
+                                         &text, NULL) == MHD_NO ||
+           (text != NULL && ls_option_parse_double(text, seconds) && *seconds > 0);
+}
+
 static void answered(void *ctx, struct ls_health_sample *sample)
 {
     struct request *r = ctx;
@@ -210,7 +223,7 @@ static bool asks(const struct request *r, const char *name, const char *value)
 static enum MHD_Result send_page(struct ls_health *h, struct request *r,
                                  const struct ls_health_sample *sample)
 {
-    struct ls_health_query query = {asks(r, "donor", "429"), asks(r, "drain", "404")};
+    struct ls_health_query query = {asks(r, "donor", "429"), asks(r, "drain", "404"), r->max_lag_s};
     struct ls_health_reply out;
 
     ls_health_render(h, r->page, query, sample, &out);
@@ -236,12 +249,17 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
         if (page_of(url) == 0) {
             return send_file(connection, url);
         }
+        double max_lag_s = 0;
+        if (page_of(url) == LS_HEALTH_REPLICA && !read_max_lag(connection, &max_lag_s)) {
+            return refuse(connection, 400, "max_lag_seconds must be a number above 0.\r\n");
+        }
         r = calloc(1, sizeof(*r));
         if (r == NULL) {
             return refuse(connection, 503, "Out of memory.\r\n");
         }
         r->connection = connection;
         r->page = page_of(url);
+        r->max_lag_s = max_lag_s;
         *at = r;
         return MHD_YES;
     }

@@ -44,6 +44,7 @@ struct ls_health_reply {
 struct ls_health_query {
     bool donor_warns; /* donor=429 */
     bool drains;      /* drain=404 */
+    double max_lag_s; /* max_lag_seconds; 0: not given */
 };
 void ls_health_render(const struct ls_health *h, enum ls_health_page page,
                       struct ls_health_query query, const struct ls_health_sample *s,

@@ -48,6 +48,10 @@ static const struct row {
      "name."},
     {"lockstep_behind_seconds", "gauge", "lockstep_behind_seconds", NUMBER,
      "Seconds since the cluster committed the oldest write-set that this node has not received."},
+    {"lockstep_replica_lag_seconds", "gauge", "lockstep_replica_lag_seconds", NUMBER,
+     "Time since this replica was last known to have applied every commit."},
+    {"lockstep_replica_lag_seqnos", "gauge", "lockstep_replica_lag_seqnos", NUMBER,
+     "Seqnos that this replica has not applied; absent while it does not hear the leader."},
     {"lockstep_apply_stalled", "gauge", "lockstep_apply_stalled", ON_OFF,
      "1 if the next write-set has not finished for 5 s, for a cause on this node."},
     {"lockstep_ddl_differences", "gauge", "lockstep_ddl_difference_count", NUMBER,
@@ -279,6 +283,8 @@ static void put_members(FILE *f, const struct ls_health_sample *s)
     members = ls_health_sample_rows(s, "lockstep_member_row");
     member_series(f, members, "lockstep_member_reachable", "reachable", 1,
                   "1 for each node that this node has heard from in the last 3 s.");
+    member_series(f, members, "lockstep_member_lag_seconds", "lag_seconds", 1,
+                  "Lag of each replica, as it has reported it to this node.");
     member_series(f, members, "lockstep_member_drained", "drained", 1,
                   "1 for each node that is drained.");
     member_series(f, members, "lockstep_member_round_trip_seconds", "rtt_ms", 1e-3,
@@ -444,9 +450,14 @@ static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
 static void put_info(FILE *f, const struct ls_health_sample *s)
 {
     static const char *const labels[][2] = {
-        {"node", "wsrep_node_name"},          {"provider", "wsrep_provider_name"},
-        {"version", "lockstep_version"},      {"cluster", "wsrep_cluster_name"},
-        {"uuid", "wsrep_cluster_state_uuid"}, {"leader", "lockstep_leader"},
+        {"node", "wsrep_node_name"},
+        {"provider", "wsrep_provider_name"},
+        {"version", "lockstep_version"},
+        {"cluster", "wsrep_cluster_name"},
+        {"uuid", "wsrep_cluster_state_uuid"},
+        {"leader", "lockstep_leader"},
+        {"role", "lockstep_role"},
+        {"site", "lockstep_site"},
     };
     bool first = true;
 

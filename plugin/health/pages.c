@@ -20,11 +20,11 @@ static bool is_good(enum ls_health_page page, const struct ls_health_verdict *v)
 
 /* Consul takes 429 for a warning: a donor with which nothing else is wrong. Clients should not
  * write to it while another node is available. */
-static bool deserves_warning(const struct ls_health *h, enum ls_health_page page,
+static bool deserves_warning(const struct ls_health_policy *policy, enum ls_health_page page,
                              const struct ls_health_sample *s, bool disabled,
                              const struct ls_health_verdict *v)
 {
-    struct ls_health_policy lenient = h->opt.policy;
+    struct ls_health_policy lenient = *policy;
     struct ls_health_verdict as_if;
 
     if (!v->donor || page == LS_HEALTH_WRITER || page == LS_HEALTH_METRICS) {
@@ -54,12 +54,12 @@ static bool has_preferred_writer(const struct ls_health_sample *s)
  * leaves it the open ones. That is for a node that works, and fails the check only by an operator's
  * wish. A writer that has moved for another reason takes its sessions along, so that they meet no
  * conflicts. */
-static bool keeps_sessions(const struct ls_health *h, enum ls_health_page page,
+static bool keeps_sessions(const struct ls_health_policy *policy, enum ls_health_page page,
                            const struct ls_health_sample *s, bool disabled)
 {
     struct ls_health_verdict as_if;
 
-    ls_health_judge(s, &h->opt.policy, false, &as_if);
+    ls_health_judge(s, policy, false, &as_if);
     if (page == LS_HEALTH_WRITER) {
         return as_if.up && !ls_health_sample_is_on(s, "read_only") &&
                (disabled || has_preferred_writer(s));
@@ -222,6 +222,10 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
         set_text(o, "cluster_state_uuid", s, "wsrep_cluster_state_uuid");
         set_number(o, "last_committed", s, "wsrep_last_committed");
         set_number(o, "receive_queue", s, "wsrep_local_recv_queue");
+        set_text(o, "role", s, "lockstep_role");
+        set_text(o, "site", s, "lockstep_site");
+        set_real(o, "replica_lag_seconds", s, "lockstep_replica_lag_seconds");
+        set_number(o, "replica_lag_seqnos", s, "lockstep_replica_lag_seqnos");
         set_text(o, "leader", s, "lockstep_leader");
         set_text(o, "members", s, "lockstep_members");
         set_text(o, "flow_control_last", s, "lockstep_flow_control_last");
@@ -240,15 +244,17 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page,
                       struct ls_health_reply *out)
 {
     bool disabled = ls_health_is_disabled(h), good;
+    struct ls_health_policy policy = h->opt.policy;
     struct ls_health_verdict v;
 
-    ls_health_judge(s, &h->opt.policy, disabled, &v);
+    policy.max_lag_s = query.max_lag_s;
+    ls_health_judge(s, &policy, disabled, &v);
     *out = (struct ls_health_reply){.body = NULL};
     good = is_good(page, &v);
-    out->status = query.donor_warns && deserves_warning(h, page, s, disabled, &v) ? 429
-                  : good                                                          ? 200
-                  : query.drains && keeps_sessions(h, page, s, disabled)          ? 404
-                                                                                  : 503;
+    out->status = query.donor_warns && deserves_warning(&policy, page, s, disabled, &v) ? 429
+                  : good                                                                ? 200
+                  : query.drains && keeps_sessions(&policy, page, s, disabled)          ? 404
+                                                                                        : 503;
     switch (page) {
     case LS_HEALTH_CHECK:
         check_page(&v, "synced", good, out);

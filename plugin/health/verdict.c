@@ -17,7 +17,9 @@
 #define DOWN                                                                                       \
     (BIT(NO_ANSWER) | BIT(NO_PROVIDER) | BIT(INCONSISTENT) | BIT(STARTING) | BIT(DISCONNECTED) |   \
      BIT(FENCED) | BIT(NO_QUORUM) | BIT(NOT_SYNCED) | BIT(NOT_READY) | BIT(STALLED) |              \
-     BIT(BEHIND) | BIT(REJECTS_QUERIES) | BIT(DISABLED) | BIT(MAX_LAG))
+     BIT(REJECTS_QUERIES) | BIT(DISABLED) | BIT(MAX_LAG))
+/* So do these, unless the check has its own limit. */
+#define LAGS (BIT(BEHIND) | BIT(REPLICA_LAG))
 
 static const char *text(const struct ls_health_sample *s, const char *name)
 {
@@ -32,8 +34,8 @@ struct able {
 };
 
 /* Counts the nodes that could take traffic, by the states that the cluster knows; an arbitrator
- * takes none. If no other node is Synced, a donor is better than none: the second node of a new
- * cluster receives its SST from the first. */
+ * takes none, and a replica no writes. If no other node is Synced, a donor is better than none: the
+ * second node of a new cluster receives its SST from the first. */
 static struct able find_able(const struct ls_health_sample *s,
                              const struct ls_health_policy *policy)
 {
@@ -43,7 +45,8 @@ static struct able find_able(const struct ls_health_sample *s,
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *m = json_array_get(members, i);
         json_int_t state = json_integer_value(json_object_get(m, "state"));
-        if (json_integer_value(json_object_get(m, "no_data")) == 0) {
+        if (json_integer_value(json_object_get(m, "no_data")) == 0 &&
+            json_integer_value(json_object_get(m, "replica")) == 0) {
             synced += state == LS_STATE_SYNCED;
             donors += state == LS_STATE_DONOR;
         }
@@ -90,6 +93,12 @@ static void find_problems(struct ls_problems *p, const struct ls_health_sample *
                            "of %" PRId64 " (max-lag)",
                            queue, policy->max_lag);
     }
+    if (policy->max_lag_s > 0 &&
+        (ls_facts_lag_s(&f) < 0 || ls_facts_lag_s(&f) > policy->max_lag_s)) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_MAX_LAG, f.node, "lags behind");
+        ls_problems_detail(p, "its data may be older than the limit of %g s (max_lag_seconds)",
+                           policy->max_lag_s);
+    }
     if (ls_health_sample_is_on(s, "lockstep_writer") && ls_health_sample_is_on(s, LS_HEALTH_LATE)) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_LATE_ANSWER, f.node,
                         "took more than %d ms to answer", LS_HEALTH_FRESH_US / 1000);
@@ -126,9 +135,19 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     out->answers = !ls_problems_has(&p, LS_PROBLEM_NO_ANSWER);
     out->donor = ls_health_sample_number(s, "wsrep_local_state", -1) == LS_STATE_DONOR;
 
+    struct ls_facts f = ls_health_facts(s);
+    bool serves = (p.found & (policy->max_lag_s > 0 ? DOWN : DOWN | LAGS)) == 0;
+    if (ls_facts_is_replica(&f)) { /* as a donor too: its lag is measured */
+        out->replica = serves && (!out->donor || ls_facts_lag_s(&f) >= 0);
+        if (out->count < LS_HEALTH_REASONS && out->replica) {
+            snprintf(out->reasons[out->count++], LS_HEALTH_REASON_SIZE,
+                     "the node is a replica, and takes no writes");
+        }
+        return;
+    }
     /* The cluster shows a slow node as a donor, so it serves too if no node is Synced. */
-    bool well = (p.found & DOWN) == 0 && ((p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
-                                          find_able(s, out->donor ? policy : &strict).donors);
+    bool well = serves && ((p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
+                           find_able(s, out->donor ? policy : &strict).donors);
     bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
 
     out->up = well && (!read_only || policy->available_when_read_only);

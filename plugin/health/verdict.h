@@ -9,6 +9,7 @@ struct ls_health_policy {
     bool available_when_donor;     /* a donor, or desynced, still counts as up */
     bool available_when_read_only; /* so does a server with read_only */
     int64_t max_lag;               /* write-sets in the receive queue; 0: any number will do */
+    double max_lag_s;              /* how old the data of a reader may be; 0: LS_LAG_LIMIT_S */
 };
 
 #define LS_HEALTH_REASONS 12
@@ -16,7 +17,7 @@ struct ls_health_policy {
 
 struct ls_health_verdict {
     bool answers; /* the server does at all */
-    bool up;      /* send traffic: what clustercheck answers */
+    bool up;      /* send traffic, writes too: what clustercheck answers */
     bool donor;   /* is the donor of an SST, or was desynced */
     bool writer;  /* up, and the one that a cluster with a single writer should write to */
     bool replica; /* up but for read_only, and not the writer, unless no other could be one */

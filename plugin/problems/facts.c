@@ -47,6 +47,24 @@ json_t *ls_facts_json(const struct ls_facts *f, const char *name)
     return json_loads(ls_facts_text(f, name), 0, NULL);
 }
 
+bool ls_facts_is_replica(const struct ls_facts *f)
+{
+    return ls_facts_is(f, "lockstep_role", "replica");
+}
+
+double ls_facts_lag_s(const struct ls_facts *f)
+{
+    double seconds;
+
+    if (!ls_facts_is_replica(f)) {
+        return (double)ls_facts_number(f, "lockstep_behind_seconds", 0);
+    }
+    return ls_option_parse_double(ls_facts_text(f, "lockstep_replica_lag_seconds"), &seconds) &&
+                   seconds >= 0
+               ? seconds
+               : -1;
+}
+
 bool ls_facts_has_quorum(const struct ls_facts *f)
 {
     return ls_facts_is(f, "wsrep_cluster_status", "Primary") &&

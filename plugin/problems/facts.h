@@ -30,6 +30,12 @@ int64_t ls_facts_number(const struct ls_facts *f, const char *name, int64_t fall
 /* For json_decref(); NULL if it is absent or invalid. */
 json_t *ls_facts_json(const struct ls_facts *f, const char *name);
 
+bool ls_facts_is_replica(const struct ls_facts *f);
+/* How old its data may be, in seconds; -1: a replica does not know. A voter counts only the time by
+ * which commits arrive late, since flow control bounds the rest. */
+double ls_facts_lag_s(const struct ls_facts *f);
+#define LS_LAG_LIMIT_S 5 /* from which that is a problem */
+
 /* In a primary component, and a quorum answers it. */
 bool ls_facts_has_quorum(const struct ls_facts *f);
 /* It stores a fence, or shows the effects of one: Galera and older releases store none. */

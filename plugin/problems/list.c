@@ -27,6 +27,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_STALLED] = "stalled",
     [LS_PROBLEM_COMMITS_WAIT] = "commits-wait",
     [LS_PROBLEM_BEHIND] = "behind",
+    [LS_PROBLEM_REPLICA_LAG] = "replica-lag",
     [LS_PROBLEM_FLOW_CONTROL] = "flow-control",
     [LS_PROBLEM_FLOW_CONTROL_RECENT] = "flow-control-recent",
     [LS_PROBLEM_SPLIT_BRAIN] = "split-brain",
@@ -75,6 +76,17 @@ const char *ls_problems_field(const json_t *object, const char *key)
     const char *text = json_string_value(json_object_get(object, key));
 
     return text != NULL ? text : "";
+}
+
+bool ls_row_is_replica(const json_t *row)
+{
+    return strcmp(ls_problems_field(row, "role"), "replica") == 0 ||
+           json_is_true(json_object_get(row, "replica"));
+}
+
+bool ls_row_votes(const json_t *row)
+{
+    return !ls_row_is_replica(row) && strcmp(ls_problems_field(row, "role"), "learner") != 0;
 }
 
 /* A text that is not UTF-8 keeps its ASCII. */

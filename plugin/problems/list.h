@@ -34,6 +34,7 @@ enum ls_problem_code {
     LS_PROBLEM_STALLED,
     LS_PROBLEM_COMMITS_WAIT,
     LS_PROBLEM_BEHIND,
+    LS_PROBLEM_REPLICA_LAG,
     LS_PROBLEM_FLOW_CONTROL,
     LS_PROBLEM_FLOW_CONTROL_RECENT,
     LS_PROBLEM_SPLIT_BRAIN,
@@ -95,5 +96,9 @@ json_t *ls_problems_finish(struct ls_problems *p);
 const char *ls_problem_code_name(enum ls_problem_code code);
 /* A member of a problem or of a row; "" if it is absent or no string. */
 const char *ls_problems_field(const json_t *object, const char *key);
+/* For the row of a member or of a missing node. */
+bool ls_row_is_replica(const json_t *row);
+/* Whether a member's row counts for quorum. */
+bool ls_row_votes(const json_t *row);
 
 #endif

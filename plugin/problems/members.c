@@ -2,6 +2,7 @@
 #include "plugin/problems/members.h"
 
 #include "plugin/problems/missing.h"
+#include "plugin/problems/node.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -24,7 +25,8 @@ static void check_state(struct ls_problems *p, const json_t *row)
     bool checked = is(row, "self") || json_object_get(row, "quorum") != NULL;
 
     if (json_is_false(json_object_get(row, "reachable"))) {
-        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_UNREACHABLE, name, "is unreachable");
+        ls_problems_add(p, ls_row_is_replica(row) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
+                        LS_PROBLEM_UNREACHABLE, name, "is unreachable");
         if (json_object_get(row, "silent_seconds") != NULL) {
             ls_problems_detail(p, "silent for %lld s", number_in(row, "silent_seconds"));
         }
@@ -34,6 +36,12 @@ static void check_state(struct ls_problems *p, const json_t *row)
         ls_problems_add(p, strcmp(state, "Error") == 0 ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
                         LS_PROBLEM_MEMBER_NOT_SYNCED, name, "is %s, not Synced", state);
         ls_problems_detail(p, "%s", ls_problems_field(json_object_get(row, "transfer"), "text"));
+    } else if (ls_row_is_replica(row)) {
+        double seconds = json_number_value(json_object_get(row, "lag_seconds"));
+
+        if (!checked && seconds >= LS_LAG_LIMIT_S) {
+            ls_problems_add_replica_lag(p, name, seconds);
+        }
     } else if (strcmp(state, "Synced") == 0 && number_in(row, "lag") > LAG_WRITE_SETS) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_LAGGING, name, "lags behind");
         ls_problems_detail(p, "by %lld write-sets", number_in(row, "lag"));
@@ -69,8 +77,7 @@ struct voters {
 
 static bool votes(const json_t *row)
 {
-    return json_object_get(row, "weight") != NULL &&
-           strcmp(ls_problems_field(row, "role"), "learner") != 0;
+    return json_object_get(row, "weight") != NULL && ls_row_votes(row);
 }
 
 static struct voters count_voters(const json_t *rows)
@@ -133,14 +140,20 @@ json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows)
 {
     const char *limit = ls_missing_limit(f), *leader = ls_facts_text(f, "lockstep_leader");
     size_t may_fail = count_voters(rows).may_fail;
-    char failures[40] = "one node fails";
+    const char *noun = "node";
+    char failures[40];
 
     if (json_array_size(rows) == 0) {
         return json_pack("{s:o, s:s}", "title", json_sprintf("%s is synced", f->node), "detail",
                          "The state of the other nodes is not known");
     }
-    if (may_fail != 1) {
-        snprintf(failures, sizeof(failures), "%zu nodes fail", may_fail);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        noun = ls_row_is_replica(json_array_get(rows, i)) ? "voter" : noun;
+    }
+    if (may_fail == 1) {
+        snprintf(failures, sizeof(failures), "one %s fails", noun);
+    } else {
+        snprintf(failures, sizeof(failures), "%zu %ss fail", may_fail, noun);
     }
     return json_pack("{s:o, s:o}", "title",
                      json_sprintf("All %zu nodes are synced", json_array_size(rows)), "detail",

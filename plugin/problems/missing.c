@@ -304,10 +304,12 @@ static void add_remembered(struct ls_problems *p, const json_t *row)
     while (cause < last && strcmp(cause->reason, ls_problems_field(row, "reason")) != 0) {
         cause++;
     }
-    ls_problems_add(p, cause->level, LS_PROBLEM_MISSING, ls_problems_field(row, "name"),
-                    "is missing");
-    ls_problems_detail(p, "%s. %s, or take it out with 'lockstepctl remove'", cause->text,
-                       cause->fix);
+    bool replica = ls_row_is_replica(row);
+    ls_problems_add(
+        p, replica && strcmp(cause->reason, "failed") == 0 ? LS_LEVEL_WARNING : cause->level,
+        LS_PROBLEM_MISSING, ls_problems_field(row, "name"), "is missing");
+    ls_problems_detail(p, "%s. %s%s, or take it out with 'lockstepctl remove'", cause->text,
+                       replica ? "It is a replica, so quorum is not affected. " : "", cause->fix);
 }
 
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing)

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define BEHIND_S 5 /* what it reads is as old */
 #define CERTIFICATE_DAYS 30
 
 static const char *first_of(const struct ls_facts *f, const char *name, const char *otherwise)
@@ -38,8 +37,10 @@ static void add_no_quorum(struct ls_problems *p, const struct ls_facts *f)
 {
     const char *why = first_of(f, "lockstep_stuck", ls_facts_text(f, "lockstep_waiting_for"));
 
-    ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node,
-                    "has no quorum, and commits nothing");
+    ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node, "%s",
+                    ls_facts_is_replica(f)
+                        ? "is a replica without a quorum of voters, and gets no commits"
+                        : "has no quorum, and commits nothing");
     if (ls_facts_is(f, "wsrep_cluster_status", "Primary")) {
         ls_problems_detail(p, "it gets no answer from a quorum of the cluster%s%s",
                            why[0] != '\0' ? ": " : "", why);
@@ -110,6 +111,26 @@ static void check_state(struct ls_problems *p, const struct ls_facts *f, int64_t
     }
 }
 
+void ls_problems_add_replica_lag(struct ls_problems *p, const char *node, double seconds)
+{
+    ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_REPLICA_LAG, node, "lags by %.0f s", seconds);
+    ls_problems_detail(p, "this replica's data may be that old. Check its network link, its disk "
+                          "and wsrep_slave_threads");
+}
+
+/* A joiner, or a node without quorum, has a problem that explains an unknown lag. */
+static void check_replica_lag(struct ls_problems *p, const struct ls_facts *f)
+{
+    if (ls_facts_lag_s(f) >= LS_LAG_LIMIT_S) {
+        ls_problems_add_replica_lag(p, f->node, ls_facts_lag_s(f));
+    } else if (ls_facts_lag_s(f) < 0 && ls_facts_has_quorum(f) &&
+               ls_facts_number(f, "wsrep_local_state", -1) == LS_STATE_SYNCED) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_REPLICA_LAG, f->node,
+                        "does not know its lag");
+        ls_problems_detail(p, "this replica has not caught up since it joined");
+    }
+}
+
 static void check_progress(struct ls_problems *p, const struct ls_facts *f)
 {
     int64_t behind_s = ls_facts_number(f, "lockstep_behind_seconds", 0);
@@ -122,11 +143,13 @@ static void check_progress(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STALLED, f->node, "is stalled");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_apply_wait"));
     } else if (ls_facts_has(f, "lockstep_apply_wait")) {
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_COMMITS_WAIT, f->node,
-                        "makes commits wait");
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_COMMITS_WAIT, f->node, "%s",
+                        ls_facts_is_replica(f) ? "waits to apply a commit" : "makes commits wait");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_apply_wait"));
     }
-    if (behind_s >= BEHIND_S) {
+    if (ls_facts_is_replica(f)) {
+        check_replica_lag(p, f);
+    } else if (behind_s >= LS_LAG_LIMIT_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BEHIND, f->node, "receives commits late");
         ls_problems_detail(p,
                            "it lacks write-sets that the cluster committed %" PRId64

@@ -18,5 +18,6 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f);
 void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f);
 /* Definitions that the nodes have compared after DDL, and found unequal. */
 void ls_problems_of_differences(struct ls_problems *p, const struct ls_facts *f);
+void ls_problems_add_replica_lag(struct ls_problems *p, const char *node, double seconds);
 
 #endif

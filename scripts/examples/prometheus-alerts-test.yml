@@ -256,3 +256,26 @@ tests:
             exp_annotations:
               summary: "The nodes of cluster c were last proved equal 4h 0m 0s ago"
               description: "lockstepctl status says why. If a pass takes that long, raise the scrub's --duty or --interval."
+  - interval: 1m # one voter, a healthy replica, and one that is cut off
+    input_series:
+      - {series: 'lockstep_info{instance="v:9200",cluster="c",role="voter"}', values: "1x10"}
+      - {series: 'lockstep_up{instance="v:9200"}', values: "1x10"}
+      - {series: 'lockstep_info{instance="r:9200",cluster="c",role="replica"}', values: "1x10"}
+      - {series: 'lockstep_server_answers{instance="r:9200"}', values: "1x10"}
+      - {series: 'lockstep_up{instance="r:9200"}', values: "0x10"}
+      - {series: 'lockstep_disabled{instance="r:9200"}', values: "0x10"}
+      - {series: 'lockstep_donor{instance="r:9200"}', values: "0x10"}
+      - {series: 'lockstep_replica{instance="r:9200"}', values: "1x10"}
+      - {series: 'lockstep_replica_lag_seconds{instance="r:9200"}', values: "0.1x10"}
+      - {series: 'lockstep_info{instance="s:9200",cluster="c",role="replica"}', values: "1x10"}
+      - {series: 'lockstep_replica_lag_seconds{instance="s:9200"}', values: "0+60x10"}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: LockstepNodeNotServing, exp_alerts: []}
+      - {eval_time: 8m, alertname: LockstepOneFailureFromTheEdge, exp_alerts: []}
+      - eval_time: 3m
+        alertname: LockstepReplicaLags
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "s:9200"}
+            exp_annotations:
+              summary: "The data of the replica s:9200 is 3m 0s old"
+              description: "It is cut off from the voters, or its link or its applying is too slow. lockstepctl status says which."

@@ -39,14 +39,14 @@ groups:
         annotations:
           summary: "The MariaDB server at {{ $labels.instance }} does not respond: it is down, hung, receiving an SST or waiting for quorum"
       - alert: LockstepNodeNotServing
-        expr: lockstep_server_answers == 1 and lockstep_up == 0 and lockstep_disabled == 0 and lockstep_donor == 0
+        expr: lockstep_server_answers == 1 and lockstep_up == 0 and lockstep_disabled == 0 and lockstep_donor == 0 unless (lockstep_replica == 1 and on (instance) lockstep_info{role="replica"})
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is out of rotation"
           description: "http://{{ $labels.instance }}/health lists the reasons."
       - alert: LockstepOneFailureFromTheEdge
-        expr: count by (cluster) ((lockstep_up == 1) * on (instance) group_left (cluster) lockstep:cluster) <= 2 and count by (cluster) (max by (instance, cluster) (last_over_time(lockstep_info[1h]))) > 2
+        expr: count by (cluster) ((lockstep_up == 1) * on (instance) group_left (cluster) lockstep:cluster) <= 2 and count by (cluster) (max by (instance, cluster) (last_over_time(lockstep_info{role!="replica"}[1h]))) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -84,6 +84,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} write-sets behind"
+      - alert: LockstepReplicaLags
+        expr: lockstep_replica_lag_seconds > 30
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The data of the replica {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
+          description: "It is cut off from the voters, or its link or its applying is too slow. lockstepctl status says which."
       - alert: LockstepConflicts
         expr: rate(lockstep_local_cert_failures_total[5m]) > 0.05 * rate(lockstep_local_commits_total[5m]) and rate(lockstep_local_cert_failures_total[5m]) > 1
         for: 5m

@@ -63,7 +63,7 @@ used = set(re.findall(r"\blockstep_\w+", " ".join(re.findall(r"expr: (.*)", open
 used = {re.sub(r"_bucket$", "", name) for name in used}
 late = {"lockstep_differences", "lockstep_member_inconsistent", "lockstep_scrub_equal_age_seconds", "lockstep_scrub_interval_seconds",
         "lockstep_member_missing", "lockstep_transfer_done", "lockstep_transfer_total", "lockstep_flow_control_asked_seconds_total",
-        "lockstep_certificate_days"} # with TLS
+        "lockstep_replica_lag_seconds", "lockstep_certificate_days"} # on a replica; with TLS
 late |= {name for name in used if re.match("lockstep_(backup|archive)_", name)} # t_backup_setup.sh has them
 assert used and served
 print(" ".join(sorted(used - served - late)))

@@ -103,7 +103,7 @@ static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_p
 
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const json_t *row = json_array_get(missing, i);
-        if (!ls_ctl_member_is(row, "arbitrator") && !ls_ctl_member_is_replica(row)) {
+        if (!ls_ctl_member_is(row, "arbitrator") && !ls_row_is_replica(row)) {
             report_not_compared(ls_ctl_json_get(row, "name"), out);
         }
     }

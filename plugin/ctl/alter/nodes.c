@@ -24,7 +24,7 @@ static size_t count_data_nodes(const struct ls_ctl_node *n)
 
     json_array_foreach(members, i, m)
     {
-        count += !ls_ctl_member_is_arbitrator(m) && !ls_ctl_member_is_replica(m);
+        count += !ls_ctl_member_is_arbitrator(m) && !ls_row_is_replica(m);
     }
     json_decref(members);
     return count;
@@ -38,8 +38,7 @@ static bool names_replica(const struct ls_ctl_node *n, const char *name)
 
     json_array_foreach(members, i, m)
     {
-        found =
-            found || (ls_ctl_member_is_replica(m) && strcmp(ls_ctl_json_get(m, "name"), name) == 0);
+        found = found || (ls_row_is_replica(m) && strcmp(ls_ctl_json_get(m, "name"), name) == 0);
     }
     json_decref(members);
     return found;
@@ -202,7 +201,7 @@ static char *find_unseen_replica(const struct ls_alter_run *r)
 
     for (size_t i = 0; name == NULL && i < json_array_size(members); i++) {
         const json_t *m = json_array_get(members, i);
-        if (!ls_ctl_member_is_arbitrator(m) && !ls_ctl_member_is_replica(m) &&
+        if (!ls_ctl_member_is_arbitrator(m) && !ls_row_is_replica(m) &&
             !is_connected(&r->cluster, ls_ctl_json_get(m, "uuid")) &&
             (!ls_ctl_member_is(m, "no_replica") || ls_ctl_member_is(m, "stale"))) {
             name = ls_ctl_format("%s", ls_ctl_json_get(m, "name"));

@@ -75,7 +75,7 @@ static bool reports_backlog(const struct ls_alter_run *r, const struct ls_alter_
     int64_t applied = ls_ctl_json_number(member, "applied", -1);
 
     return applied >= 0 && !json_is_true(json_object_get(member, "stale")) &&
-           !json_is_true(json_object_get(member, "self")) && !ls_ctl_member_is_replica(member) &&
+           !json_is_true(json_object_get(member, "self")) && !ls_row_is_replica(member) &&
            is_waited_for(ls_ctl_json_get(member, "state")) &&
            !is_asked(r, ls_ctl_json_get(member, "uuid")) &&
            chunks_between(p, applied, applied + ls_ctl_json_number(member, "lag", 0)) >

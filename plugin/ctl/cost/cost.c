@@ -1,5 +1,5 @@
 /* Times syncs of a file without a name in the data directory, and empty statements on the other
- * nodes. The estimates count every member as one vote. */
+ * nodes. The estimates count every member but a replica as one vote. */
 #include "plugin/ctl/cost/cost.h"
 
 #include "gcomm/core/config.h"
@@ -108,17 +108,19 @@ static double measured_round_trip(const struct ls_ctl_node *n)
 {
     json_t *members = ls_ctl_members(n);
     double ms[LS_MAX_MEMBERS];
-    size_t count = 0, all = json_array_size(members);
+    size_t count = 0, all = 0;
 
-    for (size_t i = 0; i < all && count < LS_MAX_MEMBERS; i++) {
+    for (size_t i = 0; i < json_array_size(members) && count < LS_MAX_MEMBERS; i++) {
         const json_t *member = json_array_get(members, i);
         const json_t *time = json_object_get(member, "rtt_ms");
-        if (json_is_number(time) && !ls_ctl_member_is(member, "self")) {
+        all += !ls_row_is_replica(member);
+        if (json_is_number(time) && !ls_row_is_replica(member) &&
+            !ls_ctl_member_is(member, "self")) {
             ms[count++] = json_number_value(time);
         }
     }
     json_decref(members);
-    return all > 0 ? to_quorum(ms, count, all) : UNKNOWN;
+    return all > 0 && !ls_ctl_is_replica(n) ? to_quorum(ms, count, all) : UNKNOWN;
 }
 
 struct ls_cost ls_cost_after_switch(const struct ls_ctl_node *n)

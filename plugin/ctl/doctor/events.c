@@ -2,6 +2,8 @@
  * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. */
 #include "plugin/ctl/doctor/events.h"
 
+#include "plugin/ctl/frame/members.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -46,7 +48,7 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     if (has(row, "scheduler", "ON")) {
         json_object_set_new(e, "scheduled", json_true());
     }
-    if (has(row, "status", "ENABLED") && has(row, "scheduler", "ON")) {
+    if (has(row, "status", "ENABLED") && has(row, "scheduler", "ON") && !ls_ctl_is_replica(n)) {
         json_array_append_new(json_object_get(e, "nodes"), ls_ctl_json_text(n->name));
     }
     ls_ctl_buf_free(&name);

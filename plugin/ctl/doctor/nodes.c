@@ -106,11 +106,16 @@ static void check_quorum(struct ls_doctor *d)
     }
     int64_t size = ls_ctl_status_number(first, "wsrep_cluster_size", 0);
     int64_t total = ls_ctl_status_number(first, "wsrep_cluster_weight", 0);
+    json_t *members = ls_ctl_members(first);
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        size -= ls_row_is_replica(json_array_get(members, i));
+    }
+    json_decref(members);
     const char *fix = size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
                                : "Give each member less than half of the total pc.weight.";
     for (size_t i = 0; i < d->cluster->count && total > 0; i++) {
         const struct ls_ctl_node *n = d->cluster->nodes[i];
-        if (ls_ctl_is_synced(n) &&
+        if (ls_ctl_is_synced(n) && !ls_ctl_is_replica(n) &&
             2 * ls_doctor_option_number(n, "pc.weight", 1) >= (double)total) {
             ls_doctor_report(d, n, LS_DOCTOR_WARNING, fix,
                              "The cluster stops if this node crashes: the other members have no "

@@ -170,7 +170,7 @@ double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
 
     for (size_t i = 0; i < json_array_size(members); i++) {
         double ms = ls_doctor_number(json_array_get(members, i), "rtt_ms", -1);
-        longest = ms > longest ? ms : longest;
+        longest = ms > longest && !ls_row_is_replica(json_array_get(members, i)) ? ms : longest;
     }
     if (json_array_size(members) == 0) {
         longest = replication_ms(n);
@@ -194,7 +194,7 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
     double ms = ls_doctor_round_trip_ms(n);
     bool measured = ls_ctl_status(n, "lockstep_member_row_00")[0] != '\0';
 
-    if (ms < FAR_MS) {
+    if (ms < FAR_MS || ls_ctl_is_replica(n)) {
         return;
     }
     char *fix = ls_ctl_format(
@@ -218,7 +218,7 @@ static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
     double ms = status_number(n, "lockstep_log_sync_ms");
     json_t *members = n == d->cluster->nodes[0] ? ls_doctor_members(n) : NULL;
 
-    if (ms >= SLOW_SYNC_MS) {
+    if (ms >= SLOW_SYNC_MS && !ls_ctl_is_replica(n)) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, SYNC_FIX,
                          "A sync of the write-set log takes %.0f ms. Each commit waits for that "
                          "on a quorum.",

@@ -131,7 +131,7 @@ static void follow_members(struct ls_ctl_cluster *c)
             continue;
         }
         if (ls_ctl_member_is_arbitrator(member) ||
-            (c->without_replicas && ls_ctl_member_is_replica(member))) {
+            (c->without_replicas && ls_row_is_replica(member))) {
             continue;
         }
         n = reuse(&old, ls_ctl_json_get(member, "address"));

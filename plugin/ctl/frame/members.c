@@ -14,12 +14,6 @@ bool ls_ctl_member_is(const json_t *member, const char *flag)
     return json_is_true(json_object_get(member, flag));
 }
 
-bool ls_ctl_member_is_replica(const json_t *member)
-{
-    return strcmp(ls_ctl_json_get(member, "role"), "replica") == 0 ||
-           ls_ctl_member_is(member, "replica");
-}
-
 bool ls_ctl_member_is_arbitrator(const json_t *member)
 {
     return strcmp(ls_ctl_json_get(member, "role"), "arbitrator") == 0;
@@ -140,6 +134,11 @@ json_t *ls_ctl_members(const struct ls_ctl_node *n)
                             client_address(n, ls_ctl_json_get(member, "sql_address")));
     }
     return members;
+}
+
+bool ls_ctl_is_replica(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_is(n, "lockstep_role", "replica");
 }
 
 bool ls_ctl_is_learner(const struct ls_ctl_node *n)

@@ -118,7 +118,7 @@ static struct remainder without(const json_t *nodes, const json_t *target)
         int64_t weight = ls_ctl_json_number(row, "weight", 1);
         bool works = ls_ctl_member_is(row, "reachable") && !ls_ctl_member_is(row, "stale");
 
-        if (row == target || strcmp(ls_ctl_json_get(row, "role"), "learner") == 0) {
+        if (row == target || !ls_row_votes(row)) {
             continue;
         }
         r.weight += weight;

@@ -67,12 +67,12 @@ static bool is_to_be(const json_t *member, const char *role)
 
 static bool changes(const json_t *member)
 {
-    return is_to_be(member, ls_ctl_member_is_replica(member) ? "voter" : "replica");
+    return is_to_be(member, ls_row_is_replica(member) ? "voter" : "replica");
 }
 
 static bool votes_afterwards(const json_t *member)
 {
-    return ls_ctl_member_is_replica(member) == changes(member);
+    return ls_row_is_replica(member) == changes(member);
 }
 
 static bool works(const json_t *member)
@@ -88,7 +88,7 @@ static enum ls_ctl_exit check_plan(const json_t *members)
 
     json_array_foreach(members, i, m)
     {
-        if (ls_ctl_member_is_replica(m) && changes(m) && !works(m)) {
+        if (ls_row_is_replica(m) && changes(m) && !works(m)) {
             return ls_ctl_fail(LS_CTL_REFUSED,
                                "%s cannot become a voter until it is reachable and Synced",
                                ls_ctl_json_get(m, "name"));

@@ -14,11 +14,6 @@ static bool field_is(const json_t *row, const char *key, const char *value)
     return strcmp(ls_ctl_json_get(row, key), value) == 0;
 }
 
-static bool is_replica(const json_t *row)
-{
-    return field_is(row, "role", "replica") || ls_ctl_member_is(row, "replica");
-}
-
 static json_t *missing_of(const struct ls_ctl_node *n)
 {
     struct ls_ctl_node *nodes[] = {(struct ls_ctl_node *)n};
@@ -94,7 +89,7 @@ bool ls_restart_another_serves(const struct ls_ctl_node *n)
     json_array_foreach(members, i, m)
     {
         found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
-                          !is_replica(m) && !ls_ctl_member_is(m, "drained") && is_well(m));
+                          !ls_row_is_replica(m) && !ls_ctl_member_is(m, "drained") && is_well(m));
     }
     json_decref(members);
     return found;
@@ -117,7 +112,7 @@ static char *why_too_few(struct ls_ctl_node *n)
         bool votes = i < members && !ls_ctl_member_is(row, "stale") &&
                      (is_well(row) || field_is(row, "state", "Donor/Desynced"));
 
-        if (is_replica(row)) {
+        if (ls_row_is_replica(row)) {
             continue;
         }
         total += weight;

@@ -2,6 +2,7 @@
 #include "plugin/ctl/restart/wait.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
@@ -21,7 +22,8 @@ static int64_t members, timeout_us;
 
 static const struct ls_ctl_option options[] = {
     {"synced", NULL,
-     "Wait until the node is `Synced` in a primary component, and votes. This is the default.",
+     "Wait until the node is `Synced` in a primary component, and votes. A replica must lag by "
+     "less than 5 s instead. This is the default.",
      .flag = &synced},
     {"members", "N", "Also wait until the cluster has at least this many members.",
      .number = &members},
@@ -49,6 +51,11 @@ static char *obstacle(const struct ls_ctl_node *n)
     }
     if (size < members) {
         return ls_ctl_format("the cluster has %" PRId64 " of %" PRId64 " members", size, members);
+    }
+    struct ls_facts f = ls_ctl_facts(n);
+    if (ls_facts_is_replica(&f) &&
+        (ls_facts_lag_s(&f) < 0 || ls_facts_lag_s(&f) >= LS_LAG_LIMIT_S)) {
+        return ls_ctl_format("the replica %s is catching up", n->name);
     }
     /* Until it votes, stopping the next node of a rolling restart would leave fewer voters. */
     return ls_ctl_is_learner(n) ? ls_ctl_format("%s does not vote yet", n->name) : NULL;

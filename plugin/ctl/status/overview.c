@@ -20,10 +20,11 @@ const struct ls_ctl_node *ls_ctl_witness(const struct ls_ctl_cluster *c)
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
 
-        if (ls_ctl_has_quorum(n)) {
+        if (ls_ctl_has_quorum(n) && !ls_ctl_is_replica(n)) {
             return n;
         }
-        if (found == NULL && ls_ctl_has_status(n) && n->provider != LS_CTL_NO_PROVIDER) {
+        if (found == NULL ? ls_ctl_has_status(n) && n->provider != LS_CTL_NO_PROVIDER
+                          : ls_ctl_has_quorum(n) && !ls_ctl_has_quorum(found)) {
             found = n;
         }
     }
@@ -92,6 +93,20 @@ static void copy_drained(json_t *row, const struct ls_ctl_node *n)
     json_decref(members);
 }
 
+static void copy_lag(json_t *row, const struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+
+    json_object_set_new(row, "role", json_string("replica"));
+    json_object_del(row, "lag_seconds");
+    if (ls_facts_lag_s(&f) >= 0) {
+        json_object_set_new(row, "lag_seconds", json_real(ls_facts_lag_s(&f)));
+    }
+    if (json_object_get(row, "lag") == NULL) {
+        copy_number(row, "lag", n, "lockstep_replica_lag_seqnos");
+    }
+}
+
 /* What a node says of itself overrides what the witness knows of it. */
 static void add_own_word(json_t *row, const struct ls_ctl_node *n)
 {
@@ -123,7 +138,12 @@ static void add_own_word(json_t *row, const struct ls_ctl_node *n)
     copy_number(row, "log_bytes", n, "lockstep_log_bytes");
     copy_number(row, "log_seconds", n, "lockstep_log_seconds");
     copy_object(row, "transfer", n, "lockstep_transfer_table");
-    if (committed >= 0 && ordered >= 0 && json_object_get(row, "lag") == NULL) {
+    if (!ls_ctl_status_is(n, "lockstep_site", "default")) {
+        copy_text(row, "site", n, "lockstep_site");
+    }
+    if (ls_ctl_is_replica(n)) {
+        copy_lag(row, n);
+    } else if (committed >= 0 && ordered >= 0 && json_object_get(row, "lag") == NULL) {
         json_object_set_new(row, "lag",
                             json_integer(ordered > committed ? ordered - committed : 0));
     }

@@ -11,6 +11,7 @@
 #include "wsrep/service/terminal.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define SHORTEST_INTERVAL_US 100000
@@ -112,8 +113,41 @@ static void add_number(struct ls_ctl_table *t, int64_t number)
     }
 }
 
+/* The columns that only some clusters need. */
+struct columns {
+    bool site, seconds;
+};
+
+static void note_columns(struct columns *c, const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        c->site = c->site || json_object_get(json_array_get(rows, i), "site") != NULL;
+        c->seconds = c->seconds || ls_row_is_replica(json_array_get(rows, i));
+    }
+}
+
+static void add_site(struct ls_ctl_table *t, struct columns c, const json_t *row)
+{
+    if (c.site) {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "site", "default"));
+    }
+}
+
+static void add_seconds(struct ls_ctl_table *t, struct columns c, const json_t *row)
+{
+    const json_t *lag = json_object_get(row, "lag_seconds");
+    double seconds = json_number_value(lag);
+
+    if (c.seconds && lag == NULL) {
+        add_number(t, -1);
+    } else if (c.seconds) {
+        ls_ctl_cell(t, seconds < LS_LAG_LIMIT_S ? LS_CTL_PLAIN : LS_CTL_WARN, "%.1f", seconds);
+    }
+}
+
 /* One that was named with --node, or is the local server, has a row already. */
-static void add_missing(struct ls_ctl_table *t, const json_t *rows, const json_t *missing)
+static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *rows,
+                        const json_t *missing)
 {
     const char *name = ls_ctl_json_get(missing, "name");
     const char *reason = ls_ctl_json_get(missing, "reason");
@@ -128,42 +162,57 @@ static void add_missing(struct ls_ctl_table *t, const json_t *rows, const json_t
     }
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", known ? name : "-");
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                ls_ctl_member_is(missing, "arbitrator") ? "arbitrator" : "-");
+                ls_ctl_member_is(missing, "arbitrator") ? "arbitrator"
+                : ls_row_is_replica(missing)            ? "replica"
+                                                        : "-");
+    add_site(t, c, missing);
     ls_ctl_cell(t, LS_CTL_BAD, "missing%s%s", known ? ", " : "", known ? reason : "");
     add_number(t, -1);
     add_number(t, -1);
+    add_seconds(t, c, missing);
     ls_ctl_cell(t, LS_CTL_PLAIN, "-");
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(missing, "group_address", "-"));
 }
 
 static void print_nodes(const json_t *rows, const json_t *missing)
 {
-    struct ls_ctl_table *t = ls_ctl_table_new("NODE|ROLE|STATE|>SEQNO|>LAG|VERSION|ADDRESS");
+    struct columns c = {0};
     const json_t *row;
     size_t i;
 
+    note_columns(&c, rows);
+    note_columns(&c, missing);
+    char *heads = ls_ctl_format("NODE|ROLE|%sSTATE|>SEQNO|>LAG|%sVERSION|ADDRESS",
+                                c.site ? "SITE|" : "", c.seconds ? ">SECONDS|" : "");
+    struct ls_ctl_table *t = ls_ctl_table_new(heads);
     json_array_foreach(rows, i, row)
     {
         bool stale = ls_ctl_member_is(row, "stale");
         int64_t applied = stale ? -1 : ls_ctl_json_number(row, "applied", -1);
-        int64_t lag = ls_ctl_json_number(row, "lag", ls_ctl_json_number(row, "receive_queue", -1));
+        int64_t lag = ls_ctl_json_number(
+            row, "lag", ls_row_is_replica(row) ? -1 : ls_ctl_json_number(row, "receive_queue", -1));
 
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "name", "-"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                    stale && !ls_ctl_member_is_arbitrator(row) ? "-" : text_or(row, "role", "-"));
+                    stale && !ls_ctl_member_is_arbitrator(row) && !ls_row_is_replica(row)
+                        ? "-"
+                        : text_or(row, "role", "-"));
+        add_site(t, c, row);
         add_state(t, row);
         add_number(t, ls_ctl_json_number(row, "seqno", applied));
         add_number(t, stale || json_is_false(json_object_get(row, "quorum")) ? -1 : lag);
+        add_seconds(t, c, row);
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "version", "-"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
                     text_or(row, "address", text_or(row, "group_address", "-")));
     }
     json_array_foreach(missing, i, row)
     {
-        add_missing(t, rows, row);
+        add_missing(t, c, rows, row);
     }
     ls_ctl_blank_line();
     ls_ctl_table_print(t);
+    free(heads);
 }
 
 static void print_jobs(json_t *jobs)
@@ -280,7 +329,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
     .summary = "Show the whole cluster, and what is wrong first",
     .description =
         "Lists errors, warnings and notes, then each node with its role, state, seqno and lag in "
-        "write-sets. The exit code is 1 if there is an error or a warning, and 3 if no node "
+        "write-sets. Where there are any, it adds the sites and each replica's lag in seconds. "
+        "The exit code is 1 if there is an error or a warning, and 3 if no node "
         "answers. "
         "It needs no privilege, and also works with Galera.\n\n"
         "While the local server waits for quorum or receives an SST, it takes no SQL. The command "

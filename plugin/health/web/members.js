@@ -55,14 +55,14 @@ function describe(member, view) {
  * @param {View} view
  * @returns {Shown}
  */
-function describeMissing({ name, reason, arbitrator }, view) {
-    const member = { name, uuid: "", role: arbitrator ? "arbitrator" : "", state: "", reachable: false, stale: true,
-        weight: 0 };
+function describeMissing({ name, reason, arbitrator, replica, site }, view) {
+    const member = { name, uuid: "", role: arbitrator ? "arbitrator" : replica ? "replica" : "", state: "",
+        reachable: false, stale: true, weight: 0, site };
     if (view.contact !== "live") {
         return { member, level: "unknown", state: "Unknown", current: false, link: "none" };
     }
-    return { member, level: reason === "failed" ? "bad" : "warning", state: ABSENCES.get(reason) || "Missing",
-        current: false, link: "none" };
+    return { member, level: reason === "failed" && !replica ? "bad" : "warning",
+        state: ABSENCES.get(reason) || "Missing", current: false, link: "none" };
 }
 
 /**
@@ -153,25 +153,49 @@ function nameOrLink(member) {
     return html("a", { href: `http://${host[1]}:${Number(member.health_port)}/ui` }, html("bdi", {}, member.name));
 }
 
-/** @param {Shown} shown */
-function row({ member, level, state, current }) {
+/**
+ * A replica's lag in seconds stays true while it is cut off, because it grows.
+ * @param {Shown} shown
+ * @param {View} view
+ */
+function lag({ member, current }, view) {
+    const seqnos = count(current ? member.lag : null), seconds = member.lag_seconds;
+    if (seconds === undefined || !(view.contact === "live" || view.contact === "cut-off")) {
+        return seqnos;
+    }
+    const time = seconds < 10 ? `${seconds.toFixed(1)} s` : duration(seconds);
+    return seqnos === UNKNOWN ? time : `${seqnos} (${time})`;
+}
+
+/**
+ * @param {Shown} shown
+ * @param {View} view
+ * @param {boolean} hasSites
+ */
+function row(shown, view, hasSites) {
+    const { member, level, state, current } = shown;
     return html("tr", {},
         html("th", { scope: "row" }, nameOrLink(member), member.self ? html("small", {}, " this node") : null),
         html("td", {}, html("span", { class: `state ${level}` }, state)),
-        html("td", {}, (current && member.role) || UNKNOWN),
-        html("td", { class: "number" }, count(current ? member.lag : null)),
+        html("td", {}, ((current || member.role === "replica") && member.role) || UNKNOWN),
+        hasSites ? html("td", {}, member.site || "default") : null,
+        html("td", { class: "number" }, lag(shown, view)),
         html("td", { class: "number wide" }, milliseconds(current ? member.rtt_ms : null)),
         html("td", { class: "wide" }, (current && member.version) || UNKNOWN));
 }
 
-/** @param {Shown[]} all */
-function table(all) {
-    const headings = [["Node", ""], ["State", ""], ["Role", ""], ["Lag", "number"], ["Round trip", "number wide"],
-        ["Version", "wide"]];
+/**
+ * @param {Shown[]} all
+ * @param {View} view
+ */
+function table(all, view) {
+    const hasSites = all.some(({ member }) => member.site);
+    const headings = [["Node", ""], ["State", ""], ["Role", ""], ...(hasSites ? [["Site", ""]] : []), ["Lag", "number"],
+        ["Round trip", "number wide"], ["Version", "wide"]];
     return html("table", {},
         html("thead", {}, html("tr", {},
             ...headings.map(([text, kind]) => html("th", { scope: "col", class: kind }, text)))),
-        html("tbody", {}, ...all.map(row)));
+        html("tbody", {}, ...all.map((shown) => row(shown, view, hasSites))));
 }
 
 /**
@@ -193,7 +217,7 @@ export function showMembers(view) {
     const all = describeAll(view);
     update(byId("members-note"), note(all, view));
     if (view.known && view.known.member_rows) {
-        update(byId("members"), picture(all, view), table(all));
+        update(byId("members"), picture(all, view), table(all, view));
     } else if (view.contact === "live") {
         update(byId("members"), html("p", { class: "empty" },
             `The cluster has ${count(view.known && view.known.cluster_size)} members. `,

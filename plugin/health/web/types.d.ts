@@ -12,6 +12,8 @@ interface MemberRow {
     stale: boolean;
     silent_seconds?: number;
     lag?: number;
+    lag_seconds?: number;
+    site?: string;
     version?: string;
     drained?: boolean;
     weight: number;
@@ -25,6 +27,8 @@ interface MissingRow {
     name: string;
     reason: string;
     arbitrator?: boolean;
+    replica?: boolean;
+    site?: string;
 }
 
 interface Problem {

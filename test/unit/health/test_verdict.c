@@ -252,12 +252,37 @@ static void test_odd_metrics(void **state)
     free(body);
 }
 
+#define REPLICA "lockstep_role=replica lockstep_replica_lag_seconds="
+
+static void test_replicas(void **state)
+{
+    const struct ls_health_policy strict = {0}, lenient = {true, true, 0, 0};
+    const struct ls_health_policy fresh = {.max_lag_s = 0.5}, patient = {.max_lag_s = 60};
+
+    judged(REPLICA "0.081", &strict, false, "r", "is a replica");
+    judged(REPLICA "0.081 lockstep_writer=ON", &lenient, false, "r", "is a replica");
+    judged(REPLICA "0.081", &strict, true, "", "disabled");
+    judged(REPLICA "0.500", &fresh, false, "r", "is a replica");
+    judged(REPLICA "0.501", &fresh, false, "", "limit of 0.5 s");
+    judged(REPLICA "5.000", &strict, false, "", "lags by 5 s");
+    judged(REPLICA "59", &patient, false, "r", "lags by 59 s");
+    judged(REPLICA "", &strict, false, "", "does not know its lag");
+    judged(REPLICA "", &patient, false, "", "limit of 60 s");
+    judged(REPLICA "1 wsrep_cluster_status=non-Primary", &patient, false, "", "without a quorum");
+    judged(REPLICA "1 wsrep_local_state=2", &strict, false, "rd", "donor");
+    judged("lockstep_behind_seconds=1", &fresh, false, "", "limit of 0.5 s");
+    /* A Synced replica cannot stand in for the only voter, while that is a donor. */
+    judged("wsrep_local_state=2 lockstep_member_table=[{\"state\":2},{\"state\":4,\"replica\":1}]",
+           &strict, false, "urd", "donor");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_verdicts),        cmocka_unit_test(test_no_answer),
         cmocka_unit_test(test_metrics_of_none), cmocka_unit_test(test_metrics),
         cmocka_unit_test(test_odd_metrics),     cmocka_unit_test(test_donor_warns),
+        cmocka_unit_test(test_replicas),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
