@@ -22,6 +22,7 @@
 
 #define SECOND_US 1000000
 #define WRITER_WAITS_S 900 /* three rounds of the timer */
+#define REPLICA_LAG_S 60   /* a replica that is further behind takes no backup */
 #define RETRY_S 3600
 #define RETEST_S 86400
 
@@ -73,6 +74,31 @@ static bool has_peer(const struct ls_ctl_node *n, const char *name)
     {
         found |= !ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
                  strcasecmp(ls_ctl_json_get(m, "state"), "Synced") == 0 &&
+                 (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
+    }
+    json_decref(members);
+    return found;
+}
+
+static bool is_current_replica(const json_t *member)
+{
+    const json_t *lag = json_object_get(member, "lag_seconds");
+
+    return ls_row_is_replica(member) && !ls_ctl_member_is(member, "stale") &&
+           strcasecmp(ls_ctl_json_get(member, "state"), "Synced") == 0 && lag != NULL &&
+           json_number_value(lag) < REPLICA_LAG_S;
+}
+
+/* Whether a member with this name is a current replica; with NULL, any member. */
+static bool has_replica(const struct ls_ctl_node *n, const char *name)
+{
+    json_t *members = ls_ctl_members(n), *m;
+    bool found = false;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        found |= is_current_replica(m) &&
                  (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
     }
     json_decref(members);
@@ -216,6 +242,13 @@ static int64_t writer_waits_s(const struct routine *r)
     return at_most(r->every_s / 4, WRITER_WAITS_S);
 }
 
+/* Shorter than the writer's wait, in case the replica has no timer. */
+static bool waits_for_replica(const struct routine *r, int64_t due_s)
+{
+    return !ls_ctl_is_replica(r->node) && has_replica(r->node, NULL) &&
+           r->now_s - due_s < writer_waits_s(r) * 2 / 3;
+}
+
 /* Says why not, if it is due. */
 static bool is_our_backup(const struct routine *r)
 {
@@ -232,7 +265,10 @@ static bool is_our_backup(const struct routine *r)
     } else if (ls_routine_spares(r->node) && r->now_s - due_s < writer_waits_s(r)) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "A backup is due. This node is the writer, and leaves it to another.");
+    } else if (waits_for_replica(r, due_s)) {
+        ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to a replica.");
     } else if (may_be_incremental(r) && has_peer(r->node, last) &&
+               (!ls_ctl_is_replica(r->node) || has_replica(r->node, last)) &&
                r->now_s - due_s < writer_waits_s(r) / 2) {
         ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to %s, where it is incremental.",
                    last);
@@ -250,6 +286,10 @@ static bool is_our_test(const struct routine *r)
         r->now_s - later(due_s, r->newest->finished_s) < writer_waits_s(r)) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "A test is due. This node is the writer, and leaves it to another.");
+        return false;
+    }
+    if (due_s != INT64_MAX && waits_for_replica(r, later(due_s, r->newest->finished_s))) {
+        ls_ctl_say(LS_CTL_PLAIN, "A test is due. It is left to a replica.");
         return false;
     }
     return due_s != INT64_MAX;
@@ -330,6 +370,10 @@ static enum ls_ctl_exit attend(struct routine *r)
         ls_ctl_say(LS_CTL_PLAIN, "This node is not Synced, and leaves the backups to the others.");
         return LS_CTL_OK;
     }
+    if (ls_ctl_is_replica(r->node) && !has_replica(r->node, r->node->name)) {
+        ls_ctl_say(LS_CTL_PLAIN, "This replica lags, and leaves the backups to the other nodes.");
+        return LS_CTL_OK;
+    }
     if (survey(r, &err) != LS_OK) {
         return fail(r, &err);
     }
@@ -372,7 +416,8 @@ const struct ls_ctl_command ls_ctl_backup_run_command = {
         "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
         "that `backup setup` has written, and does nothing while nothing is due or another node is "
         "at work.\n\n"
-        "The writer leaves the work to the other nodes for 15 minutes. A backup that has failed is "
+        "Voters leave the work to a replica for 10 minutes, and the writer to any other node for "
+        "15. A backup that has failed is "
         "repeated after an hour, and sooner by another node. Old backups are pruned after a new "
         "one, "
         "unless the last test has failed.\n\n"

@@ -110,8 +110,9 @@ enum ls_rc ls_ctl_interrupt_start(struct ls_error *err)
     return rc;
 }
 
-void ls_ctl_guard_begin(struct ls_ctl_guard *g, int socket, int64_t timeout_us)
+void ls_ctl_guard_begin(struct ls_ctl_guard *g, const void *owner, int socket, int64_t timeout_us)
 {
+    g->owner = owner;
     g->socket = socket;
     g->deadline_us = timeout_us > 0 ? ls_clock_us() + timeout_us : NEVER;
     g->outcome = LS_OK;
@@ -122,6 +123,16 @@ void ls_ctl_guard_begin(struct ls_ctl_guard *g, int socket, int64_t timeout_us)
         next_check_us = g->deadline_us;
         ls_cond_signal(&deadlines_changed);
     }
+    ls_mutex_unlock(&lock);
+}
+
+void ls_ctl_guard_expire(const void *owner)
+{
+    ls_mutex_lock(&lock);
+    for (struct ls_ctl_guard *g = guards; g != NULL; g = g->next) {
+        g->deadline_us = g->owner == owner ? 0 : g->deadline_us;
+    }
+    ls_cond_signal(&deadlines_changed);
     ls_mutex_unlock(&lock);
 }
 

@@ -24,12 +24,16 @@ void ls_ctl_interrupt_exits(bool exits);
 
 /* Shuts the socket down at the deadline, which makes a blocking call on it return. */
 struct ls_ctl_guard {
+    const void *owner;
     int socket;
     int64_t deadline_us;
     enum ls_rc outcome;
     struct ls_ctl_guard *next;
 };
-void ls_ctl_guard_begin(struct ls_ctl_guard *g, int socket, int64_t timeout_us); /* 0: no limit */
+/* A timeout of 0 is no limit. */
+void ls_ctl_guard_begin(struct ls_ctl_guard *g, const void *owner, int socket, int64_t timeout_us);
+/* Ends the call that this owner has in flight, if any, as if its deadline had come. Any thread. */
+void ls_ctl_guard_expire(const void *owner);
 /* LS_OK, or why the socket was shut down: LS_E_TIMEOUT or LS_E_INTERRUPTED. */
 enum ls_rc ls_ctl_guard_end(struct ls_ctl_guard *g);
 

@@ -193,7 +193,8 @@ static void take_case(void *ctx, const struct ls_repair_case *c)
         struct ls_repair_copy own = c->copies[i], right = c->copies[c->right];
         struct change *change = &w->changes[i];
 
-        if (ls_repair_copies_agree(&own, &right)) {
+        if (!ls_verify_is_in_part(&w->r->v, &w->r->v.peers[i]) ||
+            ls_repair_copies_agree(&own, &right)) {
             continue;
         }
         size_t common = own.count < right.count ? own.count : right.count;
@@ -253,6 +254,7 @@ static bool write_rows(struct ls_verify_peer *p, void *ctx)
     return c->committed;
 }
 
+/* Replicas follow in a second call. The rows of the other nodes are still those of the barrier. */
 static bool repair_in_pause(void *ctx)
 {
     struct work *w = ctx;
@@ -262,7 +264,9 @@ static bool repair_in_pause(void *ctx)
         w->changes[i].digest = digest_of(w->rows[i].at, w->rows[i].count);
     }
     ls_repair_each_case(&w->r->voters, w->rows, take_case, w);
-    w->work_us = 3 * w->work_us + (ls_clock_us() - start_us); /* to read, to write, to read back */
+    if (w->r->v.part != LS_VERIFY_LATE) { /* to read, to write, to read back */
+        w->work_us = 3 * w->work_us + (ls_clock_us() - start_us);
+    }
     return (!w->invalid || fail(w, "a value is invalid for its column")) && save(w) &&
            ls_verify_each(&w->r->v, write_rows, w);
 }

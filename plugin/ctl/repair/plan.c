@@ -184,7 +184,7 @@ static const char *refusal_of(const struct ls_repair *r, const struct ls_repair_
                                 ls_ctl_json_get(t->object, "name"))) {
         return "it is not InnoDB, so its writes may have reached only one node. " CHOOSE;
     }
-    for (size_t i = 0; i < r->voters.peers; i++) {
+    for (size_t i = 0; i < r->voters.peers - r->voters.replicas; i++) {
         deleting += count_actions(t, i, LS_REPAIR_DELETE) > 0;
     }
     return 2 * deleting > r->voters.cluster_size

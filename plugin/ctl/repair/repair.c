@@ -53,6 +53,7 @@ static enum ls_ctl_exit find_source(struct ls_repair *r)
 
         if (strcmp(n->name, from) == 0 || strcmp(n->address, from) == 0) {
             r->voters.source = i;
+            r->v.peers[i].late = false; /* its rows are needed within the pause */
             matches++;
         }
     }
@@ -127,7 +128,7 @@ static void advise_rebuild(const struct ls_verify *v)
         const json_t *finding = json_array_get(v->differences, i);
 
         if (!is_of_rows(finding)) {
-            ls_verify_add_minority(nodes, finding, ls_verify_cluster_size(v));
+            ls_verify_add_minority(nodes, finding, v);
             any = true;
         }
     }
@@ -285,8 +286,10 @@ static enum ls_ctl_exit repair(struct command *c)
                               .accounts = true};
     ls_verify_open(&r->v);
     r->v.needed = r->v.count;
-    r->voters =
-        (struct ls_repair_voters){r->v.count, ls_verify_cluster_size(&r->v), LS_REPAIR_NO_PEER};
+    r->voters = (struct ls_repair_voters){.peers = r->v.count,
+                                          .cluster_size = ls_verify_voting_size(&r->v),
+                                          .source = LS_REPAIR_NO_PEER,
+                                          .replicas = r->v.count - ls_verify_voting_peers(&r->v)};
     enum ls_ctl_exit code =
         r->v.count < 2 ? ls_ctl_fail(LS_CTL_FAILED,
                                      "repair needs two nodes to compare, and has %zu", r->v.count)

@@ -133,8 +133,10 @@ static size_t count_alike(const struct ls_repair_copy *copies, size_t count, siz
 
 static size_t decide(const struct ls_repair_voters *voters, const struct ls_repair_copy *copies)
 {
-    for (size_t i = 0; i < voters->peers && voters->source == LS_REPAIR_NO_PEER; i++) {
-        if (2 * count_alike(copies, voters->peers, i) > voters->cluster_size) {
+    size_t voting = voters->peers - voters->replicas;
+
+    for (size_t i = 0; i < voting && voters->source == LS_REPAIR_NO_PEER; i++) {
+        if (2 * count_alike(copies, voting, i) > voters->cluster_size) {
             return i;
         }
     }

@@ -51,7 +51,8 @@ bool ls_repair_copies_agree(const struct ls_repair_copy *a, const struct ls_repa
 
 struct ls_repair_voters {
     size_t peers, cluster_size;
-    size_t source; /* --from; LS_REPAIR_NO_PEER: the majority of the cluster decides */
+    size_t source;   /* --from; LS_REPAIR_NO_PEER: the majority of the cluster decides */
+    size_t replicas; /* the last of the peers; they have no vote, and are not in cluster_size */
 };
 
 /* An id on which the nodes differ. */

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/jobs.h"
+#include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/scrub/walk.h"
@@ -16,7 +17,7 @@
 #define SECOND_US INT64_C(1000000)
 #define TICK_US (5 * SECOND_US)
 #define RETRY_TICKS 12
-#define ABSENCE_US (3600 * SECOND_US) /* a node is awaited, so that a restart leaves no gap */
+#define ABSENCE_US (3600 * SECOND_US) /* a voter is awaited, so that a restart leaves no gap */
 #define ONCE_TRIES 20                 /* walks that end early */
 
 static bool once;
@@ -177,7 +178,7 @@ static bool awaits_a_node(struct daemon *d)
 {
     const struct ls_verify *v = &d->scrub.v;
 
-    if (v->count == ls_verify_cluster_size(v)) {
+    if (ls_verify_voting_peers(v) == ls_verify_voting_size(v)) {
         d->absent_since_us = 0;
         return false;
     }
@@ -233,6 +234,9 @@ static enum round one_round(struct daemon *d)
     }
     if (!ls_ctl_has_quorum(n) || !ls_ctl_status_is(n, "wsrep_ready", "ON")) {
         return complain(d, ls_ctl_format("%s is not in a cluster with quorum", n->name));
+    }
+    if (!once && ls_ctl_is_replica(n)) {
+        return ROUND_IDLE; /* from here, each pause of the voters would last round trips to them */
     }
     char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
     bool busy = holder != NULL;

@@ -28,7 +28,7 @@ static bool read_seqno(struct ls_ctl_node *n, int64_t *seqno)
 static bool all_at(const struct ls_verify *v, int64_t seqno)
 {
     for (size_t i = 0; i < v->count; i++) {
-        if (v->peers[i].seqno != seqno) {
+        if (ls_verify_is_in_part(v, &v->peers[i]) && v->peers[i].seqno != seqno) {
             return false;
         }
     }
@@ -76,9 +76,10 @@ struct barrier {
 static bool lock_name(struct ls_verify_peer *p, void *ctx)
 {
     const struct barrier *b = ctx;
+    int64_t held_us = p->late ? 2 * b->v->max_pause_us + LS_VERIFY_REPLICA_US : b->v->max_pause_us;
 
     return ls_ctl_exec(p->control, "SET SESSION wait_timeout = %lld",
-                       (long long)(b->v->max_pause_us / 1000000 + 2)) &&
+                       (long long)(held_us / 1000000 + 2)) &&
            ls_ctl_exec(p->control, "BACKUP LOCK `" BARRIER_DB "`.`%s`", b->table);
 }
 
@@ -175,7 +176,7 @@ static bool open_sender(struct barrier *b)
     struct ls_verify *v = b->v;
 
     b->origin = &v->peers[0];
-    for (size_t i = 1; i < v->count; i++) {
+    for (size_t i = 1; i < ls_verify_voting_peers(v); i++) {
         if (strcmp(ls_ctl_variable(b->origin->reader, "read_only"), "OFF") != 0) {
             b->origin = &v->peers[i];
         }
@@ -238,6 +239,81 @@ static enum ls_verify_alignment hold(struct barrier *b)
     return LS_VERIFY_BUSY;
 }
 
+/* Runs the step on the late peers, which their locks have held at the barrier. */
+static enum ls_verify_alignment follow(struct barrier *b)
+{
+    struct ls_verify *v = b->v;
+    int64_t timeout_us = v->peers[0].reader->timeout_us;
+
+    v->pause_ends_us = ls_clock_us() + v->max_pause_us + LS_VERIFY_REPLICA_US;
+    bool stepped = ls_verify_each(v, step_at_barrier, b);
+    bool late = ls_clock_us() >= v->pause_ends_us, aligned = stepped && all_at(v, v->seqno);
+    for (struct ls_verify_peer *p = v->peers; p < v->peers + v->count; p++) {
+        bool missed = p->late && (p->failed ? late : p->seqno != v->seqno);
+
+        p->misses = missed ? p->misses + 1 : 0;
+    }
+    if (stepped && !aligned) {
+        v->error_number = CR_SERVER_LOST;
+        snprintf(v->error, sizeof(v->error), "a replica went past the barrier");
+    }
+    aligned = aligned && (b->then == NULL || b->then(b->ctx));
+    for (size_t i = 0; i < v->count; i++) {
+        v->peers[i].reader->timeout_us = timeout_us;
+    }
+    return aligned && ls_verify_each(v, unlock_name, NULL) ? LS_VERIFY_ALIGNED : LS_VERIFY_FAILED;
+}
+
+static bool has_late_peers(const struct ls_verify *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        if (v->peers[i].late) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The late peers lock first, because the other locks last only a little longer than the pause. */
+static enum ls_verify_alignment pass_barrier(struct barrier *b)
+{
+    struct ls_verify *v = b->v;
+
+    v->part = LS_VERIFY_LATE;
+    bool locked = ls_verify_each(v, lock_name, b);
+    v->part = LS_VERIFY_PROMPT;
+    locked = locked && ls_verify_each(v, lock_name, b);
+    enum ls_verify_alignment result = locked ? hold(b) : LS_VERIFY_BUSY;
+    v->part = LS_VERIFY_LATE;
+    if (result == LS_VERIFY_ALIGNED && has_late_peers(v)) {
+        result = follow(b);
+    }
+    v->part = LS_VERIFY_ALL;
+    for (size_t i = 0; i < v->count; i++) {
+        if (!locked || (v->peers[i].late && result != LS_VERIFY_ALIGNED)) {
+            ls_ctl_disconnect(v->peers[i].control);
+        }
+    }
+    return result;
+}
+
+/* A replica takes no statement for a barrier. By itself it needs none: it can stop applying. */
+static bool step_on_paused_replica(struct ls_verify_peer *p, void *ctx)
+{
+    const struct barrier *b = ctx;
+    bool ok = ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 0, wait_timeout = %d",
+                          LS_VERIFY_REPLICA_US / 1000000) &&
+              ls_ctl_exec(p->control, "FLUSH TABLES WITH READ LOCK") &&
+              read_seqno(p->control, &b->v->seqno) && b->step(p, b->ctx) &&
+              read_seqno(p->control, &p->seqno) && ls_ctl_exec(p->control, "UNLOCK TABLES") &&
+              ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 1, wait_timeout = 86400");
+
+    if (!ok) {
+        ls_ctl_disconnect(p->control);
+    }
+    return ok;
+}
+
 enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *step,
                                           bool (*then)(void *ctx), void *ctx)
 {
@@ -248,13 +324,7 @@ enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *s
              (unsigned long long)ls_os_random());
     /* Catching up first keeps a lagging node from prolonging the pause. */
     if (open_sender(&b) && ls_verify_each(v, ls_verify_catch_up, NULL)) {
-        if (ls_verify_each(v, lock_name, &b)) {
-            result = hold(&b);
-        } else {
-            for (size_t i = 0; i < v->count; i++) {
-                ls_ctl_disconnect(v->peers[i].control);
-            }
-        }
+        result = pass_barrier(&b);
     }
     ls_ctl_node_free(b.sender);
     return result;
@@ -267,6 +337,13 @@ enum ls_verify_alignment ls_verify_aligned(struct ls_verify *v, ls_verify_step *
 
     for (int i = 0; i < QUIET_TRIES && result == LS_VERIFY_BUSY; i++) {
         result = try_quiet(v, step, ctx);
+    }
+    if (result == LS_VERIFY_BUSY && v->alone && v->peers[0].replica) {
+        struct barrier b = {.v = v, .step = step, .ctx = ctx};
+
+        return !ls_verify_each(v, step_on_paused_replica, &b) ? LS_VERIFY_FAILED
+               : all_at(v, v->seqno)                          ? LS_VERIFY_ALIGNED
+                                                              : LS_VERIFY_BUSY;
     }
     for (int i = 1; result == LS_VERIFY_BUSY && may_pause && v->no_barrier[0] == '\0'; i++) {
         result = ls_verify_paused(v, step, NULL, ctx);

@@ -7,7 +7,10 @@
  * exist (BACKUP LOCK, which appliers do not break), and DROP TABLE IF EXISTS of that name is sent.
  * As a TOI statement, it begins on each node after all earlier seqnos and holds back all later
  * ones until the locks are released. If lockstepctl is frozen or cut off meanwhile, wait_timeout
- * makes the servers release them. */
+ * makes the servers release them.
+ *
+ * A replica may be far away or behind, so the pause does not wait for it. Its own lock still holds
+ * it at the barrier, and it runs the step there after the other nodes have gone on. */
 #ifndef LS_CTL_VERIFY_ALIGN_H
 #define LS_CTL_VERIFY_ALIGN_H
 
@@ -24,7 +27,8 @@ enum ls_verify_alignment ls_verify_aligned(struct ls_verify *v, ls_verify_step *
                                            bool may_pause);
 
 /* One attempt at a barrier, also on a quiet cluster. After the step has run on all nodes at
- * v->seqno, `then` runs on this thread while commits are still paused. */
+ * v->seqno, `then` runs on this thread while commits are still paused. If there are late peers,
+ * both run for the prompt ones first and then for those; v->part says which. */
 enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *step,
                                           bool (*then)(void *ctx), void *ctx);
 /* For a step of `then`: the node is still at v->seqno, and the pause has time left. Limits the

@@ -130,17 +130,31 @@ static bool agree(const json_t *a, const json_t *b)
     return true;
 }
 
-void ls_verify_add_minority(json_t *names, const json_t *finding, size_t cluster_size)
+static const struct ls_verify_peer *find_peer(const struct ls_verify *v, const char *label)
 {
+    for (size_t i = 0; label != NULL && i < v->count; i++) {
+        if (strcmp(v->peers[i].label, label) == 0) {
+            return &v->peers[i];
+        }
+    }
+    return NULL;
+}
+
+void ls_verify_add_minority(json_t *names, const json_t *finding, const struct ls_verify *v)
+{
+    size_t voting_size = ls_verify_voting_size(v);
     const json_t *nodes = json_object_get(finding, "nodes"), *usual = NULL;
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         size_t alike = 0;
 
         for (size_t k = 0; k < json_array_size(nodes); k++) {
-            alike += agree(json_array_get(nodes, i), json_array_get(nodes, k));
+            const json_t *other = json_array_get(nodes, k);
+            const struct ls_verify_peer *p = find_peer(v, ls_ctl_json_get(other, "node"));
+
+            alike += (p == NULL || !p->replica) && agree(json_array_get(nodes, i), other);
         }
-        usual = 2 * alike > cluster_size ? json_array_get(nodes, i) : usual;
+        usual = 2 * alike > voting_size ? json_array_get(nodes, i) : usual;
     }
     for (size_t i = 0; usual != NULL && i < json_array_size(nodes); i++) {
         json_t *name = json_object_get(json_array_get(nodes, i), "node");
@@ -183,18 +197,33 @@ static bool is_unproven(const json_t *findings, const json_t *object)
 
 /* ---- the list ---- */
 
+/* A replica that is absent now keeps no difference open in which it was with the majority. */
+static bool has_nodes_of(const struct ls_verify *v, const json_t *object)
+{
+    const json_t *nodes = json_object_get(object, "nodes");
+    bool all = json_array_size(nodes) > 0;
+
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        all = all && find_peer(v, json_string_value(json_array_get(nodes, i))) != NULL;
+    }
+    return all;
+}
+
 static bool remove_disproved(const struct ls_verify *v, const struct ls_verify_scope *s,
                              json_t *known)
 {
     json_t *objects = json_object_get(known, "objects");
-    bool changed = s->everything && ls_ctl_json_number(known, "more", INT64_MAX) <= s->serial &&
+    bool complete = v->count == ls_verify_cluster_size(v);
+    bool changed = complete && s->everything &&
+                   ls_ctl_json_number(known, "more", INT64_MAX) <= s->serial &&
                    json_object_del(known, "more") == 0;
 
     for (size_t i = json_array_size(objects); i-- > 0;) {
         const json_t *o = json_array_get(objects, i);
 
         if (ls_ctl_json_number(o, "serial", 0) <= s->serial && s->covers(s->ctx, o) &&
-            !is_unproven(v->differences, o) && !is_unproven(v->not_compared, o)) {
+            (complete || has_nodes_of(v, o)) && !is_unproven(v->differences, o) &&
+            !is_unproven(v->not_compared, o)) {
             json_array_remove(objects, i);
             changed = true;
         }
@@ -203,7 +232,7 @@ static bool remove_disproved(const struct ls_verify *v, const struct ls_verify_s
 }
 
 /* What an earlier comparison has said of the object is replaced. */
-static void add_finding(json_t *known, const json_t *f, int64_t began, size_t cluster_size)
+static void add_finding(json_t *known, const json_t *f, int64_t began, const struct ls_verify *v)
 {
     json_t *objects = json_object_get(known, "objects"), *serial = json_object_get(known, "serial");
     size_t at = 0;
@@ -215,7 +244,7 @@ static void add_finding(json_t *known, const json_t *f, int64_t began, size_t cl
     json_t *nodes = ls_ctl_json_number(old, "serial", 0) > began
                         ? json_deep_copy(json_object_get(old, "nodes"))
                         : json_array();
-    ls_verify_add_minority(nodes, f, cluster_size);
+    ls_verify_add_minority(nodes, f, v);
     json_array_remove(objects, at);
     json_array_insert_new(
         objects, at,
@@ -231,18 +260,16 @@ static void add_finding(json_t *known, const json_t *f, int64_t began, size_t cl
 /* Changes `known`. False: there is nothing to change. */
 static bool merge(const struct ls_verify *v, const struct ls_verify_scope *s, json_t *known)
 {
-    size_t cluster_size = ls_verify_cluster_size(v);
-
     if (!json_is_array(json_object_get(known, "objects"))) {
         json_object_set_new(known, "objects", json_array());
     }
     json_object_set_new(known, "serial", json_integer(ls_ctl_json_number(known, "serial", 0) + 1));
     json_object_set_new(known, "count", json_integer(UINT16_MAX)); /* keeps the space for it */
-    bool changed =
-        ls_verify_goes_on(v) && v->count == cluster_size && remove_disproved(v, s, known);
+    bool changed = ls_verify_goes_on(v) && ls_verify_voting_peers(v) == ls_verify_voting_size(v) &&
+                   remove_disproved(v, s, known);
     for (size_t i = v->recorded; i < json_array_size(v->differences); i++) {
         if (ls_verify_is_proof(v, json_array_get(v->differences, i))) {
-            add_finding(known, json_array_get(v->differences, i), s->serial, cluster_size);
+            add_finding(known, json_array_get(v->differences, i), s->serial, v);
             changed = true;
         }
     }

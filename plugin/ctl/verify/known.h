@@ -34,7 +34,7 @@ int64_t ls_verify_known_serial(struct ls_verify *v);
 void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *scope);
 
 /* Adds the names of the finding's nodes that are not with a majority, if there is one. */
-void ls_verify_add_minority(json_t *names, const json_t *finding, size_t cluster_size);
+void ls_verify_add_minority(json_t *names, const json_t *finding, const struct ls_verify *v);
 
 /* Servers of different series print definitions and store accounts differently, so such a finding
  * proves nothing. */

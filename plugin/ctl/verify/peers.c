@@ -16,6 +16,7 @@
 #include <string.h>
 
 #define SHORTEST_REST_US 20000
+#define PROBE_US 3000000
 
 static void report_left_out(struct ls_verify *v, const struct ls_ctl_node *n, const char *label,
                             const char *reason)
@@ -61,6 +62,11 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
 {
     const struct ls_verify *v = ctx;
 
+    if (p->silent || p->misses >= LS_VERIFY_REPLICA_MISSES) {
+        snprintf(p->control->error, sizeof(p->control->error), "%s",
+                 p->silent ? "this replica has stopped answering" : "this replica lags too far");
+        return false;
+    }
     if (!attach(p, p->reader) || !attach(p, p->control) || !ls_ctl_chunks_session(p->reader) ||
         !ls_ctl_exec(p->reader, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") ||
         !ls_ctl_exec(p->reader,
@@ -75,16 +81,20 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
     }
     /* The server ends a slow query first, which tells it from a node that hangs. */
     p->reader->timeout_us = v->timeout_us > 0 ? v->timeout_us + ls_ctl_common.timeout_us : 0;
-    p->control->timeout_us = v->timeout_us;
+    p->control->timeout_us = p->replica && !v->alone ? LS_VERIFY_REPLICA_US : v->timeout_us;
     return ls_verify_catch_up(p, NULL);
 }
 
 bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
 {
+    int64_t deadline = ls_clock_us() + LS_VERIFY_REPLICA_US;
     MYSQL_RES *result = ls_ctl_query(p->control, "SELECT 1");
 
     mysql_free_result(result);
-    if (p->control->error_number == ER_LOCK_WAIT_TIMEOUT) {
+    if (result == NULL && p->replica && ls_clock_us() >= deadline) {
+        p->misses = LS_VERIFY_REPLICA_MISSES;
+        snprintf(p->control->error, sizeof(p->control->error), "this replica lags too far");
+    } else if (p->control->error_number == ER_LOCK_WAIT_TIMEOUT) {
         snprintf(p->control->error, sizeof(p->control->error),
                  "it does not catch up with the cluster within repl.causal_read_timeout");
     }
@@ -114,6 +124,31 @@ size_t ls_verify_cluster_size(const struct ls_verify *v)
     return size > named ? size : named;
 }
 
+size_t ls_verify_voting_size(const struct ls_verify *v)
+{
+    json_t *rows = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
+    json_t *missing = ls_ctl_missing(&v->cluster);
+    size_t size = ls_verify_cluster_size(v);
+
+    json_array_extend(rows, missing);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        size -= ls_row_is_replica(json_array_get(rows, i));
+    }
+    json_decref(rows);
+    json_decref(missing);
+    return size;
+}
+
+size_t ls_verify_voting_peers(const struct ls_verify *v)
+{
+    size_t count = 0;
+
+    while (count < v->count && !v->peers[count].replica) {
+        count++;
+    }
+    return count;
+}
+
 int64_t ls_verify_rest_due(const struct ls_verify *v)
 {
     return v->duty > 0 ? (ls_clock_us() - v->rested_us) * (100 - v->duty) / v->duty : 0;
@@ -135,6 +170,9 @@ struct job {
     void *ctx;
     ls_thread thread;
     bool on_thread;
+    ls_mutex mutex;
+    ls_cond ended;
+    bool done;
 };
 
 static void *run_job(void *arg)
@@ -146,29 +184,101 @@ static void *run_job(void *arg)
     j->peer->reader->error_number = 0;
     j->peer->control->error_number = 0;
     j->peer->failed = !j->step(j->peer, j->ctx);
+    ls_mutex_lock(&j->mutex);
+    j->done = true;
+    ls_cond_signal(&j->ended);
+    ls_mutex_unlock(&j->mutex);
     return NULL;
+}
+
+static bool ends_within(struct job *j, int64_t us)
+{
+    int64_t deadline = ls_clock_us() + us;
+
+    ls_mutex_lock(&j->mutex);
+    while (!j->done && ls_cond_wait_until(&j->ended, &j->mutex, deadline)) {
+    }
+    bool done = j->done;
+    ls_mutex_unlock(&j->mutex);
+    return done;
+}
+
+/* A refusal by the server, such as for too many connections, is an answer. */
+static bool is_silent(const char *address)
+{
+    struct ls_ctl_node *n = ls_ctl_node_new(address);
+    bool silent =
+        !ls_ctl_connect(n) && n->error_number >= CR_MIN_ERROR && n->error_number <= CR_MAX_ERROR;
+
+    ls_ctl_node_free(n);
+    return silent;
+}
+
+/* A query may run for --timeout, and a link that is cut looks like a slow query. A new connection
+ * tells them apart. */
+static void await_replica(struct job *j)
+{
+    struct ls_verify_peer *p = j->peer;
+    bool silent = false;
+
+    while (!ends_within(j, silent ? SHORTEST_REST_US : PROBE_US)) {
+        silent = silent || is_silent(p->reader->address);
+        if (silent) {
+            ls_ctl_guard_expire(p->reader);
+            ls_ctl_guard_expire(p->control);
+        }
+    }
+    p->silent = p->silent || (silent && p->failed);
+}
+
+static void finish_job(struct ls_verify *v, struct job *j)
+{
+    if (j->on_thread && j->peer->replica) {
+        int64_t start_us = ls_clock_us();
+
+        await_replica(j);
+        v->rested_us += ls_clock_us() - start_us; /* a round trip is no work */
+    }
+    if (j->on_thread) {
+        ls_thread_join(j->thread);
+    }
+    ls_cond_destroy(&j->ended);
+    ls_mutex_destroy(&j->mutex);
+}
+
+bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer *p)
+{
+    return v->part == LS_VERIFY_ALL || p->late == (v->part == LS_VERIFY_LATE);
 }
 
 bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
 {
-    size_t count = v->count;
-    struct job *jobs = ls_ctl_alloc((count + 1) * sizeof(*jobs));
+    struct job *jobs = ls_ctl_alloc((v->count + 1) * sizeof(*jobs));
+    size_t count = 0;
     bool ok = true;
 
-    for (size_t i = 0; i < count; i++) {
-        jobs[i] = (struct job){.peer = &v->peers[i], .step = step, .ctx = ctx};
-        jobs[i].on_thread =
-            i + 1 < count && ls_thread_start(&jobs[i].thread, "verify", run_job, &jobs[i]);
-        if (!jobs[i].on_thread) {
-            run_job(&jobs[i]);
+    for (size_t i = 0; i < v->count; i++) {
+        v->peers[i].failed = false;
+        if (ls_verify_is_in_part(v, &v->peers[i])) {
+            jobs[count++] = (struct job){.peer = &v->peers[i], .step = step, .ctx = ctx};
+        }
+    }
+    for (size_t i = count;
+         i-- > 0;) { /* the first runs on this thread, unless it is to be watched */
+        struct job *j = &jobs[i];
+
+        ls_mutex_init(&j->mutex);
+        ls_cond_init(&j->ended);
+        j->on_thread = (i > 0 || (j->peer->replica && !v->alone)) &&
+                       ls_thread_start(&j->thread, "verify", run_job, j);
+        if (!j->on_thread) {
+            run_job(j);
         }
     }
     for (size_t i = 0; i < count; i++) {
-        if (jobs[i].on_thread) {
-            ls_thread_join(jobs[i].thread);
-        }
-        if (ok && v->peers[i].failed) {
-            ok = ls_verify_failed(v, &v->peers[i], failed_connection(&v->peers[i]));
+        finish_job(v, &jobs[i]);
+        if (ok && jobs[i].peer->failed) {
+            ok = ls_verify_failed(v, jobs[i].peer, failed_connection(jobs[i].peer));
         }
     }
     free(jobs);
@@ -317,7 +427,11 @@ void ls_verify_open(struct ls_verify *v)
             free(label);
             continue;
         }
-        v->peers[v->count++] = (struct ls_verify_peer){
+        size_t at = ls_ctl_is_replica(n) ? v->count : ls_verify_voting_peers(v);
+        memmove(v->peers + at + 1, v->peers + at, (v->count++ - at) * sizeof(*v->peers));
+        v->peers[at] = (struct ls_verify_peer){
+            .replica = ls_ctl_is_replica(n),
+            .late = ls_ctl_is_replica(n),
             .reader = n,
             .control = ls_ctl_node_new(n->address),
             .label = label,

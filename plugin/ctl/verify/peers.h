@@ -10,6 +10,10 @@ struct ls_verify_peer {
     struct ls_ctl_node *control; /* stays outside any transaction: causal reads, the barrier */
     char *label;                 /* its name; with its address if another node has that name */
     char *uuid;
+    bool replica;
+    bool late;       /* a pause does not wait for it (align.h); replicas begin as such */
+    unsigned misses; /* barriers in a row that it has not reached in time */
+    bool silent;     /* a replica that has stopped answering */
 
     /* What the last step found. */
     bool failed;
@@ -17,6 +21,13 @@ struct ls_verify_peer {
     struct ls_ctl_sum sum;
     json_t *found;
 };
+
+/* How long a replica may take to catch up. One that is further behind is left out. */
+#define LS_VERIFY_REPLICA_US 10000000
+#define LS_VERIFY_REPLICA_MISSES 2
+
+/* The peers on which a step runs. */
+enum ls_verify_part { LS_VERIFY_ALL, LS_VERIFY_PROMPT, LS_VERIFY_LATE };
 
 struct ls_verify;
 
@@ -51,8 +62,9 @@ struct ls_verify {
     int64_t rested_us;
 
     struct ls_ctl_cluster cluster;
-    struct ls_verify_peer *peers; /* those that still take part */
+    struct ls_verify_peer *peers; /* those that still take part; replicas come last */
     size_t count;
+    enum ls_verify_part part;
 
     /* Why the last step failed, with the node's name. */
     char error[1200];
@@ -77,13 +89,18 @@ bool ls_verify_goes_on(const struct ls_verify *v);
 
 /* The data nodes that the cluster has or expects, whether or not they take part. */
 size_t ls_verify_cluster_size(const struct ls_verify *v);
+/* The same without the replicas, and how many of those nodes take part. Only they decide which data
+ * is right: a site's replicas are copies of one another. */
+size_t ls_verify_voting_size(const struct ls_verify *v);
+size_t ls_verify_voting_peers(const struct ls_verify *v);
+bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer *p);
 
 /* How long the work since the last rest obliges to rest, by v->duty; and that rest. */
 int64_t ls_verify_rest_due(const struct ls_verify *v);
 void ls_verify_rest(struct ls_verify *v);
 
-/* Runs the step for every peer, each on a thread of its own. False: it failed on some; see
- * v->error, and call ls_verify_recover() before the next step. */
+/* Runs the step for every peer of v->part, each on a thread of its own. False: it failed on some;
+ * see v->error, and call ls_verify_recover() before the next step. */
 typedef bool ls_verify_step(struct ls_verify_peer *p, void *ctx);
 bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx);
 /* Notes the failure of a query that was made outside a step, in the same way. Returns false. */
