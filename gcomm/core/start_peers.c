@@ -35,6 +35,7 @@ void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidenc
     *s = (struct ls_start_peers){
         .self = *self,
         .remembers = plan->remembers,
+        .unchanged = plan->remembers,
         .falls_back = plan->in_place && !plan->remembers && !ev->bootstrap,
         .group = ev->files.member_group,
         .epoch_id = ev->files.member_epoch,
@@ -79,11 +80,31 @@ static bool is_in_epoch(const struct ls_start_peer *p, const struct ls_uuid *gro
            ls_uuid_equal(&p->epoch_id, epoch_id);
 }
 
+/* A list keeps the IP addresses of removed nodes, which other clusters get. An entry that an
+ * operator has edited since the last admission, or a host name, shows an intention. */
+static bool is_leftover(const struct ls_start_peers *s, const struct ls_config *config,
+                        const struct ls_start_peer *p)
+{
+    bool expected = false;
+
+    if (!s->unchanged || p->by_name || config->format < LS_FORMAT_EXPECTED ||
+        ls_uuid_equal(&p->group, &config->group)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < config->count; i++) {
+        expected = expected || strcmp(config->members[i].addr, p->addr) == 0;
+    }
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        expected = expected || strcmp(config->missing[i].addr, p->addr) == 0;
+    }
+    return !expected;
+}
+
 /* A member keeps its id when it joins another cluster. */
 static bool vouches(const struct ls_start_peers *s, const struct ls_config *config,
                     const struct ls_start_peer *p)
 {
-    return p->listed ||
+    return (p->listed && !is_leftover(s, config, p)) ||
            (counts(s, ls_config_find(config, &p->id)) && ls_uuid_equal(&p->group, &config->group));
 }
 

@@ -16,7 +16,9 @@ struct ls_start_peer {
     struct ls_uuid id;
     uint64_t incarnation;
     bool up;
-    bool listed; /* it was found at an address in wsrep_cluster_address */
+    bool listed;      /* it was found at an address in wsrep_cluster_address */
+    bool by_name;     /* that entry is a host name */
+    const char *addr; /* that it announces */
     bool primary;
     struct ls_uuid group, epoch_id; /* zero: not announced */
 };
@@ -31,6 +33,7 @@ struct ls_start_scene {
 struct ls_start_peers {
     struct ls_uuid self;
     bool remembers;                 /* this node and the members in its log count */
+    bool unchanged;                 /* its list is the one with which it was last admitted */
     bool falls_back;                /* they will, unless the list leads to another cluster */
     struct ls_uuid group, epoch_id; /* of the identity file at the start */
     struct {

@@ -133,6 +133,7 @@ struct engine_peer {
     int64_t pause_us;    /* when it last said so */
     /* joining.c */
     bool listed; /* it was found at an address in wsrep_cluster_address */
+    bool by_name;
     bool foreign_logged;
     bool primary;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */

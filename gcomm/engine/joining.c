@@ -58,11 +58,13 @@ static void describe(struct ls_engine *e, struct scene *s)
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
 
-        p->listed = p->listed || ls_net_is_listed(e->net, &p->id);
+        p->listed = p->listed || ls_net_is_listed(e->net, &p->id, &p->by_name);
         s->peers[i] = (struct ls_start_peer){.id = p->id,
                                              .incarnation = p->incarnation,
                                              .up = p->up,
                                              .listed = p->listed,
+                                             .by_name = p->by_name,
+                                             .addr = p->addr,
                                              .primary = p->primary,
                                              .group = p->group,
                                              .epoch_id = p->epoch_id};
@@ -104,9 +106,17 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
     if (leads_to(e, p)) {
         return true;
     }
-    if (!p->foreign_logged && !ls_uuid_is_zero(&p->group) &&
-        e->now_us - p->announced_us >= FOREIGN_PATIENCE_US) {
-        p->foreign_logged = true;
+    if (p->foreign_logged || ls_uuid_is_zero(&p->group) ||
+        e->now_us - p->announced_us < FOREIGN_PATIENCE_US) {
+        return false;
+    }
+    p->foreign_logged = true;
+    if (p->listed) {
+        ls_info("Not joining %s at %s (cluster state UUID %s): it is in another cluster, and this "
+                "node's cluster has no node at that address any more. To join it all the same, and "
+                "lose this node's data, remove grastate.dat here and restart",
+                p->name, p->addr, LS_UUID_STR(&p->group));
+    } else {
         ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
                 "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
                 "its address there and restart this node%s",

@@ -285,9 +285,9 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
-    if (engine_joining_is_wary(e) && missing->len > 0) {
+    if (engine_joining_is_wary(e) && !e->joining.rule.falls_back && missing->len > 0) {
         ls_info(
-            "These files were last used at another address or on another machine, and may be a "
+            "These files were last used with other settings or on another machine, and may be a "
             "copy. So this node looks only for the nodes in wsrep_cluster_address. If it is the "
             "member and has moved, list a missing node there and restart it%s",
             e->opt.no_data ? "" : ", or run 'lockstepctl move'");

@@ -148,6 +148,7 @@ static void connect_to(struct machine *m, const struct machine *peer)
     m->peers[peer->address] = (struct ls_start_peer){.id = peer->v.disk.id,
                                                      .incarnation = peer->v.disk.incarnation,
                                                      .up = true,
+                                                     .by_name = true,
                                                      .listed = m->site == peer->site &&
                                                                (m->list >> peer->address & 1) != 0};
 }

@@ -336,6 +336,27 @@ static void test_leads_to(void **state)
     }
 }
 
+static void test_leftover_entry(void **state)
+{
+    struct ls_config config = two;
+    struct ls_start_peer p = {.listed = true, .addr = "c:1", .group = theirs, .epoch_id = later};
+    const struct ls_start_scene now = {&config, &p, 1};
+    const struct ls_start_peers home = peers_of(0), edited = peers_of(RELISTED);
+
+    (void)state;
+    config.format = LS_FORMAT_EXPECTED;
+    assert_false(ls_start_peers_leads_to(&home, &now, &p));
+    assert_true(ls_start_peers_leads_to(&edited, &now, &p));
+    p.addr = "b:1";
+    assert_true(ls_start_peers_leads_to(&home, &now, &p));
+    p.addr = "c:1";
+    p.by_name = true;
+    assert_true(ls_start_peers_leads_to(&home, &now, &p));
+    p.by_name = false;
+    p.group = ours;
+    assert_true(ls_start_peers_leads_to(&home, &now, &p));
+}
+
 static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tried)
 {
     struct ls_start_peers s = peers_of(t);
@@ -449,13 +470,10 @@ static void test_admitted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_table),
-        cmocka_unit_test(test_every_combination),
-        cmocka_unit_test(test_leads_to),
-        cmocka_unit_test(test_welcomed),
-        cmocka_unit_test(test_admitted),
-        cmocka_unit_test(test_in_place),
-        cmocka_unit_test(test_the_list_goes_first),
+        cmocka_unit_test(test_table),          cmocka_unit_test(test_every_combination),
+        cmocka_unit_test(test_leads_to),       cmocka_unit_test(test_welcomed),
+        cmocka_unit_test(test_admitted),       cmocka_unit_test(test_in_place),
+        cmocka_unit_test(test_leftover_entry), cmocka_unit_test(test_the_list_goes_first),
         cmocka_unit_test(test_snapshot_joins),
     };
 
