@@ -41,6 +41,8 @@ has_every_row() {
 
 is_synced() { on "$1" lockstepctl wait --synced --timeout 180 >/dev/null </dev/null; }
 
+has_size() { [ "$(query "${members[0]}" "SHOW STATUS LIKE 'wsrep_cluster_size'" | cut -f 2)" = "$1" ]; }
+
 check() {
     local i
     for i in "${members[@]}"; do
@@ -48,6 +50,7 @@ check() {
         must has_every_row "$i"
     done
     [ -n "$away" ] || must turns_healthy "${members[0]}"
+    must wait_until 60 has_size ${#members[@]}
 }
 
 # ---- the steps; one that does not apply fails before it does anything ----
@@ -58,13 +61,14 @@ reinstall() {
 }
 
 step_join() {
-    local i spare=() joiner
+    local i spare=() joiner inviter
     for i in $(seq $HOSTS); do [[ " ${members[*]} $away " = *" $i "* ]] || spare+=("$i"); done
     [ ${#spare[@]} -gt 0 ] || return 1
     pick "${spare[@]}" && joiner=$picked && pick_member
-    say "  db$picked invites db$joiner"
-    must reinstall "$joiner"
-    must runs 0 "$joiner" join --yes "$(invitation "$picked")"
+    inviter=$picked && pick reinstalled "as it is"
+    say "  db$inviter invites db$joiner, $picked"
+    [ "$picked" != reinstalled ] || must reinstall "$joiner"
+    must runs 0 "$joiner" join --yes "$(invitation "$inviter")"
     members+=("$joiner")
 }
 
@@ -79,7 +83,7 @@ step_remove() {
     esac
     pick_member
     must eventually runs 0 "$picked" remove "db$gone" --yes
-    has_no_server "$gone" || must server_down "$gone"
+    ! has_no_server "$gone" || must server_launch "$gone" # its next boot
 }
 
 step_move() {

@@ -12,7 +12,6 @@
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
 #include "plugin/ctl/tls/files.h"
-#include "wsrep/service/host.h"
 #include "wsrep/service/pinned.h"
 
 #include <stdlib.h>
@@ -133,7 +132,7 @@ static enum ls_rc reissue(const struct ls_setup_ca *ca, const char *old, const c
 
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, info.name, hosts, &cert, err);
     if (rc == LS_OK) {
-        rc = ls_host_put_file(LS_SETUP_NODE_TLS_DIR "/" LS_TLS_CERT, 0644, NULL, cert, err);
+        rc = ls_setup_put(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, 0644, NULL, cert, err);
     }
     free(hosts);
     free(cert);
