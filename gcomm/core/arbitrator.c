@@ -46,6 +46,9 @@ void core_arbitrator_tick(struct ls_core *c)
     }
     if (!ls_uuid_is_zero(&c->leader_id)) {
         c->epoch.fetch_from = ls_uuid_zero;
+    } else if (c->epoch.force_until_us == 0 && !core_arbitrator_is(c, &c->epoch.fetch_from)) {
+        core_members_failed(c, "not bootstrapping: a replica's newer commits could not be fetched, "
+                               "see above. Run 'lockstepctl recover' on that replica");
     } else if (c->epoch.force_until_us == 0) {
         core_members_failed(c, "not bootstrapping: the arbitrator's newer commits could not be "
                                "fetched, see above. If you stop the arbitrator and run "

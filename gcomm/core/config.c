@@ -254,7 +254,10 @@ static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
     char site[LS_SITE_SIZE];
 
     ls_get_str(r, c->primary_site, sizeof(c->primary_site));
-    return !r->failed && c->format >= LS_FORMAT_REPLICAS && ls_site_parse(c->primary_site, site) &&
+    c->takeover.seqno = ls_get_i64(r);
+    c->takeover.from = ls_get_u32(r);
+    return !r->failed && c->format >= LS_FORMAT_REPLICAS && c->takeover.seqno >= 0 &&
+           c->takeover.seqno <= LS_COUNT_MAX && ls_site_parse(c->primary_site, site) &&
            strcmp(c->primary_site, ls_site_name(site)) == 0;
 }
 
@@ -309,6 +312,8 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (has_site) {
         ls_put_str(w, c->primary_site);
+        ls_put_i64(w, c->takeover.seqno);
+        ls_put_u32(w, c->takeover.from);
     }
     if (has_plan) {
         put_plan(&c->plan, w);
@@ -576,6 +581,18 @@ uint32_t ls_config_votes(const struct ls_config *c)
         sum += ls_member_votes(&c->members[i], weight);
     }
     return sum;
+}
+
+uint64_t ls_epoch_rank(uint64_t epoch, const struct ls_uuid *epoch_id)
+{
+    struct ls_reader r = ls_reader_init(epoch_id->b, LS_EPOCH_FAMILY_BYTES);
+
+    return (uint64_t)ls_get_u32(&r) << 32 | (uint32_t)(epoch / LS_EPOCH_LEAP);
+}
+
+bool ls_rank_supersedes(uint64_t a, uint64_t b)
+{
+    return a >> 32 == b >> 32 && a > b;
 }
 
 const char *ls_node_state_name(enum ls_node_state s)

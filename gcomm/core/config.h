@@ -147,6 +147,30 @@ struct ls_cluster_plan {
     uint64_t turn_incarnation; /* its incarnation when it took the turn */
 };
 
+/* A takeover (rule 50) raises the epoch to the next multiple of this. The quotient is the epoch's
+ * *generation*. */
+#define LS_EPOCH_LEAP 1000000
+/* From format 5 on, an epoch that continues a log begins its id with as many bytes of the one
+ * before. A bootstrap without a log counts epochs from 1 again, so generations are compared only
+ * within such a family. */
+#define LS_EPOCH_FAMILY_BYTES 4
+
+/* Family and generation in one number, with the generation in the lower half. */
+uint64_t ls_epoch_rank(uint64_t epoch, const struct ls_uuid *epoch_id);
+/* Whether `a` is of a takeover that `b` lacks. */
+bool ls_rank_supersedes(uint64_t a, uint64_t b);
+
+struct ls_takeover {
+    int64_t seqno; /* the last one that it kept, */
+    uint32_t from; /* of this generation */
+};
+
+/* The last seqno that it is known to have kept of a history with this rank; 0: none. */
+static inline int64_t ls_takeover_kept(const struct ls_takeover *t, uint64_t rank)
+{
+    return t->from == (uint32_t)rank ? t->seqno : 0;
+}
+
 /* The members of the cluster, from the log entry that holds this configuration on. */
 struct ls_config {
     struct ls_uuid group; /* the cluster state UUID */
@@ -162,6 +186,7 @@ struct ls_config {
     /* ls_site_name() of the site to which the votes were last moved. A node that is new in another
      * site is admitted as a replica. "": they never were. */
     char primary_site[LS_SITE_SIZE];
+    struct ls_takeover takeover; /* the last one; only with primary_site */
     struct ls_cluster_plan plan;
     uint32_t count;
     struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
@@ -182,7 +207,7 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (160 + LS_NAME_SIZE + sizeof(struct ls_trust) + LS_SITE_SIZE +                                 \
+    (172 + LS_NAME_SIZE + sizeof(struct ls_trust) + LS_SITE_SIZE +                                 \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */

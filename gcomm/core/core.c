@@ -26,6 +26,7 @@
 #include "gcomm/core/read_lease.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
+#include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 
@@ -71,6 +72,8 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     c->params = start->params;
     c->log = start->log;
     c->keep = start->keep;
+    c->site.start_seqno = start->position >= 0 ? start->position : start->unlogged_position;
+    c->site.superseded_by = start->superseded_by;
     c->stores_views = start->stores_views;
     c->lineage = start->lineage;
     /* The clock may be wrong, and peers ignore a term that leaps too far. */
@@ -151,7 +154,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_reach_on_message(p, m);
         return;
     }
-    if (leads && core_epoch_ignores_leader(c, p)) {
+    if ((leads && core_epoch_ignores_leader(c, p)) || core_site_ignores(c, p, m)) {
         return;
     }
     p->heard_us = c->now_us;
@@ -226,9 +229,12 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         break;
     case LS_MSG_EPOCH:
         core_epoch_on_message(c, p, m);
+        core_site_on_epoch(c, p);
         break;
     case LS_MSG_CHANGE:
-        if (!core_keys_on_message(c, p, m)) {
+        if (m->u.change.kind == LS_CHANGE_SITE || m->u.change.kind == LS_CHANGE_SUPERSEDED) {
+            core_site_on_change(c, p, m);
+        } else if (!core_keys_on_message(c, p, m)) {
             core_member_requests_on_message(c, p, m);
         }
         break;
@@ -314,13 +320,16 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         on_tick(c);
         break;
     case LS_EV_BOOTSTRAP:
-        core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
-                             event->u.bootstrap.from_empty != 0, event->u.bootstrap.format);
+        if (core_site_may_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.take_over)) {
+            core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
+                                 event->u.bootstrap.from_empty != 0, event->u.bootstrap.format);
+        }
         break;
     case LS_EV_JOIN:
         core_members_start_join(c, event->u.join.need_state != 0);
         core_ddl_recovery_start(c, event->u.join.interrupted_ddl != 0);
-        if (!ls_uuid_is_zero(&event->u.join.fetch_from)) {
+        if (!ls_uuid_is_zero(&event->u.join.fetch_from) &&
+            core_site_may_bootstrap(c, &c->latest.group, event->u.join.take_over)) {
             core_arbitrator_start_fetch(c, &event->u.join.fetch_from);
         }
         break;
@@ -379,13 +388,11 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         c->params = event->u.params;
         break;
     case LS_EV_FORCE_PRIMARY:
-        if (core_is_primary(c)) {
-            core_log(c, LS_LOGGER_INFO,
-                     "pc.bootstrap has no effect: this node is in a primary component already");
-        } else {
-            core_arbitrator_await(c);
-            core_epoch_force(c);
-        }
+    case LS_EV_TAKE_OVER:
+        core_site_force(c, event->type == LS_EV_TAKE_OVER);
+        break;
+    case LS_EV_SWITCH_SITE:
+        core_site_request_switch(c, &event->u.id);
         break;
     case LS_EV_WEIGHT:
         core_member_requests_set_weight(c, event->u.weight);
@@ -426,6 +433,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     }
     core_quorum_advance_commit(c);
     core_epoch_announce(c);
+    core_site_end_step(c);
 }
 
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
@@ -454,6 +462,8 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     for (uint32_t i = 0; i < core->peer_count && core->role == LS_ROLE_LEADER; i++) {
         out->split_brain |= core->peers[i].split_brain_logged;
     }
+    out->database_seqno = core_site_database_seqno(core);
+    out->superseded = core_site_is_superseded(core);
     out->leader_since_us = core->leader.since_us;
     out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
     out->behind_us =

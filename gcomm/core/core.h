@@ -104,9 +104,10 @@ void ls_core_params_default(struct ls_core_params *p);
 
 /* What a core starts from: identity and durable state (rule 16). */
 struct ls_core_start {
-    struct ls_member me; /* id, incarnation, weight, name, addresses, site, asks_replica */
-    uint64_t term;       /* durable */
-    struct ls_uuid vote; /* durable, zero: none in this term */
+    struct ls_member me;    /* id, incarnation, weight, name, addresses, site, asks_replica */
+    uint64_t term;          /* durable */
+    struct ls_uuid vote;    /* durable, zero: none in this term */
+    uint64_t superseded_by; /* durable: the last LS_ACT_SUPERSEDED; 0: none */
     /* The lowest term to campaign in after a total outage, derived from the time of day; see
      * next_term() in election.c. 0: any. */
     uint64_t first_term;
@@ -118,6 +119,7 @@ struct ls_core_start {
     uint64_t commit;
     /* The database's seqno; -1: unknown. After a power cut it may be ahead of `commit`. */
     int64_t position;
+    int64_t unlogged_position; /* of a database that the log does not continue; 0: there is none */
     /* The cluster state UUID of this node's data. A cluster that was bootstrapped from an empty
      * node may not replace it (rule 17). Zero: there is no data to protect. */
     struct ls_uuid keep;
@@ -173,6 +175,9 @@ enum ls_event_type {
     LS_EV_REMOVE,   /* see ls_trust_remove() */
     LS_EV_ROLE,     /* make a member a replica or a voter, if that is possible now (rule 48) */
     LS_EV_PLAN,     /* prefer a writer, or take or end this node's turn to restart (rule 54) */
+
+    LS_EV_SWITCH_SITE, /* move the votes to this member's site, if that is ready now (rule 49) */
+    LS_EV_TAKE_OVER,   /* force a primary component in place of a lost site (rule 50) */
 };
 
 struct ls_event {
@@ -184,6 +189,7 @@ struct ls_event {
             int64_t seqno;        /* continue after it; 0 with a new UUID */
             uint8_t from_empty;   /* the UUID is new, and this node is empty */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
+            uint8_t take_over;    /* in place of a lost site (rule 50) */
         } bootstrap;
         struct {
             uint8_t need_state;      /* ask for an SST whatever the log says */
@@ -191,6 +197,7 @@ struct ls_event {
             /* Not zero: this arbitrator has newer commits than a node that was to bootstrap. The
              * node forces a primary component with them, or leaves (rule 36). */
             struct ls_uuid fetch_from;
+            uint8_t take_over; /* with fetch_from: as for a bootstrap */
         } join;
         struct {
             struct ls_uuid from;
@@ -238,7 +245,7 @@ struct ls_event {
         uint8_t weight;          /* WEIGHT */
         uint16_t format;         /* RAISE_FORMAT */
         bool inconsistent;       /* LEAVE: that is why */
-        struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED */
+        struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED, SWITCH_SITE */
     } u;
 };
 
@@ -265,6 +272,8 @@ enum ls_action_type {
     LS_ACT_LEFT,
     LS_ACT_ROLE, /* information: role, term, leader changed */
     LS_ACT_LOG,  /* a line for the error log */
+    /* Make durable, now, that a takeover of this ls_epoch_rank() has left this node behind. */
+    LS_ACT_SUPERSEDED,
 };
 
 /* What becomes of the database when the log is reset (rule 31). */
@@ -322,6 +331,7 @@ struct ls_action {
             bool leased; /* READY: no other node was asked */
         } read;
         uint64_t id;          /* REJECTED */
+        uint64_t rank;        /* SUPERSEDED */
         struct ls_sub_id sub; /* DROP_PAYLOAD */
         struct {
             uint8_t role;
@@ -385,6 +395,8 @@ struct ls_core_status {
     size_t buffered;                /* large payloads that this node tracks */
     bool read_lease;                /* this node holds one (rule 32) */
     bool split_brain;               /* leader: another primary component has this cluster's name */
+    bool superseded;                /* it knows of a takeover that its log lacks (rule 50) */
+    int64_t database_seqno;         /* as far as the core knows; it may be beyond the log */
     int64_t leader_since_us;        /* leader: when it was elected */
     int64_t sure_until_us;          /* leader: no other is elected before; 0: not certain */
     int64_t behind_us;              /* for how long this log has lacked committed entries */

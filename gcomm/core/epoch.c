@@ -11,7 +11,8 @@
  * A node that sees a later epoch forms no component itself. It asks for admission, and remembers
  * that epoch until it is admitted. This does not apply while the node is in a primary component,
  * with or without a leader: acknowledged commits are not discarded because an operator bootstrapped
- * another node. That node then does not count for the component's quorum either. */
+ * another node. That node then does not count for the component's quorum either. The exception is a
+ * takeover (site.c). */
 #include "gcomm/core/epoch.h"
 
 #include "gcomm/core/actions.h"
@@ -28,6 +29,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
+#include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 
 #define FORCE_TIMEOUT_US 10000000
@@ -99,7 +101,8 @@ bool core_epoch_has_failed(struct ls_core *c)
 
 static bool later_is_known(const struct ls_core *c)
 {
-    bool known = is_later(c, &c->epoch.highest);
+    bool known =
+        is_later(c, &c->epoch.highest) || (core_site_is_superseded(c) && !core_site_takes_over(c));
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         known |= c->peers[i].up && core_epoch_is_ahead(c, &c->peers[i]);
@@ -264,8 +267,9 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     if (c->role != LS_ROLE_IDLE) {
         return;
     }
-    if (ls_uuid_equal(&c->latest.group, group) ? core_roles_is_own_replica(c)
-                                               : c->me.asks_replica) {
+    if (!core_site_takes_over(c) &&
+        (ls_uuid_equal(&c->latest.group, group) ? core_roles_is_own_replica(c)
+                                                : c->me.asks_replica)) {
         core_members_failed(c, "not bootstrapping: this node is a replica. Bootstrap a voter, and "
                                "start this node without --wsrep-new-cluster. If the voters are "
                                "lost for good, run 'lockstepctl recover'");
@@ -288,6 +292,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
         first.plan = c->latest.plan;
         core_plan_record(c, &first);
     }
+    core_site_begin_epoch(c, &first, seqno);
 
     core_lineage_link(c, &first);
     if (c->last.seqno != seqno) {
@@ -351,8 +356,11 @@ bool core_epoch_may_force(const struct ls_core *c)
     const struct ls_member *me = ls_config_find(&c->latest, &c->me.id);
 
     if (c->me.no_data || core_needs_sst(c) || c->awaits_data || later_is_known(c) ||
-        core_roles_is_own_replica(c)) {
+        (core_roles_is_own_replica(c) && !core_site_takes_over(c))) {
         return false;
+    }
+    if (core_site_takes_over(c)) {
+        return c->latest.count > 0;
     }
     if (me == NULL) {
         return !core_is_primary(c) && core_arbitrator_is_all_that_is_left(c);
@@ -378,15 +386,18 @@ static bool may_force(struct ls_core *c, const char **why)
 {
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
         *why = "it is not connected to the cluster";
+    } else if (core_site_is_superseded(c) && !core_site_takes_over(c)) {
+        *why = "another site has taken over. If that is lost too, run 'lockstepctl recover'";
     } else if (later_is_known(c)) {
         *why = "another node is in a later epoch (it was bootstrapped), and this node will join it";
     } else if (sees_primary_peer(c)) {
         *why = "a reachable node is in one already. Fix the connections between this node and the "
                "other nodes; it then rejoins automatically";
-    } else if (core_roles_is_own_replica(c) && !core_epoch_may_force(c)) {
+    } else if (core_roles_is_own_replica(c) && !core_site_takes_over(c)) {
         *why = "it is a replica. Set pc.bootstrap on a voter. If the voters are lost for good, run "
                "'lockstepctl recover'";
-    } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_force(c)) {
+    } else if (ls_config_find(&c->latest, &c->me.id) == NULL && !core_epoch_may_force(c) &&
+               !core_site_takes_over(c)) {
         *why = "it was removed from the cluster. Set pc.bootstrap on a node that was not. If no "
                "such node has data, stop this server and run 'lockstepctl recover'";
     } else if (!core_epoch_may_force(c)) {
@@ -504,8 +515,11 @@ bool core_epoch_force_has_answers(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count && c->now_us < c->epoch.answers_due_us; i++) {
         const struct peer *p = &c->peers[i];
         bool member = core_quorum_is_voter(&c->latest, &p->id);
-        if (core_epoch_force_includes(c, p) && core_reconfigure_is_seen(c, &p->id) &&
-            !p->vote.granted && (member || !p->vote.answered)) {
+        /* Replicas send each other nothing while they have a leader. */
+        bool seen = core_reconfigure_is_seen(c, &p->id) ||
+                    (p->up && (core_site_takes_over(c) || core_roles_is_replica(c, &p->id)));
+        if (core_epoch_force_includes(c, p) && seen && !p->vote.granted &&
+            (member || !p->vote.answered)) {
             due = false;
         }
     }
@@ -523,7 +537,7 @@ bool core_epoch_may_have_data(const struct ls_core *c, const struct peer *p)
 
 /* Looks for a reachable node that has refused its vote, perhaps because it cannot serve the entries
  * that we lack, and whose log is higher than that of every node that voted. The new component would
- * replace its data. */
+ * replace its data. Or, if this database is ahead of all those logs, it would reuse seqnos. */
 bool core_epoch_force_would_lose_data(struct ls_core *c)
 {
     struct ls_log_pos best = c->last;
@@ -544,10 +558,18 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
             better = p;
         }
     }
-    if (better == NULL) {
+    if (better == NULL &&
+        (c->applied <= best.seqno ||
+         (core_quorum_is_voter(&c->latest, &c->me.id) && !core_site_takes_over(c)))) {
         return false;
     }
-    if (core_arbitrator_is(c, &better->id)) {
+    if (better == NULL) {
+        core_log(c, LS_LOGGER_WARN,
+                 "Not forming a primary component: an SST has brought this node's database to "
+                 "seqno %lld, and "
+                 "its log has only come to %lld. Stop this server, and run 'lockstepctl recover'",
+                 (long long)c->applied, (long long)best.seqno);
+    } else if (core_arbitrator_is(c, &better->id)) {
         core_log(c, LS_LOGGER_WARN,
                  "Not forming a primary component: the arbitrator %s has commits up to seqno %lld, "
                  "this component up to %lld. It still follows a leader, or its log no longer "
@@ -572,12 +594,13 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
     return true;
 }
 
-/* Only a voter whose log continues its database takes part. The caller checks that its leader is
- * silent. */
+/* Only a voter or a replica whose log continues its database offers that log. The caller checks
+ * that its leader is silent. */
 bool core_epoch_may_vote_for_force(const struct ls_core *c)
 {
-    return !core_needs_sst(c) && c->role != LS_ROLE_JOINER &&
-           core_quorum_is_voter(&c->latest, &c->me.id);
+    return !core_needs_sst(c) &&
+           (core_roles_is_own_replica(c) ||
+            (c->role != LS_ROLE_JOINER && core_quorum_is_voter(&c->latest, &c->me.id)));
 }
 
 /* The new component keeps the voters that granted their vote and have not restarted since their
@@ -587,7 +610,7 @@ static bool takes_part(struct ls_core *c, const struct ls_member *m)
     const struct peer *p = core_peers_find(c, &m->id);
 
     return p != NULL && p->vote.granted && p->incarnation == m->incarnation &&
-           m->role == LS_MEMBER_VOTER;
+           m->role == LS_MEMBER_VOTER && !core_site_takes_over(c);
 }
 
 /* Keeps a member as a voter. If it is not primary, the new view admits it again (rule 10). */
@@ -634,8 +657,10 @@ void core_epoch_force_complete(struct ls_core *c)
     next.epoch_id = ls_uuid_generate(&c->prng);
     core_lineage_link(c, &next);
     core_missing_record(c, &next);
+    core_site_begin_epoch(c, &next, c->last.seqno);
+    /* Nothing that was pending counts any more, nor a configuration that an IST has not reached. */
     core_store_adopt_config(c, &next,
-                            c->config_index); /* nothing that was pending counts any more */
+                            c->config_index < c->last.index ? c->config_index : c->last.index);
     core_log(c, LS_LOGGER_INFO, "epoch %llu begins with %u members", (unsigned long long)next.epoch,
              next.count);
     core_members_propose_config(c, &next, true, true);

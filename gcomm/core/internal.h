@@ -438,6 +438,16 @@ struct epoch_state {
     int64_t force_hold_us;
 };
 
+/* site.c (rules 49 and 50) */
+struct site_state {
+    char switch_to[LS_SITE_SIZE]; /* leader: the site that was asked for, */
+    uint64_t switch_term;         /* in this term */
+    int64_t switch_until_us;
+    bool take_over;         /* the forced campaign or the bootstrap in progress is a takeover */
+    int64_t start_seqno;    /* the database's */
+    uint64_t superseded_by; /* durable; see ls_core_start */
+};
+
 /* ddl_recovery.c: this node crashed during a TOI statement (rule 22). */
 struct ddl_state {
     bool interrupted;
@@ -619,6 +629,7 @@ struct ls_core {
     struct placement_state placement;
     struct reach_state reach;
     struct epoch_state epoch;
+    struct site_state site;
     struct ddl_state ddl;
     struct roles_state roles;
     struct reads_state reads;

@@ -25,6 +25,7 @@
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
+#include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
 #include "gcomm/core/trust.h"
@@ -303,7 +304,7 @@ static void admit_self(struct ls_core *c, const struct ls_member *me, uint64_t i
 {
     struct ls_log_pos joined;
 
-    if (me->joined_index != index) {
+    if (me->joined_index != index || core_site_is_superseded(c)) {
         return;
     }
     if (core_is_joining(c)) {
@@ -554,6 +555,9 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (m->term > c->term) {
         core_follower_set_term(c, m->term);
     }
+    if (core_site_has_left_out_data(c, m)) {
+        core_states_join(&c->states, JOIN_ON_DIVERGE);
+    }
     if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || core_needs_sst(c))) {
         return; /* requested before we knew that an IST is impossible; JOIN is repeated */
     }
@@ -712,7 +716,7 @@ void core_members_send_join(struct ls_core *c)
         struct ls_msg *m;
         struct ls_member me;
         const struct peer *p = &c->peers[i];
-        if (!p->up) {
+        if (!p->up || core_site_is_outdated(c, p)) {
             continue;
         }
         if (p->epoch_known && protects_data_from(c, &p->epoch.group, p->from_empty)) {

@@ -90,6 +90,9 @@ enum ls_change_kind {
     LS_CHANGE_ROLE = 5,    /* `id` is to be a replica (`value` 1) or a voter; at cluster format 5 */
     LS_CHANGE_KEY = 12,    /* `key` is the sender's from now on; since version 5 */
     LS_CHANGE_REMOVE = 13, /* remove `id` for good, and revoke `key`; at cluster format 5 */
+    /* At cluster format 5: */
+    LS_CHANGE_SITE = 8,       /* move the votes to the site of the member `id` */
+    LS_CHANGE_SUPERSEDED = 9, /* the epoch `id` was taken over by the generation `value` */
     /* At LS_FORMAT_PLAN, with the version of the plan as `value` (rule 54): */
     LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
     LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */

@@ -18,6 +18,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/roles.h"
+#include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 
 #include <stdio.h>
@@ -485,6 +486,10 @@ void core_reconfigure_propose(struct ls_core *c)
         return;
     }
     next = c->latest;
+    if (core_quorum_majority_of(c, &c->old, can_commit) && core_site_switch(c, &next)) {
+        core_members_propose_config(c, &next, false, false);
+        return;
+    }
     is_view = change_leavers(c, &next);
     is_view |= change_failed(c, &next);
     if (core_is_leaving(c)) {

@@ -8,6 +8,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reconfigure.h"
+#include "gcomm/core/votes.h"
 
 #include <string.h>
 
@@ -125,8 +126,8 @@ static bool is_in_primary_site(const struct ls_core *c, const struct ls_member *
 void core_roles_admit(const struct ls_core *c, struct ls_member *m)
 {
     struct record r = find_record(c, m);
-    bool standby = c->latest.primary_site[0] != '\0' && !is_in_primary_site(c, m) &&
-                   (!m->no_data || m->site[0] != '\0');
+    bool standby = m->no_data ? ls_votes_is_standby(&c->latest, m->site)
+                              : c->latest.primary_site[0] != '\0' && !is_in_primary_site(c, m);
 
     m->replica = r.id != NULL ? r.replica : m->replica || standby;
     m->stays_replica = r.id != NULL ? r.stays : m->replica && is_in_primary_site(c, m);

@@ -59,6 +59,7 @@ struct ls_start_files {
     bool rebooted;                             /* the machine, since the identity was written */
     bool beside_database;                      /* the two are in the data directory */
     struct ls_uuid member_group, member_epoch; /* in the identity file */
+    uint64_t member_rank;                      /* ls_epoch_rank() of that epoch */
     uint64_t durable_index;
     int64_t ahead_seqno, paused_seqno, refused_seqno; /* see struct ls_identity */
     struct ls_start_home home;
@@ -152,7 +153,16 @@ struct ls_start_answer {
     bool diverged;     /* the cluster lacks entries that this node's log has as committed */
     uint8_t lineage;   /* enum ls_lineage_result; 0: the leader has not compared views */
     bool lacks_commit; /* with `diverged`: its last committed write-set is among them */
+    uint64_t rank;     /* ls_epoch_rank() of that epoch */
+    struct ls_takeover takeover;
+    int64_t continued; /* the cluster's log equals this node's up to this seqno; 0: unknown */
 };
+
+/* Rule 50, before an admission by the same cluster. rank and last: this node's, and the newest
+ * write-set in its log that has not failed certification. False: no takeover has left that
+ * write-set out. Else the plan is LS_START_CONTINUE or LS_START_REFUSE. */
+bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                         uint64_t rank, int64_t last, struct ls_start_plan *plan);
 
 /* Rule 35, before an admission replaces the log: LS_START_CONTINUE or LS_START_REFUSE. The plan's
  * position is then the commit to name. committed: the newest write-set that the log has as

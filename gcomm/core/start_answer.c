@@ -5,6 +5,40 @@
 
 #include <stdio.h>
 
+/* The takeover's seqno answers even when the leader's log no longer reaches back to it. A write-set
+ * that is not known to be committed counts: after a power cut, the last acknowledged ones are such.
+ */
+bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
+                         uint64_t rank, int64_t last, struct ls_start_plan *plan)
+{
+    int64_t kept = ls_takeover_kept(&answer->takeover, rank);
+    const struct ls_gtid name = {answer->joined.uuid, last};
+    char loss[200];
+    char advice[120];
+
+    kept = answer->continued > kept ? answer->continued : kept;
+    if (!ls_rank_supersedes(answer->rank, rank) || last <= kept) {
+        return false;
+    }
+    *plan = (struct ls_start_plan){.position = name};
+    (void)snprintf(loss, sizeof(loss),
+                   kept > 0
+                       ? "this node has commits of seqnos %lld to %lld, which the cluster lacks"
+                       : "there was more than one takeover, and the cluster may lack some of "
+                         "this node's commits of seqnos %lld to %lld",
+                   (long long)kept + 1, (long long)last);
+    if (start_loss_is_permitted(ev, &name.uuid, last)) {
+        start_loss_permit(plan, LS_START_CONTINUE, loss);
+        return true;
+    }
+    (void)snprintf(
+        advice, sizeof(advice),
+        "read them with 'lockstepctl log --rows --unconfirmed --seqno %lld-' and repeat them there",
+        (long long)kept + 1);
+    start_loss_refuse(plan, "Not joining the site that has taken over", loss, advice, &name);
+    return true;
+}
+
 /* The cluster's seqno rises with every refused attempt, so a refusal is remembered. */
 void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                        int64_t committed, bool by_view, struct ls_start_plan *plan)
@@ -59,6 +93,9 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
     if (same_cluster && ls_uuid_equal(&f->member_group, &f->group) &&
         ls_uuid_equal(&answer->epoch_id, &f->member_epoch)) {
         return; /* within an epoch the cluster has everything that was committed */
+    }
+    if (same_cluster && ls_start_taken_over(ev, answer, f->member_rank, f->last_commit, plan)) {
+        return;
     }
     if (!ev->data.stored_asked) {
         plan->action = LS_START_ASK_POSITION;

@@ -1,6 +1,8 @@
 /* Decides which peers count; see start_peers.h. */
 #include "gcomm/core/start_peers.h"
 
+#include "gcomm/core/expected.h"
+
 #include <string.h>
 
 /* ---- the members in the log (rule 34) ---- */
@@ -100,12 +102,18 @@ static bool is_leftover(const struct ls_start_peers *s, const struct ls_config *
     return !expected;
 }
 
-/* A member keeps its id when it joins another cluster. */
-static bool vouches(const struct ls_start_peers *s, const struct ls_config *config,
+/* A member keeps its id when it joins another cluster. A site that has taken over (rule 50) is
+ * often missing by the time that the old one meets it. */
+static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene *now,
                     const struct ls_start_peer *p)
 {
+    const struct ls_config *config = now->config;
+    bool took_over = now->superseded && (s->remembers || s->welcomed) &&
+                     ls_expected_find(config, &p->id) != NULL;
+
     return (p->listed && !is_leftover(s, config, p)) ||
-           (counts(s, ls_config_find(config, &p->id)) && ls_uuid_equal(&p->group, &config->group));
+           ((counts(s, ls_config_find(config, &p->id)) || took_over) &&
+            ls_uuid_equal(&p->group, &config->group));
 }
 
 /* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
@@ -114,7 +122,7 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
                              const struct ls_start_peer *peer)
 {
     const struct ls_config *c = now->config;
-    bool leads = vouches(s, c, peer);
+    bool leads = vouches(s, now, peer);
 
     if (s->remembers || s->welcomed) {
         leads = leads || (c->count > 0 ? is_in_epoch(peer, &c->group, &c->epoch_id)
@@ -122,7 +130,7 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
     }
     for (size_t i = 0; i < now->count && !leads; i++) {
         const struct ls_start_peer *p = &now->peers[i];
-        leads = vouches(s, c, p) && is_in_epoch(peer, &p->group, &p->epoch_id);
+        leads = vouches(s, now, p) && is_in_epoch(peer, &p->group, &p->epoch_id);
     }
     return leads;
 }

@@ -28,6 +28,7 @@ struct ls_start_scene {
     const struct ls_config *config; /* the latest */
     const struct ls_start_peer *peers;
     size_t count;
+    bool superseded; /* see ls_core_status */
 };
 
 struct ls_start_peers {

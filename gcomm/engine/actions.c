@@ -320,6 +320,14 @@ static void persist_vote(struct ls_engine *e, uint64_t term, const struct ls_uui
     engine_recovery_write_identity(e);
 }
 
+static void persist_superseded(struct ls_engine *e, uint64_t rank)
+{
+    ls_mutex_lock(&e->identity_mutex);
+    e->identity.superseded_by = rank;
+    ls_mutex_unlock(&e->identity_mutex);
+    engine_recovery_write_identity(e);
+}
+
 /* ---- sends ---- */
 
 /* The core has prepared the entry (rule 43). A large payload, which is sent alone, is lent. */
@@ -503,7 +511,7 @@ static void commit(struct ls_engine *e, uint64_t index)
 static bool changes_store(const struct ls_action *a)
 {
     return a->type == LS_ACT_APPEND || a->type == LS_ACT_TRUNCATE || a->type == LS_ACT_RESET ||
-           a->type == LS_ACT_PERSIST;
+           a->type == LS_ACT_PERSIST || a->type == LS_ACT_SUPERSEDED;
 }
 
 static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
@@ -523,6 +531,9 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
             e->opt.unproven(e->opt.diverged_ctx);
         }
         reset_log(e, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
+        break;
+    case LS_ACT_SUPERSEDED:
+        persist_superseded(e, a->u.rank);
         break;
     default:
         persist_vote(e, a->u.persist.term, &a->u.persist.vote);

@@ -28,14 +28,15 @@ static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct
     return LS_OK;
 }
 
-enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err)
+static enum ls_rc force(struct ls_engine *e, enum ls_event_type event, const char *option,
+                        struct ls_error *err)
 {
     int64_t due_us = ls_clock_us() + FORCE_RESULT_US;
 
     ls_mutex_lock(&e->mutex);
     e->admin.force_ended = false;
     ls_mutex_unlock(&e->mutex);
-    enum ls_rc rc = put(e, &(struct admin_request){.event = LS_EV_FORCE_PRIMARY}, err);
+    enum ls_rc rc = put(e, &(struct admin_request){.event = event}, err);
     if (rc != LS_OK) {
         return rc;
     }
@@ -44,17 +45,34 @@ enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err)
            ls_cond_wait_until(&e->state, &e->mutex, due_us)) {
     }
     if (e->closed) {
-        rc = ls_error_set(err, LS_E_CLOSED, "pc.bootstrap: this node has left the cluster");
+        rc = ls_error_set(err, LS_E_CLOSED, "%s: this node has left the cluster", option);
     } else if (!e->admin.force_ended) {
         rc = ls_error_set(err, LS_E_TIMEOUT,
-                          "pc.bootstrap: this node is still fetching another member's commits. "
-                          "Watch wsrep_cluster_status");
+                          "%s: this node is still fetching another member's commits. "
+                          "Watch wsrep_cluster_status",
+                          option);
     } else if (e->admin.force_failed) {
         rc = ls_error_set(err, LS_E_NOT_PRIMARY,
-                          "pc.bootstrap has formed no primary component. The error log says why");
+                          "%s has formed no primary component. The error log says why", option);
     }
     ls_mutex_unlock(&e->mutex);
     return rc;
+}
+
+enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err)
+{
+    return force(e, LS_EV_FORCE_PRIMARY, "pc.bootstrap", err);
+}
+
+enum ls_rc ls_engine_take_over(struct ls_engine *e, struct ls_error *err)
+{
+    return force(e, LS_EV_TAKE_OVER, "cluster.take_over", err);
+}
+
+enum ls_rc ls_engine_switch_site(struct ls_engine *e, const struct ls_uuid *member,
+                                 struct ls_error *err)
+{
+    return put(e, &(struct admin_request){.event = LS_EV_SWITCH_SITE, .id = *member}, err);
 }
 
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err)
@@ -131,10 +149,11 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
         ev.u.plan = w->plan;
     } else if (w->event == LS_EV_RAISE_FORMAT) {
         ev.u.format = w->format;
-    } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET) {
+    } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET ||
+               w->event == LS_EV_SWITCH_SITE) {
         ev.u.id = w->id;
     }
-    e->admin.forcing |= w->event == LS_EV_FORCE_PRIMARY;
+    e->admin.forcing |= w->event == LS_EV_FORCE_PRIMARY || w->event == LS_EV_TAKE_OVER;
     engine_step(e, &ev);
 }
 

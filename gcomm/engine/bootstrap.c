@@ -16,6 +16,7 @@
  * arbitrator answers, or an operator has said that it is gone (rule 36). */
 #include "gcomm/engine/bootstrap.h"
 
+#include "gcomm/core/expected.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
@@ -28,6 +29,18 @@
 #define PROBE_LIMIT_US 30000000
 #define QUIET_US 300000              /* an answer follows a connection at once */
 #define ARBITRATOR_LIMIT_US 15000000 /* then the bootstrap fails */
+
+/* An operator's word holds for the log that it was given for. */
+static bool ends_at(const struct ls_engine *e, const struct ls_gtid *end)
+{
+    return !ls_uuid_is_zero(&end->uuid) && ls_uuid_equal(&end->uuid, &e->position.uuid) &&
+           end->seqno == ls_log_last(e->log).seqno;
+}
+
+bool engine_bootstrap_takes_over(const struct ls_engine *e)
+{
+    return ends_at(e, &e->opt.take_over_at);
+}
 
 void engine_bootstrap_now(struct ls_engine *e)
 {
@@ -43,6 +56,7 @@ void engine_bootstrap_now(struct ls_engine *e)
     ev.u.bootstrap.seqno = e->position.seqno;
     ev.u.bootstrap.from_empty = e->bootstrap.bare;
     ev.u.bootstrap.format = e->opt.format;
+    ev.u.bootstrap.take_over = engine_bootstrap_takes_over(e);
     engine_step(e, &ev);
 }
 
@@ -102,11 +116,8 @@ static const struct ls_member *silent_arbitrator(const struct ls_engine *e,
 /* The arbitrator in the log of a copy belongs to the original's cluster (rule 34). */
 static bool may_ignore_arbitrator(const struct ls_engine *e)
 {
-    const struct ls_gtid *gone_at = &e->opt.arbitrator_gone_at;
-
     return e->opt.ignore_arbitrator || !e->plan.remembers ||
-           (ls_uuid_equal(&gone_at->uuid, &e->position.uuid) &&
-            gone_at->seqno == ls_log_last(e->log).seqno);
+           ends_at(e, &e->opt.arbitrator_gone_at) || engine_bootstrap_takes_over(e);
 }
 
 /* No peer has objected. Bootstraps, goes on waiting for an arbitrator, or fails. */
@@ -178,6 +189,15 @@ static bool is_arbitrator(struct ls_engine *e, const struct ls_uuid *peer)
     return m != NULL && m->no_data;
 }
 
+/* A replica would refuse the bootstrap in turn, so its log is fetched as an arbitrator's is. */
+static bool is_replica(struct ls_engine *e, const struct ls_uuid *peer)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    return ls_config_is_replica(st.config, peer);
+}
+
 static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool same_epoch)
 {
     const struct engine_peer *p = engine_peers_find(e, peer);
@@ -195,8 +215,8 @@ static void refuse_behind(struct ls_engine *e, const struct ls_uuid *peer, bool 
         engine_finish(e, text);
         return;
     }
-    if (is_arbitrator(e, peer)) {
-        bool fetch = e->plan.log_usable && !e->evidence.data.interrupted_ddl;
+    bool fetch = e->plan.log_usable && !e->evidence.data.interrupted_ddl;
+    if (is_arbitrator(e, peer) || (same_epoch && fetch && is_replica(e, peer))) {
         ls_info("%s has newer write-sets of this cluster. %s",
                 p != NULL ? p->name : "The arbitrator",
                 fetch ? "This node fetches them, and then forms the primary component"

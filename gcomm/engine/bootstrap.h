@@ -16,5 +16,7 @@ void engine_bootstrap_now(struct ls_engine *e);
 void engine_bootstrap_tick(struct ls_engine *e);
 void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
                                  const struct ls_msg *msg);
+/* Whether an operator has said that this bootstrap is a takeover (rule 50). */
+bool engine_bootstrap_takes_over(const struct ls_engine *e);
 
 #endif

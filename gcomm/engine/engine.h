@@ -65,6 +65,7 @@ struct ls_engine_options {
     int64_t time_wait_us;      /* peers: reconnect and handshake limits */
     bool ignore_arbitrator;    /* a bootstrap needs no answer from an arbitrator (rule 36) */
     struct ls_gtid arbitrator_gone_at; /* the same, if the log ends here */
+    struct ls_gtid take_over_at; /* a bootstrap is a takeover (rule 50) if the log ends here */
     int64_t idle_port_us; /* an empty node that finds no cluster closes its port then; 0: never */
     /* Called before a connection is accepted or used, and before a new node is admitted. The
      * address has no port. Not called on the loop thread. */
@@ -355,6 +356,11 @@ void ls_engine_set_low_on_memory(struct ls_engine *e, bool on);
 /* On a non-primary node: forces a primary component of the reachable members (rule 17). Unlike the
  * other requests it waits for the result, so one thread at a time may call it. */
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err);
+/* The same in place of a lost site (rule 50). */
+enum ls_rc ls_engine_take_over(struct ls_engine *e, struct ls_error *err);
+/* Asks for a switchover to this member's site (rule 49), and does not wait. */
+enum ls_rc ls_engine_switch_site(struct ls_engine *e, const struct ls_uuid *member,
+                                 struct ls_error *err);
 /* The quorum weight of this node from now on. */
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err);
 /* Asks once for this cluster format; see format_obstacle in the stats. */
@@ -389,8 +395,10 @@ struct ls_engine_stats {
     uint64_t term;
     struct ls_uuid leader;
     bool primary;
-    bool majority; /* heard recently; turns false before the view turns non-primary */
-    bool twin;     /* see ls_core_status */
+    bool majority;   /* heard recently; turns false before the view turns non-primary */
+    bool superseded; /* a site has taken over without this node (rule 50) */
+    char switching_to[LS_SITE_SIZE]; /* the site of an uncommitted switchover; "": none */
+    bool twin;                       /* see ls_core_status */
     bool read_lease;
     bool replica; /* by the end of its log, or else by its option */
     uint64_t last_index;

@@ -54,7 +54,10 @@ struct scene {
 
 static void describe(struct ls_engine *e, struct scene *s)
 {
-    s->now = (struct ls_start_scene){current_config(e), s->peers, e->peer_count};
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    s->now = (struct ls_start_scene){st.config, s->peers, e->peer_count, st.superseded};
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
 
@@ -143,6 +146,31 @@ static bool is_foreign_leader(struct ls_engine *e, const struct ls_uuid *id)
 
 /* ---- rule 35 ---- */
 
+/* Rule 50. It holds for an IST too, which truncates what this log does not know to be committed. */
+static bool is_left_out(struct ls_engine *e, const struct ls_start_answer *answer,
+                        struct ls_start_plan *plan)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    if (st.config->count ==
+        0) { /* it has discarded its log, and the former identity knew the epoch */
+        return e->plan.offers_view && answer->lineage != LS_LINEAGE_PROVEN &&
+               ls_uuid_equal(&e->position.uuid, &answer->joined.uuid) &&
+               ls_start_taken_over(
+                   &e->evidence, answer, e->evidence.files.member_rank,
+                   e->plan.set_aside ? e->evidence.files.last_commit : e->position.seqno, plan);
+    }
+    uint64_t rank = ls_epoch_rank(st.config->epoch, &st.config->epoch_id);
+    if (!ls_uuid_equal(&st.config->group, &answer->joined.uuid) ||
+        !ls_rank_supersedes(answer->rank, rank)) {
+        return false;
+    }
+    int64_t last = st.database_seqno > st.last.seqno ? st.database_seqno
+                                                     : ls_evidence_committed(e->log, INT64_MAX);
+    return ls_start_taken_over(&e->evidence, answer, rank, last, plan);
+}
+
 /* The admission would replace the log, and then the database. False: this node has left instead. */
 static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
 {
@@ -155,6 +183,9 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
                     ls_uuid_equal(&config->group, &current_config(e)->group),
         .lineage = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0,
         .lacks_commit = (m->flags & LS_WELCOME_LACKS_COMMIT) != 0,
+        .rank = ls_epoch_rank(config->epoch, &config->epoch_id),
+        .takeover = config->takeover,
+        .continued = m->u.welcome.from_log ? m->u.welcome.base.seqno : 0,
     };
     struct ls_core_params params;
     struct ls_start_plan plan;
@@ -162,15 +193,21 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
     ls_mutex_lock(&e->mutex);
     params = e->params;
     ls_mutex_unlock(&e->mutex);
-    if (m->u.welcome.from_log || (m->flags & LS_WELCOME_VOTER) != 0 || me == NULL ||
-        me->incarnation != e->identity.incarnation || !e->guarded || e->open ||
-        params.ignore_quorum || params.ignore_sb) {
+    if ((m->flags & LS_WELCOME_VOTER) != 0 || me == NULL ||
+        me->incarnation != e->identity.incarnation || !e->guarded || e->open) {
         return true;
     }
-    /* After an admission the log may have been replaced, and the position is of the one before. */
-    int64_t position = e->plan.log_usable && !e->welcomed ? e->position.seqno : LS_SEQNO_UNDEFINED;
-    ls_start_welcomed(&e->evidence, &answer, ls_evidence_committed(e->log, position),
-                      e->plan.offers_view && !e->welcomed, &plan);
+    if (!is_left_out(e, &answer, &plan)) {
+        if (m->u.welcome.from_log || params.ignore_quorum || params.ignore_sb) {
+            return true;
+        }
+        /* After an admission the log may have been replaced, and the position is of the one before.
+         */
+        int64_t position =
+            e->plan.log_usable && !e->welcomed ? e->position.seqno : LS_SEQNO_UNDEFINED;
+        ls_start_welcomed(&e->evidence, &answer, ls_evidence_committed(e->log, position),
+                          e->plan.offers_view && !e->welcomed, &plan);
+    }
     engine_recovery_log_plan(&plan);
     if (plan.action != LS_START_REFUSE) {
         return true;

@@ -469,6 +469,9 @@ void engine_peers_log_waiting(struct ls_engine *e)
     obstacle_text(e, obstacle);
     if (e->isolated) {
         describe_isolation(e, text);
+    } else if (st.superseded) {
+        (void)snprintf(text, sizeof(text),
+                       "another site has taken over, and this node waits to join it");
     } else {
         describe_wait(e, &here, members, &missing, st.last.seqno, obstacle, text);
     }
@@ -480,7 +483,7 @@ void engine_peers_log_waiting(struct ls_engine *e)
     ls_mutex_lock(&e->mutex);
     memcpy(e->stats.waiting_for, text, sizeof(e->stats.waiting_for));
     ls_mutex_unlock(&e->mutex);
-    if (members > 0 && obstacle[0] == '\0' && !e->isolated) {
+    if (members > 0 && obstacle[0] == '\0' && !e->isolated && !st.superseded) {
         log_advice(e, &missing, &renewed);
     }
 }

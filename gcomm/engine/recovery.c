@@ -185,6 +185,7 @@ static enum ls_rc carry_out(struct ls_engine *e, struct ls_error *err)
         e->identity = (struct ls_identity){.id = new_member_id(),
                                            .incarnation = e->identity.incarnation,
                                            .term = f->last.term,
+                                           .superseded_by = e->identity.superseded_by,
                                            .group = f->group};
     } else if (e->plan.reason == LS_WHY_DATA_AHEAD && f->rebooted) {
         e->identity.ahead_seqno = e->position.seqno;
@@ -540,11 +541,16 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     struct ls_core_start start = {
         .term = e->identity.term,
         .vote = e->identity.vote,
+        .superseded_by = e->identity.superseded_by,
         .first_term = e->identity.incarnation / 1000, /* seconds: elections are rarer */
         .base = ls_log_recent_base(e->log),
         .last = ls_log_last(e->log),
         .commit = ls_engine_known_index(e),
         .position = e->plan.log_usable && !e->opt.no_data ? e->position.seqno : -1,
+        .unlogged_position = !e->plan.log_usable && e->position.seqno > 0 &&
+                                     ls_uuid_equal(&e->position.uuid, &e->identity.group)
+                                 ? e->position.seqno
+                                 : 0,
         .seed = ls_os_random(),
         .params = e->params,
         .log = {.base = core_log_base,

@@ -96,6 +96,10 @@ void engine_stats_publish(struct ls_engine *e)
     out->majority = st.majority && !e->minority;
     out->twin = st.split_brain;
     out->replica = st.replica;
+    out->superseded = st.superseded;
+    snprintf(out->switching_to, sizeof(out->switching_to), "%s",
+             strcmp(st.old->primary_site, st.config->primary_site) != 0 ? st.config->primary_site
+                                                                        : "");
     out->read_lease = st.read_lease;
     if (e->open) {
         out->waiting_for[0] = '\0';

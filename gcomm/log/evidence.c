@@ -94,6 +94,7 @@ void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_
         .beside_database = from->beside_database,
         .member_group = id->group,
         .member_epoch = id->epoch_id,
+        .member_rank = ls_epoch_rank(id->epoch, &id->epoch_id),
         .durable_index = id->durable_index,
         .ahead_seqno = id->ahead_seqno,
         .paused_seqno = id->paused_seqno,

@@ -22,7 +22,8 @@
  *    216      8   seqno of a commit that a cluster lacked
  *    224      8   home: machine
  *    232    128   hashes of the addresses at which members were met, 4 bytes each
- *    360          zeros
+ *    360      8   rank of a takeover that has left this node behind
+ *    368          zeros
  *
  * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on, and
  * 983d4120 those from 224 on.
@@ -105,6 +106,7 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     for (size_t i = 0; i < LS_MAX_MEMBERS; i++) {
         ls_put_u32(&w, id->met.addresses[i]);
     }
+    ls_put_u64(&w, id->superseded_by);
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -147,6 +149,7 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     for (size_t i = 0; i < LS_MAX_MEMBERS; i++) {
         out->id.met.addresses[i] = ls_get_u32(&r);
     }
+    out->id.superseded_by = ls_get_u64(&r);
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||

@@ -27,8 +27,9 @@ struct ls_identity {
     /* where it was last admitted: distinguishes a copy from the original */
     struct ls_start_home home;
     struct ls_start_met met;
-    int64_t paused_seqno;  /* the provider is paused there, as for a snapshot; else 0 */
-    int64_t refused_seqno; /* a cluster was not joined because it lacks this commit; else 0 */
+    int64_t paused_seqno;   /* the provider is paused there, as for a snapshot; else 0 */
+    int64_t refused_seqno;  /* a cluster was not joined because it lacks this commit; else 0 */
+    uint64_t superseded_by; /* ls_epoch_rank() of a takeover without this node; else 0 */
 };
 
 struct ls_identity_file;

@@ -162,6 +162,8 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.wait_arbitrator", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(2, 5)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
+    {"cluster.site", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cluster.take_over", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.forget", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.remove", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.writer", LS_OPT_STRING, TRIGGER, NULL, ANY},

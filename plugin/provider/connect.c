@@ -88,6 +88,9 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
         LS_OK) {
         o->arbitrator_gone_at.uuid = ls_uuid_zero; /* an unreadable mark permits nothing */
     }
+    if (ls_recovery_mark_read(s->base_dir, LS_MARK_TAKE_OVER, &o->take_over_at, NULL) != LS_OK) {
+        o->take_over_at.uuid = ls_uuid_zero;
+    }
     o->params.unwilling = p->root->unwilling;
     ls_mutex_lock(&p->lock);
     o->params.may_differ = p->root->may_differ = ls_compare_is_in_doubt(p);

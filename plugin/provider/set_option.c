@@ -15,6 +15,7 @@
 #include "plugin/provider/plan.h"
 #include "plugin/provider/raise_format.h"
 #include "plugin/provider/role.h"
+#include "plugin/provider/site.h"
 #include "plugin/provider/stats/jobs.h"
 
 #include "gcomm/options/engine_options.h"
@@ -140,6 +141,12 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "cluster.role") == 0) {
         return ls_role_change(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.site") == 0) {
+        return ls_site_switch(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.take_over") == 0) {
+        return ls_site_take_over(p, e, value, err);
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);

@@ -17,8 +17,11 @@ static bool get_admission(struct ls_provider *p, struct ls_start_answer *answer)
         ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + ADMITTED_POLL_US);
     }
     bool admitted = p->cluster.config.count > 0;
-    *answer = (struct ls_start_answer){.joined = {p->cluster.group, p->cluster.joined_seqno},
-                                       .epoch_id = p->cluster.config.epoch_id};
+    *answer = (struct ls_start_answer){
+        .joined = {p->cluster.group, p->cluster.joined_seqno},
+        .epoch_id = p->cluster.config.epoch_id,
+        .rank = ls_epoch_rank(p->cluster.config.epoch, &p->cluster.config.epoch_id),
+        .takeover = p->cluster.config.takeover};
     ls_mutex_unlock(&p->lock);
     return admitted;
 }

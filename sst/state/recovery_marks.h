@@ -17,7 +17,8 @@
  * such a change.
  *
  * lockstep-no-arbitrator.dat holds the end of the log at which an operator has said that the
- * arbitrator is gone (rule 36).
+ * arbitrator is gone (rule 36). lockstep-take-over.dat holds the one at which this site is to take
+ * over from a lost one (rule 50).
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
  * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47).
@@ -46,7 +47,8 @@ enum ls_recovery_mark {
     LS_MARK_OUTNUMBERED,
     LS_MARK_RESTORED,
     LS_MARK_BINLOG,
-    LS_MARK_UNCHECKED
+    LS_MARK_UNCHECKED,
+    LS_MARK_TAKE_OVER
 };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */

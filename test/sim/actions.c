@@ -5,6 +5,7 @@
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
+#include "test/sim/sites.h"
 #include "test/sim/slow_reads.h"
 #include "wsrep/base/assert.h"
 
@@ -221,7 +222,7 @@ static void do_role(struct ls_node *n, const struct ls_action *a)
             n->led_term = 0; /* it stepped down by itself */
         }
     }
-    if (n->role == LS_ROLE_LEADER && was != LS_ROLE_LEADER) {
+    if (n->role == LS_ROLE_LEADER && was != LS_ROLE_LEADER && !o->apart[n->slot]) {
         n->world->stats.elections++;
         n->led_term = n->role_term;
         n->led_from = n->world->now;
@@ -284,10 +285,12 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         do_append(n, &a->u.append.entry);
         break;
     case LS_ACT_TRUNCATE:
+        ls_sites_check_dropped(n, a->u.index);
         do_truncate(n, a->u.index);
         ls_slow_reads_forget(n);
         break;
     case LS_ACT_RESET:
+        ls_sites_check_dropped(n, 0);
         n->sync_target = 0;
         n->sync_done_at = LS_SIM_NEVER;
         ls_disk_reset(&n->disk, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
@@ -300,6 +303,9 @@ static void perform(struct ls_node *n, const struct ls_action *a)
             n->disk.term = a->u.persist.term;
             n->disk.vote = a->u.persist.vote;
         }
+        break;
+    case LS_ACT_SUPERSEDED:
+        n->disk.superseded_by = n->world->plant != LS_PLANT_FORGET_TAKEOVER ? a->u.rank : 0;
         break;
     case LS_ACT_SEND:
         do_send(n, a);

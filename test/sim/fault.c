@@ -7,6 +7,7 @@
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
+#include "test/sim/sites.h"
 
 #include <stddef.h>
 #include <string.h>
@@ -482,6 +483,7 @@ static const struct kind {
     {RATE(backups), ls_backups_take, true},
     {RATE(lost_donors), ls_donors_lose, false},
     {RATE(role_changes), ls_replicas_change_role, false},
+    {RATE(switchovers), ls_sites_switch, false},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

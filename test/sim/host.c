@@ -6,6 +6,7 @@
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
+#include "test/sim/sites.h"
 #include "test/sim/slow_reads.h"
 #include "test/sim/streams.h"
 #include "test/sim/text.h"
@@ -49,6 +50,7 @@ static struct ls_member describe(const struct ls_node *n)
                           .asks_replica = n->asks_replica,
                           .proto_app = 4};
 
+    memcpy(m.site, n->site, sizeof(m.site));
     snprintf(m.name, sizeof(m.name), "n%d", n->slot);
     snprintf(m.incoming, sizeof(m.incoming), "10.0.0.%d:3306", n->slot + 1);
     snprintf(m.addr, sizeof(m.addr), "10.0.0.%d:4567", n->slot + 1);
@@ -101,6 +103,7 @@ static struct ls_core *make_core(struct ls_node *n)
                               .keep = d->db.valid ? w->group : ls_uuid_zero,
                               .term = d->term,
                               .vote = d->vote,
+                              .superseded_by = d->superseded_by,
                               .first_term = (uint64_t)(w->now / 100000),
                               .base = first->base,
                               .last = ls_disk_last(d),
@@ -173,6 +176,12 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
         ev.u.bootstrap.group = w->group;
         ev.u.bootstrap.seqno = 0;
         ev.u.bootstrap.format = w->profile.raises > 0 ? LS_RECORD_FORMAT_LOWEST : 0;
+    } else if (n->takes_over) {
+        ev.type = LS_EV_BOOTSTRAP;
+        ev.u.bootstrap.group = w->group;
+        ev.u.bootstrap.seqno = ls_disk_last(&n->disk).seqno;
+        ev.u.bootstrap.take_over = 1;
+        n->takes_over = false;
     } else {
         ev.u.join.need_state = (!n->disk.db.valid || n->disk.half) && !n->arbiter;
         ev.u.join.interrupted_ddl = n->disk.db.valid && n->disk.half && !n->arbiter;
@@ -267,6 +276,9 @@ void ls_host_settle(struct ls_node *n, struct ls_sim_sub *s, enum ls_fate fate, 
     struct ls_sim_stats *st = &n->world->stats;
 
     ls_oracle_settled(&n->world->oracle, n->slot, &id, fate, index);
+    if (s->type == LS_ENTRY_WRITESET && fate == LS_FATE_ACKED) {
+        ls_sites_acknowledged(n, index);
+    }
     if (s->type == LS_ENTRY_WRITESET) {
         st->acked += fate == LS_FATE_ACKED;
         st->conflicts += fate == LS_FATE_CONFLICT;
@@ -409,6 +421,7 @@ void ls_host_step(struct ls_node *n, struct ls_event *ev)
             ls_world_trace(w, n, "    %s", line);
         }
     }
+    ls_sites_stepped(n);
     bool alive = ls_host_perform(n);
     n->event = NULL;
     ls_core_actions_done(n->core);
@@ -476,7 +489,9 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
     ls_replicas_plant(n, &ev.u.message.from, m);
     ev.u.message.msg = m;
     n->event_msg = msg;
-    ls_host_step(n, &ev);
+    if (ls_sites_may_receive(n, &msg->from, m)) {
+        ls_host_step(n, &ev);
+    }
     n->event_msg = NULL;
     ls_sim_msg_free(msg);
 }

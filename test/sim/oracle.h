@@ -79,6 +79,7 @@ struct ls_oracle {
     struct ls_order_record *order; /* [index - 1] */
     uint64_t order_count, order_capacity;
     struct ls_config members; /* in force at the end of it */
+    bool members_unknown;     /* from a rewind until the next configuration */
     int64_t view;             /* number of the last view */
     int64_t view_before;      /* the last one a second ago */
     uint64_t view_index;      /* last configuration looked at */
@@ -86,6 +87,7 @@ struct ls_oracle {
     uint64_t outage_incarnation[LS_ORACLE_NODES]; /* of the processes that had died then */
     uint64_t delivered[LS_ORACLE_NODES];          /* per slot, of the process that runs there */
     bool placed[LS_ORACLE_NODES];
+    bool apart[LS_ORACLE_NODES]; /* a takeover has left it in another history (sites.c) */
     /* submit: records, and two tables over them by submission and by payload */
     struct ls_submit_record *subs;
     uint32_t sub_count, sub_capacity;
@@ -112,6 +114,8 @@ void ls_oracle_unplace(struct ls_oracle *o, int slot);
  * makes history: who lets a newcomer in at a position may die before it delivers that far. */
 void ls_oracle_decided(struct ls_oracle *o, int slot, uint64_t term, const struct ls_entry *e);
 void ls_oracle_delivered(struct ls_oracle *o, int slot, const struct ls_entry *e);
+/* A takeover continues after this index: the later entries are no part of the order any more. */
+void ls_oracle_rewind(struct ls_oracle *o, uint64_t index);
 /* Everybody is down: a component that forms later may show none of these as a full member. */
 void ls_oracle_outage(struct ls_oracle *o, int slot, uint64_t term, uint64_t incarnation);
 void ls_oracle_view(struct ls_oracle *o, int slot, const struct ls_entry *e,

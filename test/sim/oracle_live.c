@@ -106,7 +106,7 @@ void ls_oracle_writers(struct ls_world *w)
 {
     for (int i = 0; i < w->count; i++) {
         struct ls_node *n = &w->nodes[i];
-        if (!says_writer(n)) {
+        if (!says_writer(n) || w->oracle.apart[i]) {
             continue;
         }
         if (w->writer != i && w->writer_at + REPEAT_US > w->now && w->writer_at > 0 &&

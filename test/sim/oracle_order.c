@@ -39,8 +39,11 @@ static void check_membership(struct ls_oracle *o, int slot, const struct ls_entr
             ls_oracle_fail(o, "format: it falls to %u at index %" PRIu64, o->members.format,
                            e->index);
         }
-        ls_oracle_admissions(o, e, &before, &o->members);
-    } else if (e->type == LS_ENTRY_WRITESET &&
+        if (!o->members_unknown) {
+            ls_oracle_admissions(o, e, &before, &o->members);
+        }
+        o->members_unknown = false;
+    } else if (e->type == LS_ENTRY_WRITESET && !o->members_unknown &&
                (origin == NULL || origin->incarnation != e->sub.incarnation)) {
         ls_oracle_fail(o, "order: write-set at index %" PRIu64 " is of no member", e->index);
     } else if (origin != NULL) {
@@ -123,6 +126,9 @@ void ls_oracle_delivered(struct ls_oracle *o, int slot, const struct ls_entry *e
         return;
     }
     o->delivered[slot] = e->index;
+    if (o->apart[slot]) {
+        return;
+    }
     if (e->index > o->order_count) {
         ls_oracle_fail(o, "order: node %d delivers index %" PRIu64 ", nobody committed it", slot,
                        e->index);
@@ -137,6 +143,22 @@ void ls_oracle_delivered(struct ls_oracle *o, int slot, const struct ls_entry *e
                        e->index, e->type, e->term, e->seqno, e->sub.incarnation, e->sub.id, slot,
                        r->type, r->term, r->seqno, r->sub.incarnation, r->sub.id, r->first_slot);
     }
+}
+
+void ls_oracle_rewind(struct ls_oracle *o, uint64_t index)
+{
+    for (uint32_t i = 0; i < o->sub_count; i++) {
+        o->subs[i].index = o->subs[i].index <= index ? o->subs[i].index : 0;
+    }
+    for (uint64_t i = 0; i < index; i++) {
+        o->order[i].known_in_term = 0; /* the new epoch's terms may be lower */
+    }
+    o->order_count = index;
+    o->acked_index = o->acked_index < index ? o->acked_index : index;
+    o->view_index = index;
+    o->view = 0;
+    o->outage_term = UINT64_MAX;
+    o->members_unknown = true;
 }
 
 void ls_oracle_outage(struct ls_oracle *o, int slot, uint64_t term, uint64_t incarnation)
@@ -167,7 +189,7 @@ void ls_oracle_view(struct ls_oracle *o, int slot, const struct ls_entry *e,
         ls_oracle_fail(o, "order: configuration at index %" PRIu64 ": is_view %d, seqno taken %d",
                        e->index, c->is_view, takes_seqno(e));
     }
-    if (e->index <= o->view_index) {
+    if (e->index <= o->view_index || o->apart[slot]) {
         return; /* somebody had it before: it was compared by its hash */
     }
     o->view_index = e->index;

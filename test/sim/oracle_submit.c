@@ -145,6 +145,9 @@ void ls_oracle_settled(struct ls_oracle *o, int slot, const struct ls_sub_id *su
         return;
     }
     r->fate = (uint8_t)fate;
+    if (o->apart[slot]) {
+        return;
+    }
     if (fate == LS_FATE_REJECTED && r->index != 0) {
         ls_oracle_fail(o,
                        "submit: node %d rejects submission %" PRIu64 ".%" PRIu64
@@ -169,7 +172,7 @@ uint64_t ls_oracle_read_floor(const struct ls_oracle *o)
 
 void ls_oracle_read(struct ls_oracle *o, int slot, uint64_t floor, uint64_t index)
 {
-    if (index < floor) {
+    if (index < floor && !o->apart[slot]) {
         ls_oracle_fail(o,
                        "read: node %d may read at index %" PRIu64 ", but %" PRIu64
                        " was acknowledged before it asked",

@@ -35,6 +35,13 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_TRUST_OPTION] = "trust-option",
     [LS_PLANT_COUNT_REPLICA] = "count-replica",
     [LS_PLANT_AWAIT_REPLICA] = "await-replica",
+    [LS_PLANT_DROP_DEMOTED] = "drop-demoted",
+    [LS_PLANT_TAKE_OVER_BLIND] = "take-over-blind",
+    [LS_PLANT_PLAIN_EPOCH] = "plain-epoch",
+    [LS_PLANT_KEEP_QUIET] = "keep-quiet",
+    [LS_PLANT_FORGET_TAKEOVER] = "forget-takeover",
+    [LS_PLANT_DISCARD_UNASKED] = "discard-unasked",
+    [LS_PLANT_DROP_UNCERTIFIED] = "drop-uncertified",
 };
 
 const char *ls_plant_name(enum ls_plant p)

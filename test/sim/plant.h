@@ -37,6 +37,13 @@ enum ls_plant {
     LS_PLANT_TRUST_OPTION,      /* a rebuilt node gets the role of its option, not of its record */
     LS_PLANT_COUNT_REPLICA,     /* a replica acknowledges for an absent voter */
     LS_PLANT_AWAIT_REPLICA,     /* the commit cut waits for the replicas */
+    LS_PLANT_DROP_DEMOTED,    /* the leader orders nothing for a member that has become a replica */
+    LS_PLANT_TAKE_OVER_BLIND, /* a takeover does not compare the logs */
+    LS_PLANT_PLAIN_EPOCH,     /* a takeover is taken for any other epoch */
+    LS_PLANT_KEEP_QUIET,      /* a node does not tell its site of a takeover */
+    LS_PLANT_FORGET_TAKEOVER, /* nor its disk */
+    LS_PLANT_DISCARD_UNASKED, /* the old site joins whatever it has */
+    LS_PLANT_DROP_UNCERTIFIED, /* a write-set without a certification result counts as none */
     LS_PLANT__COUNT
 };
 

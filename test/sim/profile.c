@@ -289,6 +289,7 @@ static const struct ls_profile profiles[] = {
      .nodes_max = 5,
      .sync_majority = 0.5},
     {.name = "replicas", .replicas = true},
+    {.name = "sites", .sites = true},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
@@ -310,8 +311,13 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
     static const char *const with_replicas[] = {"storm",   "elections", "partitions", "crashes",
                                                 "churn",   "disk",      "hands",      "odd",
                                                 "quorums", "archives",  "wan"};
+    static const char *const with_sites[] = {"storm", "elections", "partitions", "crashes",
+                                             "churn", "disk",      "archives"};
     struct ls_prng rng;
 
+    if (p->sites) {
+        return ls_profile_find(with_sites[seed % (sizeof(with_sites) / sizeof(with_sites[0]))]);
+    }
     if (p->replicas) {
         return ls_profile_find(
             with_replicas[seed % (sizeof(with_replicas) / sizeof(with_replicas[0]))]);

@@ -28,6 +28,7 @@ struct ls_profile {
     double backups;          /* wiped nodes are seeded from the last one (backups.h) */
     double raises, upgrades; /* with mixed releases (releases.h) */
     double role_changes;     /* with replicas (replicas.h) */
+    double switchovers;      /* between two sites (sites.h) */
     bool archives;           /* long logs (archive.h) */
     double sync_majority;    /* chance that a run has log.sync=majority */
     double option_changes;   /* of one node, while it runs */
@@ -45,6 +46,7 @@ struct ls_profile {
     bool background;    /* large entries are written in the background, likewise */
     bool slow_reads;    /* old entries take a while to read, likewise */
     bool replicas;      /* some nodes are replicas, likewise */
+    bool sites;         /* there is a standby site, likewise */
     bool small_fetches; /* a candidate adopts a log in many pieces */
     double submit_rate; /* write-sets a second and node, on average */
     double big;         /* chance that one is big */

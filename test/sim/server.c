@@ -4,6 +4,7 @@
 #include "test/sim/backups.h"
 #include "test/sim/host.h"
 #include "test/sim/replicas.h"
+#include "test/sim/sites.h"
 #include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
 
@@ -55,10 +56,11 @@ static void tell_decided(struct ls_node *n, const struct ls_disk *disk, uint64_t
     struct ls_core_status st;
 
     ls_core_get_status(n->core, &st);
-    for (uint64_t i = o->order_count + 1; i <= index; i++) {
+    for (uint64_t i = o->order_count + 1; i <= index && !o->apart[n->slot]; i++) {
         const struct ls_disk_entry *d = ls_disk_find(disk, i);
         if (d != NULL) {
             ls_replicas_check_decided(n->world, &d->e);
+            ls_sites_check_decided(n->world, &d->e);
             ls_oracle_decided(o, n->slot, st.term, &d->e);
         }
     }
@@ -300,7 +302,7 @@ static void see_config(struct ls_node *n, const struct ls_entry *e)
         return;
     }
     ls_oracle_view(&n->world->oracle, n->slot, e, &c);
-    if (e->index > n->world->config_index) {
+    if (e->index > n->world->config_index && !n->world->oracle.apart[n->slot]) {
         n->world->config_index = e->index;
         n->world->config = c;
     }
@@ -338,7 +340,7 @@ static void choose_donor(struct ls_node *n)
     for (int i = 0; i < w->count; i++) {
         struct ls_node *d = &w->nodes[(from + i) % w->count];
         if (d != n && d->running && !d->arbiter && d->srv.data && d->srv.in_view &&
-            d->srv.state >= LS_NODE_DONOR) {
+            d->srv.state >= LS_NODE_DONOR && w->oracle.apart[d->slot] == w->oracle.apart[n->slot]) {
             n->srv.sst_donor = d->slot;
             n->srv.sst_donor_run = d->run;
             n->srv.sst_from = w->now;
@@ -385,8 +387,10 @@ static void hand_over(struct ls_node *n, struct ls_disk_entry *d, bool pass)
         return;
     }
     if (e->type == LS_ENTRY_WRITESET && !n->arbiter) {
-        ls_oracle_fragment(n->world, e, pass);
-        ls_oracle_verdict(&n->world->oracle, n->slot, e->index, pass);
+        if (!n->world->oracle.apart[n->slot]) {
+            ls_oracle_fragment(n->world, e, pass);
+            ls_oracle_verdict(&n->world->oracle, n->slot, e->index, pass);
+        }
         local = ls_stream_clients_delivered(n, e, pass);
     } else if (e->type == LS_ENTRY_CONFIG) {
         see_config(n, e);
@@ -491,7 +495,8 @@ static void finish_transfer(struct ls_node *n)
 
     s->sst_at = LS_SIM_NEVER;
     s->sst_donor = -1;
-    if (d == NULL || !d->running || d->run != s->sst_donor_run || !d->srv.data || d->paused) {
+    if (d == NULL || !d->running || d->run != s->sst_donor_run || !d->srv.data || d->paused ||
+        n->world->oracle.apart[d->slot] != n->world->oracle.apart[n->slot]) {
         return; /* the donor is gone: another request follows */
     }
     ls_server_apply(d);

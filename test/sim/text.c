@@ -276,10 +276,11 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
 
 static const char *action_name(uint8_t type)
 {
-    static const char *const names[] = {
-        "?",           "APPEND",   "TRUNCATE",     "RESET",      "PERSIST", "SEND",
-        "SPREAD",      "COMMIT",   "WELCOME",      "NONPRIMARY", "PRIMARY", "READ_READY",
-        "READ_FAILED", "REJECTED", "DROP_PAYLOAD", "LEFT",       "ROLE",    "LOG"};
+    static const char *const names[] = {"?",           "APPEND",     "TRUNCATE",     "RESET",
+                                        "PERSIST",     "SEND",       "SPREAD",       "COMMIT",
+                                        "WELCOME",     "NONPRIMARY", "PRIMARY",      "READ_READY",
+                                        "READ_FAILED", "REJECTED",   "DROP_PAYLOAD", "LEFT",
+                                        "ROLE",        "LOG",        "SUPERSEDED"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

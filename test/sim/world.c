@@ -5,6 +5,7 @@
 #include "test/sim/host.h"
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
+#include "test/sim/sites.h"
 #include "test/sim/workload.h"
 #include "wsrep/base/assert.h"
 
@@ -148,6 +149,12 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         w->profile.streams = seed % 5 == 1;
         w->profile.leases = seed % 5 == 2 && w->profile.clock_jumps == 0;
     }
+    if (profile->sites) {
+        w->profile.sites = true;
+        w->profile.switchovers = 0.5;
+        w->profile.arbiter = 0.3;
+        w->profile.nodes_min = 4;
+    }
     w->plant = plant;
     w->verbose = verbose;
     ls_prng_seed(&w->rng, seed);
@@ -196,6 +203,9 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     }
     if (w->profile.replicas) {
         ls_replicas_create(w);
+    }
+    if (w->profile.sites) {
+        ls_sites_create(w);
     }
     ls_fault_init(w);
 }
@@ -274,6 +284,9 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     }
     if (w->profile.replicas && !w->oracle.failed) {
         ls_replicas_run(w);
+    }
+    if (w->profile.sites && !w->oracle.failed) {
+        ls_sites_run(w);
     }
     ls_fault_heal(w);
     healed = w->now;

@@ -145,6 +145,11 @@ struct ls_node {
     uint8_t weight;       /* pc.weight */
     bool asks_replica;    /* node.role=replica */
     int role_requests[2]; /* to be a voter, and a replica, that have had no effect yet */
+    /* sites.c */
+    char site[LS_SITE_SIZE];
+    bool takes_over;      /* at its next start */
+    uint64_t heard_epoch; /* of a takeover, from a node that it knows */
+    int64_t discard;      /* log.discard */
     /* machine and process */
     bool running;
     bool paused;
@@ -231,6 +236,16 @@ struct ls_sim_stats {
     uint64_t reads, reads_failed, reads_leased;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;
     uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
+    uint64_t switchovers, takeovers, discards;
+};
+
+/* sites.c */
+struct ls_sim_takeover {
+    uint64_t epoch; /* of the last one; 0: none */
+    bool well;      /* the cluster was, when its site was lost */
+    /* Acknowledged write-sets that it lacks, as far as they fit. */
+    struct ls_log_pos left_out[256];
+    uint32_t left_out_count;
 };
 
 struct ls_world {
@@ -264,6 +279,7 @@ struct ls_world {
     struct ls_config config; /* last one delivered anywhere */
     uint64_t config_index;
     struct ls_backup backup;
+    struct ls_sim_takeover takeover;
     uint64_t next_tag; /* makes every payload unlike all others */
     struct ls_ws_builder *builder;
     struct ls_sim_stats stats;

@@ -373,6 +373,10 @@ static void add_place(struct text *t, const struct ls_members *all)
     more(t, "%s", ls_site_name(all->self.site));
     begin(t, "primary_site");
     more(t, "%s", all->config.primary_site);
+    begin(t, "switching_to");
+    more(t, "%s", all->stats.switching_to);
+    begin(t, "superseded");
+    more(t, "%s", all->stats.superseded ? "ON" : "OFF");
 }
 
 static void add_link(struct text *t, const struct ls_members *all)

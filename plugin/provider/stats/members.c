@@ -246,6 +246,9 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     json_object_set_new(row, "self", json_boolean(self));
     ls_rows_set_text(row, "role", is_member ? role_name(all, m) : "");
     ls_rows_set_text(row, "site", m->site);
+    if (m->replica && (m->no_data || m->stays_replica)) {
+        json_object_set_new(row, m->no_data ? "replica" : "stays_replica", json_true());
+    }
     ls_rows_set_text(row, "state",
                      ls_node_state_text(self && all->inconsistent ? LS_NODE_ERROR : m->state));
     json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
@@ -293,6 +296,9 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         json_object_set_new(row, "arbitrator", json_boolean(m->no_data));
         if (m->replica) {
             json_object_set_new(row, "replica", json_true());
+        }
+        if (m->replica && m->stays_replica) {
+            json_object_set_new(row, "stays_replica", json_true());
         }
         ls_rows_set_text(row, "site", m->site);
         ls_rows_set_number(row, "weight", m->weight);

@@ -255,7 +255,7 @@ bool machine_dials(struct machine *m, const struct machine *to)
 
 static struct ls_start_scene scene_of(const struct machine *m)
 {
-    return (struct ls_start_scene){process_config(m), m->peers, MACHINES};
+    return (struct ls_start_scene){process_config(m), m->peers, MACHINES, false};
 }
 
 bool machine_leads_to(struct machine *m, const struct machine *to)

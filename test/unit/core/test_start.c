@@ -326,7 +326,7 @@ static void test_leads_to(void **state)
         {.id = {{6}}, .group = ours, .epoch_id = later},
         {.id = {{7}}},
     };
-    const struct ls_start_scene now = {&two, p, 6};
+    const struct ls_start_scene now = {&two, p, 6, false};
     const struct ls_start_peers home = peers_of(0), away = peers_of(MOVED);
 
     (void)state;
@@ -340,7 +340,7 @@ static void test_leftover_entry(void **state)
 {
     struct ls_config config = two;
     struct ls_start_peer p = {.listed = true, .addr = "c:1", .group = theirs, .epoch_id = later};
-    const struct ls_start_scene now = {&config, &p, 1};
+    const struct ls_start_scene now = {&config, &p, 1, false};
     const struct ls_start_peers home = peers_of(0), edited = peers_of(RELISTED);
 
     (void)state;
@@ -362,7 +362,8 @@ static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tr
     struct ls_start_peers s = peers_of(t);
     struct ls_config known = two;
 
-    (void)ls_start_peers_update(&s, &(struct ls_start_scene){&two, listed, listed != NULL}, tried);
+    (void)ls_start_peers_update(&s, &(struct ls_start_scene){&two, listed, listed != NULL, false},
+                                tried);
     ls_start_peers_filter(&s, &known);
     return known.members[1].addr[0] != '\0';
 }
@@ -426,8 +427,11 @@ static void test_welcomed(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        const struct ls_start_answer answer = {
-            {ours, rows[i].joined}, later, rows[i].parted, rows[i].lineage, rows[i].lacks_commit};
+        const struct ls_start_answer answer = {.joined = {ours, rows[i].joined},
+                                               .epoch_id = later,
+                                               .diverged = rows[i].parted,
+                                               .lineage = rows[i].lineage,
+                                               .lacks_commit = rows[i].lacks_commit};
         struct ls_start_evidence ev = {.position = {ours, POSITION},
                                        .files.refused_seqno = rows[i].refused};
         for (int64_t named = POSITION - 1; named <= POSITION; named++) {
@@ -438,6 +442,37 @@ static void test_welcomed(void **state)
             }
         }
     }
+}
+
+/* The cluster is far ahead, and its log says nothing of this node's commits. */
+static void test_taken_over(void **state)
+{
+    const uint64_t own = ls_epoch_rank(3, &epoch);
+    struct ls_start_answer answer = {.joined = {ours, LAST + 900},
+                                     .epoch_id = later,
+                                     .rank = ls_epoch_rank(LS_EPOCH_LEAP, &epoch),
+                                     .takeover = {.seqno = LAST - 1}};
+    struct ls_start_evidence ev;
+    struct ls_start_plan plan = decide(NO_GRASTATE | UNAPPLIED, &ev);
+
+    (void)state;
+    assert_false(ls_start_taken_over(&ev, &answer, own, LAST - 1, &plan));
+    assert_false(ls_start_taken_over(&ev, &answer, answer.rank, LAST, &plan));
+    assert_false(ls_start_taken_over(&ev, &answer, own ^ UINT64_C(1) << 32, LAST, &plan));
+    assert_true(ls_start_taken_over(&ev, &answer, own, LAST, &plan));
+    assert_int_equal(plan.action, LS_START_REFUSE);
+
+    ev.files.member_rank = own; /* a log that was set aside */
+    ls_start_admitted(&ev, &answer, &plan);
+    assert_int_equal(plan.action, LS_START_REFUSE);
+    ev.permit = plan.position;
+    ls_start_admitted(&ev, &answer, &plan);
+    assert_int_equal(plan.action, LS_START_CONTINUE);
+
+    answer.rank++; /* a second takeover, whose seqno says nothing of the first */
+    answer.takeover = (struct ls_takeover){.seqno = LAST + 500, .from = 1};
+    assert_true(ls_start_taken_over(&ev, &answer, own, LAST - 5, &plan));
+    assert_int_equal(plan.action, LS_START_REFUSE);
 }
 
 static void test_admitted(void **state)
@@ -474,7 +509,7 @@ int main(void)
         cmocka_unit_test(test_leads_to),       cmocka_unit_test(test_welcomed),
         cmocka_unit_test(test_admitted),       cmocka_unit_test(test_in_place),
         cmocka_unit_test(test_leftover_entry), cmocka_unit_test(test_the_list_goes_first),
-        cmocka_unit_test(test_snapshot_joins),
+        cmocka_unit_test(test_taken_over),     cmocka_unit_test(test_snapshot_joins),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
