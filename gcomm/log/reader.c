@@ -469,7 +469,7 @@ enum ls_rc ls_log_reader_next(struct ls_log_reader *r, struct ls_entry *out, str
 {
     enum ls_rc rc = load_next_anywhere(r, err);
 
-    if (rc == LS_OK && r->entry.verdict == LS_VERDICT_UNKNOWN) {
+    if (rc == LS_OK && r->entry.verdict == LS_VERDICT_UNKNOWN && !r->files->unconfirmed) {
         rc = r->entry.index <= r->committed ? LS_OK : confirm(r, err);
         r->buffer_size = 0; /* what it holds was read before it was known to be committed */
         if ((rc == LS_OK || rc == LS_E_NOTFOUND) &&
@@ -481,7 +481,7 @@ enum ls_rc ls_log_reader_next(struct ls_log_reader *r, struct ls_entry *out, str
         rc = rc == LS_OK ? load_next_anywhere(r, err) : rc;
     }
     if (rc == LS_OK && r->entry.type == LS_ENTRY_WRITESET &&
-        r->entry.verdict == LS_VERDICT_UNKNOWN) {
+        r->entry.verdict == LS_VERDICT_UNKNOWN && !r->files->unconfirmed) {
         return ls_error_set(err, LS_E_BUSY,
                             "%s lacks the certification result of seqno %" PRId64
                             ". Use the log of another node",

@@ -23,6 +23,7 @@ struct ls_log_part {
 struct ls_log_files {
     char *dir, *key_file;
     const char *suffix;
+    bool unconfirmed; /* readers also return the entries that have no certification result */
     struct ls_log_keys keys;
     struct ls_log_part *parts;
     size_t count;

@@ -100,7 +100,7 @@ test_end() {
     if [ "$rc" = 0 ] && [ "$LS_MET" -gt 0 ] && production_exists; then
         expect "the profile's schema is sound and equal on the Synced nodes" production_holds
     fi
-    for i in 1 2 3 4 5; do
+    for i in 1 2 3 4 5 6; do
         crash_count "$i"
     done
     [ ! -e "$LS_WORK/command-not-found" ] || LS_FAULTS=$((LS_FAULTS + 1))
@@ -109,7 +109,7 @@ test_end() {
         LS_FAULTS=$((LS_FAULTS + 1))
     fi
     if [ "$LS_FAULTS" -gt 0 ] && [ -n "${LS_LOGS:-}" ]; then
-        for i in 1 2 3 4 5; do
+        for i in 1 2 3 4 5 6; do
             [ -d "$LS_WORK/n$i" ] || continue
             mkdir -p "$LS_LOGS" && cp "$LS_WORK/n$i/error.log" "$LS_LOGS/node$i.log"
         done

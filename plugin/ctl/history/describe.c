@@ -96,7 +96,8 @@ json_t *ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *
 {
     const struct ls_transaction *trx = &h->transaction;
     struct tally t = {tables, json_array(), json_array(), 0, 0, false};
-    bool uncertain = trx->orphaned || (trx->fate != LS_FATE_FAILED && trx->ending.other_error != 0);
+    bool uncertain = trx->orphaned || trx->unconfirmed ||
+                     (trx->fate != LS_FATE_FAILED && trx->ending.other_error != 0);
     enum ls_rc rc = ls_changes_each(h, tally_change, &t, err);
     json_t *out = json_pack(
         "{s:I, s:s, s:I, s:s, s:o, s:b, s:b, s:b, s:I, s:o, s:I, s:o}", "seqno",

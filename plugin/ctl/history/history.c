@@ -29,6 +29,7 @@ struct ls_history_stream {
 /* The write-set that the reader has passed, while its outcome is open. */
 struct ls_history_held {
     bool valid;
+    bool unconfirmed; /* it is taken to have passed */
     struct ls_entry entry;
     struct ls_ws_header header;
     struct ls_log_place place;
@@ -221,6 +222,8 @@ static enum ls_rc take_entry(struct ls_history *h, struct ls_error *err)
                    ? take_config(h, &held->entry, err)
                    : rc;
     }
+    held->unconfirmed = held->entry.verdict == LS_VERDICT_UNKNOWN;
+    held->entry.verdict = held->unconfirmed ? LS_VERDICT_PASS : held->entry.verdict;
     rc = ls_changes_read_header(h->reader, &held->entry, &held->header, &data_size, err);
     if (rc == LS_E_PROTO && held->entry.verdict == LS_VERDICT_FAIL) { /* every node skipped it */
         return LS_OK;
@@ -289,8 +292,11 @@ static struct ls_transaction *begin_transaction(struct ls_history *h, enum ls_fa
     const struct ls_member *m = ls_config_find(&h->config, &e->sub.origin);
     struct ls_transaction *t = &h->transaction;
 
-    *t = (struct ls_transaction){
-        .seqno = e->seqno, .origin = e->sub.origin, .flags = h->held->header.flags, .fate = fate};
+    *t = (struct ls_transaction){.seqno = e->seqno,
+                                 .origin = e->sub.origin,
+                                 .flags = h->held->header.flags,
+                                 .fate = fate,
+                                 .unconfirmed = h->held->unconfirmed};
     ls_text_copy(t->node, sizeof(t->node), m != NULL ? m->name : LS_UUID_STR(&e->sub.origin));
     return t;
 }

@@ -11,7 +11,7 @@
 static struct {
     struct ls_ctl_list tables;
     int64_t min_rows;
-    bool rows, follow, failed;
+    bool rows, follow, failed, unconfirmed;
 } opt;
 
 struct lister {
@@ -72,6 +72,7 @@ static enum ls_ctl_exit list(int64_t *listed)
         ls_ctl_connect(l.node); /* the files are enough */
     }
     enum ls_ctl_exit code = ls_range_open(&l.range, l.node, opt.follow);
+    l.range.history.files.unconfirmed = opt.unconfirmed;
     while (code == LS_CTL_OK && ls_range_next(&l.range, &code)) {
         code = print_transaction(&l, &err) == LS_OK ? LS_CTL_OK : ls_source_fail(&err);
     }
@@ -90,8 +91,11 @@ static enum ls_ctl_exit list(int64_t *listed)
 static enum ls_ctl_exit run_log(const struct ls_ctl_list *arguments)
 {
     int64_t listed;
-    enum ls_ctl_exit code = list(&listed);
 
+    if (opt.unconfirmed && opt.follow) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--unconfirmed cannot be combined with --follow");
+    }
+    enum ls_ctl_exit code = list(&listed);
     if (code == LS_CTL_OK && listed == 0) {
         ls_ctl_say(LS_CTL_PLAIN, "No transaction matches.");
     }
@@ -129,6 +133,10 @@ static const struct ls_ctl_option log_options[] = {
      "Also list DDL that ended with an error. It can have taken effect in part, as a `DROP TABLE` "
      "of several tables does.",
      .flag = &opt.failed},
+    {"unconfirmed", NULL,
+     "Also list the write-sets at the end of a stopped node's log that it has not certified, as "
+     "uncertain. After a power cut, clients may have seen them commit.",
+     .flag = &opt.unconfirmed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
     LS_SOURCE_OPTIONS,
     LS_BUCKET_OPTIONS,

@@ -36,17 +36,18 @@ size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 }
 
 /* The provider's refusal may pass, so it is no failure yet. */
-static bool request_force(struct ls_ctl_node *n)
+static bool request_force(struct ls_ctl_node *n, const char *site)
 {
     int64_t timeout_us = n->timeout_us;
 
     n->timeout_us += FORCE_US; /* the statement waits for the result */
-    bool ok = ls_ctl_set_provider_option(n, "pc.bootstrap", "1");
+    bool ok = site != NULL ? ls_ctl_set_provider_option(n, "cluster.take_over", site)
+                           : ls_ctl_set_provider_option(n, "pc.bootstrap", "1");
     n->timeout_us = timeout_us;
     return ok || n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
 }
 
-enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators)
+enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators, const char *site)
 {
     int64_t deadline = ls_clock_us() + FORCE_US, again = 0;
     bool set = false;
@@ -61,7 +62,7 @@ enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators)
                                    "be lost. Start that, and repeat the command",
                                    n->name);
             }
-            if (!request_force(n)) {
+            if (!request_force(n, site)) {
                 break;
             }
             deadline = set ? deadline : ls_clock_us() + FORCE_US;
@@ -76,7 +77,7 @@ enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators)
         }
         if (!ls_ctl_sleep(POLL_US)) {
             return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted%s",
-                               set ? ". pc.bootstrap was set: check 'lockstepctl status'" : "");
+                               set ? ". The request was made: check 'lockstepctl status'" : "");
         }
     }
     return n->error_number == 0 ? LS_CTL_OK
@@ -99,13 +100,14 @@ static enum ls_rc mark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *
     return rc != LS_OK ? rc : ls_saved_state_set(saved, &state, err);
 }
 
-static enum ls_rc mark_arbitrator(const json_t *log, const char *dir, struct ls_error *err)
+static enum ls_rc mark_log_end(enum ls_recovery_mark which, const json_t *log, const char *dir,
+                               struct ls_error *err)
 {
     struct ls_gtid end = {.seqno = ls_ctl_json_number(log, "seqno", 0)};
 
     return ls_uuid_parse(ls_ctl_json_get(log, "uuid"), &end.uuid)
-               ? ls_recovery_mark_set(dir, LS_MARK_NO_ARBITRATOR, &end, err)
-               : ls_recovery_mark_clear(dir, LS_MARK_NO_ARBITRATOR, err);
+               ? ls_recovery_mark_set(dir, which, &end, err)
+               : ls_recovery_mark_clear(dir, which, err);
 }
 
 static enum ls_ctl_exit await_primary(struct ls_ctl_node *n)
@@ -138,7 +140,8 @@ static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *save
     if (now != NULL && !ls_ctl_member_is(now, "running") &&
         json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate"))) {
         if (ls_service_act_as_owner(ls_saved_state_dir(saved), &err) != LS_OK ||
-            ls_saved_state_restore(saved, &err) != LS_OK) {
+            ls_saved_state_restore(saved, &err) != LS_OK ||
+            ls_recovery_mark_clear(ls_saved_state_dir(saved), LS_MARK_TAKE_OVER, &err) != LS_OK) {
             ls_ctl_warn("grastate.dat still has safe_to_bootstrap: 1. Set it to 0. Cause: %s",
                         err.text);
         }
@@ -182,7 +185,8 @@ enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ct
 
     ls_logger_set_sink(drop_line); /* its advice is for a server, and err has the cause */
     rc = rc != LS_OK ? rc : ls_saved_state_open(dir, &saved, &found, &err);
-    rc = rc != LS_OK ? rc : mark_arbitrator(b->arbitrator_gone_at, dir, &err);
+    rc = rc != LS_OK ? rc : mark_log_end(LS_MARK_NO_ARBITRATOR, b->arbitrator_gone_at, dir, &err);
+    rc = rc != LS_OK ? rc : mark_log_end(LS_MARK_TAKE_OVER, b->take_over_at, dir, &err);
     rc = rc != LS_OK ? rc : mark(b, saved, &found.state, &err);
     ls_service_act_as_self();
     if (rc != LS_OK) {

@@ -5,6 +5,7 @@
 #include "plugin/ctl/recover/files.h"
 
 #include "gcomm/core/core.h"
+#include "gcomm/core/expected.h"
 #include "gcomm/core/start_peers.h"
 #include "gcomm/log/aside.h"
 #include "gcomm/log/evidence.h"
@@ -20,6 +21,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define DEFAULT_DATADIR "/var/lib/mysql"
 #define LOG_BYTES (128 << 20)
@@ -326,6 +328,7 @@ static json_t *members_json(const struct ls_config *config)
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         const char *role = m->no_data                   ? "arbitrator"
+                           : m->replica                 ? "replica"
                            : m->role == LS_MEMBER_VOTER ? "voter"
                                                         : "learner";
 
@@ -333,6 +336,9 @@ static json_t *members_json(const struct ls_config *config)
             members, json_pack("{s:o, s:o, s:s, s:i, s:o}", "name", ls_ctl_json_text(m->name),
                                "uuid", uuid_json(&m->id), "role", role, "weight", m->weight,
                                "sql_address", ls_ctl_json_text(m->incoming)));
+        if (m->no_data && m->replica) {
+            json_object_set_new(json_array_get(members, i), "replica", json_true());
+        }
     }
     return members;
 }
@@ -361,6 +367,28 @@ static json_t *peer_addresses_json(const struct files *f)
     return addresses;
 }
 
+/* The role is the one in the log, and else that of the option. */
+static void add_place(json_t *o, const struct files *f, const char *datadir)
+{
+    const struct ls_member *me = ls_config_find(&f->config, &f->identity.id);
+    const struct ls_missing *gone = ls_expected_find(&f->config, &f->identity.id);
+    char *role = is_configured(datadir) ? ls_ctl_provider_setting("node.role") : NULL;
+    char *given = is_configured(datadir) ? ls_ctl_provider_setting("node.site") : NULL;
+    uint64_t rank = ls_epoch_rank(f->config.epoch, &f->config.epoch_id);
+    char site[LS_SITE_SIZE];
+    const char *recorded = me != NULL ? me->site : gone != NULL ? gone->site : NULL;
+    bool replica = recorded != NULL ? ls_config_is_replica(&f->config, &f->identity.id)
+                                    : role != NULL && strcasecmp(role, "replica") == 0;
+
+    (void)ls_site_parse(given != NULL ? given : recorded != NULL ? recorded : "", site);
+    json_object_set_new(o, "site", json_string(ls_site_name(site)));
+    json_object_set_new(o, "replica", json_boolean(replica));
+    json_object_set_new(o, "superseded",
+                        json_boolean(ls_rank_supersedes(f->identity.superseded_by, rank)));
+    free(role);
+    free(given);
+}
+
 /* A bootstrap applies the log, so the log's end counts unless the database is known to be past it.
  */
 static json_t *position_json(const struct files *f, const char *datadir)
@@ -385,6 +413,7 @@ static json_t *position_json(const struct files *f, const char *datadir)
 
     json_object_set_new(o, "peer_addresses", peer_addresses_json(f));
     json_object_set_new(o, "may_differ", json_boolean(f->may_differ));
+    add_place(o, f, datadir);
     free(configured);
     return o;
 }

@@ -9,6 +9,7 @@
 #include "plugin/ctl/recover/bootstrap.h"
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/recover/survivors.h"
+#include "plugin/ctl/recover/takeover.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/input.h"
@@ -106,6 +107,7 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
         ls_ctl_survivors_add(r->survivors, json_incref(s));
         if (choose && (r->source == NULL ||
                        (ls_ctl_member_is(s, "usable") && ls_ctl_same_cluster(s, r->source) &&
+                        ls_ctl_survivor_stands_for(s, json_array_get(r->survivors, 0)) &&
                         (!ls_ctl_member_is(r->source, "usable") ||
                          ls_ctl_survivor_compare(s, r->source) > 0)))) {
             r->source = s;
@@ -253,7 +255,8 @@ static void print_survivors(const struct recovery *r)
 static void print_losses(const struct recovery *r)
 {
     const json_t *missing = json_object_get(r->plan, "missing"), *item;
-    int64_t seqno = ls_ctl_json_number(r->source, "seqno", -1);
+    int64_t seqno = ls_ctl_json_number(r->plan, "seqno", -1);
+    bool takes_over = ls_ctl_takes_over(r->source);
     size_t i;
 
     ls_ctl_put(LS_CTL_PLAIN, "The cluster would continue from %s",
@@ -262,6 +265,10 @@ static void print_losses(const struct recovery *r)
         ls_ctl_put(LS_CTL_PLAIN, " at seqno %" PRId64, seqno);
     }
     ls_ctl_say(LS_CTL_PLAIN, ".");
+    if (takes_over) {
+        ls_ctl_takeover_explain(r->plan, r->source, r->cluster.nodes[0],
+                                r->node == NULL ? datadir : NULL);
+    }
     json_array_foreach(json_object_get(r->plan, "lost"), i, item)
     {
         ls_ctl_say(LS_CTL_BAD, "Seqnos %" PRId64 " to %" PRId64 ", which %s has, would be lost.",
@@ -288,9 +295,11 @@ static void print_losses(const struct recovery *r)
         ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Missing: ", json_string_value(item));
     }
     ls_ctl_say(LS_CTL_WARN, ". Any later commits that only they have would be lost.");
-    ls_ctl_say(LS_CTL_WARN,
-               "Make sure that they are off: if they go on elsewhere, there will be two "
-               "primary components.");
+    if (!takes_over) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Make sure that they are off: if they go on elsewhere, there will be two "
+                   "primary components.");
+    }
 }
 
 static enum ls_ctl_exit check_plan(const struct recovery *r)
@@ -397,13 +406,16 @@ static void print_advice(const struct recovery *r)
 static enum ls_ctl_exit carry_out(struct recovery *r)
 {
     const char *name = ls_ctl_json_get(r->source, "node");
-    struct ls_ctl_bootstrap b = {datadir, NULL, start_command,
-                                 without_arbitrator ? json_object_get(r->source, "log") : NULL};
+    const char *site = ls_ctl_takes_over(r->source) ? ls_ctl_json_get(r->source, "site") : NULL;
+    const json_t *log = json_object_get(r->source, "log");
+    struct ls_ctl_bootstrap b = {datadir, NULL, start_command, without_arbitrator ? log : NULL,
+                                 site != NULL ? log : NULL};
     bool only_mark = r->node == NULL && start_command[0] == '\0';
     enum ls_ctl_exit code;
 
     if (r->node != NULL) {
-        ls_ctl_say(LS_CTL_PLAIN, "Plan: set pc.bootstrap on %s.", name);
+        ls_ctl_say(LS_CTL_PLAIN, "Plan: set %s on %s.",
+                   site != NULL ? "cluster.take_over" : "pc.bootstrap", name);
     } else {
         ls_ctl_say(LS_CTL_PLAIN, "Plan: mark %s as safe to bootstrap%s%s", datadir,
                    only_mark ? "." : ", and run: ", start_command);
@@ -413,8 +425,8 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
     }
     b.cluster_uuid = keep_commits ? ls_ctl_json_get(r->source, "cluster_uuid") : NULL;
     if (r->node != NULL) {
-        code = ls_ctl_force_primary(r->node,
-                                    without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node));
+        code = ls_ctl_force_primary(
+            r->node, without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node), site);
     } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
         code = ls_ctl_bootstrap(&b, r->cluster.nodes[0]);
     }
@@ -423,7 +435,12 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
         ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
-        print_advice(r);
+        if (site == NULL) {
+            print_advice(r);
+        } else if (!only_mark) {
+            ls_ctl_takeover_conclude(r->plan, r->source,
+                                     r->node != NULL ? r->node : r->cluster.nodes[0]);
+        }
     }
     return code;
 }
@@ -437,9 +454,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         code = add_file(&r, arguments->items[i]);
     }
     if (code == LS_CTL_OK) {
+        /* An arbitrator of the lost site would never answer. */
+        without_arbitrator = without_arbitrator || ls_ctl_takes_over(r.source);
         r.plan = ls_ctl_survivors_assess(r.survivors, r.source);
         json_object_set(r.plan, "source", json_object_get(r.source, "node"));
-        json_object_set(r.plan, "seqno", json_object_get(r.source, "seqno"));
         json_object_set(r.plan, "survivors", r.survivors);
         json_object_set_new(r.plan, "done", json_false());
         print_survivors(&r);
@@ -474,9 +492,14 @@ const struct ls_ctl_command ls_ctl_recover_command = {
         "primary component exists, if another survivor has newer data, "
         "if "
         "this node's data may be incomplete, or if the survivors have a quorum.\n\n"
+        "On a replica it makes that node's site the primary one, after it has said up to which "
+        "time the site has commits. "
+        "It then waits for no arbitrator. The nodes of the former site take no more writes once "
+        "they reach it.\n\n"
         "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "
         "`done` and, if "
-        "another node should be the source, `better`.",
+        "another node should be the source, `better`. A takeover adds `site`, and as Unix times "
+        "`last_commit_time` and `complete_until` where they are known.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -2,8 +2,36 @@
 #include "plugin/ctl/recover/survivors.h"
 
 #include "plugin/ctl/frame/members.h"
+#include "wsrep/os/clock.h"
 
+#include <math.h>
+#include <stdlib.h>
 #include <string.h>
+
+static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
+{
+    const char *lag = ls_ctl_status(n, "lockstep_replica_lag_seconds");
+    const json_t *m;
+    size_t i;
+
+    json_object_set_new(survivor, "site", ls_ctl_json_text(ls_ctl_status(n, "lockstep_site")));
+    json_object_set_new(survivor, "replica",
+                        json_boolean(ls_ctl_status_is(n, "lockstep_role", "replica")));
+    json_object_set_new(survivor, "superseded",
+                        json_boolean(ls_ctl_status_is(n, "lockstep_superseded", "ON")));
+    json_array_foreach(json_object_get(survivor, "members"), i, m)
+    {
+        if (ls_ctl_member_is(m, "self") && ls_ctl_member_is(m, "stays_replica")) {
+            json_object_set_new(survivor, "stays_replica", json_true());
+        }
+    }
+    if (lag[0] != '\0') {
+        double until_s = floor((double)ls_clock_wall_ms() / 1000 - strtod(lag, NULL));
+
+        json_object_set_new(survivor, "complete_until", json_integer((json_int_t)until_s));
+    }
+    return survivor;
+}
 
 json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
 {
@@ -15,7 +43,7 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
     if (ls_ctl_status_is(n, "wsrep_local_state_comment", "Inconsistent") || committed < 0) {
         json_array_append_new(problems, json_string("it is inconsistent, or has no position"));
     }
-    return json_pack(
+    json_t *survivor = json_pack(
         "{s:o, s:o, s:b, s:b, s:o, s:I, s:b, s:b, s:b, s:o, s:o?, s:o}", "node",
         ls_ctl_json_text(n->name), "member", ls_ctl_json_text(ls_ctl_status(n, "wsrep_gcomm_uuid")),
         "running", true, "sql", true, "cluster_uuid",
@@ -24,6 +52,7 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
         by_log, "usable", json_array_size(problems) == 0, "can_vote",
         json_array_size(problems) == 0, "problems", problems, "log", log, "members",
         ls_ctl_members(n));
+    return with_place(survivor, n);
 }
 
 static const json_t *find_member(const json_t *survivors, const char *uuid)
@@ -117,7 +146,8 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         } else if (s == NULL && !ls_ctl_member_is(m, "reachable") && !ls_ctl_member_is(m, "self")) {
             json_array_append_new(missing, name_of(m));
         }
-        if (strcmp(ls_ctl_json_get(m, "role"), "learner") != 0) {
+        if (strcmp(ls_ctl_json_get(m, "role"), "learner") != 0 &&
+            strcmp(ls_ctl_json_get(m, "role"), "replica") != 0 && !ls_ctl_member_is(m, "replica")) {
             weight[present] += ls_ctl_json_number(m, "weight", 1) & 0xff;
             voters[present]++;
         }
@@ -129,15 +159,36 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         json_boolean(weight[0] + weight[1] > 0 ? weight[1] > weight[0] : voters[1] > voters[0]));
 }
 
+bool ls_ctl_survivor_stands_for(const json_t *s, const json_t *first)
+{
+    if (!ls_ctl_member_is(first, "replica") && !ls_ctl_member_is(first, "superseded")) {
+        return !ls_ctl_member_is(s, "replica");
+    }
+    return json_equal(json_object_get(s, "site"), json_object_get(first, "site")) &&
+           (!ls_ctl_member_is(s, "stays_replica") || ls_ctl_member_is(first, "stays_replica"));
+}
+
+/* A running source fetches the log of a running node that is not to lead, or else refuses. */
+static bool is_fetched(const json_t *s, const json_t *source)
+{
+    return ls_ctl_member_is(s, "sql") && ls_ctl_member_is(source, "sql") &&
+           ls_ctl_member_is(s, "by_log") && ls_ctl_member_is(s, "usable") &&
+           !ls_ctl_survivor_stands_for(s, source);
+}
+
 json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
 {
-    const json_t *s, *best = source, *newest = source;
+    const json_t *s, *best = source, *newest = source, *fetched = source;
     json_t *lost = json_array(), *o = json_pack("{s:o}", "lost", lost), *loss;
     size_t i;
 
     json_array_foreach(survivors, i, s)
     {
         if (s == source || !ls_ctl_same_cluster(s, source)) {
+            continue;
+        }
+        if (is_fetched(s, source)) {
+            fetched = ls_ctl_survivor_compare(s, fetched) > 0 ? s : fetched;
             continue;
         }
         if (ls_ctl_member_is(s, "usable") &&
@@ -152,6 +203,7 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
             json_array_append_new(lost, loss);
         }
     }
+    json_object_set(o, "seqno", json_object_get(fetched, "seqno"));
     if (best != source) {
         json_object_set_new(o, "better", ls_ctl_json_text(ls_ctl_json_get(best, "node")));
     }

@@ -15,8 +15,13 @@ void ls_ctl_survivors_add(json_t *survivors, json_t *survivor);
  * in a bootstrap. Without two logs, the higher seqno wins. */
 int ls_ctl_survivor_compare(const json_t *a, const json_t *b);
 
+/* Whether s may be the source when the command is run on `first`. The site that the operator has
+ * chosen keeps the votes, and a replica gets one only by a takeover. */
+bool ls_ctl_survivor_stands_for(const json_t *s, const json_t *first);
+
 /* What continuing from `source`, one of the survivors, means; for json_decref():
- *   "better"   the name of the usable survivor with the newest data, if that is another
+ *   "seqno"    where it continues: at its own, or at that of a replica or voter whose log it
+ * fetches "better"   the name of the usable survivor with the newest data, if that is another
  *   "lost"     for each survivor with data that source lacks: "node", "first_seqno", "last_seqno"
  *   "missing"  the names of the last members that are neither survivors nor reachable
  *   "quorum"   the survivors are a quorum of those members */

@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/site/switchover.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
@@ -19,10 +20,12 @@
 #define CLAIM_US 500000     /* a new leader answers on /writer after half of this */
 
 static bool any;
+static const char *site;
 static int64_t timeout_us = 30000000;
 
 static const struct ls_ctl_option options[] = {
     {"any", NULL, "In place of `NODE`: let the cluster choose the writer again.", .flag = &any},
+    {"site", "NAME", "In place of `NODE`: move the votes to this standby site.", .text = &site},
     {"timeout", "TIME", "How long to wait for the writer to move. Default: 30 s.",
      .duration_us = &timeout_us},
     {0}};
@@ -211,8 +214,11 @@ static enum ls_ctl_exit prefer_none(struct ls_ctl_node *n)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    if (arguments->count + any != 1) {
-        return ls_ctl_fail(LS_CTL_USAGE, "Give either the name of a node or --any");
+    if (arguments->count + any + (site != NULL) != 1) {
+        return ls_ctl_fail(LS_CTL_USAGE, "Give either the name of a node, --any or --site");
+    }
+    if (site != NULL) {
+        return ls_ctl_switch_site(site, timeout_us);
     }
     struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
@@ -229,13 +235,20 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
     .name = "switchover",
     .arguments = "[NODE]",
     .max_arguments = 1,
-    .summary = "Make a node the writer, and keep it there",
+    .summary = "Make a node the writer, or another site the primary one",
     .description =
         "Moves `/writer` to the node of this name, and returns when that has happened. Run it on "
         "any node. The cluster remembers the name: another node is the writer only while this one "
         "is away, drained, read-only or not `Synced`. That lasts until the next switchover, or "
         "until the node is removed.\n\n"
-        "It does not ask. It needs cluster format 5 and the `SUPER` privilege. The exit code is 1 "
+        "With `--site`, the replicas of that site become the voters, and the voters become "
+        "replicas. It shows the roles, "
+        "and asks. No commit is lost, and an interrupted switchover is finished by repeating it. "
+        "It refuses unless more than half of that "
+        "site is `Synced` and less than a second behind. The JSON has `site`, `writer`, `moved` "
+        "and `dry_run`.\n\n"
+        "Only `--site` asks. The command needs cluster format 5 and the `SUPER` privilege. The "
+        "exit code is 1 "
         "if the writer has not moved in time.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
