@@ -9,7 +9,8 @@ import os
 import struct
 import sys
 
-RETURN = {62: b"\xf3\x0f\x1e\xfa\xc3", 183: b"\x5f\x24\x03\xd5\xc0\x03\x5f\xd6"}  # x86-64 and aarch64, each after a landing pad
+# For x86-64 and aarch64, each after a landing pad.
+RETURN = {62: b"\xf3\x0f\x1e\xfa\xc3", 183: b"\x5f\x24\x03\xd5\xc0\x03\x5f\xd6"}
 PROGBITS, DYNSYM, EXECUTABLE = 1, 11, 4
 
 source, target, action, *arguments = sys.argv[1:]
@@ -17,8 +18,8 @@ with open(source, "rb") as file:
     image = bytearray(file.read())
 table, = struct.unpack_from("<Q", image, 0x28)
 count, = struct.unpack_from("<H", image, 0x3C)
-sections = [dict(zip(("type", "flags", "address", "offset", "size", "link"), struct.unpack_from("<4xIQQQQI", image, table + 64 * i)))
-            for i in range(count)]
+FIELDS = ("type", "flags", "address", "offset", "size", "link")
+sections = [dict(zip(FIELDS, struct.unpack_from("<4xIQQQQI", image, table + 64 * i))) for i in range(count)]
 
 
 def find(symbol):

@@ -6,8 +6,8 @@
 test_server_begin
 
 expect "all guarantees hold" tests 0 --json
-names=$(sed -n 's/^ *{LS_FOR_[A-Z_]*, "\([a-z-]*\)",.*/\1/p' "$LS_ROOT/plugin/provider/mariadb/compat.c" | xargs)
-expect "  and they are those of the adapter" ctl_json "sorted(g['name'] for g in j['guarantees']) == sorted('$names'.split())"
+known=$(sed -n 's/^ *{LS_FOR_[A-Z_]*, "\([a-z-]*\)",.*/\1/p' "$LS_ROOT/plugin/provider/mariadb/compat.c" | xargs)
+expect "  and they are those of the adapter" ctl_json "sorted(g['name'] for g in j['guarantees']) == sorted('$known'.split())"
 expect "  and the status plugin loads" ctl_json "j['status_plugin_loads']"
 expect "nothing is left" left_nothing
 

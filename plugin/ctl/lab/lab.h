@@ -7,6 +7,7 @@
 
 #define LS_LAB_NODES 3
 #define LS_LAB_POLL_US 20000
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is declared */
 #define LS_LAB_EACH_NODE(i) for (int i = 1; (i) <= LS_LAB_NODES; (i)++)
 
 enum ls_lab_verdict { LS_LAB_HOLDS, LS_LAB_FAILS, LS_LAB_UNTESTED };
