@@ -2,6 +2,7 @@
 # starts too, with one warning and a status variable that name them and what is lost. An old release is warned of.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without compression "its plugin loads only into its own release"
 test_begin
 must with_plugin
 must cluster_prepare 1
