@@ -36,6 +36,7 @@
 #include "plugin/ctl/setup/move.h"
 #include "plugin/ctl/setup/renew.h"
 #include "plugin/ctl/setup/replace_ca.h"
+#include "plugin/ctl/standalone/standalone.h"
 #include "plugin/ctl/status/conflicts.h"
 #include "plugin/ctl/status/status.h"
 #include "plugin/ctl/tls/issue.h"
@@ -58,6 +59,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_wait_command,
     &ls_ctl_remove_command,
     &ls_ctl_role_command,
+    &ls_ctl_standalone_command,
     &ls_ctl_set_command,
     &ls_ctl_upgrade_format_command,
     &ls_ctl_position_command,

@@ -138,7 +138,7 @@ static void check_plugin(struct search *search, const struct ls_ctl_setting *s)
     if (replaces) {
         place_plugin(search, s);
     }
-    if (search->target == LS_CTL_GALERA && names_ours) {
+    if (search->target != LS_CTL_LOCKSTEP && names_ours) {
         char *others = other_plugins(s->value);
 
         if (others[0] == '\0' && !replaces) {
@@ -222,6 +222,57 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
     } else {
         tune_setting(search, s);
     }
+}
+
+/* Without sync_binlog, a crash rolls back the commits that the binary log has lost. */
+static void check_durability(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct search *search = ctx;
+    bool binlog_sync = strcmp(s->name, "sync-binlog") == 0;
+
+    if (!ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (strcmp(s->name, "log-bin") == 0) {
+        place_plugin(search, s);
+    } else if (s->value != NULL && (binlog_sync ? strcmp(s->value, "1") != 0 : is_lazy_flush(s))) {
+        add_edit(search->edits, s, ls_ctl_format("1"));
+    }
+    search->tuned |= binlog_sync;
+}
+
+void ls_migrate_edits_find_durable(struct ls_migrate_edits *edits)
+{
+    struct search search = {.edits = edits};
+
+    (void)ls_ctl_option_files_read(check_durability, &search, NULL);
+    if (search.plugin_path != NULL && !search.tuned) {
+        edit_of(edits, search.plugin_path, search.plugin_line)->added[0] = "sync_binlog=1";
+    }
+    free(search.plugin_path);
+}
+
+static void check_replication(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct search *search = ctx;
+
+    if (!ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (strncmp(s->name, "wsrep-", strlen("wsrep-")) == 0 || is_own_variable(s->name) ||
+        strcmp(s->name, "plugin-wsrep-provider") == 0) {
+        add_edit(search->edits, s, NULL);
+    } else if (s->value != NULL && strncmp(s->name, "plugin-load", strlen("plugin-load")) == 0) {
+        check_plugin(search, s);
+    }
+}
+
+void ls_migrate_edits_find_replication(struct ls_migrate_edits *edits)
+{
+    struct search search = {.edits = edits, .target = LS_CTL_NO_PROVIDER};
+
+    (void)ls_ctl_option_files_read(check_replication, &search, NULL);
+    free(search.plugin_path);
 }
 
 static bool is_plugin_installed(void)

@@ -37,4 +37,9 @@ void ls_migrate_edits_free(struct ls_migrate_edits *edits);
 /* The text of wsrep_provider_options without the options that only Lockstep has, for free(). */
 char *ls_migrate_strip_own_options(const char *options);
 
+/* For a stand-alone server. They add the lines that make each commit durable, and those that take
+ * replication and the status plugin away. */
+void ls_migrate_edits_find_durable(struct ls_migrate_edits *edits);
+void ls_migrate_edits_find_replication(struct ls_migrate_edits *edits);
+
 #endif

@@ -280,6 +280,29 @@ enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
     return rc;
 }
 
+enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
+{
+    int64_t ran_us = ls_clock_us();
+    struct ls_setup_start s = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (!ls_setup_server_runs()) {
+        ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
+        rc = launch_server(&s, err);
+    }
+    while (rc == LS_OK && !(ls_ctl_connect(n) && (s.pid == 0 || !uses_systemd()))) {
+        ran_us = ls_setup_server_runs() ? ls_clock_us() : ran_us;
+        rc = ls_ctl_login_refused(n)
+                 ? ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error)
+             : ls_clock_us() - ran_us > GONE_US
+                 ? fail_with_log("mariadb", LS_E_IO, "The server does not run", err)
+             : !ls_ctl_sleep(POLL_US) ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
+                                      : ls_setup_start_check(&s, err);
+    }
+    free(s.log);
+    return rc;
+}
+
 /* ---- the scrub ---- */
 
 void ls_setup_start_scrub(void)

@@ -37,6 +37,8 @@ char *ls_setup_server_own_files(void);
 enum ls_rc ls_setup_server_stop(struct ls_error *err);
 /* Starts it unless it runs, and returns when n is connected to it, Synced and a voter. */
 enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err);
+/* The same for a server that is no node: returns when n is connected. */
+enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err);
 
 /* Enables and starts the scrub's unit, or says how to run it. A failure is only a warning. */
 void ls_setup_start_scrub(void);
