@@ -595,6 +595,13 @@ bool ls_rank_supersedes(uint64_t a, uint64_t b)
     return a >> 32 == b >> 32 && a > b;
 }
 
+const char *ls_node_state_text(uint8_t state)
+{
+    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
+                                        "Joined",    "Synced",  "Error"};
+    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
+}
+
 const char *ls_node_state_name(enum ls_node_state s)
 {
     static const char *const names[] = {"UNDEFINED", "JOINER", "DONOR",

@@ -255,6 +255,8 @@ bool ls_site_parse(const char *text, char site[LS_SITE_SIZE]);
 /* LS_SITE_DEFAULT for "". */
 const char *ls_site_name(const char *site);
 
+/* As wsrep_local_state_comment has it. */
+const char *ls_node_state_text(uint8_t state);
 const char *ls_node_state_name(enum ls_node_state s);
 
 #endif

@@ -9,6 +9,7 @@
 #include "plugin/arbitrator/command.h"
 #include "plugin/arbitrator/member.h"
 #include "plugin/records/arbitrator_keys.h"
+#include "plugin/arbitrator/view.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -32,6 +33,7 @@ struct arbitrator {
     char *dir;
     bool dir_is_temporary;
     struct ls_engine *engine;
+    struct ls_arbitrator_view *view;
     struct ls_arbitrator_member member;
     char keys[LS_ARBITRATOR_KEYS_SIZE]; /* as last written */
 };
@@ -197,6 +199,9 @@ static enum ls_rc join_cluster(struct arbitrator *a, struct ls_error *err)
     ls_arbitrator_member_init(&a->member, a->engine);
     a->member.sst = a->command.sst;
     a->member.donors = a->command.donor;
+    if (a->command.sst == NULL) {
+        a->view = ls_arbitrator_view_start(a->engine, a->dir, a->command.name);
+    }
     for (size_t i = 0; i < a->url.count; i++) {
         peers[i] = a->url.peers[i];
     }
@@ -258,7 +263,13 @@ static int serve(struct arbitrator *a)
         bool news = rc != LS_OK || ev.type != LS_STREAM_ENTRY || ev.entry.type == LS_ENTRY_CONFIG;
 
         if (rc == LS_OK) {
+            bool of_members = ev.type != LS_STREAM_ENTRY || ev.entry.type == LS_ENTRY_CONFIG ||
+                              ev.entry.type == LS_ENTRY_STATE;
+
             more = ls_arbitrator_member_take(&a->member, &ev);
+            if (of_members) {
+                ls_arbitrator_view_set(a->view, &a->member.config);
+            }
         } else if (rc != LS_E_INTERRUPTED) {
             break;
         }
@@ -311,6 +322,7 @@ static int run(struct arbitrator *a, struct ls_error *err)
 static void clean_up(struct arbitrator *a)
 {
     atomic_store(&running, NULL);
+    ls_arbitrator_view_stop(a->view);
     ls_engine_destroy(a->engine);
     ls_provider_options_destroy(a->options);
     ls_arbitrator_command_free(&a->command);

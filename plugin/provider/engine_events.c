@@ -21,8 +21,7 @@ static void watch_leader(struct ls_provider *p, struct ls_engine_events *w,
     const struct ls_member *m = ls_config_find(&p->cluster.config, &s->leader);
     if (m != NULL) {
         w->leader = s->leader;
-        ls_timeline_add(&p->timeline, "leader", LS_TIMELINE_INFO, "%s is the leader in term %llu",
-                        m->name, (unsigned long long)s->term);
+        ls_timeline_add(&p->timeline, "leader", LS_TIMELINE_INFO, "%s is the leader", m->name);
     }
     ls_mutex_unlock(&p->lock);
 }

@@ -3,10 +3,14 @@
 
 #include "plugin/status/provider.h"
 
+#include "wsrep/base/status_socket.h"
+#include "wsrep/os/thread.h"
+
 #include <dlfcn.h>
 #include <mysql_version.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define CONNECTIONS 256
@@ -19,7 +23,10 @@ typedef unsigned long read_only_value;
 typedef char read_only_value;
 #endif
 
+static ls_mutex lock = LS_MUTEX_STATIC; /* guards the next three */
 static struct ls_health *health;
+static struct ls_health *early; /* until the server initializes the plugin */
+static bool initialized;
 static atomic_uint unannounced_port; /* 0: the provider has it, or there is none */
 
 void endpoint_announce(void)
@@ -119,11 +126,11 @@ static void add_status(struct ls_health_sample *out, const struct lockstep_statu
     }
 }
 
-static void ask(void *ctx, struct ls_health_sample *out)
+/* starting: not NULL for the early endpoint. */
+static void ask(void *starting, struct ls_health_sample *out)
 {
     static __thread struct lockstep_status status;
 
-    (void)ctx;
     if (status_read(&status) != 0 || status_each_variable(add_variable, out) != 0) {
         ls_health_sample_fail(
             out,
@@ -131,7 +138,11 @@ static void ask(void *ctx, struct ls_health_sample *out)
         return;
     }
     add_status(out, &status);
-    add_server(out);
+    if (starting != NULL) {
+        ls_health_sample_add(out, LS_STATUS_STARTING, "ON");
+    } else {
+        add_server(out);
+    }
     if (status_read_more(&status) == 0) {
         add_status(out, &status);
     }
@@ -140,9 +151,10 @@ static void ask(void *ctx, struct ls_health_sample *out)
     endpoint_announce();
 }
 
-int endpoint_start(const struct endpoint_options *o, char *why, size_t why_size)
+static enum ls_rc open_ports(const struct endpoint_options *o, struct ls_health **out,
+                             struct ls_error *err)
 {
-    struct ls_health_source source = {.ask = ask};
+    struct ls_health_source source = {.ask = ask, .ctx = out == &early ? out : NULL};
     struct ls_health_options options = {
         .listen = o->listen != NULL ? o->listen : "",
         .port = (uint16_t)o->port,
@@ -154,29 +166,84 @@ int endpoint_start(const struct endpoint_options *o, char *why, size_t why_size)
         .disabled_file = o->disabled_file != NULL ? o->disabled_file : "",
         .connections = CONNECTIONS,
     };
+
+    if (o->port == o->agent_port) {
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "lockstep_health_port and lockstep_health_agent_port are the same: change one");
+    }
+    return ls_health_start(&options, &source, out, err);
+}
+
+static void end_early(void)
+{
+    ls_health_stop(early);
+    early = NULL;
+}
+
+bool endpoint_start(struct endpoint_options *o, char *why, size_t why_size)
+{
     struct ls_error err = {.text = ""};
 
-    if (o->port == 0) {
-        return 0;
-    }
-    if (o->port == o->agent_port) {
-        snprintf(why, why_size,
-                 "lockstep_health_port and lockstep_health_agent_port are the same: change one");
-        return 1;
-    }
-    if (ls_health_start(&options, &source, &health, &err) != LS_OK) {
+    ls_mutex_lock(&lock);
+    initialized = true;
+    end_early();
+    bool whole = o->port == 0 || open_ports(o, &health, &err) == LS_OK;
+    if (!whole) {
+        bool had_agent = o->agent_port != 0;
+
+        o->agent_port = 0;
+        o->port = had_agent && open_ports(o, &health, NULL) == LS_OK ? o->port : 0;
         snprintf(why, why_size, "%s", err.text);
-        return 1;
     }
+    ls_mutex_unlock(&lock);
     atomic_store(&unannounced_port, o->port);
     endpoint_announce();
-    return 0;
+    return whole;
 }
 
 void endpoint_stop(void)
 {
+    ls_mutex_lock(&lock);
     ls_health_stop(health);
+    health = NULL;
+    ls_mutex_unlock(&lock);
     atomic_store(&unannounced_port, 0);
     status_announce_health_port(0);
-    health = NULL;
+}
+
+/* The last value of --lockstep-health-NAME, also with "loose-"; for free(). NULL: there is none. */
+static char *find_option(const char *options, const char *name)
+{
+    const char *value = NULL;
+    char wanted[64];
+    size_t size = (size_t)snprintf(wanted, sizeof(wanted), "lockstep-health-%s=", name);
+
+    for (const char *line = options; *line != '\0'; line += strspn(line, "\n")) {
+        const char *key = line + strspn(line, "-");
+
+        key += strncmp(key, "loose-", strlen("loose-")) == 0 ? strlen("loose-") : 0;
+        value = strncmp(key, wanted, size) == 0 ? key + size : value;
+        line += strcspn(line, "\n");
+    }
+    return value != NULL ? strndup(value, strcspn(value, "\n")) : NULL;
+}
+
+/* Only HTTP: a load balancer takes a refused agent-check for no news, and the page needs none. A
+ * failure is reported when the plugin tries again. */
+__attribute__((visibility("default"))) void lockstep_early_health_v1(const char *options)
+{
+    char *port = options != NULL ? find_option(options, "port") : NULL;
+    char *listen = options != NULL ? find_option(options, "listen") : NULL;
+    unsigned long number = port != NULL ? strtoul(port, NULL, 10) : 0;
+    struct endpoint_options o = {.listen = listen, .port = (unsigned)number, .timeout_s = 1};
+
+    ls_mutex_lock(&lock);
+    end_early();
+    if (!initialized && number > 0 && number <= UINT16_MAX) {
+        (void)open_ports(&o, &early, NULL);
+    }
+    ls_mutex_unlock(&lock);
+    free(listen);
+    free(port);
 }

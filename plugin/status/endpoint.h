@@ -13,10 +13,12 @@ struct endpoint_options {
     unsigned long long max_lag;
 };
 
-/* 0, or 1 with a text that says why. */
-int endpoint_start(const struct endpoint_options *options, char *why, size_t why_size);
+/* False, with a text that says why, if a port cannot be served; that one is 0 in *options then. */
+bool endpoint_start(struct endpoint_options *options, char *why, size_t why_size);
 void endpoint_stop(void);
 /* Gives the port to a provider that was loaded after the endpoint had started. */
 void endpoint_announce(void);
+/* LOCKSTEP_EARLY_HEALTH_SYMBOL. */
+void lockstep_early_health_v1(const char *options);
 
 #endif

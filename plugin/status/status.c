@@ -149,14 +149,13 @@ static int start(void *unused)
     (void)unused;
     endpoint.listen = health_listen;
     endpoint.disabled_file = health_disabled_file;
-    if (endpoint_start(&endpoint, why, sizeof(why)) == 0) {
-        return 0;
+    if (!endpoint_start(&endpoint, why, sizeof(why))) {
+        my_printf_error(ER_UNKNOWN_ERROR,
+                        "lockstep_status: cannot start the health endpoint%s: %s. The status "
+                        "variables work. Fix the cause, and restart the server",
+                        ME_ERROR_LOG_ONLY, endpoint.port != 0 ? "'s agent-check" : "", why);
     }
-    my_printf_error(
-        ER_UNKNOWN_ERROR,
-        "lockstep_status: cannot start the health endpoint, so the plugin is not loaded: %s",
-        ME_ERROR_LOG, why);
-    return 1;
+    return 0;
 }
 
 static int stop(void *unused)

@@ -6,7 +6,7 @@ profile_without binlog "only one node is to have a binary log"
 test_begin
 must with_plugin
 must cluster_prepare 2
-configure 2 log-bin log-slave-updates=OFF sync-binlog=0 innodb-autoinc-lock-mode=1 default-storage-engine=Aria lock-wait-timeout=60 \
+configure 2 secure-timestamp=YES log-bin log-slave-updates=OFF sync-binlog=0 innodb-autoinc-lock-mode=1 default-storage-engine=Aria lock-wait-timeout=60 \
     max-statement-time=600 character-set-server=latin2 collation-server=latin2_bin loose-character-set-collations=utf8mb4=utf8mb4_bin
 configure 1 skip-log-bin character-set-server=utf8mb4 collation-server=utf8mb4_general_ci "loose-character-set-collations=''"
 add_options 1 log.sync=none
@@ -35,6 +35,7 @@ as_printed binary-log log_slave_updates 2
 as_printed binary-log sync_binlog 2
 as_printed replication-settings innodb_autoinc_lock_mode 2
 as_printed replication-settings default_storage_engine 2
+as_printed replication-settings secure_timestamp 2
 advised applier-timeouts max_statement_time "Set it to 0 and restart"
 advised applier-timeouts lock_wait_timeout "Set it to its default, 86400, and restart"
 configure 2 max_statement_time=0 lock_wait_timeout=86400

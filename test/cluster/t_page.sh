@@ -60,7 +60,7 @@ expect "their latency is shown" shows '#latency dl' '^mean [0-9.]+ m?s p99 [0-9.
 expect "and the lag" shows '#lag dl' '^slowest node [0-9]+ this node [0-9]+$'
 expect "the chart has a line" browser_true '((c) => new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)
     .some((pixel) => (pixel >> 16 & 255) - (pixel & 255) > 100))(document.querySelector("#commits canvas"))'
-expect "events are listed" shows '#events' 'View [0-9]+'
+expect "events are listed" shows '#events' 'The cluster has [0-9]+ member'
 
 must session_open loser 1
 must session loser "BEGIN; INSERT INTO $TABLE VALUES ('secret key')"

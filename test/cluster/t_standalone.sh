@@ -3,10 +3,8 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/planned.sh"
-# InnoDB keeps its last commits in memory for long.
 NODE_CNF="log-bin=binlog
 log-slave-updates
-innodb-flush-log-at-timeout=600
 loose-lockstep-health-timeout=2"
 test_begin
 must with_plugin
@@ -73,6 +71,7 @@ must node_stop 3
 say "  the other nodes are lost"
 must node_wait 1
 must node_wait 2
+must sql 1 "SET GLOBAL innodb_flush_log_at_timeout=600" # the last commits are only in the write-set log
 load_start c 1 t.k
 must load_grows c
 must load_grows c

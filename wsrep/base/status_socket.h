@@ -13,4 +13,8 @@
 /* A variable of the socket alone. ON: the server has not begun to accept connections. */
 #define LS_STATUS_STARTING "server_starting"
 
+/* In an arbitrator's directory. Its answer is one JSON object, with "cluster", "seen_from",
+ * "quorum", "waiting_for", "size", "nodes" and "missing" as in `lockstepctl status --json`. */
+#define LS_ARBITRATOR_SOCKET "status.sock"
+
 #endif

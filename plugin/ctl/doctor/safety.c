@@ -128,6 +128,14 @@ static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_
                          "each node.",
                          ls_ctl_variable(n, "wsrep_forced_binlog_format"));
     }
+    if (ls_doctor_variable_is(n, "secure_timestamp", "YES")) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_ERROR,
+            "Set secure_timestamp=SUPER and restart. Then run "
+            "'lockstepctl verify'.",
+            "secure_timestamp is YES. Appliers use their own clock, so nodes can store "
+            "different times.");
+    }
     if (ls_doctor_variable_is(n, "unique_checks", "OFF") &&
         ls_doctor_variable_is(n, "foreign_key_checks", "OFF")) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Turn them off only in sessions that load dumps.",

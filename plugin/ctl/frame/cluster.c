@@ -11,6 +11,7 @@
 #include "wsrep/os/listen.h"
 #include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
+#include "wsrep/service/host.h"
 
 #include <errmsg.h>
 #include <stdio.h>
@@ -332,6 +333,19 @@ void ls_ctl_cluster_survey(struct ls_ctl_cluster *c)
 {
     *c = (struct ls_ctl_cluster){.survey = true};
     open_nodes(c, &ls_ctl_login.nodes);
+
+    /* A stopped local node has its name in the option files, or that of the host. */
+    struct ls_ctl_node *first = c->nodes[0];
+    if (c->count > 1 && !ls_ctl_has_status(first) && ls_ctl_is_configured(first)) {
+        char *name = ls_ctl_server_setting("wsrep-node-name");
+
+        if (name != NULL && name[0] != '\0') {
+            ls_text_copy(first->name, sizeof(first->name), name);
+        } else {
+            ls_host_name(first->name, sizeof(first->name));
+        }
+        free(name);
+    }
 }
 
 void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses)

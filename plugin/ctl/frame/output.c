@@ -28,6 +28,13 @@ static struct {
     int64_t shown_us;
 } state;
 
+static bool reader_left; /* as `head` does; that needs no message */
+
+static void flush_output(void)
+{
+    reader_left = (fflush(stdout) != 0 && errno == EPIPE) || reader_left;
+}
+
 static bool takes_escapes(FILE *stream)
 {
     const char *term = getenv("TERM");
@@ -87,7 +94,7 @@ void ls_ctl_blank_line(void)
     erase_progress();
     fputs(state.screen ? ERASE_TO_LINE_END "\n" : "\n", stdout);
     if (!state.screen) {
-        fflush(stdout); /* keeps the order with stderr, and feeds a pipe during long work */
+        flush_output(); /* keeps the order with stderr, and feeds a pipe during long work */
     }
 }
 
@@ -119,7 +126,7 @@ void ls_ctl_print_json(json_t *value)
         /* ASCII only: jansson passes the C1 control characters through otherwise. */
         json_dumpf(value, stdout, JSON_ENSURE_ASCII | JSON_REAL_PRECISION(9));
         fputc('\n', stdout);
-        fflush(stdout);
+        flush_output();
         state.json_printed = true;
     }
     json_decref(value);
@@ -127,7 +134,7 @@ void ls_ctl_print_json(json_t *value)
 
 static void complain(enum ls_ctl_style style, const char *safe)
 {
-    fflush(stdout);
+    flush_output();
     write_styled(stderr, style, "lockstepctl:");
     fprintf(stderr, " %s\n", safe);
 }
@@ -180,7 +187,7 @@ bool ls_ctl_confirm(enum ls_ctl_exit *code, const char *question, ...)
         free(text);
         return false;
     }
-    fflush(stdout);
+    flush_output();
     write_styled(stderr, LS_CTL_BOLD, text);
     fputs(" [y/N] ", stderr);
     free(text);
@@ -343,7 +350,7 @@ void ls_ctl_screen_end(void)
 {
     if (state.screen) {
         fputs("\033[J", stdout);
-        fflush(stdout);
+        flush_output();
         state.screen = false;
     } else {
         ls_ctl_blank_line();
@@ -361,9 +368,10 @@ enum ls_ctl_exit ls_ctl_output_finish(enum ls_ctl_exit code)
     if (!state.json_printed && state.error != NULL) {
         ls_ctl_print_json(json_pack("{s:s}", "error", state.error));
     }
-    if ((fflush(stdout) != 0 || ls_ctl_output_failed()) && code == LS_CTL_OK) {
-        return errno == EPIPE ? LS_CTL_FAILED
-                              : ls_ctl_fail(LS_CTL_FAILED, "Cannot write to standard output");
+    flush_output();
+    if (ls_ctl_output_failed() && code == LS_CTL_OK) {
+        return reader_left ? LS_CTL_FAILED
+                           : ls_ctl_fail(LS_CTL_FAILED, "Cannot write to standard output");
     }
     return code;
 }

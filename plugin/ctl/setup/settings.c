@@ -156,8 +156,10 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     char *bound = ls_ctl_server_setting("bind-address");
     struct ls_ctl_buf b = {0};
 
-    ls_ctl_buf_add(&b, "# Do not move this file aside or delete it: the server would start without the commits that only\n"
-                       "# the write-set log has. To leave the cluster, run 'lockstepctl standalone'.\n#\n");
+    ls_ctl_buf_add(
+        &b, "# Do not move this file aside or delete it: the server would start without the "
+            "commits that only\n"
+            "# the write-set log has. To leave the cluster, run 'lockstepctl standalone'.\n#\n");
     ls_ctl_buf_add(&b, "# Makes this server a node of a Lockstep cluster. Written by lockstepctl, "
                        "which keeps your changes.\n"
                        "# The settings are explained in "

@@ -21,7 +21,8 @@
 #define FORMER_FILE "62-former-node.cnf" /* it sorts before the file of a later init or join */
 #define DISABLE_UNITS                                                                              \
     "systemctl list-unit-files --no-legend 'lockstep-*' | while read -r unit state rest; do "      \
-    "if [ \"$state\" = enabled ]; then systemctl --quiet disable \"$unit\" || exit 1; fi; done && " \
+    "if [ \"$state\" = enabled ]; then systemctl --quiet disable \"$unit\" || exit 1; fi; done "   \
+    "&& "                                                                                          \
     "systemctl stop 'lockstep-*'"
 
 static char *state_file(const char *datadir, const char *name)

@@ -12,7 +12,6 @@
 #include "plugin/ctl/standalone/catch_up.h"
 #include "plugin/ctl/standalone/convert.h"
 
-
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -127,13 +126,13 @@ static bool variable_is(const struct ls_ctl_node *n, const char *name, const cha
 /* The server's command line overrides the option files. */
 static enum ls_ctl_exit check_result(const struct ls_ctl_node *n)
 {
-    const char *wrong =
-        n->provider != LS_CTL_NO_PROVIDER                        ? "wsrep_on=OFF"
-        : !variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
-                !variable_is(n, "innodb_flush_log_at_trx_commit", "3")
-            ? "innodb_flush_log_at_trx_commit=1"
-        : variable_is(n, "log_bin", "ON") && !variable_is(n, "sync_binlog", "1") ? "sync_binlog=1"
-                                                                                 : NULL;
+    const char *wrong = n->provider != LS_CTL_NO_PROVIDER ? "wsrep_on=OFF"
+                        : !variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
+                                !variable_is(n, "innodb_flush_log_at_trx_commit", "3")
+                            ? "innodb_flush_log_at_trx_commit=1"
+                        : variable_is(n, "log_bin", "ON") && !variable_is(n, "sync_binlog", "1")
+                            ? "sync_binlog=1"
+                            : NULL;
 
     return wrong == NULL ? LS_CTL_OK
                          : ls_ctl_fail(LS_CTL_PROBLEM,
@@ -184,15 +183,16 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n)
 
 static void report(const char *name, int64_t seqno, const char *others)
 {
-    ls_ctl_say(LS_CTL_GOOD, "This is a stand-alone server, with every commit up to seqno %" PRId64 ".",
-               seqno);
+    ls_ctl_say(LS_CTL_GOOD,
+               "This is a stand-alone server, with every commit up to seqno %" PRId64 ".", seqno);
     ls_ctl_say(LS_CTL_PLAIN, "Set up other backups for it. The write-set log (lockstep-*.sst and "
                              "lockstep-*.log) is no longer needed.");
     if (others != NULL && others[0] != '\0') {
-        ls_ctl_say(LS_CTL_WARN,
-                   "Still in the cluster: %s. Stop those servers, or run 'lockstepctl remove %s' on "
-                   "one of them.",
-                   others, name);
+        ls_ctl_say(
+            LS_CTL_WARN,
+            "Still in the cluster: %s. Stop those servers, or run 'lockstepctl remove %s' on "
+            "one of them.",
+            others, name);
     }
 }
 
@@ -205,7 +205,8 @@ static enum ls_ctl_exit convert(struct ls_ctl_node *n)
     bool left = !runs_node && ls_convert_has_begun(wanted.datadir, node, &seqno);
 
     if (left && ls_ctl_common.dry_run) {
-        ls_ctl_say(LS_CTL_PLAIN, "The node has left its cluster. Would finish the remaining steps.");
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The node has left its cluster. Would finish the remaining steps.");
         left = false;
     } else if (!left && (!node || (n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP))) {
         code = refuse_other_server(n);

@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/status/arbitrator.h"
 #include "plugin/ctl/status/overview.h"
 #include "plugin/problems/jobs.h"
 #include "wsrep/service/terminal.h"
@@ -18,6 +19,7 @@
 #define FORMAT_WITH_SCRUB 5 /* every node of such a cluster can show one */
 
 static bool watch;
+static const char *arbitrator;
 static int64_t interval_us = 1000000;
 
 static const struct ls_ctl_option options[] = {
@@ -25,6 +27,10 @@ static const struct ls_ctl_option options[] = {
      .letter = 'w'},
     {"interval", "TIME", "The pause between two rounds of `--watch`. Default: 1 s.",
      .duration_us = &interval_us},
+    {"arbitrator", "DIR",
+     "Show the view of the arbitrator with this `--workdir`. Default: one below "
+     "`/var/lib/lockstep`, if this machine has no node.",
+     .text = &arbitrator},
     {0}};
 
 static const char *text_or(const json_t *o, const char *key, const char *otherwise)
@@ -306,13 +312,56 @@ static enum ls_ctl_exit keep_watching(struct ls_ctl_cluster *c)
     return LS_CTL_STOPPED;
 }
 
+static enum ls_ctl_exit show_arbitrator(const char *dir)
+{
+    enum ls_ctl_exit code;
+    struct ls_error err;
+
+    do {
+        json_t *o = ls_ctl_arbitrator_overview(dir, &err);
+
+        code = o == NULL                        ? LS_CTL_FAILED
+               : ls_ctl_member_is(o, "healthy") ? LS_CTL_OK
+                                                : LS_CTL_PROBLEM;
+        if (o == NULL && !watch) {
+            return ls_ctl_fail(code, "No arbitrator answers: %s", err.text);
+        }
+        o = o != NULL ? o : json_pack("{s:b, s:b}", "healthy", false, "quorum", false);
+        if (watch) {
+            ls_ctl_screen_begin();
+        }
+        print_overview(o);
+        ls_ctl_print_json(o);
+        if (watch) {
+            ls_ctl_screen_end();
+        }
+    } while (watch && !ls_ctl_output_failed() &&
+             ls_ctl_sleep(interval_us > SHORTEST_INTERVAL_US ? interval_us : SHORTEST_INTERVAL_US));
+    return !watch ? code : ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_OK;
+}
+
+/* The local server was asked by default, and is absent or no node. */
+static bool finds_no_node(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *first = c->nodes[0];
+
+    return !c->listed && ls_ctl_is_configured(first) && !ls_ctl_login_refused(first) &&
+           (!any_status(c) || (c->count == 1 && first->provider == LS_CTL_NO_PROVIDER));
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_cluster c;
     enum ls_ctl_exit code;
 
+    if (arbitrator != NULL) {
+        return show_arbitrator(arbitrator);
+    }
     ls_ctl_cluster_survey(&c);
-    if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
+    char *found = finds_no_node(&c) ? ls_ctl_find_arbitrator() : NULL;
+    if (found != NULL) {
+        code = show_arbitrator(found);
+    } else if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
         ls_ctl_cluster_warn(&c);
         code = LS_CTL_FAILED;
     } else if (watch) {
@@ -320,6 +369,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     } else {
         code = show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
     }
+    free(found);
     ls_ctl_cluster_close(&c);
     return code;
 }
@@ -337,6 +387,7 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "then reads its status socket, as root or as the server's user. If the local server names "
         "no "
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
+        "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
         "and `text`), "
         "`missing`, `jobs` and `nodes`. In a node with `stale`, the role and lag are the last "

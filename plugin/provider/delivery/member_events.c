@@ -52,8 +52,8 @@ void ls_member_events_view(struct ls_provider *p, const struct ls_config *view, 
             add_change(changes, sizeof(changes), &view->members[i], "joined");
         }
     }
-    ls_timeline_add(&p->timeline, "view", level, "View %lld has %u member%s%s",
-                    (long long)view->view, view->count, view->count == 1 ? "" : "s", changes);
+    ls_timeline_add(&p->timeline, "view", level, "The cluster has %u member%s%s", view->count,
+                    view->count == 1 ? "" : "s", changes);
 }
 
 void ls_member_events_roles(struct ls_provider *p, const struct ls_config *next)

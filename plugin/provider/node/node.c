@@ -43,13 +43,6 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
     return out;
 }
 
-const char *ls_node_state_text(uint8_t state)
-{
-    static const char *const names[] = {"Undefined", "Joining", "Donor/Desynced",
-                                        "Joined",    "Synced",  "Error"};
-    return state < sizeof(names) / sizeof(names[0]) ? names[state] : "Undefined";
-}
-
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e)
 {
     return e->index < p->cluster.known_upto;

@@ -315,8 +315,6 @@ void ls_node_drop_engine(struct ls_provider *p);
 /* "index.segment (name)" as Galera logs it. `lock` is held, or the delivery thread asks. */
 const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid *id,
                                 char out[LS_MEMBER_TEXT_SIZE]);
-/* An enum ls_node_state as wsrep_local_state_comment spells it. */
-const char *ls_node_state_text(uint8_t state);
 /* Whether the entry was ordered before this node was admitted. CONNECTED has already brought the
  * members and states that came of it. */
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);

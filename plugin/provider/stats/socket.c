@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/stats/early_health.h"
 #include "plugin/provider/stats/export.h"
 
 #include "wsrep/base/logger.h"
@@ -22,6 +23,7 @@
 #define CHECK_MS 1000
 #define SEND_US 1000000
 #define RETRY_US 10000
+#define SLOW_START_US 900000 /* a quicker start needs no health endpoint */
 
 /* The server loads one provider at a time. */
 static struct {
@@ -110,6 +112,8 @@ static void restore_file(void)
 
 static void *serve(void *arg)
 {
+    int64_t begun_us = ls_clock_us();
+
     while (!atomic_load(&server.stopping)) {
         int64_t before_us = ls_clock_us();
         int connection = ls_listen_accept(server.fd, CHECK_MS);
@@ -121,7 +125,11 @@ static void *serve(void *arg)
         } else if (!atomic_load(&server.stopping)) {
             ls_thread_sleep(RETRY_US); /* no descriptor is free */
         }
+        if (ls_clock_us() - begun_us >= SLOW_START_US) {
+            ls_early_health_follow(ls_recover_server_is_starting());
+        }
     }
+    ls_early_health_follow(false);
     return NULL;
 }
 
