@@ -484,6 +484,7 @@ static const struct kind {
     {RATE(lost_donors), ls_donors_lose, false},
     {RATE(role_changes), ls_replicas_change_role, false},
     {RATE(switchovers), ls_sites_switch, false},
+    {RATE(plans), ls_hands_plan, true},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
 

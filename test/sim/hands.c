@@ -25,6 +25,23 @@ bool ls_hands_all_well(const struct ls_world *w)
            w->config.count == (uint32_t)w->count;
 }
 
+void ls_hands_plan(struct ls_world *w)
+{
+    struct ls_node *n = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
+    const struct ls_node *writer = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
+    uint8_t kind = (uint8_t)(LS_CHANGE_WRITER + ls_prng_below(&w->rng, 3));
+    struct ls_event ev = {.type = LS_EV_PLAN};
+    struct ls_core_status st;
+
+    if (n->running && !n->paused) {
+        ls_core_get_status(n->core, &st);
+        ev.u.plan = (struct ls_plan_request){
+            kind, kind == LS_CHANGE_WRITER ? writer->disk.id : n->disk.id, st.config->plan.version};
+        ls_world_trace(w, n, "--- plan %u", kind);
+        ls_host_step(n, &ev);
+    }
+}
+
 void ls_hands_reweigh(struct ls_world *w)
 {
     struct ls_node *n = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];

@@ -10,6 +10,7 @@
 bool ls_hands_all_well(const struct ls_world *w);
 /* Somebody changes an option of a node that runs. */
 void ls_hands_change_options(struct ls_world *w);
+void ls_hands_plan(struct ls_world *w); /* a switchover, or a turn to restart (rule 54) */
 void ls_hands_reweigh(struct ls_world *w);
 void ls_hands_evict(struct ls_world *w);
 void ls_hands_let_in(struct ls_world *w, struct ls_node *n);

@@ -166,6 +166,22 @@ static void show_formats(struct stage *s)
     }
 }
 
+static void show_plans(struct stage *s)
+{
+    for (int i = 0; i < NODES; i++) {
+        struct ls_core_status st;
+
+        if (s->nodes[i].running) {
+            ls_core_get_status(s->nodes[i].core, &st);
+            const struct ls_cluster_plan *plan = &st.config->plan;
+            stage_say(s, "n%d: plan %u, writer '%s', turn %s, leader %s", i, plan->version,
+                      plan->writer,
+                      ls_uuid_is_zero(&plan->turn) ? "free" : stage_name_of(s, &plan->turn),
+                      stage_name_of(s, &st.leader));
+        }
+    }
+}
+
 /* Time passes for one node alone, and a long APPEND comes in all the while. */
 static void arriving(struct stage *s, int i, int from, int64_t ms)
 {
@@ -268,6 +284,16 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "reform n%d", &a) == 1) {
         struct ls_event ev = {.type = LS_EV_FORCE_PRIMARY};
         stage_turn(s, a, &ev);
+    } else if (sscanf(line, "plan n%d %63s %" SCNd64, &a, rest, &n) == 3) {
+        struct ls_event ev = {.type = LS_EV_PLAN};
+        bool writer = sscanf(rest, "n%d", &b) == 1;
+        ev.u.plan = (struct ls_plan_request){writer                      ? LS_CHANGE_WRITER
+                                             : strcmp(rest, "take") == 0 ? LS_CHANGE_TAKE_TURN
+                                                                         : LS_CHANGE_END_TURN,
+                                             stage_id_of(writer ? b : a), (uint32_t)n};
+        stage_turn(s, a, &ev);
+    } else if (strcmp(word, "plans") == 0) {
+        show_plans(s);
     } else if (sscanf(line, "evict n%d %63s", &a, rest) == 2) {
         struct ls_event ev = {.type = LS_EV_EVICT};
         if (sscanf(rest, "n%d", &b) == 1) { /* else: nobody any more */
