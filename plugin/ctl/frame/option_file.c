@@ -178,8 +178,8 @@ static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, ch
     return LS_OK;
 }
 
-/* The files named on the command line are kept once read, since a pipe, as in
- * --defaults-extra-file=<(...), has its text only once. The copy is for free(). */
+/* A pipe on the command line, as in --defaults-extra-file=<(...), has its text only once, so that
+ * is kept. A file is read again, since edits go by its line numbers. The copy is for free(). */
 static enum ls_rc load(const char *path, char **text, size_t *size, struct ls_error *err)
 {
     static json_t *loaded;
@@ -192,7 +192,9 @@ static enum ls_rc load(const char *path, char **text, size_t *size, struct ls_er
         return LS_OK;
     }
     rc = ls_service_read_input(path, MAX_FILE_BYTES, text, size, err);
-    if (rc == LS_OK && (path == ls_ctl_file_choice.only || path == ls_ctl_file_choice.extra)) {
+    if (rc == LS_OK && (path == ls_ctl_file_choice.only || path == ls_ctl_file_choice.extra) &&
+        (strncmp(path, "/dev/", strlen("/dev/")) == 0 ||
+         ls_file_refuse_pipe(path, NULL) != LS_OK)) {
         loaded = loaded != NULL ? loaded : json_object();
         json_object_set_new_nocheck(loaded, path, json_stringn_nocheck(*text, *size));
     }
