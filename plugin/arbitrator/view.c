@@ -61,18 +61,17 @@ static json_t *member_row(const struct ls_arbitrator_view *v, const struct ls_me
 {
     const struct ls_member_report *r = report_of(v, m);
     bool self = ls_uuid_equal(&m->id, &v->stats.id);
-    bool reachable =
-        self || (r != NULL && r->connected && ls_clock_us() - r->heard_us < SILENT_US);
+    bool reachable = self || (r != NULL && r->connected && ls_clock_us() - r->heard_us < SILENT_US);
     const char *role = m->no_data                                ? "arbitrator"
                        : m->replica                              ? "replica"
                        : ls_uuid_equal(&m->id, &v->stats.leader) ? "leader"
                        : m->role == LS_MEMBER_VOTER              ? "voter"
                                                                  : "learner";
-    json_t *row = json_pack("{s:o, s:s, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o}", "name",
-                            text(m->name), "uuid", LS_UUID_STR(&m->id), "self", self, "member",
-                            true, "role", role, "state", ls_node_state_text(m->state), "reachable",
-                            reachable, "stale", !quorum || !reachable, "weight", m->weight,
-                            "group_address", text(m->addr));
+    json_t *row =
+        json_pack("{s:o, s:s, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o}", "name", text(m->name),
+                  "uuid", LS_UUID_STR(&m->id), "self", self, "member", true, "role", role, "state",
+                  ls_node_state_text(m->state), "reachable", reachable, "stale",
+                  !quorum || !reachable, "weight", m->weight, "group_address", text(m->addr));
 
     if (self) {
         json_object_set_new(row, "version", json_string(LS_VERSION));
@@ -102,11 +101,11 @@ static json_t *describe(struct ls_arbitrator_view *v)
     for (uint32_t i = 0; i < c->missing_count; i++) {
         const struct ls_missing *m = &c->missing[i];
 
-        json_array_append_new(missing,
-                              json_pack("{s:o, s:s, s:s, s:b, s:b, s:i, s:o}", "name", text(m->name),
-                                        "uuid", LS_UUID_STR(&m->id), "reason",
-                                        ls_absence_name(m->absence), "arbitrator", m->no_data,
-                                        "replica", m->replica, "weight", m->weight, "group_address", text(m->addr)));
+        json_array_append_new(
+            missing, json_pack("{s:o, s:s, s:s, s:b, s:b, s:i, s:o}", "name", text(m->name), "uuid",
+                               LS_UUID_STR(&m->id), "reason", ls_absence_name(m->absence),
+                               "arbitrator", m->no_data, "replica", m->replica, "weight", m->weight,
+                               "group_address", text(m->addr)));
     }
     ls_mutex_unlock(&v->lock);
     return json_pack("{s:o, s:o, s:b, s:o, s:I, s:o, s:o}", "cluster",

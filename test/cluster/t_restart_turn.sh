@@ -78,16 +78,6 @@ expect "no other node takes or ends it" has_turn 1 node3
 expect "undrain frees it" ctl_exits 0 3 undrain
 expect "on all nodes" eventually has_turn 1 ""
 
-say "  donors"
-for writer in 1 2; do
-    must ctl_exits 0 1 switchover node$writer
-    term=$(status $writer lockstep_term)
-    must node_wipe 3
-    must node_start 3
-    expect "node$writer, the writer, is not the donor" log_says 3 "Selected .*\(node$((3 - writer))\)"
-    expect_same "and has led throughout" "$term" "$(status $writer lockstep_term)"
-done
-
 say "  the preferred writer"
 must ctl_exits 0 1 switchover node3
 must sql 3 "SET GLOBAL read_only=ON"

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
@@ -93,6 +94,11 @@ static void show_plan(const struct ls_ctl_node *n)
         ls_ctl_say(LS_CTL_WARN, "Any later commits that only other nodes have will be lost. To "
                                 "compare the nodes first, see 'lockstepctl recover --help'.");
     }
+    json_t *differences = ls_ctl_job(n, "differences");
+    if (ls_ctl_json_number(differences, "count", 0) > 0) {
+        ls_ctl_say(LS_CTL_WARN, "The nodes are known to differ. Run 'lockstepctl repair' first.");
+    }
+    json_decref(differences);
     free(others);
 }
 

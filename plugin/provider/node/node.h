@@ -122,6 +122,9 @@ struct ls_cluster {
     /* A view since which the format is LS_FORMAT_EXACT_KEYS or above; 0: it is below. No lock. */
     _Atomic int64_t exact_keys_seqno;
     _Atomic bool replica; /* see replica.h */
+    /* The members that a comparison has found outside the majority, as others report it. */
+    struct ls_uuid different[LS_MAX_MEMBERS];
+    uint32_t different_count;
     /* Only shown, and written by any thread. */
     char address[2048];       /* wsrep_cluster_address of this connection; "" if it is longer */
     char fenced_by[128];      /* the owner of a fence that this process has stored */

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #define JOBS_MAX 8
+#define DIFFERENCES "differences" /* plugin/ctl/verify/known.h */
 #define NAME_SIZE 25
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyz_"
 #define VERSION_MAX (INT64_C(1) << 53) /* JavaScript's integers */
@@ -293,6 +294,54 @@ enum ls_rc ls_jobs_post(struct ls_provider *p, const char *request, struct ls_er
     return rc;
 }
 
+/* ---- known differences ---- */
+
+static bool is_in_minority(const json_t *objects, const char *node)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        const json_t *nodes = json_object_get(json_array_get(objects, i), "nodes");
+
+        for (size_t k = 0; k < json_array_size(nodes); k++) {
+            const char *name = json_string_value(json_array_get(nodes, k));
+
+            found = found || (name != NULL && strcmp(name, node) == 0);
+        }
+    }
+    return found;
+}
+
+static void note_differences(struct ls_provider *p, const char *text)
+{
+    json_t *root = json_loads(text, 0, NULL);
+    const json_t *objects = json_object_get(json_object_get(root, "data"), "objects");
+
+    ls_mutex_lock(&p->lock);
+    p->cluster.different_count = 0;
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        const struct ls_member *m = &p->cluster.config.members[i];
+
+        if (is_in_minority(objects, m->name)) {
+            p->cluster.different[p->cluster.different_count++] = m->id;
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    json_decref(root);
+}
+
+static bool has_joiner(struct ls_provider *p)
+{
+    bool found = false;
+
+    ls_mutex_lock(&p->lock);
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        found = found || p->cluster.config.members[i].state == LS_NODE_JOINER;
+    }
+    ls_mutex_unlock(&p->lock);
+    return found;
+}
+
 /* ---- reports ---- */
 
 bool ls_jobs_next(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE])
@@ -301,8 +350,15 @@ bool ls_jobs_next(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE])
     struct ls_jobs *all = p->jobs;
     struct ls_uuid cluster = cluster_of(p);
     struct job *next = NULL;
+    bool joiner = !due && has_joiner(p);
 
     ls_mutex_lock(&all->lock);
+    /* A joiner must know of differences before it chooses its donor, so they go out between turns.
+     */
+    for (struct job *j = all->at; joiner && j < all->at + JOBS_MAX; j++) {
+        j->unsent |= is_current(j, &cluster) && strcmp(j->name, DIFFERENCES) == 0 &&
+                     strstr(j->text, "\"nodes\"") != NULL;
+    }
     for (size_t i = 0; i < JOBS_MAX && next == NULL; i++) {
         next = all->at[i].unsent ? &all->at[i] : NULL;
     }
@@ -327,7 +383,12 @@ void ls_jobs_received(void *ctx, const char *text, size_t size)
     if (parse(text, size, &j) && is_current(&j, &cluster)) {
         ls_mutex_lock(&p->jobs->lock);
         merge(p->jobs, &j);
+        const struct job *kept = slot_for(p->jobs, j.name, &cluster);
+        j = kept != NULL ? *kept : j;
         ls_mutex_unlock(&p->jobs->lock);
+        if (strcmp(j.name, DIFFERENCES) == 0) {
+            note_differences(p, j.text);
+        }
     }
 }
 

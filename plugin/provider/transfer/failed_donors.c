@@ -71,8 +71,19 @@ void ls_failed_donors_clear(struct ls_provider *p)
     ls_file_unlink(path_of(p, path), NULL);
 }
 
+static bool differs(const struct ls_provider *p, const struct ls_member *m)
+{
+    bool found = ls_compare_names(p, m);
+
+    for (uint32_t i = 0; i < p->cluster.different_count; i++) {
+        found = found || ls_uuid_equal(&p->cluster.different[i], &m->id);
+    }
+    return found;
+}
+
 /* The member that wsrep_sst_donor leads to, without those that have failed, have a mismatch or, if
- * `equal`, a definition that differs; either list may be NULL. LS_E_BUSY: it is not ready yet. */
+ * `equal`, a definition or rows that differ; either list may be NULL. LS_E_BUSY: it is not ready
+ * yet. */
 static enum ls_rc choose(const struct ls_provider *p, const struct ls_uuid *leader,
                          const struct ls_failed_donors *failed,
                          const struct ls_mismatches *mismatches, bool equal, const char **name)
@@ -87,7 +98,7 @@ static enum ls_rc choose(const struct ls_provider *p, const struct ls_uuid *lead
         struct ls_member *m = &c.members[i];
         m->no_data |= (failed != NULL && has_failed(failed, &m->id)) ||
                       (mismatches != NULL && ls_mismatches_lists(mismatches, m->name)) ||
-                      (equal && ls_compare_names(p, m));
+                      (equal && differs(p, m));
     }
     if (ls_donor_choose(&c, NULL, leader, &r, &choice) != LS_OK) {
         for (uint32_t i = 0; i < c.count; i++) {
@@ -130,7 +141,7 @@ enum ls_rc ls_failed_donors_avoid_mismatches(const struct ls_provider *p,
 
     bool any = mismatches->count > 0;
     for (uint32_t i = 0; i < p->cluster.config.count; i++) {
-        any = any || ls_compare_names(p, &p->cluster.config.members[i]);
+        any = any || differs(p, &p->cluster.config.members[i]);
     }
     if (!any) {
         return LS_OK;

@@ -15,7 +15,8 @@ expect_same "it starts without the package" "0 1 0.0.0.0 1" "$(settings_of 1)"
 section operating/standalone.md "After a crash of all nodes"
 shell 2 "mariadb -e 'SET GLOBAL innodb_flush_log_at_timeout=600; INSERT INTO shop.item (id) VALUES (2)'"
 must machine_kill 3
-must power_cut 2
+must machine_kill 2
+must host_boot 2
 ANSWER=y step 2 "lockstepctl standalone --alone"
 expect_same "db2 has the row that only its log had" "0 1 0.0.0.0 2" "$(settings_of 2)"
 expect_silent "no unit of ours is enabled or runs" our_units 2
