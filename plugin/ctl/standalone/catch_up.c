@@ -85,7 +85,7 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
     struct ls_error err;
 
     if (n->mysql != NULL) {
-        return ls_ctl_force_primary(n, 0);
+        return ls_ctl_force_primary(n, 0, NULL);
     }
     json_t *position =
         ls_setup_server_stop(&err) == LS_OK ? ls_ctl_position_read(c->datadir, &err) : NULL;
