@@ -56,10 +56,11 @@ production_contents() {
 
 # A test may end just before a node notices that it has lost quorum.
 production_trades() {
-    ! production_is_due "$1" || production_asks "$1" "EXECUTE IMMEDIATE IF(@@read_only, 'DO 0', 'CALL production.trade(1)')"
+    ! production_is_due "$1" || [ "$(status "$1" lockstep_role)" = replica ] ||
+        production_asks "$1" "EXECUTE IMMEDIATE IF(@@read_only, 'DO 0', 'CALL production.trade(1)')"
 }
 
-# Every Synced node takes a write, unless it is read-only. Then its schema is sound, and equal within its component.
+# Every Synced node takes a write, unless it is read-only or a replica. Then its schema is sound, and equal within its component.
 production_holds() {
     local i component contents
     local -A of_component=()

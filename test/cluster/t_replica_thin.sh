@@ -15,9 +15,13 @@ must tables_equal "1 3" t.k
 must lead_from 2 1
 term=$(status 1 lockstep_term)
 
-must space_narrow 3 200kbit
-for i in $(seq 100); do echo "INSERT INTO t.b (v) VALUES (REPEAT(SHA2($i, 512), 8000));"; done >"$LS_WORK/large.sql"
-expect "100 MB commit that the link would take an hour for" timeout 120 mariadb --no-defaults -u root --socket="$(node_dir 2)/sock" <"$LS_WORK/large.sql"
+must space_narrow 3 2mbit
+# Both voters write, or leadership would follow the only writer.
+commits_large() {
+    local i deadline=$((SECONDS + 100))
+    for i in $(seq 100); do sql $((i % 2 + 1)) "INSERT INTO t.b (v) VALUES (REPEAT(SHA2($i, 512), 8000))" && [ "$SECONDS" -lt "$deadline" ] || return 1; done
+}
+expect "100 MB commit in a quarter of the time that the link needs" commits_large
 must sql 1 "INSERT INTO t.k SELECT seq FROM t.seq_1_to_5000"
 index_is_small() { sql 1 "INSERT INTO t.k VALUES (UUID())" && [ "$(status 1 wsrep_cert_index_size)" -lt 1000 ]; }
 expect "the certification index is purged" wait_until 30 index_is_small

@@ -135,11 +135,11 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
     if (type == WSREP_DATA_ANNOTATION) {
         return WSREP_OK; /* an annotation has no effect, and is not sent */
     }
-    /* The server certifies a fragment in another session, whose error would not reach the client.
-     */
-    if (ls_replica_refuses_write(ls_node_of(self))) {
+    /* Here, since the server certifies a fragment in another session, whose error does not reach
+     * the client. Certify then fails; a failure here would count as one of the binary log. */
+    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(ls_node_of(self))) {
         trx->append_rc = LS_E_NOT_PRIMARY;
-        return WSREP_CONN_FAIL;
+        return WSREP_OK;
     }
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = ls_ws_add_data(trx->builder, data[i].ptr, data[i].len, type == WSREP_DATA_ORDERED);
@@ -195,7 +195,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
 static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
                               uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_write(p)) {
+    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(p)) {
         return WSREP_CONN_FAIL;
     }
     if (trx->append_rc == LS_OK) {

@@ -52,7 +52,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
     ls_thread thread;
 
     if (!is_background(connection)) {
-        usual_handler(code, text, flags);
+        usual_handler(code, ls_server_error_text(code, text), flags);
         ls_apply_failure_note(code);
         ls_replace_note_error();
     } else if (!atomic_exchange(&reviving, true)) {

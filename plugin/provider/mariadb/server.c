@@ -231,6 +231,22 @@ bool ls_server_fail_statement(const char *reason)
     return ls_symbols.report_error != NULL;
 }
 
+static _Thread_local const char *explanation;
+
+void ls_server_explain_failure(const char *reason)
+{
+    explanation = reason;
+}
+
+const char *ls_server_error_text(unsigned code, const char *text)
+{
+    if (code == ER_ERROR_DURING_COMMIT && explanation != NULL) {
+        text = explanation;
+        explanation = NULL;
+    }
+    return text;
+}
+
 void ls_server_warn_client(const char *text)
 {
     if (ls_symbols.report_error != NULL) {

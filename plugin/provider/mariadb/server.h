@@ -56,6 +56,10 @@ bool ls_server_can_close_connection(void); /* and release its locks, as below */
 void ls_server_release_locks(void *connection);
 /* Sets the error of this thread's TOI statement: 1180 with this text. False: it cannot be set. */
 bool ls_server_fail_statement(const char *reason);
+/* The same for an error that the server is about to raise itself. `reason` must be static. */
+void ls_server_explain_failure(const char *reason);
+/* For the error hook: the text that this error gets. */
+const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */
 void ls_server_warn_client(const char *text);
 /* Clears the kill flag of this thread's connection. False: it was not killed. */

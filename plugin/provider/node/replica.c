@@ -2,9 +2,13 @@
 #include "plugin/provider/node/replica.h"
 
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
+
+#define REFUSAL                                                                                    \
+    "This node is a replica, and takes no writes. Nothing was committed: write to a voter"
 
 bool ls_replica_is(const struct ls_provider *p)
 {
@@ -27,9 +31,19 @@ bool ls_replica_refuses_write(const struct ls_provider *p)
     if (!ls_replica_is(p)) {
         return false;
     }
-    ls_server_fail_statement(
-        "This node is a replica, and takes no writes. Nothing was committed: write to a voter");
+    ls_server_fail_statement(REFUSAL);
     return true;
+}
+
+/* With a binary log the server forgets a failed CREATE TABLE ... SELECT, and only the error that it
+ * raises afterwards ends that (mariadb/replace.h). It raises none if one is set. */
+bool ls_replica_refuses_commit(const struct ls_provider *p)
+{
+    if (ls_replica_is(p) && ls_session_creates_table()) {
+        ls_server_explain_failure(REFUSAL);
+        return true;
+    }
+    return ls_replica_refuses_write(p);
 }
 
 bool ls_replica_is_only_voter(const struct ls_config *c, const struct ls_uuid *self)
