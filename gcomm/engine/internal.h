@@ -179,6 +179,8 @@ struct engine_trust {
     struct ls_key_lines file;
     int64_t revoke_us;  /* when the file's next revocation may be passed on */
     int64_t refused_us; /* since when this node is refused as removed; 0: it is not */
+    char refuser[LS_ADDR_SIZE], refusal[240];
+    int64_t log_us; /* when a primary node may log a refusal again */
 };
 
 struct admin_request {

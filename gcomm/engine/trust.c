@@ -4,8 +4,11 @@
 #include "gcomm/core/trust.h"
 #include "gcomm/engine/loop.h"
 
+#include <stdio.h>
+
+#define LOG_AGAIN_US 300000000
 #define REVOKE_US 250000
-#define REFUSED_US 2000000 /* a cluster that does want this node has admitted it by then */
+#define REFUSED_US 5000000 /* a cluster that does want this node has admitted it by then */
 
 static const struct ls_config *current_config(const struct ls_engine *e)
 {
@@ -77,6 +80,9 @@ void engine_trust_tick(struct ls_engine *e)
 
     if (e->open) {
         t->refused_us = 0;
+    } else if (t->refused_us != 0 && !e->left && e->now_us - t->refused_us >= REFUSED_US) {
+        ls_error_log("The node at %s refused to admit this node: %s", t->refuser, t->refusal);
+        engine_finish(e, t->refusal);
     }
     if (e->tls != NULL && ls_tls_take_keys(e->tls, &t->loads, &ev.u.node.key, &t->file)) {
         ev.u.node.key = ls_key_id_is_zero(&t->file.next) ? ev.u.node.key : t->file.next;
@@ -99,18 +105,30 @@ const char *engine_trust_judge(void *ctx, const struct ls_uuid *peer, const stru
     return verdict == LS_TRUST_ADMITTED ? NULL : ls_trust_refusal(verdict);
 }
 
-/* One refusal may come from a copy of the cluster that has an address of the original. */
+/* The refusal may come from a copy of the cluster that has an address of the original. So a primary
+ * node stays, and any other one may still be admitted. */
 void engine_trust_refused(void *ctx, const char *addr, const char *text)
 {
     struct ls_engine *e = ctx;
+    struct engine_trust *t = &e->trust;
+    int64_t now_us = ls_clock_us();
 
-    if (e->open || e->left) {
-        return;
+    if (e->open && now_us >= t->log_us) {
+        t->log_us = now_us + LOG_AGAIN_US;
+        ls_error_log("Split brain: this node is primary, but the cluster of the node at %s has "
+                     "removed it or revoked its key. Stop this node, unless that cluster is a copy",
+                     addr);
+    } else if (!e->open && t->refused_us == 0) {
+        t->refused_us = now_us;
+        snprintf(t->refuser, sizeof(t->refuser), "%s", addr);
+        snprintf(t->refusal, sizeof(t->refusal), "%s", text);
     }
-    if (e->trust.refused_us == 0) {
-        e->trust.refused_us = e->now_us;
-    } else if (e->now_us - e->trust.refused_us >= REFUSED_US) {
-        ls_error_log("The node at %s refused to admit this node: %s", addr, text);
-        engine_finish(e, text);
-    }
+}
+
+/* Nodes that were removed together may be a quorum of their last configuration. They are not told
+ * the later epoch, which would keep them from electing a leader (rule 17). */
+bool engine_trust_may_receive(const struct ls_engine *e, const struct ls_msg *msg)
+{
+    return e->trust.refused_us == 0 ||
+           (msg->type != LS_MSG_VOTE_REQ && msg->type != LS_MSG_VOTE_RESP);
 }

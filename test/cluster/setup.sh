@@ -12,7 +12,7 @@ runs() { exits_with "$1" on "$2" lockstepctl "${@:3}" </dev/null; }
 query() { on "$1" mariadb -Ne "$2"; }
 has_rows() { [ "$(query "$1" "SET wsrep_sync_wait=1; SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.item" 2>&1)" = "$2" ]; }
 status_of() { query "$1" "SHOW STATUS LIKE '$2'" | cut -f 2; }
-invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n "s/^lockstepctl join '\(.*\)'\$/\1/p"; }
+invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n "s/^lockstepctl join '\?\([^']*\).*/\1/p"; }
 listening() { [ -n "$(in_space "$1" ss -Hltn "sport = :$2")" ]; }
 block() { in_space "$1" nft "add table ip t$2; add chain ip t$2 c { type filter hook input priority 0; }; add rule ip t$2 c iifname eth0 tcp dport $2 reject"; }
 unblock() { in_space "$1" nft "delete table ip t$2"; }

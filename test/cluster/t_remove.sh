@@ -53,3 +53,15 @@ expect "as a new node, its certificate is refused" stays_out 3 "has revoked this
 NODE_OPTIONS=$(tls node4) node_configure 3
 expect "with another one it joins, under its name" node_start 3
 expect "and the cluster is whole" cluster_wait_size 3 1 2 3
+
+say "  a lost majority is removed"
+must eventually eval "[ \"\$(status 1 wsrep_cluster_weight)\" = 3 ]"
+for i in 2 3; do node_kill "$i"; done
+must wait_until 60 eval "status 1 wsrep_cluster_status | grep -q non-Primary"
+must sql 1 "SET GLOBAL wsrep_provider_options='pc.bootstrap=yes'"
+for i in 2 3; do must eventually ctl_exits 0 1 remove --yes "node$i"; done
+log_mark 2 3
+for i in 2 3; do node_launch "$i"; done
+for i in 2 3; do
+    expect "node$i forms no cluster with the other" eval "ends_within 90 $i && ! log_adds $i 'New COMPONENT: primary = yes'"
+done

@@ -21,10 +21,10 @@ as_guest() {
     on "$1" bash -c "cd /root/$2; rm -rf work; mkdir work; : >log
         garbd -a gcomm://${LS_HOST[$3]}:4567 -g production -n guest -w work -l log -o \"base_port=4700;pc.weight=0;socket.ssl_key=\$PWD/key.pem;\
 socket.ssl_cert=\$PWD/cert.pem;socket.ssl_ca=\$PWD/ca.pem\" 2>/dev/null &
-        for ((i = 0; i < 600; i++)); do ! grep -qE 'refuses this node|New COMPONENT: primary = yes' log || break; sleep 0.1; done
+        for ((i = 0; i < 600; i++)); do ! grep -qE 'has revoked|has not signed|New COMPONENT: primary = yes' log || break; sleep 0.1; done
         kill \$!; wait; cat log"
 }
-guest_is_refused() { exits_with 0 as_guest "$@" && ctl_said "refuses this node.*(revoked|has not signed)" && ! grep -q "primary = yes" "$LS_WORK/ctl.out"; }
+guest_is_refused() { exits_with 0 as_guest "$@" && ctl_said "has revoked this node|has not signed" && ! grep -q "primary = yes" "$LS_WORK/ctl.out"; }
 guest_is_admitted() {
     exits_with 0 as_guest "$@" && ctl_said "New COMPONENT: primary = yes" || return 1
     on "$3" lockstepctl remove --yes --keep-login guest >/dev/null 2>&1 || [ $? = 2 ]
