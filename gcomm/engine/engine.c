@@ -33,6 +33,7 @@
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/sync.h"
+#include "gcomm/engine/transition.h"
 #include "gcomm/engine/trust.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/engine/written.h"
@@ -360,6 +361,7 @@ static void tick(void *ctx)
     pace_ticks(e);
     engine_corruption_tick(e);
     engine_trust_tick(e);
+    engine_transition_tick(e);
     engine_peers_report_resent(e);
     engine_step(e, &ev);
     e->turn_dirty = true;

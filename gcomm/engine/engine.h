@@ -78,6 +78,7 @@ struct ls_engine_options {
     bool tls;                      /* connections between nodes are encrypted with */
     struct ls_tls_files tls_files; /* these (paths and names copied) */
     bool tls_dynamic;              /* socket.dynamic, see ls_net_options */
+    bool tls_transition;           /* it ends by itself, see transition.h */
     /* about once a second, on the loop's thread, with no lock held; must not block; may be NULL */
     void (*chore)(void *ctx);
     void (*watch)(void *ctx); /* as the chore, five times a second */
@@ -401,6 +402,7 @@ struct ls_engine_stats {
     bool twin;                       /* see ls_core_status */
     bool read_lease;
     bool replica; /* by the end of its log, or else by its option */
+    bool admits_plain;
     uint64_t last_index;
     uint64_t commit_index;
     uint32_t send_queue; /* local submissions in flight */

@@ -174,6 +174,12 @@ enum admin_kind {
     ADMIN_REMOVE_PEER, /* addr */
 };
 
+struct engine_transition {
+    int64_t check_us, replace_us, pause_us;
+    uint32_t plain_count; /* of connections that could have TLS, at the last check */
+    uint32_t attempts;
+};
+
 struct engine_trust {
     uint64_t loads; /* of the TLS files, as last seen */
     struct ls_key_lines file;
@@ -389,6 +395,7 @@ struct ls_engine {
     bool log_writing; /* a large entry was appended, and the core waits for LOG_WRITTEN */
     bool log_dirty;   /* appended and not flushed */
     struct engine_trust trust;
+    struct engine_transition transition;
     bool config_dirty;     /* engine_config_changed() is due */
     bool message_verdicts; /* the APPEND being stepped carries certification results */
     bool left;

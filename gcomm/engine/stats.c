@@ -3,6 +3,7 @@
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/watchdog.h"
+#include "gcomm/net/plain.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -109,6 +110,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->format = st.config != NULL ? st.config->format : 0;
     publish_format_obstacle(e, out);
     out->sent_bytes = net.sent_bytes;
+    out->admits_plain = e->net == NULL || ls_net_admits_plain(e->net);
     out->compression_input_bytes = net.compression_input_bytes;
     out->compression_output_bytes = net.compression_output_bytes;
     out->evicted_count = st.evicted_count;

@@ -81,6 +81,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
     o->want_applied = s->ack_applied;
     o->tls = s->tls;
     o->tls_dynamic = s->tls_dynamic;
+    o->tls_transition = s->tls_transition;
     o->tls_files = (struct ls_tls_files){.key = s->tls_key,
                                          .cert = s->tls_cert,
                                          .ca = s->tls_ca,

@@ -156,6 +156,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"recovery.vote_upto", LS_OPT_INT, QUIET, "0", AT_LEAST(0)},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
+    {"socket.transition", LS_OPT_BOOL, QUIET, "no", ANY},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "5", RANGE(2, 5)},
     {"cluster.bootstrap_expect", LS_OPT_INT, QUIET, "0", RANGE(0, LS_MAX_MEMBERS)},

@@ -634,6 +634,8 @@ static void read_tls(const struct ls_options *o, struct ls_provider_settings *s)
 {
     s->tls = wants_tls(o);
     s->tls_dynamic = ls_options_get_bool(o, "socket.dynamic");
+    s->tls_transition = s->tls && !s->tls_dynamic && ls_options_get_bool(o, "socket.transition");
+    s->tls_dynamic = s->tls_dynamic || s->tls_transition;
     copy_text(s->tls_key, sizeof(s->tls_key), o, "socket.ssl_key");
     copy_text(s->tls_cert, sizeof(s->tls_cert), o, "socket.ssl_cert");
     copy_text(s->tls_ca, sizeof(s->tls_ca), o, "socket.ssl_ca");

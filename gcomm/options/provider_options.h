@@ -34,7 +34,7 @@ struct ls_provider_settings {
     char listen_addr[LS_SETTING_ADDR_SIZE]; /* "tcp://host:port" or "ssl://host:port" */
     char advertise[LS_SETTING_ADDR_SIZE];   /* "host:port" for the peers; "" when unknown */
     bool tls;                               /* requested; the files are not checked yet */
-    bool tls_dynamic;
+    bool tls_dynamic, tls_transition;
     bool compress; /* socket.compression */
     char tls_key[LS_SETTING_PATH_SIZE];
     char tls_cert[LS_SETTING_PATH_SIZE];

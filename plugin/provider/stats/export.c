@@ -551,6 +551,8 @@ static void fill_newest(struct text *t, const struct ls_members *all)
 {
     add_place(t, all);
     add_link(t, all);
+    begin(t, "admits_plain");
+    more(t, "%s", all->stats.admits_plain ? "ON" : "OFF");
 }
 
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
