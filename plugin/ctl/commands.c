@@ -30,6 +30,7 @@
 #include "plugin/ctl/restart/upgrade_format.h"
 #include "plugin/ctl/restart/wait.h"
 #include "plugin/ctl/scrub/scrub.h"
+#include "plugin/ctl/setup/adopt.h"
 #include "plugin/ctl/setup/init.h"
 #include "plugin/ctl/setup/invite.h"
 #include "plugin/ctl/setup/join.h"
@@ -50,6 +51,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
     &ls_ctl_invite_command,
     &ls_ctl_join_command,
     &ls_ctl_move_command,
+    &ls_ctl_adopt_command,
     &ls_ctl_status_command,
     &ls_ctl_conflicts_command,
     &ls_ctl_switchover_command,

@@ -265,14 +265,15 @@ setup_scenario() {
 }
 
 # host_load_start I: a client on that host inserts into load.t, one row after the other, and connects again when it must. It
-# notes each row that is acknowledged, and each error.
+# pauses while the node is drained, as behind a load balancer, and notes each row that is acknowledged, and each error.
 host_load_start() {
     query "$1" "CREATE DATABASE IF NOT EXISTS \`load\`; CREATE TABLE IF NOT EXISTS \`load\`.t (k VARCHAR(40) PRIMARY KEY)" &&
         on "$1" sh -c 'cat >/root/writer' <<'SH' && on "$1" setsid -f bash /root/writer "$1-$RANDOM" >>"$LS_WORK/acknowledged.$1" 2>>"$LS_WORK/errors.$1"
 touch /root/writing
+may_write() { [ -e /root/writing ] && [ ! -e /var/tmp/clustercheck.disabled ]; }
 for ((round = 1; ; round++)); do
-    for ((i = 1; ; i++)); do
-        [ -e /root/writing ] && echo "INSERT INTO \`load\`.t VALUES ('$1-$round-$i'); SELECT '$1-$round-$i';" && sleep 0.05 || break
+    ! may_write || for ((i = 1; ; i++)); do
+        may_write && echo "INSERT INTO \`load\`.t VALUES ('$1-$round-$i'); SELECT '$1-$round-$i';" && sleep 0.05 || break
     done 2>/dev/null | mariadb --unbuffered --skip-reconnect --skip-print-query-on-error -N
     [ -e /root/writing ] || break
     sleep 0.2

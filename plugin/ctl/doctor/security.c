@@ -17,12 +17,19 @@ static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
     if (!tls.on) {
         ls_doctor_report(
             d, n, LS_DOCTOR_WARNING,
-            "Create certificates with `lockstepctl tls init`. Set socket.ssl_key, socket.ssl_cert, "
+            "Run `lockstepctl adopt` on each member. Or by hand: create certificates with "
+            "`lockstepctl tls init`. Set socket.ssl_key, socket.ssl_cert, "
             "socket.ssl_ca and socket.dynamic=yes on all members, in a rolling restart. If a "
             "firewall admits only the members to the replication port, use --ignore tls instead.",
             "Replication does not use TLS. A host that reaches its port needs only "
             "the cluster's name, which the health port shows, to join, and then to "
             "read and change all data. Write-sets and SSTs travel in clear text.");
+    } else if (tls.transition) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_WARNING,
+            "Run `lockstepctl adopt` on the other members, and start or remove a missing one.",
+            "Not all members are connected with TLS yet, so hosts without a certificate can still "
+            "join.");
     } else if (tls.dynamic) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
                          "Once all members use TLS, remove socket.dynamic and restart.",

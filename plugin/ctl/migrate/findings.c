@@ -8,12 +8,18 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/plan.h"
 #include "plugin/ctl/migrate/speed.h"
+#include "plugin/ctl/setup/machine.h"
+#include "plugin/ctl/setup/trust.h"
+#include "plugin/ctl/tls/files.h"
 #include "sst/state/fence.h"
+#include "wsrep/service/pinned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#define HANDSHAKE_US 5000000
 
 enum level { BLOCKER, WARNING, NOTE, LEVELS };
 static const char *const level_names[LEVELS] = {"blocker", "warning", "note"};
@@ -270,6 +276,55 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
 
 /* ---- back to Galera ---- */
 
+/* False only if the member has shown a certificate that none of these CAs has signed. */
+static bool may_be_signed(const json_t *member, const struct ls_x509_list *cas)
+{
+    uint8_t fingerprint[LS_X509_DIGEST_SIZE];
+    struct ls_address address;
+    struct ls_pinned *connection = NULL;
+    enum ls_rc rc = LS_E_NOTFOUND;
+
+    if (ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT, &address,
+                                 NULL) != LS_OK) {
+        return true;
+    }
+    for (size_t i = 0; i < cas->count && rc == LS_E_NOTFOUND; i++) {
+        (void)ls_x509_root(cas->items[i].pem, NULL, fingerprint, NULL);
+        rc = ls_pinned_dial(&address, fingerprint, HANDSHAKE_US, &connection, NULL);
+        ls_pinned_close(connection);
+    }
+    return rc != LS_E_NOTFOUND;
+}
+
+/* Lockstep also trusts the CAs whose keys the cluster has on record (rule 52). */
+static void check_own_cas(struct report *r)
+{
+    const struct ls_ctl_node *n = r->node;
+    char *path = ls_ctl_is_local(n) ? ls_ctl_provider_option(n, "socket.ssl_ca") : NULL;
+    char *text = path != NULL ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
+    struct ls_x509_list cas = ls_x509_split(text != NULL ? text : "");
+    json_t *members = ls_ctl_members(n);
+    bool trusted = true;
+
+    for (size_t i = 0; cas.count > 0 && trusted && i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        struct ls_key_id key = ls_setup_trust_key_of(n, ls_ctl_json_get(member, "uuid"));
+
+        trusted = ls_ctl_member_is(member, "self") || !ls_key_id_is_ca(&key) ||
+                  may_be_signed(member, &cas);
+    }
+    if (!trusted) {
+        add(r, BLOCKER,
+            "Galera would not accept the other members' certificates. Append " LS_SETUP_CA_DIR
+            "/" LS_TLS_CA " of every member to %s on every member",
+            path);
+    }
+    json_decref(members);
+    ls_x509_list_free(&cas);
+    free(text);
+    free(path);
+}
+
 static void check_to_galera(struct report *r)
 {
     const struct ls_ctl_node *n = r->node;
@@ -285,6 +340,7 @@ static void check_to_galera(struct report *r)
     }
     if (option_is_on(n, "socket.ssl") || option_has_text(n, "socket.ssl_key")) {
         add(r, WARNING, "Under Galera an SST is encrypted only if the [sst] group sets that up");
+        check_own_cas(r);
     }
     if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
         ls_ctl_json_number(n->variables, "lockstep_health_agent_port", 0) > 0) {

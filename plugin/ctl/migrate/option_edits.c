@@ -103,6 +103,11 @@ static void add_edit(struct ls_migrate_edits *edits, const struct ls_ctl_setting
     edit->kept = false;
 }
 
+void ls_migrate_edits_comment_out(struct ls_migrate_edits *edits, const struct ls_ctl_setting *s)
+{
+    add_edit(edits, s, NULL);
+}
+
 static void place_plugin(struct search *search, const struct ls_ctl_setting *s)
 {
     free(search->plugin_path);
@@ -305,7 +310,7 @@ void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider 
     free(search.plugin_path);
 }
 
-static void add_value(struct ls_ctl_buf *out, const char *value)
+void ls_migrate_add_value(struct ls_ctl_buf *out, const char *value)
 {
     static const char special[] = "\"\\\n\r", letters[] = "\"\\nr";
     bool quoted = value[0] == '\0' || strpbrk(value, " \t\n\r;#'\"\\=") != NULL;
@@ -325,19 +330,19 @@ static void add_value(struct ls_ctl_buf *out, const char *value)
 
 /* line has `size` bytes, and `ending` more that end it. */
 static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, int ending,
-                            const struct ls_migrate_edit *edit)
+                            const struct ls_migrate_edit *edit, const char *command)
 {
     size_t key = strcspn(line, "=") + 1;
 
     if (edit->kept) {
         ls_ctl_buf_add(out, "%.*s", size + ending, line);
     } else {
-        ls_ctl_buf_add(out, "# Before lockstepctl migrate: %.*s%s", size + ending, line,
+        ls_ctl_buf_add(out, "# Before lockstepctl %s: %.*s%s", command, size + ending, line,
                        ending == 0 ? "\n" : "");
     }
     if (edit->value != NULL) {
         ls_ctl_buf_bytes(out, line, key + strspn(line + key, " \t"));
-        add_value(out, edit->value);
+        ls_migrate_add_value(out, edit->value);
         ls_ctl_buf_bytes(out, line + size, (size_t)ending);
     }
     for (size_t i = 0; i < sizeof(edit->added) / sizeof(edit->added[0]); i++) {
@@ -379,7 +384,8 @@ static enum ls_rc edit_file(const struct ls_migrate_edits *edits, const char *pa
         size_t ending = strncmp(line + length, "\r\n", 2) == 0 ? 2 : line[length] != '\0';
 
         if (edit != NULL) {
-            add_edited_line(&out, line, (int)length, (int)ending, edit);
+            add_edited_line(&out, line, (int)length, (int)ending, edit,
+                            edits->command != NULL ? edits->command : "migrate");
         } else {
             ls_ctl_buf_bytes(&out, line, length + ending);
         }

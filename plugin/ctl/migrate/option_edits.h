@@ -3,6 +3,7 @@
 #define LS_CTL_MIGRATE_OPTION_EDITS_H
 
 #include "plugin/ctl/frame/node.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "wsrep/base/error.h"
 
 struct ls_migrate_edit {
@@ -24,15 +25,20 @@ enum ls_migrate_tune {
 struct ls_migrate_edits {
     struct ls_migrate_edit *items;
     size_t count;
+    const char *command; /* named in the comments; NULL is "migrate" */
 };
 
 /* Finds the lines that must change so that the server loads `library`, and can start with it.
  * add_plugin: Lockstep is to get its status plugin. */
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,
                            const char *library, bool add_plugin, enum ls_migrate_tune tune);
+void ls_migrate_edits_comment_out(struct ls_migrate_edits *edits, const struct ls_ctl_setting *s);
 /* Each file is replaced as a whole, and keeps each old line as a comment. */
 enum ls_rc ls_migrate_edits_apply(const struct ls_migrate_edits *edits, struct ls_error *err);
 void ls_migrate_edits_free(struct ls_migrate_edits *edits);
+
+/* Adds a value as an option file needs it. */
+void ls_migrate_add_value(struct ls_ctl_buf *out, const char *value);
 
 /* The text of wsrep_provider_options without the options that only Lockstep has, for free(). */
 char *ls_migrate_strip_own_options(const char *options);

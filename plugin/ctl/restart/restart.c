@@ -85,6 +85,15 @@ static json_t *marked_files(const struct ls_ctl_node *n)
     return marked;
 }
 
+bool ls_restart_is_unfinished(const struct ls_ctl_node *n)
+{
+    json_t *marked = marked_files(n);
+    bool drained = json_array_size(marked) > 0;
+
+    json_decref(marked);
+    return drained || ls_restart_turn(n, NULL) == LS_TURN_USED;
+}
+
 /* The drain ends first: the next node must find this one in rotation. */
 static enum ls_ctl_exit finish(struct ls_ctl_node *n)
 {

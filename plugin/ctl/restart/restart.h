@@ -22,6 +22,9 @@ struct ls_restart {
  * ls_setup_server_stop() and ls_setup_server_start(). */
 enum ls_ctl_exit ls_restart_node(struct ls_ctl_node *n, const struct ls_restart *r);
 
+/* The connected node still has the turn, or is still drained, after an interrupted restart. */
+bool ls_restart_is_unfinished(const struct ls_ctl_node *n);
+
 /* For a command that stops and starts the server: n is on this machine, is the server of the option
  * files, and can be started again. Anything but LS_CTL_OK has been printed. */
 enum ls_ctl_exit ls_restart_check_control(const struct ls_ctl_node *n);

@@ -20,7 +20,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MARK "# Written by lockstepctl join."
 #define DROP_IN_DIR "/etc/systemd/system/garb.service.d"
 #define DROP_IN DROP_IN_DIR "/lockstep-tls.conf"
 #define KEY_COPY "/run/lockstep-garb/key.pem"
@@ -43,7 +42,7 @@ static const char drop_in[] =
 bool ls_setup_is_arbitrator(void)
 {
     char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
-    bool ours = text != NULL && strstr(text, MARK) != NULL;
+    bool ours = text != NULL && strstr(text, LS_SETUP_GARB_MARK) != NULL;
 
     free(text);
     return ours;
@@ -54,12 +53,9 @@ static char *settings_text(const struct ls_setup_member *m, const char *peers)
     const char *site = ls_setup_options.site;
 
     return ls_ctl_format(
-        MARK " Keep this line. See garb-systemd(8).\n"
-             "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
-             "GALERA_OPTIONS=\"base_host=%s;base_port=%u;%s%s%s"
-             "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/key.pem;"
-             "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"
-             "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem\"\n",
+        LS_SETUP_GARB_HEADING
+        "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
+        "GALERA_OPTIONS=\"base_host=%s;base_port=%u;%s%s%s" LS_SETUP_GARB_TLS_OPTIONS "\"\n",
         peers, m->cluster, m->name, m->address.host, m->address.port,
         site != NULL ? "node.site=" : "", site != NULL ? site : "", site != NULL ? ";" : "");
 }
@@ -72,7 +68,7 @@ static void take(const char *text, const char *before, char *out, size_t size)
     snprintf(out, size, "%.*s", (int)strcspn(at, "\";\r\n"), at);
 }
 
-static enum ls_ctl_exit read_settings(struct ls_setup_member *m)
+enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m)
 {
     struct ls_error err;
     char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err), port[8];
@@ -177,24 +173,28 @@ static enum ls_rc forget_member(const struct ls_setup_member *m, struct ls_error
 /* ---- joining ---- */
 
 /* The package's example has only comments. */
-static enum ls_ctl_exit check_unused(void)
+bool ls_setup_has_arbitrator(void)
 {
     struct ls_error err;
     char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
-    bool set = false;
+    bool set = text == NULL && err.code != LS_E_NOTFOUND;
 
-    if (text == NULL && err.code != LS_E_NOTFOUND) {
-        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
-    }
     for (const char *at = text; at != NULL && *at != '\0'; at += strcspn(at, "\n")) {
         at += strspn(at, " \t\r\n");
         set = set || (*at != '#' && *at != '\0');
     }
     free(text);
-    return !set ? LS_CTL_OK
-                : ls_ctl_fail(LS_CTL_REFUSED, LS_SETUP_GARB_FILE
-                              " has the settings of an arbitrator, and nothing was changed. To "
-                              "replace that one, stop it and remove the file");
+    return set;
+}
+
+static enum ls_ctl_exit check_unused(void)
+{
+    return !ls_setup_has_arbitrator()
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_REFUSED, LS_SETUP_GARB_FILE
+                             " has the settings of an arbitrator, and nothing was changed. To "
+                             "replace that one, stop it and remove the file; to keep it, see "
+                             "'lockstepctl adopt'");
 }
 
 static bool listens(const struct ls_setup_member *m)
@@ -275,6 +275,17 @@ static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_s
     return LS_CTL_OK;
 }
 
+enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (ls_file_exists("/etc/systemd/system")) {
+        rc = ls_host_make_dir(DROP_IN_DIR, 0755, NULL, err);
+        rc = rc != LS_OK ? rc : ls_host_put_file(DROP_IN, 0644, NULL, drop_in, err);
+    }
+    return rc != LS_OK ? rc : ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, settings, err);
+}
+
 static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
                               const char *peers, struct ls_error *err)
 {
@@ -282,11 +293,7 @@ static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setu
     enum ls_rc rc =
         ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
 
-    if (rc == LS_OK && ls_file_exists("/etc/systemd/system")) {
-        rc = ls_host_make_dir(DROP_IN_DIR, 0755, NULL, err);
-        rc = rc != LS_OK ? rc : ls_host_put_file(DROP_IN, 0644, NULL, drop_in, err);
-    }
-    rc = rc != LS_OK ? rc : ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, settings, err);
+    rc = rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
     free(settings);
     return rc;
 }
@@ -391,7 +398,7 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
     if (!ls_setup_is_arbitrator()) {
         return begin(in, ca);
     }
-    enum ls_ctl_exit code = read_settings(&m);
+    enum ls_ctl_exit code = ls_setup_arbitrator_read(&m);
     if (code != LS_CTL_OK) {
         return code;
     }

@@ -7,9 +7,22 @@
 #include "plugin/records/arbitrator_keys.h"
 
 #define LS_SETUP_GARB_FILE "/etc/default/garb"
+#define LS_SETUP_GARB_MARK "# Written by lockstepctl join."
+#define LS_SETUP_GARB_HEADING LS_SETUP_GARB_MARK " Keep this line. See garb-systemd(8).\n"
+/* The end of GALERA_OPTIONS. */
+#define LS_SETUP_GARB_TLS_OPTIONS                                                                  \
+    "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/key.pem;"                      \
+    "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"                                          \
+    "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem"
 
-/* `join` has written that file. */
+/* `join` or `adopt` has written that file. */
 bool ls_setup_is_arbitrator(void);
+/* It has settings, whoever wrote them, or is unreadable. */
+bool ls_setup_has_arbitrator(void);
+/* The names in a file of ours. Prints why it fails. */
+enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m);
+/* Writes it, and before it the drop-in that gives the service its key. */
+enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err);
 /* Sets the machine up, or finishes that; only then may the invitation be NULL. */
 enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca);
 

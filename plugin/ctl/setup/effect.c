@@ -19,6 +19,7 @@
 #define SUFFIX "-lockstep-trial"
 #define HIDDEN "********"
 #define TRIAL_GROUP "mysqld" SUFFIX
+#define TRIAL_SCRIPT_GROUP "sst" SUFFIX
 
 /* ---- the other files ---- */
 
@@ -55,6 +56,18 @@ static void look_for_conflict(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
+bool ls_setup_effect_is_node(void)
+{
+    struct conflicts c = {0};
+
+    (void)ls_ctl_option_files_read(look_for_conflict, &c, NULL);
+    bool is_node = c.node != NULL;
+    free(c.bootstrap);
+    free(c.node);
+    free(c.no_network);
+    return is_node;
+}
+
 static char *own_dir(void)
 {
     const char *path = ls_setup_settings_path();
@@ -75,10 +88,11 @@ enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
     } else if (ls_ctl_option_files_read(look_for_conflict, &c, &err) != LS_OK) {
         code = ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     } else if (c.node != NULL && !is_node) {
-        code = ls_ctl_fail(LS_CTL_REFUSED,
-                           "This server is a cluster node already (%s), and nothing was changed. "
-                           "For a Galera cluster, see 'lockstepctl migrate --help'",
-                           c.node);
+        code =
+            ls_ctl_fail(LS_CTL_REFUSED,
+                        "This server is a cluster node already (%s), and nothing was changed. "
+                        "See 'lockstepctl adopt', or first 'lockstepctl migrate' if it runs Galera",
+                        c.node);
     } else if (c.no_network != NULL) {
         code = ls_ctl_fail(LS_CTL_REFUSED,
                            "%s conflicts with the cluster's settings, and nothing was changed. "
@@ -107,7 +121,8 @@ enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
 struct trial {
     json_t *values; /* the server's; NULL: see complaint */
     struct ls_error complaint;
-    json_t *lost; /* the names of our settings that it has otherwise: true once explained */
+    json_t *lost;   /* the names of our settings that it has otherwise: true once explained */
+    json_t *script; /* our settings in [sst] */
     const char *path;
     bool behind;   /* the parser has passed the copy */
     json_t *lines; /* that override them */
@@ -138,7 +153,10 @@ static void compare(const struct ls_ctl_setting *s, void *ctx)
 {
     struct trial *t = ctx;
 
-    if (strcmp(s->group, TRIAL_GROUP) == 0 && !holds(s, t->values)) {
+    if (strcmp(s->group, TRIAL_SCRIPT_GROUP) == 0) {
+        json_object_set_new_nocheck(t->script, s->name,
+                                    json_string_nocheck(s->value != NULL ? s->value : ""));
+    } else if (strcmp(s->group, TRIAL_GROUP) == 0 && !holds(s, t->values)) {
         json_object_set_new_nocheck(
             t->lost, s->name,
             json_boolean(strcmp(ls_ctl_json_get(t->values, s->name), HIDDEN) == 0));
@@ -160,6 +178,13 @@ static void suspect(const struct ls_ctl_setting *s, void *ctx)
     free(variable);
 }
 
+/* The server says nothing of [sst]. */
+static bool overrides_script(const struct trial *t, const struct ls_ctl_setting *s)
+{
+    return ls_ctl_group_is(s->group, "sst") && json_object_get(t->script, s->name) != NULL &&
+           strcmp(ls_ctl_json_get(t->script, s->name), s->value != NULL ? s->value : "") != 0;
+}
+
 /* plugin-load drops what earlier lines have added. */
 static void blame(const struct ls_ctl_setting *s, void *ctx)
 {
@@ -170,8 +195,8 @@ static void blame(const struct ls_ctl_setting *s, void *ctx)
 
     if (strcmp(s->group, TRIAL_GROUP) == 0) {
         t->behind = t->behind || ls_file_is_same(s->path, t->path);
-    } else if (t->behind && ls_ctl_is_server_group(s->group) &&
-               json_object_get(t->lost, name) != NULL) {
+    } else if (t->behind && (overrides_script(t, s) || (ls_ctl_is_server_group(s->group) &&
+                                                        json_object_get(t->lost, name) != NULL))) {
         json_object_set_new_nocheck(t->lost, name, json_true());
         json_array_append_new(t->lines, json_pack("{s:s,s:o,s:i}", "name", s->name, "path",
                                                   json_string_nocheck(s->path), "line", s->line));
@@ -226,7 +251,7 @@ enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines)
     const char *own = ls_setup_settings_path(), *name;
     char *path = ls_ctl_format("%.*s.trial.cnf", (int)(strlen(own) - strlen(".cnf")), own);
     char *copy = with_suffix(text);
-    struct trial t = {.lost = json_object(), .path = path, .lines = lines};
+    struct trial t = {.lost = json_object(), .script = json_object(), .path = path, .lines = lines};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
     json_t *explained;
@@ -249,26 +274,31 @@ enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines)
     }
     json_decref(t.values);
     json_decref(t.lost);
+    json_decref(t.script);
     free(copy);
     free(path);
     return code;
+}
+
+enum ls_ctl_exit ls_setup_effect_refuse(const json_t *line)
+{
+    bool plugins = strcmp(ls_ctl_json_get(line, "name"), "plugin-load") == 0;
+
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "%s in %s, line %d conflicts with the cluster's settings, and nothing was "
+                       "changed. %s",
+                       ls_ctl_json_get(line, "name"), ls_ctl_json_get(line, "path"),
+                       (int)ls_ctl_json_number(line, "line", 0),
+                       plugins ? "Write plugin_load_add there" : "Remove that line");
 }
 
 enum ls_ctl_exit ls_setup_effect_prove(const char *text)
 {
     json_t *lines = json_array();
     enum ls_ctl_exit code = ls_setup_effect_find_overrides(text, lines);
-    const json_t *first = json_array_get(lines, 0);
 
-    if (code == LS_CTL_OK && first != NULL) {
-        bool plugins = strcmp(ls_ctl_json_get(first, "name"), "plugin-load") == 0;
-
-        code = ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s in %s, line %d conflicts with the cluster's settings, and nothing "
-                           "was changed. %s",
-                           ls_ctl_json_get(first, "name"), ls_ctl_json_get(first, "path"),
-                           (int)ls_ctl_json_number(first, "line", 0),
-                           plugins ? "Write plugin_load_add there" : "Remove that line");
+    if (code == LS_CTL_OK && json_array_size(lines) > 0) {
+        code = ls_setup_effect_refuse(json_array_get(lines, 0));
     }
     json_decref(lines);
     return code;

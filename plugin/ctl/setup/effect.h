@@ -10,7 +10,10 @@
 
 #include <jansson.h>
 
-/* Each function prints why its result is not LS_CTL_OK. */
+/* The option files turn wsrep on. */
+bool ls_setup_effect_is_node(void);
+
+/* Each of the other functions prints why its result is not LS_CTL_OK. */
 
 /* Refuses option files with which the server cannot be a node, and unless `is_node` those that make
  * it one already. */
@@ -20,5 +23,7 @@ enum ls_ctl_exit ls_setup_effect_prove(const char *text);
 /* The same, but lines of other files that override a setting are not refused. They are added to the
  * array, as {"name", "path", "line"}. */
 enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines);
+/* Refuses one of those lines. */
+enum ls_ctl_exit ls_setup_effect_refuse(const json_t *line);
 
 #endif

@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/adopt_tls.h"
 #include "plugin/ctl/setup/enrol.h"
 #include "plugin/ctl/setup/ledger.h"
 #include "plugin/ctl/setup/listener.h"
@@ -139,6 +140,26 @@ static bool knows_keys(void)
     return trust.recorded;
 }
 
+static enum ls_ctl_exit check_all_adopted(const struct ls_setup_member *m,
+                                          const struct ls_setup_ca *ca)
+{
+    struct ls_ctl_node *n = ls_ctl_first_node();
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (ls_ctl_connect(n) && ls_adopt_tls_is_half_way(n, ca)) {
+        char *names = ls_adopt_tls_remaining(n);
+
+        code =
+            ls_ctl_fail(LS_CTL_REFUSED,
+                        "%s cannot invite yet, because a joiner would not reach every member. Run "
+                        "'lockstepctl adopt' on %s first",
+                        m->name, names);
+        free(names);
+    }
+    ls_ctl_node_free(n);
+    return code;
+}
+
 static enum ls_ctl_exit invite(struct ls_setup_member *m)
 {
     struct ls_invitation in = {.arbitrator = arbitrator,
@@ -150,7 +171,11 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
 
     in.inviter.port = (uint16_t)listen_port;
     memcpy(in.fingerprint, knows_keys() ? ca.key_digest : ca.fingerprint, sizeof(in.fingerprint));
+    enum ls_ctl_exit code = rc == LS_OK ? check_all_adopted(m, &ca) : LS_CTL_OK;
     ls_setup_ca_free(&ca);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s cannot invite: %s. Invite on another node", m->name,
                            err.text);
@@ -189,10 +214,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
     if (!s.exists) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Only a data node that 'lockstepctl init' or 'join' has set up can "
-                           "invite, and this machine has no %s",
-                           ls_setup_settings_path());
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "Only a data node that lockstepctl has set up can invite, and this machine has "
+            "no %s. In a cluster that runs, begin with 'lockstepctl adopt'",
+            ls_setup_settings_path());
     }
     if (s.bootstraps) {
         return ls_ctl_fail(LS_CTL_REFUSED,
@@ -206,7 +232,8 @@ const struct ls_ctl_command ls_ctl_invite_command = {
     .name = "invite",
     .summary = "Print the line with which one more node joins the cluster",
     .description =
-        "Run it as root on any data node that `init` or `join` has set up, and run the line that "
+        "Run it as root on any data node that `init`, `join` or `adopt` has set up, and run the "
+        "line that "
         "it prints on the new machine. The invitation works once. Until then, treat it as a "
         "password for all data.\n\n"
         "A process stays in the background and answers joiners on port 4568, until the last "

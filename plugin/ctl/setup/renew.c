@@ -3,6 +3,7 @@
 #include "plugin/ctl/setup/renew.h"
 
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/adopt_tls.h"
 #include "plugin/ctl/setup/local.h"
 #include "plugin/ctl/setup/replace_ca.h"
 #include "plugin/ctl/setup/service.h"
@@ -126,6 +127,9 @@ static enum ls_ctl_exit keep_up(bool only_if_due, json_t **result)
         code = ls_setup_finish_replacing_ca(l);
     }
     code = code != LS_CTL_OK ? code : renew(l, only_if_due, result);
+    if (code == LS_CTL_OK) {
+        ls_adopt_tls_tidy(l);
+    }
     ls_setup_local_close(l);
     free(l);
     return code;

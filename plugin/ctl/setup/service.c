@@ -139,25 +139,39 @@ bool ls_setup_server_runs(void)
     return server_pid() != 0;
 }
 
-char *ls_setup_server_own_files(void)
+json_t *ls_setup_arguments_of(int pid)
 {
-    int pid = uses_systemd() || ls_setup_options.start_command != NULL ? server_pid() : 0;
-    char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL, *found = NULL;
+    char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL;
+    json_t *arguments = json_array();
     size_t size = 0;
 
     if (pid > 0 &&
         ls_service_read_input(path, COMMAND_LINE_MAX_BYTES, &text, &size, NULL) == LS_OK) {
-        for (size_t at = 0; at < size && found == NULL; at += strlen(text + at) + 1) {
-            if (strncmp(text + at, "--defaults-file=", strlen("--defaults-file=")) == 0 ||
-                strncmp(text + at, "--defaults-extra-file=", strlen("--defaults-extra-file=")) ==
-                    0 ||
-                strcmp(text + at, "--no-defaults") == 0) {
-                found = ls_ctl_format("%s", text + at);
-            }
+        for (size_t at = 0; at < size; at += strlen(text + at) + 1) {
+            json_array_append_new(arguments, json_string_nocheck(text + at));
         }
     }
     free(text);
     free(path);
+    return arguments;
+}
+
+char *ls_setup_server_own_files(void)
+{
+    bool supervised = uses_systemd() || ls_setup_options.start_command != NULL;
+    json_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
+    char *found = NULL;
+
+    for (size_t i = 0; i < json_array_size(arguments) && found == NULL; i++) {
+        const char *word = json_string_value(json_array_get(arguments, i));
+
+        if (strncmp(word, "--defaults-file=", strlen("--defaults-file=")) == 0 ||
+            strncmp(word, "--defaults-extra-file=", strlen("--defaults-extra-file=")) == 0 ||
+            strcmp(word, "--no-defaults") == 0) {
+            found = ls_ctl_format("%s", word);
+        }
+    }
+    json_decref(arguments);
     return found;
 }
 

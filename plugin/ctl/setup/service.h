@@ -26,6 +26,9 @@ char *ls_setup_log_advice(const char *unit);
 enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
                               struct ls_error *err);
 
+/* The command line of a process, as an array for json_decref(); empty if there is none. */
+json_t *ls_setup_arguments_of(int pid);
+
 /* The user as which the server runs, for free(). */
 char *ls_setup_server_user(void);
 /* It runs on the data directory of the option files, if only to wait for a cluster or an SST. */

@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/migrate/option_edits.h"
 #include "plugin/ctl/setup/identity.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
@@ -82,56 +83,115 @@ enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error
 
 /* ---- a new file ---- */
 
-static char *provider_options(void)
+void ls_setup_settings_add(struct ls_ctl_buf *b, const char *name, const char *value)
 {
-    char *others = ls_ctl_server_setting("wsrep-provider-options");
-    struct ls_ctl_buf all = {0};
+    ls_ctl_buf_add(b, "%-32s = ", name);
+    ls_migrate_add_value(b, value);
+    ls_ctl_buf_add(b, "\n");
+}
+
+void ls_setup_settings_add_heading(struct ls_ctl_buf *b)
+{
+    ls_ctl_buf_add(
+        b, "# Do not move this file aside or delete it: the server would start without the "
+           "commits that only\n"
+           "# the write-set log has. To leave the cluster, run 'lockstepctl standalone'.\n#\n");
+    ls_ctl_buf_add(b, "# Makes this server a node of a Lockstep cluster. Written by lockstepctl, "
+                      "which keeps your changes.\n"
+                      "# The settings are explained in "
+                      "/usr/share/doc/lockstep/docs/operating/install.md.\n");
+}
+
+char *ls_setup_settings_keep_options(const char *options)
+{
+    struct ls_ctl_buf kept = {0};
     struct ls_option_pair pair;
 
-    ls_ctl_buf_add(&all, "\"");
-    for (const char *at = others, *from = at;
+    ls_ctl_buf_add(&kept, "%s", "");
+    for (const char *at = options, *from = at;
          at != NULL && ls_options_next_pair(&at, &pair, NULL) == LS_OK; from = at) {
         if (strncmp(pair.name, "socket.ssl", strlen("socket.ssl")) == 0 ||
             strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0 ||
+            strcmp(pair.name, "socket.transition") == 0 ||
             (strcmp(pair.name, "node.role") == 0 && ls_setup_options.replica) ||
             (strcmp(pair.name, "node.site") == 0 && ls_setup_options.site != NULL)) {
             continue;
         }
-        for (from += strspn(from, "; "); from < at; from++) {
-            ls_ctl_buf_add(&all, "%s%c", strchr("\\\"", *from) != NULL ? "\\" : "", *from);
-        }
-        ls_ctl_buf_add(&all, "%s", all.text[all.size - 1] != ';' ? ";" : "");
+        from += strspn(from, "; ");
+        ls_ctl_buf_add(&kept, "%.*s%s", (int)(at - from), from, at[-1] != ';' ? ";" : "");
     }
+    return kept.text;
+}
+
+static char *provider_options(const char *own)
+{
+    char *others = ls_ctl_server_setting("wsrep-provider-options");
+    char *kept = ls_setup_settings_keep_options(others);
+    struct ls_ctl_buf all = {0};
+
+    ls_ctl_buf_add(&all, "%s", kept);
     if (ls_setup_options.replica) {
         ls_ctl_buf_add(&all, "node.role=replica;");
     }
     if (ls_setup_options.site != NULL) {
         ls_ctl_buf_add(&all, "node.site=%s;", ls_setup_options.site);
     }
-    ls_ctl_buf_add(&all, "socket.ssl_key=" LS_SETUP_NODE_TLS_DIR "/key.pem;"
-                         "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
-                         "socket.ssl_ca=" LS_SETUP_NODE_TLS_DIR "/ca.pem;sst.transport=group\"");
+    ls_ctl_buf_add(&all,
+                   "%ssocket.ssl_key=" LS_SETUP_NODE_TLS_DIR "/key.pem;"
+                   "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
+                   "socket.ssl_ca=" LS_SETUP_NODE_TLS_DIR "/ca.pem;sst.transport=group",
+                   own);
+    free(kept);
     free(others);
     return all.text;
 }
 
-static void add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m, const char *peers)
+void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                   const char *url, const char *provider, const char *options)
 {
     struct ls_setup_address_text own = ls_setup_address(&m->address);
-    char *url = ls_ctl_format("gcomm://%s", peers), *options = provider_options();
+    char *all = provider_options(options);
 
     if (m->address.port == LS_SETUP_PORT) {
         *strrchr(own.text, ':') = '\0';
     }
-    ls_ctl_buf_add(b, LINE LINE LINE LINE, "wsrep_cluster_name", m->cluster,
-                   "wsrep_cluster_address", url, "wsrep_node_name", m->name, "wsrep_node_address",
-                   own.text);
-    ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE LINE LINE LINE LINE,
-                   "wsrep_on", "ON", "wsrep_provider", ls_setup_options.provider,
-                   "wsrep_provider_options", options, "wsrep_sst_method", ls_setup_sst_method(m),
-                   "wsrep_sst_auth", "mysql:");
-    free(url);
-    free(options);
+    ls_setup_settings_add(b, "wsrep_cluster_name", m->cluster);
+    ls_setup_settings_add(b, "wsrep_cluster_address", url);
+    ls_setup_settings_add(b, "wsrep_node_name", m->name);
+    ls_setup_settings_add(b, "wsrep_node_address", own.text);
+    ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE, "wsrep_on", "ON");
+    ls_setup_settings_add(b, "wsrep_provider", provider);
+    ls_setup_settings_add(b, "wsrep_provider_options", all);
+    free(all);
+}
+
+void ls_setup_settings_add_sst(struct ls_ctl_buf *b, const struct ls_setup_member *m)
+{
+    ls_ctl_buf_add(b, LINE LINE, "wsrep_sst_method", ls_setup_sst_method(m), "wsrep_sst_auth",
+                   "mysql:");
+}
+
+void ls_setup_settings_add_access(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                  bool with_plugin)
+{
+    char *bound = ls_ctl_server_setting("bind-address");
+
+    if (bound != NULL && ls_address_is_loopback(bound)) {
+        ls_ctl_buf_add(b, "\n# For clients, and for lockstepctl on the other nodes.\n" LINE,
+                       "bind_address", strchr(m->address.host, ':') != NULL ? "*" : "0.0.0.0");
+    }
+    if (with_plugin || ls_setup_options.health_port > 0) {
+        ls_ctl_buf_add(b, "\n# Status variables, health checks and the live page.\n");
+    }
+    if (with_plugin) {
+        ls_ctl_buf_add(b, LINE, "plugin_load_add", "lockstep_status");
+    }
+    if (ls_setup_options.health_port > 0) {
+        ls_ctl_buf_add(b, "%-32s = %d\n%-32s = %d\n", "loose_lockstep_health_port",
+                       (int)ls_setup_options.health_port, "loose_lockstep_health_agent_port",
+                       (int)ls_setup_options.health_port + 1);
+    }
+    free(bound);
 }
 
 /* At its start, a node disables the events that were created under another server_id. With a binary
@@ -153,21 +213,19 @@ static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
 
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
-    char *bound = ls_ctl_server_setting("bind-address");
+    char *url = ls_ctl_format("gcomm://%s", peers);
     struct ls_ctl_buf b = {0};
 
-    ls_ctl_buf_add(
-        &b, "# Do not move this file aside or delete it: the server would start without the "
-            "commits that only\n"
-            "# the write-set log has. To leave the cluster, run 'lockstepctl standalone'.\n#\n");
-    ls_ctl_buf_add(&b, "# Makes this server a node of a Lockstep cluster. Written by lockstepctl, "
-                       "which keeps your changes.\n"
-                       "# The settings are explained in "
-                       "/usr/share/doc/lockstep/docs/operating/install.md.\n[mysqld]\n");
+    ls_setup_settings_add_heading(&b);
+    if (strcmp(ls_setup_sst_method(m), "rsync") == 0) {
+        ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE "\n", "ssl-mode", "DISABLED");
+    }
+    ls_ctl_buf_add(&b, "[mysqld]\n");
     if (bootstraps) {
         ls_ctl_buf_add(&b, "wsrep_new_cluster # until 'lockstepctl init' has finished\n");
     }
-    add_cluster(&b, m, peers);
+    ls_setup_settings_add_cluster(&b, m, url, ls_setup_options.provider, "");
+    ls_setup_settings_add_sst(&b, m);
     ls_ctl_buf_add(&b, "\n" LINE LINE LINE LINE, "binlog_format", "ROW", "default_storage_engine",
                    "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
     ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
@@ -179,19 +237,9 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     if (appliers == NULL) {
         ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");
     }
-    if (bound != NULL && ls_address_is_loopback(bound)) {
-        ls_ctl_buf_add(&b, "\n# For clients, and for lockstepctl on the other nodes.\n" LINE,
-                       "bind_address", strchr(m->address.host, ':') != NULL ? "*" : "0.0.0.0");
-    }
-    ls_ctl_buf_add(&b, "\n# Status variables, health checks and the live page.\n" LINE,
-                   "plugin_load_add", "lockstep_status");
-    if (ls_setup_options.health_port > 0) {
-        ls_ctl_buf_add(&b, "%-32s = %d\n%-32s = %d\n", "loose_lockstep_health_port",
-                       (int)ls_setup_options.health_port, "loose_lockstep_health_agent_port",
-                       (int)ls_setup_options.health_port + 1);
-    }
+    ls_setup_settings_add_access(&b, m, true);
     free(appliers);
-    free(bound);
+    free(url);
     return b.text;
 }
 

@@ -16,6 +16,18 @@ enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error
 
 /* The text of a new file, for free(). It keeps the provider options of the other files. */
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps);
+/* Its parts, for `adopt`. `options` come just before socket.ssl_key, each with its ';'. */
+#define LS_SETUP_SCRIPT_GROUP "\n# The replication port encrypts and compresses an SST.\n[sst]\n"
+void ls_setup_settings_add_heading(struct ls_ctl_buf *b);
+void ls_setup_settings_add(struct ls_ctl_buf *b, const char *name, const char *value);
+void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                   const char *url, const char *provider, const char *options);
+void ls_setup_settings_add_sst(struct ls_ctl_buf *b, const struct ls_setup_member *m);
+void ls_setup_settings_add_access(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                  bool with_plugin);
+/* The provider options that a new file takes over, each with its ';'; for free(). May get NULL. */
+char *ls_setup_settings_keep_options(const char *options);
+
 /* Removes wsrep_new_cluster. */
 enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err);
 

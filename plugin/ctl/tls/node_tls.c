@@ -41,6 +41,9 @@ struct ls_ctl_node_tls ls_ctl_node_tls(const struct ls_ctl_node *n)
         return tls;
     }
     tls.dynamic = option_is_on(n, "socket.dynamic");
+    tls.transition = !tls.dynamic && option_is_on(n, "socket.transition") &&
+                     !ls_ctl_status_is(n, "lockstep_admits_plain", "OFF");
+    tls.dynamic = tls.dynamic || tls.transition;
     tls.days_known = ls_option_parse_double(ls_ctl_status(n, "lockstep_certificate_days"), &days) &&
                      fabs(days) < 1e9;
     if (tls.days_known) { /* "-0.0" has just expired */

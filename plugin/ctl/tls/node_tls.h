@@ -9,6 +9,7 @@
 struct ls_ctl_node_tls {
     bool on;
     bool dynamic;    /* it also admits plain connections */
+    bool transition; /* but only until all nodes are adopted */
     bool days_known; /* from the status plugin, or from the files of the local node */
     int64_t days;    /* until its certificate or an issuer expires; negative afterwards */
 };

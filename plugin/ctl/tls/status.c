@@ -186,7 +186,10 @@ static void check_node(json_t *row, const struct ls_ctl_node *n)
         set_days(row, tls.days);
     }
     if (!tls.on) {
-        set_problem(row, "replication is not encrypted. See `lockstepctl tls init`");
+        set_problem(row, "replication is not encrypted. See `lockstepctl adopt`");
+    } else if (tls.transition) {
+        set_problem(row,
+                    "plain connections are still admitted. Run `lockstepctl adopt` on all members");
     } else if (tls.dynamic) {
         set_problem(row, "plain connections are still admitted. Remove socket.dynamic");
     } else if (!tls.days_known) {

@@ -1,28 +1,7 @@
 # docs/operating/migrate.md: from Debian's Galera without TLS to Lockstep and back, with lockstepctl. Neither way takes an SST.
 . "$LS_ROOT/test/manual/migration.sh"
 must hosts_up 1 2 3
-TOGETHER=1 shell "1 2 3" "systemctl stop mariadb"
-for i in 1 2 3; do
-    cat >>"$LS_WORK/db$i/etc/mysql/mariadb.conf.d/60-galera.cnf" <<CNF
-wsrep_on = ON
-wsrep_provider = /usr/lib/galera/libgalera_smm.so
-wsrep_provider_options = "evs.send_window=512"
-wsrep_cluster_name = production
-wsrep_cluster_address = gcomm://10.0.0.1,10.0.0.2,10.0.0.3
-wsrep_node_name = db$i
-wsrep_node_address = 10.0.0.$i
-wsrep_sst_method = mariabackup
-wsrep_sst_auth = mysql:
-binlog_format = row
-innodb_autoinc_lock_mode = 2
-bind-address = 0.0.0.0
-CNF
-done
-shell 1 galera_new_cluster
-shell "2 3" "systemctl start mariadb"
-must all_synced 1 2 3
-must ask 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT PRIMARY KEY); INSERT INTO shop.item VALUES (1)"
-must [ "$(sst_counts 1 2 3)" = "0 1 1" ]
+galera_cluster
 
 warns_only_of_tls() {
     EXIT=1 step 3 '$ lockstepctl doctor'
