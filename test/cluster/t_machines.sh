@@ -34,7 +34,7 @@ must turns_healthy 1
 # clone_to_spare: db2's settings and files, with their inodes, as a snapshot of its disk has them.
 clone_to_spare() {
     local from=$LS_WORK/db2 to=$LS_WORK/db$spare
-    machine_kill "$spare" && machine_kill 2 && rm -rf "$to"/{etc,var/lib/mysql} && : >"$(server_log "$spare")" &&
+    machine_kill "$spare" && machine_kill 2 && rm -rf "${to:?}"/{etc,var/lib/mysql} && : >"$(server_log "$spare")" &&
         cp -a "$from/etc" "$to" && mv "$from/var/lib/mysql" "$to/var/lib" && cp -a "$to/var/lib/mysql" "$from/var/lib" &&
         host_boot 2 && host_boot "$spare"
 }
