@@ -69,7 +69,8 @@ void ls_lab_check_deadlock(struct ls_lab *l)
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t WHERE id = 1", "1", "the write-set is not applied");
 }
 
-/* A session that does not replicate is never aborted, so the applier's wait can only time out. */
+/* The holder of the row is held back in its commit, with an earlier seqno than the applier's. It is
+ * therefore not aborted, and the applier's wait can only time out. */
 void ls_lab_check_lock_retry(struct ls_lab *l)
 {
     static const char waits[] = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
@@ -77,14 +78,18 @@ void ls_lab_check_lock_retry(struct ls_lab *l)
     struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "the applier still waits"};
     struct ls_lab_session *writer = ls_lab_open(l, 2);
 
-    ls_lab_do(writer, "CREATE TABLE t (id INT PRIMARY KEY)\nINSERT INTO t VALUES (1)");
-    struct ls_lab_session *holder = ls_lab_open(l, 1);
-    ls_lab_do(holder, "SET wsrep_on = OFF\nBEGIN\nSELECT id FROM t FOR UPDATE");
-    int64_t before = strtoll(ls_lab_do(holder, waits), NULL, 10);
+    ls_lab_do(writer, "CREATE TABLE t (id INT PRIMARY KEY)\nCREATE TABLE u (id INT PRIMARY KEY)\n"
+                      "INSERT INTO t VALUES (1)");
+    struct ls_lab_session *holder = ls_lab_open(l, 1), *gate = ls_lab_hold_back(l, "DO 0");
+    ls_lab_do(holder, "BEGIN\nSELECT id FROM t LOCK IN SHARE MODE\nINSERT INTO u VALUES (1)");
+    ls_lab_begin(holder, "COMMIT");
+    ls_lab_await(writer, "SELECT COUNT(*) FROM u");
+    int64_t before = strtoll(ls_lab_do(gate, waits), NULL, 10);
     ls_lab_do(writer, "UPDATE t SET id = 2");
-    while (strtoll(ls_lab_do(holder, waits), NULL, 10) < before + 2 && ls_lab_waits(l, &w)) {
+    while (strtoll(ls_lab_do(gate, waits), NULL, 10) < before + 2 && ls_lab_waits(l, &w)) {
     }
-    ls_lab_do(holder, "ROLLBACK");
+    ls_lab_do(gate, "UNLOCK TABLES");
+    ls_lab_finish(holder, 0, "the earlier transaction");
     ls_lab_all_have(l, IDS, "2", "the write-set is not applied");
 }
 

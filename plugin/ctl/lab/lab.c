@@ -128,10 +128,10 @@ static void choose_ports(struct ls_lab *l)
 static void configure(struct ls_lab *l, int node, const char *settings, uint64_t name)
 {
     static const char fixed[] = "skip-networking\n"
-                                "performance-schema=OFF\n"
+                                "loose-performance-schema=OFF\n"
                                 "innodb-buffer-pool-size=32M\n"
                                 "innodb-log-file-size=8M\n"
-                                "innodb-use-native-aio=OFF\n"
+                                "loose-innodb-use-native-aio=OFF\n"
                                 "innodb-flush-log-at-trx-commit=0\n"
                                 "innodb-lock-wait-timeout=3600\n"
                                 "innodb-autoinc-lock-mode=2\n"
