@@ -7,6 +7,7 @@
 test_begin
 NODE_OPTIONS="ack.level=applied;fc.time_limit=PT0S;gcs.fc_limit=4;"
 must replicas_start 2 3
+must lead_from 2 1 # or leadership would follow the writer later
 must keys_table 1 t.k t.other
 must sql 1 "INSERT INTO t.other VALUES ('a'); CREATE SEQUENCE t.s NOCACHE ENGINE=InnoDB"
 rows() { sql "$1" "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM $2"; }
