@@ -38,15 +38,20 @@ static bool is_news(const struct ls_config *config, const struct ls_uuid *id,
            !ls_trust_is_revoked(&config->trust, key);
 }
 
-/* NULL if the member has not named it on this connection. */
-static const struct ls_key_id *reported_key(const struct ls_core *c, const struct ls_uuid *id)
+/* Whether the member has named a key on this connection that the configuration lacks. */
+static bool has_new_key(const struct ls_core *c, const struct ls_config *config,
+                        const struct ls_uuid *id, struct ls_key_id *key)
 {
     const struct peer *p = core_peers_find(c, id);
 
     if (ls_uuid_equal(id, &c->me.id)) {
-        return &c->keys.own;
+        *key = c->keys.own;
+    } else if (p != NULL && p->up && p->key_known) {
+        *key = p->key;
+    } else {
+        return false;
     }
-    return p != NULL && p->up && p->key_known ? &p->key : NULL;
+    return is_news(config, id, key);
 }
 
 void core_keys_offer(struct ls_core *c, const struct peer *p)
@@ -105,10 +110,9 @@ bool core_keys_on_message(struct ls_core *c, struct peer *p, const struct ls_msg
 bool core_keys_have_news(const struct ls_core *c)
 {
     for (uint32_t i = 0; i < c->latest.count; i++) {
-        const struct ls_uuid *id = &c->latest.members[i].id;
-        const struct ls_key_id *key = reported_key(c, id);
+        struct ls_key_id key;
 
-        if (key != NULL && is_news(&c->latest, id, key)) {
+        if (has_new_key(c, &c->latest, &c->latest.members[i].id, &key)) {
             return true;
         }
     }
@@ -126,10 +130,10 @@ void core_keys_record(struct ls_core *c, struct ls_config *next)
     ls_trust_prune(next);
     for (uint32_t i = 0; i < next->count; i++) {
         const struct ls_uuid *id = &next->members[i].id;
-        const struct ls_key_id *key = reported_key(c, id);
+        struct ls_key_id key;
 
-        if (key != NULL && is_news(next, id, key)) {
-            ls_trust_set_key(&next->trust, id, key);
+        if (has_new_key(c, next, id, &key)) {
+            ls_trust_set_key(&next->trust, id, &key);
         }
     }
     if (c->now_us <= c->keys.removal_until_us) {

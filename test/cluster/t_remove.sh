@@ -6,6 +6,7 @@
 . "$(dirname "$0")/ctl.sh"
 profile_without tls "the test turns TLS on by itself"
 test_begin
+# shellcheck source=test/cluster/certs.sh
 . ./certs.sh
 must with_plugin
 must cluster_start 4
@@ -44,8 +45,9 @@ for i in 1 2 3; do node_launch "$i"; done
 for i in 1 2 3; do must node_wait "$i" 120; done
 node_kill 3
 must eventually eval "status 1 lockstep_missing_row_00 | grep -q node3"
-must sql 1 "CREATE USER script@'127.0.0.1'; GRANT SUPER ON *.* TO script@'127.0.0.1'"
-expect "SUPER is enough" exits_with 0 "$(ctl_program)" --no-defaults remove --yes node3 --user script --node "127.0.0.1:$(sql 1 "SELECT @@port")"
+must sql 1 "CREATE USER script@'127.0.0.1' IDENTIFIED BY 'Script-1-secret'; GRANT SUPER ON *.* TO script@'127.0.0.1'"
+expect "SUPER is enough" exits_with 0 "$(ctl_program)" --no-defaults remove --yes node3 --user script --password=Script-1-secret \
+    --node "127.0.0.1:$(sql 1 "SELECT @@port")"
 expect "with a warning on the login" ctl_said "still knows the admin login"
 expect "which still works" logs_in 2 "$(password_on 1)"
 must rm "$(node_dir 3)/data/grastate.dat"

@@ -79,7 +79,7 @@ on 2 bash -c 'until [ -e /root/enough ]; do mariadb -e "INSERT INTO shop.load VA
 writer=$!
 for i in 4 2 2; do expect "db$i replaces it" runs 0 $i tls replace-ca; done
 must on 2 touch /root/enough
-expect "no write has failed" wait $writer
+expect "no write has failed" wait "$writer"
 expect_same "and no node has left" "$view" "$(status_of 2 wsrep_cluster_conf_id)"
 expect "the node that was down returns" server_up 3
 expect "and replaces its own" runs 0 3 tls replace-ca
@@ -110,7 +110,7 @@ wait $!
 must on 3 sh -ec "cd /etc/lockstep/ca; openssl x509 -in ca.pem -signkey ca-key.pem -days 100 -clrext -out short.pem \
     -extfile /dev/stdin 2>/dev/null; mv short.pem ca.pem" <<<$'basicConstraints=critical,CA:TRUE\nsubjectKeyIdentifier=hash'
 must server_down 2
-must on 2 rm $NODE_FILE
+must on 2 rm "$NODE_FILE"
 expect "a CA that is about to expire invites" runs 0 2 join --yes "$(invitation 3)"
 expect "and the joiner's renews itself" ctl_said "Renewed this machine's CA"
 expect "as does its certificate" test "$(days_left 2)" -ge 824

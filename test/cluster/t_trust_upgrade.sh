@@ -11,6 +11,7 @@ test_begin
 must "$LS_ROOT/scripts/build-release" 983d4120
 must cp -r "$LS_ROOT/build/releases/983d4120" "$LS_WORK/old"
 must cp "$(dirname "$PROVIDER")/lockstep_status.so" "$LS_WORK/old"
+# shellcheck disable=SC2034,SC2004 # hosts.sh reads it, and its keys are words
 for i in 1 2 3 4; do HOST_BUILD[$i]=$LS_WORK/old; done
 must hosts_make 4
 must runs 0 1 init production

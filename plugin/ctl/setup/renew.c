@@ -86,7 +86,7 @@ static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *
 static enum ls_ctl_exit renew(struct ls_setup_local *l, bool only_if_due, json_t **result)
 {
     const char *what = l->server != NULL ? "server" : "arbitrator";
-    struct ls_x509_info info;
+    struct ls_x509_info info = {0};
     struct ls_error err;
     bool renewed, loaded;
     enum ls_rc rc = renew_files(l, only_if_due, &renewed, &info, &err);

@@ -30,7 +30,7 @@ static int set_up(void **state)
     memset(&config, 0, sizeof(config));
     memset(&file, 0, sizeof(file));
     config.format = LS_FORMAT_TRUST;
-    for (uint8_t n = ROOT; n <= GRANDCHILD; n++) {
+    for (uint8_t n = ROOT; n <= (uint8_t)GRANDCHILD; n++) {
         struct ls_member m = {.id = id_of(n)};
         struct ls_key_id key = key_of(n);
 

@@ -121,8 +121,8 @@ class Tls(unittest.TestCase):
     def test_status_names_a_key_that_openssl_refuses(self):
         self.tls(0, "init", "db1")
         (CA / "db1/key.pem").unlink()
-        openssl("req", "-x509", "-newkey", "rsa:1024", "-nodes", "-keyout", CA / "db1/key.pem", "-subj", "/CN=db1", "-days", 100,
-                "-CA", CA / "ca.pem", "-CAkey", CA / "ca-key.pem", "-out", CA / "db1/cert.pem")
+        openssl("req", "-x509", "-newkey", "rsa:1024", "-nodes", "-keyout", CA / "db1/key.pem", "-subj", "/CN=db1",
+                "-days", 100, "-CA", CA / "ca.pem", "-CAkey", CA / "ca-key.pem", "-out", CA / "db1/cert.pem")
         self.assertIn("key too weak", self.problems()[f"{CA}/db1/cert.pem"])
 
     def test_status_does_not_wait_for_a_named_pipe(self):
