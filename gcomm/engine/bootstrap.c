@@ -62,6 +62,14 @@ void engine_bootstrap_now(struct ls_engine *e)
 
 void engine_bootstrap_start(struct ls_engine *e)
 {
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    if (st.replica && ls_uuid_equal(&st.config->group, &e->position.uuid) &&
+        !engine_bootstrap_takes_over(e)) {
+        engine_bootstrap_now(e); /* the core refuses it, whatever the peers would say */
+        return;
+    }
     e->bootstrap.probe_until_us = e->now_us + PROBE_LIMIT_US;
     e->bootstrap.probe_quiet_us = e->now_us;
     if (!e->plan.fresh) {

@@ -36,6 +36,7 @@ must wait_until 30 not_primary 2
 expect "pc.bootstrap does not take over" refused 1210 2 "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'"
 expect "recover does" ctl_exits 0 2 recover --yes
 expect "after it has given the time of the last commit" ctl_said "^Its last commit is seqno [0-9]+, of $(date +%Y)-"
+expect "and the time up to which it has all" ctl_said "^It has every commit from before $(date +%Y)-"
 must write 2 new 10
 log_mark 1
 must spaces_join

@@ -2,6 +2,7 @@
 #include "plugin/ctl/recover/survivors.h"
 
 #include "plugin/ctl/frame/members.h"
+#include "plugin/problems/list.h"
 #include "wsrep/os/clock.h"
 
 #include <math.h>
@@ -19,6 +20,8 @@ static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
                         json_boolean(ls_ctl_status_is(n, "lockstep_role", "replica")));
     json_object_set_new(survivor, "superseded",
                         json_boolean(ls_ctl_status_is(n, "lockstep_superseded", "ON")));
+    json_object_set_new(survivor, "switching",
+                        json_boolean(ls_ctl_status(n, "lockstep_switching_to")[0] != '\0'));
     json_array_foreach(json_object_get(survivor, "members"), i, m)
     {
         if (ls_ctl_member_is(m, "self") && ls_ctl_member_is(m, "stays_replica")) {
@@ -146,8 +149,7 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         } else if (s == NULL && !ls_ctl_member_is(m, "reachable") && !ls_ctl_member_is(m, "self")) {
             json_array_append_new(missing, name_of(m));
         }
-        if (strcmp(ls_ctl_json_get(m, "role"), "learner") != 0 &&
-            strcmp(ls_ctl_json_get(m, "role"), "replica") != 0 && !ls_ctl_member_is(m, "replica")) {
+        if (ls_row_votes(m) && !ls_ctl_member_is(m, "replica")) {
             weight[present] += ls_ctl_json_number(m, "weight", 1) & 0xff;
             voters[present]++;
         }
@@ -159,9 +161,15 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         json_boolean(weight[0] + weight[1] > 0 ? weight[1] > weight[0] : voters[1] > voters[0]));
 }
 
+bool ls_ctl_takes_over(const json_t *source)
+{
+    return ls_ctl_member_is(source, "replica") || ls_ctl_member_is(source, "superseded") ||
+           ls_ctl_member_is(source, "switching");
+}
+
 bool ls_ctl_survivor_stands_for(const json_t *s, const json_t *first)
 {
-    if (!ls_ctl_member_is(first, "replica") && !ls_ctl_member_is(first, "superseded")) {
+    if (!ls_ctl_takes_over(first)) {
         return !ls_ctl_member_is(s, "replica");
     }
     return json_equal(json_object_get(s, "site"), json_object_get(first, "site")) &&
@@ -208,5 +216,10 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
         json_object_set_new(o, "better", ls_ctl_json_text(ls_ctl_json_get(best, "node")));
     }
     add_membership(o, survivors, json_object_get(newest, "members"));
+    /* In the middle of a switchover, a quorum of one site is none. */
+    if (ls_ctl_member_is(newest, "switching") &&
+        json_array_size(json_object_get(o, "missing")) > 0) {
+        json_object_set_new(o, "quorum", json_false());
+    }
     return o;
 }

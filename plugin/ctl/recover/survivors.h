@@ -15,6 +15,8 @@ void ls_ctl_survivors_add(json_t *survivors, json_t *survivor);
  * in a bootstrap. Without two logs, the higher seqno wins. */
 int ls_ctl_survivor_compare(const json_t *a, const json_t *b);
 
+/* Whether continuing from this survivor is a takeover. */
+bool ls_ctl_takes_over(const json_t *source);
 /* Whether s may be the source when the command is run on `first`. The site that the operator has
  * chosen keeps the votes, and a replica gets one only by a takeover. */
 bool ls_ctl_survivor_stands_for(const json_t *s, const json_t *first);

@@ -18,11 +18,6 @@
 #define VOTERS_US 30000000
 #define RECENT_SEQNOS 64
 
-bool ls_ctl_takes_over(const json_t *source)
-{
-    return ls_ctl_member_is(source, "replica") || ls_ctl_member_is(source, "superseded");
-}
-
 struct last_commit {
     int64_t seqno, time_s; /* seqno 0: none was found */
     int64_t log_end;

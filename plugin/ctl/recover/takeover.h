@@ -4,9 +4,6 @@
 
 #include "plugin/ctl/frame/cluster.h"
 
-/* Whether continuing from this survivor is a takeover. */
-bool ls_ctl_takes_over(const json_t *source);
-
 /* Prints up to which time the survivors have commits, and what the takeover means; adds that to the
  * plan. `local` is the node that the options name; datadir is its own if it is stopped, else NULL.
  */
