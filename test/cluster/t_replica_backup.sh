@@ -24,8 +24,8 @@ find_writer() {
     return 1
 }
 must eventually find_writer
-must sets_up $writer
-for i in $((3 - writer)) 3; do must cp "$(node_dir $writer)/conf.d/backup.cnf" "$(node_dir $i)/conf.d/"; done
+must sets_up "$writer"
+for i in $((3 - writer)) 3; do must cp "$(node_dir "$writer")/conf.d/backup.cnf" "$(node_dir $i)/conf.d/"; done
 archiver_start 1
 expect "a voter that is not the writer leaves the backup" eval "runs $((3 - writer)) && ctl_said 'left to a replica'"
 expect "the replica takes it, and a restore equals the replica" eval "runs 3 --json &&
