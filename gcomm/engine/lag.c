@@ -21,8 +21,8 @@ static void answer(struct ls_engine *e, const struct ls_core_status *st, const s
                    uint64_t time)
 {
     if (st->role == LS_ROLE_LEADER && ls_clock_us() < st->sure_until_us && st->last.seqno >= 0) {
-        (void)ls_net_send_signal(e->net, to, LS_SIGNAL_ORDERED, (uint64_t)st->last.seqno);
-        (void)ls_net_send_signal(e->net, to, LS_SIGNAL_ORDERED_BY, time);
+        ls_net_queue_signal(e->net, to, LS_SIGNAL_ORDERED, (uint64_t)st->last.seqno);
+        ls_net_queue_signal(e->net, to, LS_SIGNAL_ORDERED_BY, time);
     }
 }
 
@@ -82,7 +82,7 @@ void engine_lag_tick(struct ls_engine *e)
     }
     if (me != NULL && e->open && e->now_us >= l->ask_us) {
         l->ask_us = e->now_us + ASK_US;
-        (void)ls_net_send_signal(e->net, &st.leader, LS_SIGNAL_ASK_ORDERED, (uint64_t)e->now_us);
+        ls_net_queue_signal(e->net, &st.leader, LS_SIGNAL_ASK_ORDERED, (uint64_t)e->now_us);
     }
     ls_mutex_lock(&e->mutex);
     e->stats.current_us = l->marks.current_us;

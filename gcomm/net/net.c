@@ -425,6 +425,18 @@ enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum
     return c->broken ? LS_E_CLOSED : LS_OK;
 }
 
+void ls_net_queue_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
+                         uint64_t value)
+{
+    struct conn *c = main_of(net, to);
+    uint8_t frame[LS_SIGNAL_FRAME_SIZE];
+    size_t size = ls_signal_encode((uint8_t)signal, value, frame, sizeof(frame));
+
+    if (c != NULL && !ls_outq_put(&c->out, frame, size)) {
+        ls_conn_break(c, "out of memory for the send queue");
+    }
+}
+
 static void flush_peers(struct ls_net *net, bool compressed)
 {
     for (const struct peer *p = net->peers; p != NULL; p = p->next) {

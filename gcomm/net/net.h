@@ -177,6 +177,9 @@ enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struc
 void *ls_net_take_buffer(struct ls_net *net, const void *payload);
 enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
                               uint64_t value);
+/* The same, batched until ls_net_flush(). Nothing is sent if the peer is not up. */
+void ls_net_queue_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
+                         uint64_t value);
 /* Starts sending a large payload of at most 8 pieces, in chunks of 256 KiB on the bulk connection.
  * The pieces must stay valid until done() is called, with an error if the connection breaks. done()
  * runs on the loop thread and is not re-entrant, except that ls_net_destroy() fails all transfers
