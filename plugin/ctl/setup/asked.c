@@ -59,6 +59,14 @@ json_t *ls_setup_ask_files(void)
     return files;
 }
 
+/* MariaDB 11 lists wsrep-provider twice, in either order: as a setting, and as a plugin's switch.
+ */
+static bool is_plugin_switch(const char *value)
+{
+    return strcmp(value, "ON") == 0 || strcmp(value, "OFF") == 0 ||
+           strncmp(value, "FORCE", strlen("FORCE")) == 0;
+}
+
 static json_t *parse_values(char *cursor)
 {
     json_t *values = json_object();
@@ -70,6 +78,9 @@ static json_t *parse_values(char *cursor)
         char *end = line + strcspn(line, " "), *value = end + strspn(end, " ");
 
         *end = '\0';
+        if (json_object_get(values, line) != NULL && is_plugin_switch(value)) {
+            continue;
+        }
         json_object_set_new_nocheck(
             values, line,
             json_string_nocheck(strcmp(value, "(No default value)") == 0 ? "" : value));
