@@ -106,7 +106,8 @@ static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth
         r->dir_fn(dir, r->ctx);
     }
     for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
-        char *path = ls_ctl_format("%s/%s", dir, list.names[i]);
+        char *path =
+            ls_ctl_format("%s%s%s", dir, dir[strlen(dir) - 1] == '/' ? "" : "/", list.names[i]);
 
         rc = read_file(r, path, false, depth);
         free(path);
