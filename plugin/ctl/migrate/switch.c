@@ -9,6 +9,7 @@
 #include "plugin/ctl/migrate/option_edits.h"
 #include "plugin/ctl/migrate/plan.h"
 #include "plugin/ctl/migrate/stopped.h"
+#include "plugin/ctl/setup/ledger.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -229,7 +230,8 @@ static bool is_provider_file(const char *name)
         "lockstep-no-quorum.dat",   "lockstep-reported.dat",      "lockstep-gtid-domain.dat",
         "lockstep-changed.dat",     "lockstep-recovery.sock",     "lockstep-recovery.pid",
         "lockstep-view.err",        "lockstep-view.sql",          "lockstep-view.txt",
-        "lockstep-change.dat",      "lockstep-binlog.dat"};
+        "lockstep-change.dat",      "lockstep-binlog.dat",        "lockstep-jobs.dat",
+        "lockstep-take-over.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {
@@ -394,6 +396,23 @@ static enum ls_rc end_fence(const struct job *job, struct ls_error *err)
     return rc;
 }
 
+/* Their listener has port 4568, on which Galera receives an IST, and exits with the last one. They
+ * belong to the server of the default option files. */
+static enum ls_rc cancel_invitations(struct ls_error *err)
+{
+    size_t open;
+    int lock;
+
+    if (ls_ctl_file_choice.none || ls_ctl_file_choice.only != NULL ||
+        !ls_file_exists(LS_LEDGER_DIR)) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_ledger_lock(&lock, err);
+    rc = rc != LS_OK ? rc : ls_ledger_sweep(true, &open, err);
+    ls_file_close(lock);
+    return rc;
+}
+
 /* The option files follow the other changes: once they name the target, its files count as in use.
  * The fence holds until then. */
 static enum ls_ctl_exit change(const struct job *job)
@@ -403,6 +422,9 @@ static enum ls_ctl_exit change(const struct job *job)
 
     for (size_t i = 0; i < json_array_size(job->stale) && rc == LS_OK; i++) {
         rc = ls_file_unlink(json_string_value(json_array_get(job->stale, i)), &err);
+    }
+    if (rc == LS_OK && job->target == LS_CTL_GALERA) {
+        rc = cancel_invitations(&err);
     }
     if (rc == LS_OK) {
         rc = ls_migrate_edits_apply(&job->edits, &err);
