@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # For the tests of lockstepctl adopt: clusters that were set up by hand, on the hosts of hosts.sh. Source it after setup.sh.
 
+# shellcheck disable=SC2034 # for the tests
 OWN_FILE=/etc/mysql/mariadb.conf.d/60-own.cnf
 
 put() { on "$1" sh -c "cat >>$2"; }

@@ -267,7 +267,9 @@ setup_scenario() {
 # host_load_start I: a client on that host inserts into load.t, one row after the other, and connects again when it must. It
 # pauses while the node is drained, as behind a load balancer, and notes each row that is acknowledged, and each error.
 host_load_start() {
-    query "$1" "CREATE DATABASE IF NOT EXISTS \`load\`; CREATE TABLE IF NOT EXISTS \`load\`.t (k VARCHAR(40) PRIMARY KEY)" &&
+    # DDL would abort the other writers, even with IF NOT EXISTS.
+    { query "$1" "SET wsrep_sync_wait=1; SELECT 1 FROM \`load\`.t LIMIT 0" 2>/dev/null ||
+        query "$1" "CREATE DATABASE \`load\`; CREATE TABLE \`load\`.t (k VARCHAR(40) PRIMARY KEY)"; } &&
         on "$1" sh -c 'cat >/root/writer' <<'SH' && on "$1" setsid -f bash /root/writer "$1-$RANDOM" >>"$LS_WORK/acknowledged.$1" 2>>"$LS_WORK/errors.$1"
 touch /root/writing
 may_write() { [ -e /root/writing ] && [ ! -e /var/tmp/clustercheck.disabled ]; }

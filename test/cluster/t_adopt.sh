@@ -12,7 +12,7 @@ must hosts_make 4
 for i in 1 3; do must gcc -shared -fPIC -o "$LS_WORK/db$i/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"; done
 name="MariaDB Galera Cluster"
 must by_hand 1 /etc/mysql/my.cnf "$name" "gcache.size=16M;log.retention=P2D" wsrep_sst_method=rsync
-must by_hand 2 $OWN_FILE "$name" "gcache.size=16M" wsrep_sst_method=rsync bind_address=0.0.0.0
+must by_hand 2 "$OWN_FILE" "$name" "gcache.size=16M" wsrep_sst_method=rsync bind_address=0.0.0.0
 must on 3 sh -c "cat >/etc/default/garb" <<SH
 GALERA_NODES='${LS_HOST[1]}:4567 ${LS_HOST[2]}:4567'
 export GALERA_GROUP='$name'
@@ -26,6 +26,16 @@ must query 2 "SET GLOBAL wsrep_sst_method = mysqldump"
 must host_load_start 1
 must host_load_start 2
 ssts=$(sst_count)
+
+say "  an adoption is undone"
+must undisturbed 1 runs 0 2 adopt
+must host_load_stop 2
+must server_down 2
+must on 2 rm "$NODE_FILE"
+must node_up 2
+must query 2 "SET GLOBAL wsrep_sst_method = mysqldump"
+must host_load_start 2
+must query 1 "DROP USER lockstep_admin; DROP VIEW mysql.lockstep_admin_login"
 
 say "  the first node"
 expect "a machine that is no member is refused" refuses 4 4 "make this machine a member" adopt
@@ -87,6 +97,11 @@ say "  the result"
 expect "an adopted node invites" runs 0 4 join "$(invitation 1)"
 expect "the joiner reaches all members" eventually runs 0 4 status
 must runs 0 2 restart
+must on 2 sh -c "cp -r /etc/mysql/lockstep-tls /etc/mysql/own-tls && chown -R mysql /etc/mysql/own-tls && sed -i s/lockstep-tls/own-tls/g $NODE_FILE"
+must runs 0 2 restart
+expect "a node with other TLS files in its option file" refuses 4 2 "give that file another name" adopt
+must on 2 mv "$NODE_FILE" /etc/mysql/mariadb.conf.d/61-former.cnf
+expect "  is adopted with that advice" runs 0 2 adopt
 for i in 1 2; do must host_load_stop $i; done
 expect_silent "still no client has got an error" cat "$LS_WORK"/errors.?
 for i in 1 2 4; do expect "db$i has every acknowledged row" host_has_load $i 1 2; done

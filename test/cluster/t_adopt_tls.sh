@@ -31,9 +31,9 @@ for i in 1 2 3 4 5; do
 done
 script=("[sst]" encrypt=3 tkey=/etc/former/key.pem tcert=/etc/former/cert.pem compressor=gzip "decompressor='gzip -d'")
 server=(wsrep_sst_method=mariabackup wsrep_sst_auth=mysql: bind_address=0.0.0.0)
-must by_hand 1 $OWN_FILE production "$options" "${server[@]}" plugin_load_add=lockstep_status "${script[@]}"
+must by_hand 1 "$OWN_FILE" production "$options" "${server[@]}" plugin_load_add=lockstep_status "${script[@]}"
 must by_hand 2 /etc/mysql/mariadb.conf.d/galera.cnf production "$options" "${server[@]}" "${script[@]}"
-must by_hand 3 $OWN_FILE production "${options/key.pem/locked.pem};socket.ssl_password_file=/etc/former/password" "${server[@]}" "${script[@]}"
+must by_hand 3 "$OWN_FILE" production "${options/key.pem/locked.pem};socket.ssl_password_file=/etc/former/password" "${server[@]}" "${script[@]}"
 must on 4 sh -c "cat >/etc/default/garb" <<SH
 GALERA_NODES="${LS_HOST[1]} ${LS_HOST[2]} ${LS_HOST[3]}"
 GALERA_GROUP=production

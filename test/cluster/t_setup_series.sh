@@ -1,5 +1,5 @@
 # An upgrade by new hosts: MariaDB 11.8 joins a cluster of 10.11 under writes, by each SST method that `join` uses and with
-# encrypted tables and logs, and gets its system tables upgraded. The other direction is refused, and would indeed fail.
+# encryption and binary logs, and gets its system tables upgraded. The other direction is refused, and would indeed fail.
 # The newer hosts are the root of scripts/test-debian13, with its build in LS_DEBIAN13_BUILD.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -12,6 +12,7 @@ test_begin
 [[ $(mariadbd --version) = *" 10.11."* && -x $built/lockstepctl && -f $built/lockstep_status.so ]] ||
     test_skip "it needs MariaDB 10.11, and 'scripts/test-debian13 true' before"
 need openssl
+# shellcheck disable=SC2034 # for hosts_make
 HOST_ROOT=([2]=$root [3]=$root) HOST_BUILD=([2]=$built [3]=$built)
 must hosts_make 4
 must gcc -shared -fPIC -o "$LS_WORK/db3/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
@@ -23,14 +24,20 @@ plugin_load_add=file_key_management
 file_key_management_filename=/etc/mysql/keys.txt
 innodb_encrypt_tables=ON
 innodb_encrypt_log=ON
+log_bin=binlog
+log_slave_updates
+wsrep_gtid_mode=ON
 CNF
 done
 must server_up 1
 must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT PRIMARY KEY); CREATE PROCEDURE shop.one() SELECT 1"
 must runs 0 1 init production
+# From here on root needs a password, which lockstepctl does not have.
+must query 1 "ALTER USER root@localhost IDENTIFIED BY 'secret'"
+for i in 1 2 3; do must on $i sh -c 'cat >/root/.my.cnf' <<<$'[mysql]\npassword=secret\n[mysqladmin]\npassword=secret'; done
 must host_load_start 1
 
-# An event and the statistics use system tables whose columns differ between the series.
+# mysql.servers has one more column in 11.8.
 is_upgraded() {
     on "$1" grep -q '^11\.8' /var/lib/mysql/mariadb_upgrade_info &&
         query "$1" "SHOW CREATE TABLE mysql.servers" | grep -q Options &&

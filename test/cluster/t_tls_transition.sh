@@ -20,6 +20,7 @@ must cluster_start 3
 must keys_table 1 t.k
 
 admits_plain() { for n in "$@"; do status "$n" lockstep_admits_plain; done | xargs; }
+has_ended() { [ "$(admits_plain 1 2 3)" = "OFF OFF OFF" ]; }
 start_with_tls() { NODE_OPTIONS="$(tls "node$1" "ca$1")$2" node_configure "$1" && node_start "$1"; }
 
 for n in 1 2; do
@@ -32,7 +33,7 @@ must node_stop 3
 sleep 2
 expect_same "a missing node keeps the transition open" "ON ON" "$(admits_plain 1 2)"
 must start_with_tls 3 ";socket.transition=yes"
-expect "it ends with the last node" wait_until 60 eval '[ "$(admits_plain 1 2 3)" = "OFF OFF OFF" ]'
+expect "it ends with the last node" wait_until 60 has_ended
 expect "writes go on" load_grows a
 load_stop a
 expect_silent "without an error" cat "$LS_WORK/load.a.errors"

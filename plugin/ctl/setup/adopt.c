@@ -7,7 +7,6 @@
 #include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
-#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/restart/restart.h"
 #include "plugin/ctl/restart/turn.h"
@@ -29,6 +28,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define KEY_FILE LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY
 #define POLL_US 200000
 #define SETTLE_US 60000000
 
@@ -71,7 +71,7 @@ static bool refresh(struct adoption *a)
 
 /* ---- before any change ---- */
 
-static enum ls_ctl_exit check_cluster(struct adoption *a)
+static enum ls_ctl_exit check_member(struct adoption *a)
 {
     const struct ls_ctl_node *n = a->n;
 
@@ -95,6 +95,11 @@ static enum ls_ctl_exit check_cluster(struct adoption *a)
             "This needs cluster format 5, and nothing was changed. Upgrade all members, "
             "and run 'lockstepctl upgrade-format'");
     }
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit check_control(const struct ls_ctl_node *n)
+{
     if (ls_setup_options.start_command == NULL && ls_host_has_systemd() &&
         ls_setup_systemctl("is-active", "mariadb", NULL, NULL) != LS_OK) {
         return ls_ctl_fail(
@@ -155,7 +160,8 @@ static enum ls_ctl_exit prepare(struct adoption *a)
     const struct ls_ctl_node *n = a->n;
     enum ls_ctl_exit code = ls_setup_effect_check_others(true);
 
-    code = code != LS_CTL_OK ? code : check_cluster(a);
+    code = code != LS_CTL_OK ? code : check_member(a);
+    code = code != LS_CTL_OK ? code : check_control(n);
     code = code != LS_CTL_OK ? code : describe(n, &a->member);
     if (code == LS_CTL_OK) {
         code = ls_adopt_tls_read(ls_ctl_variable(n, "wsrep_provider_options"), "",
@@ -263,23 +269,36 @@ static enum ls_ctl_exit begin(struct adoption *a)
 static bool runs_with_file(const struct ls_ctl_node *n)
 {
     char *key = ls_ctl_provider_option(n, "socket.ssl_key");
-    char *wanted = ls_ctl_provider_setting("socket.ssl_key");
-    bool ours = key != NULL && strcmp(key, LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY) == 0;
+    bool ours = key != NULL && strcmp(key, KEY_FILE) == 0;
 
-    ours = ours && wanted != NULL && strcmp(key, wanted) == 0 && n->has_plugin;
-    free(wanted);
     free(key);
     return ours;
 }
 
-/* A stopped server is started only with files that take effect, since it may have to use TLS. */
+/* The operator may have edited the file of `init` or `join`, for certificates of their own. */
+static enum ls_ctl_exit check_own_file(const struct adoption *a)
+{
+    char *text = ls_ctl_tls_read(NULL, ls_setup_settings_path(), NULL);
+    bool ours = text == NULL || strstr(text, KEY_FILE) != NULL;
+
+    free(text);
+    return ours ? ls_setup_check_same(&a->member, ls_setup_settings_path())
+                : ls_ctl_fail(LS_CTL_REFUSED,
+                              "%s no longer names " KEY_FILE ", and nothing was changed. To adopt "
+                              "the node, give that file another name that ends in .cnf",
+                              ls_setup_settings_path());
+}
+
 static enum ls_ctl_exit resume(struct adoption *a)
 {
-    enum ls_ctl_exit code = ls_setup_check_same(&a->member, ls_setup_settings_path());
+    enum ls_ctl_exit code = check_own_file(a);
     bool restarted = code == LS_CTL_OK && refresh(a) && runs_with_file(a->n);
 
-    if (code != LS_CTL_OK || (restarted && !ls_restart_is_unfinished(a->n))) {
+    if (code != LS_CTL_OK) {
         return code;
+    }
+    if (restarted && !ls_restart_is_unfinished(a->n)) {
+        return check_member(a);
     }
     code = restarted ? code : ls_adopt_file_reread(&a->file);
     if (code != LS_CTL_OK) {
@@ -291,7 +310,7 @@ static enum ls_ctl_exit resume(struct adoption *a)
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Finish its restart");
     a->changed = true;
-    return ls_setup_go_ahead(&code) ? restart(a, !restarted) : code;
+    return ls_setup_go_ahead(&code) ? restart(a, a->file.overrides.count > 0) : code;
 }
 
 /* A node that is away while another changes its CA would not know that CA. The turn keeps nodes

@@ -26,7 +26,7 @@ step 1 "lockstepctl adopt"
 TOGETHER=1 step "2 3" "lockstepctl adopt"
 step 4 "lockstepctl adopt"
 prints "All members are adopted"
-expect "plain connections end" until_true on 2 lockstepctl tls status >/dev/null
+expect "plain connections end" until_true on 2 sh -c 'lockstepctl tls status >/dev/null'
 step 2 "lockstepctl tls status"
 for i in 1 2 3; do
     expect "db$i serves the live page" route_is $i /ui 200
