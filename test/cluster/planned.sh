@@ -30,6 +30,7 @@ follow_pids() {
     local i
     for i in $(seq "$NODES"); do
         [ -s "$(node_dir "$i")/supervised" ] || continue
+        # shellcheck disable=SC2034,SC2004 # lib.sh's, and associative
         LS_PID[$i]=$(cat "$(node_dir "$i")/supervised")
         rm "$(node_dir "$i")/supervised"
     done

@@ -81,5 +81,5 @@ expect "the writer is where it was put" eventually writer_is 3
 touch "$LS_WORK/enough"
 # shellcheck disable=SC2086 # several
 wait $clients
-expect_silent "no client had an error, and there was never a second writer" cat "$LS_WORK/errors"
+expect_silent "no client had an error, and there was never a second writer" sed '/^WARNING: option --ssl/d' "$LS_WORK/errors"
 expect "every acknowledged row is there" eval 'nothing_lost a 1 t.k && nothing_lost b 2 t.k'

@@ -29,7 +29,8 @@ must node_stop 2
 expect "the arbitrator misses it" eventually on_arbitrator 1 --json
 expect "by name" ctl_json '[m["name"] for m in j["missing"]] == ["node2"] and j["quorum"]'
 expect "status on that node" by_files 1 2 status
-expect "has one row with its name" eval '[ "$(grep -c "^node2 " "$LS_WORK/ctl.out")" = 1 ] && ! grep "^/" "$LS_WORK/ctl.out"'
+expect_same "has one row with its name" 1 "$(grep -c '^node2 ' "$LS_WORK/ctl.out")"
+expect "and none with the socket's" test -z "$(grep '^/' "$LS_WORK/ctl.out")"
 
 say "  its ports are taken"
 take_port() {
@@ -66,4 +67,6 @@ expect "it is no writer" health_is 1 /writer 503
 must node_start 2
 expect "once it has started, the same port says that it is up" wait_until 30 health_is 1 / 200
 expect "and the agent answers" eval 'health_agent 1 | grep -q "^up"'
-expect "the events have no view and no term" eval 'health_get 1 /health >"$LS_WORK/events" && grep -q "The cluster has" "$LS_WORK/events" && ! grep -E "View [0-9]|term [0-9]" "$LS_WORK/events"'
+must health_get 1 /health >"$LS_WORK/events"
+expect "the events say how many members there are" grep -q "The cluster has" "$LS_WORK/events"
+expect "and name no view and no term" test -z "$(grep -E 'View [0-9]|term [0-9]' "$LS_WORK/events")"

@@ -7,10 +7,10 @@ expect "so does the packaged one" on 1 sh -c 'head -n 2 /etc/mysql/mariadb.conf.
 section operating/standalone.md "Make a node a stand-alone server"
 ANSWER=y step 1 "lockstepctl standalone"
 prints "This is a stand-alone server"
-expect_same "db1 has its row, safe settings and its address" "0 1 0.0.0.0 1" "$(settings_of 1)"
+expect_same "db1 has its row, safe settings and its address" "OFF 1 0.0.0.0 1" "$(settings_of 1)"
 expect_silent "no unit of ours is enabled or runs" our_units 1
 shell 1 "apt purge lockstep && systemctl restart mariadb"
-expect_same "it starts without the package" "0 1 0.0.0.0 1" "$(settings_of 1)"
+expect_same "it starts without the package" "OFF 1 0.0.0.0 1" "$(settings_of 1)"
 
 section operating/standalone.md "After a crash of all nodes"
 shell 2 "mariadb -e 'SET GLOBAL innodb_flush_log_at_timeout=600; INSERT INTO shop.item (id) VALUES (2)'"
@@ -18,5 +18,7 @@ must machine_kill 3
 must machine_kill 2
 must host_boot 2
 ANSWER=y step 2 "lockstepctl standalone --alone"
-expect_same "db2 has the row that only its log had" "0 1 0.0.0.0 2" "$(settings_of 2)"
+expect_same "db2 has the row that only its log had" "OFF 1 0.0.0.0 2" "$(settings_of 2)"
 expect_silent "no unit of ours is enabled or runs" our_units 2
+shell 2 "lockstepctl init again --yes"
+expect_same "it can start a new cluster" "ON 0 0.0.0.0 2" "$(settings_of 2)"
