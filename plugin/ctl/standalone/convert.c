@@ -18,7 +18,9 @@
 
 #define RECORD "lockstep-standalone.dat"
 #define FILE_MAX_BYTES (1 << 20)
-#define FORMER_FILE "62-former-node.cnf" /* it sorts before the file of a later init or join */
+#define OWN_ENDING "lockstep-node.cnf"
+#define FORMER_ENDING "former-node.cnf" /* it sorts just before the file of a later init or join   \
+                                         */
 #define DISABLE_UNITS                                                                              \
     "systemctl list-unit-files --no-legend 'lockstep-*' | while read -r unit state rest; do "      \
     "if [ \"$state\" = enabled ]; then systemctl --quiet disable \"$unit\" || exit 1; fi; done "   \
@@ -90,7 +92,7 @@ bool ls_convert_has_begun(const char *datadir, bool configured_as_node, int64_t 
 
 void ls_convert_show_edits(void)
 {
-    struct ls_migrate_edits edits = {0};
+    struct ls_migrate_edits edits = {.command = "standalone"};
 
     ls_migrate_edits_find_replication(&edits);
     ls_migrate_edits_find_durable(&edits);
@@ -106,7 +108,7 @@ void ls_convert_show_edits(void)
 
 static enum ls_rc edit(void (*find)(struct ls_migrate_edits *), struct ls_error *err)
 {
-    struct ls_migrate_edits edits = {0};
+    struct ls_migrate_edits edits = {.command = "standalone"};
 
     find(&edits);
     enum ls_rc rc = ls_migrate_edits_apply(&edits, err);
@@ -118,7 +120,8 @@ static enum ls_rc edit(void (*find)(struct ls_migrate_edits *), struct ls_error 
  * and server_id, stay in force. */
 static enum ls_rc rename_own_file(const char *path, struct ls_error *err)
 {
-    char *former = ls_ctl_format("%.*s" FORMER_FILE, (int)(strrchr(path, '/') + 1 - path), path);
+    char *former =
+        ls_ctl_format("%.*s" FORMER_ENDING, (int)(strlen(path) - strlen(OWN_ENDING)), path);
     char *text = NULL, *earlier = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
@@ -146,7 +149,7 @@ static enum ls_rc rename_own_file(const char *path, struct ls_error *err)
 
 static void note_own_file(const struct ls_ctl_setting *s, void *is_read)
 {
-    *(bool *)is_read |= strcmp(s->path, ls_setup_settings_path()) == 0;
+    *(bool *)is_read |= ls_file_is_same(s->path, ls_setup_settings_path());
 }
 
 /* With a position, the server could later rejoin by IST, with writes that no other node has. */
