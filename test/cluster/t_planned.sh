@@ -82,4 +82,5 @@ touch "$LS_WORK/enough"
 # shellcheck disable=SC2086 # several
 wait $clients
 expect_silent "no client had an error, and there was never a second writer" sed '/^WARNING: option --ssl/d' "$LS_WORK/errors"
+! grep -q ERROR "$LS_WORK/errors" || sed 's/^/    haproxy| /' "$LS_WORK/haproxy/log"
 expect "every acknowledged row is there" eval 'nothing_lost a 1 t.k && nothing_lost b 2 t.k'

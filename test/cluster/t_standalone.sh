@@ -24,7 +24,7 @@ has_rows() {
 }
 # binlog_has_rows NODE: once each.
 binlog_has_rows() {
-    [ "$(mariadb-binlog --no-defaults -v "$(node_dir "$1")"/data/binlog.[0-9]* | grep '^###' | grep -o "'[abc]-[0-9]*'" | sort)" = \
+    [ "$(mariadb-binlog --no-defaults -v "$(node_dir "$1")"/data/binlog.?????? | grep '^###' | grep -o "'[abc]-[0-9]*'" | sort)" = \
         "$(sql "$1" "SELECT QUOTE(k) FROM t.k" | sort)" ]
 }
 
