@@ -57,9 +57,14 @@ static bool has_preferred_writer(const struct ls_health_sample *s)
 static bool keeps_sessions(const struct ls_health_policy *policy, enum ls_health_page page,
                            const struct ls_health_sample *s, bool disabled)
 {
+    const char *transfer = ls_health_sample_find(s, "lockstep_transfer");
+    struct ls_health_policy lenient = *policy;
     struct ls_health_verdict as_if;
 
-    ls_health_judge(s, policy, false, &as_if);
+    /* With GTIDs, a node that restarts has a donor for a moment, which copies and locks nothing. */
+    lenient.available_when_donor |= transfer != NULL && transfer[0] == '\0' &&
+                                    ls_health_sample_number(s, "wsrep_desync_count", 1) == 0;
+    ls_health_judge(s, &lenient, false, &as_if);
     if (page == LS_HEALTH_WRITER) {
         return as_if.up && !ls_health_sample_is_on(s, "read_only") &&
                (disabled || has_preferred_writer(s));

@@ -19,8 +19,9 @@
 #define RECORD "lockstep-standalone.dat"
 #define FILE_MAX_BYTES (1 << 20)
 #define OWN_ENDING "lockstep-node.cnf"
-#define FORMER_ENDING "former-node.cnf" /* it sorts just before the file of a later init or join   \
-                                         */
+#define FORMER_ENDING                                                                              \
+    "former-node.cnf" /* it sorts just before the file of a later init or join                     \
+                       */
 #define DISABLE_UNITS                                                                              \
     "systemctl list-unit-files --no-legend 'lockstep-*' | while read -r unit state rest; do "      \
     "if [ \"$state\" = enabled ]; then systemctl --quiet disable \"$unit\" || exit 1; fi; done "   \

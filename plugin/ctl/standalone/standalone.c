@@ -1,6 +1,7 @@
 /* lockstepctl standalone: turns the local node into a server without replication. */
 #include "plugin/ctl/standalone/standalone.h"
 
+#include "gcomm/log/identity.h"
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/jobs.h"
@@ -12,6 +13,7 @@
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/standalone/catch_up.h"
 #include "plugin/ctl/standalone/convert.h"
+#include "wsrep/os/file.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -52,21 +54,20 @@ static bool is_configured_as_node(void)
 
 static enum ls_ctl_exit refuse_other_server(const struct ls_ctl_node *n)
 {
-    struct ls_error err;
-    json_t *position = ls_ctl_position_read(wanted.datadir, &err);
-    int64_t logged = ls_ctl_json_number(json_object_get(position, "log"), "seqno", -1);
-    bool was_node = logged >= 0 && json_is_object(json_object_get(position, "grastate"));
+    char *grastate = ls_ctl_format("%s/grastate.dat", wanted.datadir);
+    /* By the files' names: an encrypted log cannot be read without its option. */
+    bool was_node = ls_file_exists(grastate) && ls_identity_is_in(wanted.datadir);
 
-    json_decref(position);
+    free(grastate);
     if (n->provider == LS_CTL_GALERA || !was_node) {
         return ls_ctl_fail(LS_CTL_REFUSED, "This server is no Lockstep node. Nothing was changed");
     }
     return ls_ctl_fail(LS_CTL_REFUSED,
-                       "This server is not set up as a node, but %s has a write-set log up to "
-                       "seqno %" PRId64 ", whose last commits the database may lack. If it has "
-                       "taken no writes since, stop it, put its option file back, and repeat the "
-                       "command. Otherwise see 'lockstepctl log'",
-                       wanted.datadir, logged);
+                       "This server is not set up as a node, but %s has a write-set log, whose "
+                       "last commits the database may lack. If it has taken no writes since, stop "
+                       "it, put its option file back, and repeat the command. Otherwise see "
+                       "'lockstepctl log'",
+                       wanted.datadir);
 }
 
 static void show_plan(const struct ls_ctl_node *n)

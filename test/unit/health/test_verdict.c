@@ -136,6 +136,42 @@ static unsigned warned(const char *changes, enum ls_health_page page, bool avail
     return reply.status;
 }
 
+/* The status of a page for a client that takes 404 for a drain. */
+static unsigned draining(const char *changes, enum ls_health_page page, bool disabled)
+{
+    char root[] = "/";
+    struct ls_health h = {.disabled_file = root + !disabled};
+    struct ls_health_sample *s = sample(changes);
+    struct ls_health_reply reply;
+
+    ls_health_render(&h, page, (struct ls_health_query){.drains = true}, s, &reply);
+    ls_health_sample_unref(s);
+    free(reply.body);
+    return reply.status;
+}
+
+static void test_planned_work_keeps_sessions(void **state)
+{
+    assert_int_equal(draining("", LS_HEALTH_CHECK, false), 200);
+    assert_int_equal(draining("", LS_HEALTH_CHECK, true), 404);
+    assert_int_equal(draining("", LS_HEALTH_WRITER, true), 404);
+    assert_int_equal(draining("wsrep_ready=OFF", LS_HEALTH_CHECK, true), 503);
+    assert_int_equal(draining("lockstep_writer=OFF", LS_HEALTH_WRITER, false), 503);
+    assert_int_equal(
+        draining("lockstep_writer=OFF lockstep_missing_row_00={\"preferred_writer\":true}",
+                 LS_HEALTH_WRITER, false),
+        404);
+    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer= wsrep_desync_count=0",
+                              LS_HEALTH_CHECK, false),
+                     404);
+    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer= wsrep_desync_count=1",
+                              LS_HEALTH_CHECK, false),
+                     503);
+    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer=SST wsrep_desync_count=0",
+                              LS_HEALTH_CHECK, false),
+                     503);
+}
+
 static void test_donor_warns(void **state)
 {
     assert_int_equal(warned("", LS_HEALTH_CHECK, false), 200);
@@ -281,8 +317,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_verdicts),        cmocka_unit_test(test_no_answer),
         cmocka_unit_test(test_metrics_of_none), cmocka_unit_test(test_metrics),
-        cmocka_unit_test(test_odd_metrics),     cmocka_unit_test(test_donor_warns),
-        cmocka_unit_test(test_replicas),
+        cmocka_unit_test(test_odd_metrics),     cmocka_unit_test(test_planned_work_keeps_sessions),
+        cmocka_unit_test(test_donor_warns),     cmocka_unit_test(test_replicas),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
