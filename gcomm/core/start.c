@@ -430,6 +430,7 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
     plan->empty = is_empty(ev);
     plan->fresh = plan->empty && !has_position(ev) && start_is_saved_missing(ev);
     plan->remembers = !logless && remembers(ev);
+    plan->renews_id = logless && plan->action == LS_START_SST;
     plan->in_place = is_in_place(ev);
     if (!logless && plan->action != LS_START_NEW_MEMBER && is_copy(ev)) {
         plan->in_place = false;

@@ -130,6 +130,7 @@ struct ls_start_plan {
     bool empty;              /* no file shows that this node was ever in a cluster, */
     bool fresh;              /* and it has no grastate.dat */
     bool remembers;          /* the members and addresses in the log count (rule 34) */
+    bool renews_id;          /* SST: it has no log and no vote, and may share its id with a copy */
     bool in_place;           /* this is the member of the identity file, and no copy of it */
     uint8_t level;           /* enum ls_logger_level, of: */
     char text[LS_START_TEXT_SIZE]; /* the reason, for the error log; may be empty */

@@ -120,7 +120,8 @@ static void carry_out(struct machine *m)
         v->met = (struct ls_start_met){0};
         v->refused_seqno = 0;
     }
-    if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER) {
+    if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER ||
+        m->plan.renews_id) {
         v->disk.id = ls_uuid_generate(&m->world->rng);
         v->disk.vote = ls_uuid_zero;
     }

@@ -300,6 +300,20 @@ static void test_in_place(void **state)
     }
 }
 
+/* Such files have no home, so a copy of them cannot be recognised. */
+static void test_never_admitted(void **state)
+{
+    struct ls_start_evidence ev;
+    struct ls_start_plan plan = decide(NO_LOG, &ev);
+
+    (void)state;
+    ev.files.identity = LS_FOUND_WHOLE;
+    ls_start_decide(&ev, &plan);
+    assert_int_equal(plan.action, LS_START_SST);
+    assert_true(plan.renews_id);
+    assert_false(decide(NO_POSITION, &ev).renews_id);
+}
+
 static const struct ls_uuid self = {{1}};
 static const struct ls_config two = {.group = {{0xc1}},
                                      .epoch_id = {{0xe1}},
@@ -505,11 +519,17 @@ static void test_admitted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_table),          cmocka_unit_test(test_every_combination),
-        cmocka_unit_test(test_leads_to),       cmocka_unit_test(test_welcomed),
-        cmocka_unit_test(test_admitted),       cmocka_unit_test(test_in_place),
-        cmocka_unit_test(test_leftover_entry), cmocka_unit_test(test_the_list_goes_first),
-        cmocka_unit_test(test_taken_over),     cmocka_unit_test(test_snapshot_joins),
+        cmocka_unit_test(test_table),
+        cmocka_unit_test(test_every_combination),
+        cmocka_unit_test(test_leads_to),
+        cmocka_unit_test(test_welcomed),
+        cmocka_unit_test(test_admitted),
+        cmocka_unit_test(test_in_place),
+        cmocka_unit_test(test_never_admitted),
+        cmocka_unit_test(test_leftover_entry),
+        cmocka_unit_test(test_the_list_goes_first),
+        cmocka_unit_test(test_taken_over),
+        cmocka_unit_test(test_snapshot_joins),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
