@@ -117,7 +117,8 @@ static void check_page(const struct ls_health *h, enum ls_health_page page,
 {
     struct ls_health_reply r;
 
-    ls_health_render(h, page, (struct ls_health_query){v->donor, v->answers}, s, &r);
+    ls_health_render(
+        h, page, (struct ls_health_query){.donor_warns = v->donor, .drains = v->answers}, s, &r);
     LS_ASSERT(r.body != NULL && strlen(r.body) == r.size);
     LS_ASSERT(r.status == 200 || r.status == 503 || (r.status == 404 && v->answers) ||
               (r.status == 429 && v->donor && page != LS_HEALTH_WRITER));

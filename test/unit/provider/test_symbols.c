@@ -52,7 +52,7 @@ static void test_series(void **state)
     ls_symbols.version = "12.3.1-MariaDB";
     ls_compat_check(&c, &(struct ls_innodb){0});
     assert_true(c.untested);
-    assert_string_equal(c.series, "12.3");
+    assert_int_equal(c.release, 120301);
     assert_non_null(strstr(c.missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
     ls_compat_check(&c, &(struct ls_innodb){.server_version = 110809});
     assert_false(c.untested);
