@@ -132,7 +132,6 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"repl.proto_max", LS_OPT_INT, DYN | UNUSED | LAX, "11", RANGE(0, 255)},
 
     {"socket.checksum", LS_OPT_INT, UNUSED | LAX, "2", RANGE(0, 2)},
-    {"socket.compression", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"socket.dynamic", LS_OPT_BOOL, QUIET, "no", ANY},
     {"socket.non_blocking", LS_OPT_BOOL, HIDDEN | UNUSED | LAX, "no", ANY},
     {"socket.recv_buf_size", LS_OPT_STRING, DYN | UNUSED | LAX, "auto", ANY},
@@ -156,6 +155,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"recovery.vote_upto", LS_OPT_INT, QUIET, "0", AT_LEAST(0)},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
+    {"socket.compression", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"socket.transition", LS_OPT_BOOL, QUIET, "no", ANY},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"cluster.format", LS_OPT_INT, QUIET, "5", RANGE(2, 5)},

@@ -126,7 +126,7 @@ class Frame(unittest.TestCase):
     def test_completion(self):
         script = ctl("--generate", "bash").stdout + \
             'COMP_WORDS=(lockstepctl "$@"); COMP_CWORD=$#; _lockstepctl; echo "${COMPREPLY[*]}"'
-        for words, wanted in ((["sta"], "status"), (["tl"], "tls"), (["tls", "i"], "init issue"),
+        for words, wanted in ((["stat"], "status"), (["tl"], "tls"), (["tls", "i"], "init issue"),
                               (["status", "--wa"], "--watch"), (["--user", "status", "wait", "--sy"], "--synced"),
                               (["--user", "=", "status", "wait", "--time"], "--timeout="),
                               (["recover", "--datadir", "=", "s"], ""), (["position", ""], "")):

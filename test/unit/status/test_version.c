@@ -12,11 +12,19 @@
 #include <my_global.h>
 #include <mysql/plugin.h>
 
-__attribute__((visibility("default"))) char server_version[60];
+#define EXPORTED __attribute__((visibility("default")))
 
-static int version_in(const char *server)
+static struct st_mysql_storage_engine engine;
+static struct st_maria_plugin built_in = {.type = MYSQL_STORAGE_ENGINE_PLUGIN, .info = &engine};
+
+EXPORTED struct st_maria_plugin *mysql_mandatory_plugins[] = {&built_in, NULL};
+EXPORTED char server_version[] = "5.7.99"; /* as the option --version leaves it */
+/* The plugin is only loaded, so it calls neither. */
+EXPORTED char never_called[2] __asm__("thd_strdup"), nor_this[2] __asm__("my_printf_error");
+
+static int version_in(int server)
 {
-    snprintf(server_version, sizeof(server_version), "%s", server);
+    engine.interface_version = server << 8;
     void *plugin = dlopen(STATUS_PLUGIN, RTLD_NOW | RTLD_LOCAL);
     assert_non_null(plugin);
     const struct st_maria_plugin *declared = dlsym(plugin, "_maria_plugin_declarations_");
@@ -28,18 +36,16 @@ static int version_in(const char *server)
 
 static void test_same_series(void **state)
 {
-    char server[60];
+    const int server = MYSQL_VERSION_ID / 100 * 100 + 99;
 
     (void)state;
-    snprintf(server, sizeof(server), "%d.%d.99-MariaDB-log", MYSQL_VERSION_ID / 10000,
-             MYSQL_VERSION_ID / 100 % 100);
-    assert_int_equal(version_in(server), (MYSQL_VERSION_ID / 100 * 100 + 99) << 8);
+    assert_int_equal(version_in(server), server << 8);
 }
 
 static void test_other_series(void **state)
 {
     (void)state;
-    assert_int_equal(version_in("99.1.2-MariaDB"), MYSQL_DAEMON_INTERFACE_VERSION);
+    assert_int_equal(version_in(990102), MYSQL_DAEMON_INTERFACE_VERSION);
 }
 
 int main(void)
