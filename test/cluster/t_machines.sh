@@ -67,13 +67,20 @@ must machine_kill "$spare"
 say "  new addresses"
 expect "move changes nothing on a node that has not moved" eval 'runs 0 2 move --yes && ctl_said "Nothing was changed"'
 must server_down 2
+old=${LS_HOST[2]}
+must on 2 sed -i "s#sst.transport=group#&;gmcast.listen_addr=tcp://$old:4567#" $NODE_FILE
+must on 2 sh -c "printf '[mysqld]\\nwsrep_node_incoming_address=$old:3306\\n' >/etc/mysql/mariadb.conf.d/55-own.cnf"
 must readdress 2 102
+expect "the old address in another file is named" eval 'runs 4 2 move --yes && ctl_said "incoming-address in .*55-own.cnf, line 2"'
+must on 2 sed -i "s/$old/${LS_HOST[2]}/" /etc/mysql/mariadb.conf.d/55-own.cnf
 expect "an invalid peer is refused" runs 2 2 move --yes --peer 'a b'
 expect "it asks first" runs 4 2 move
 expect "db2 moves, though it lists only itself" runs 0 2 move --yes
 expect_same "its certificate names the new address" "DNS:db2,IPAddress:${LS_HOST[2]}" \
     "$(on 2 openssl x509 -in /etc/mysql/lockstep-tls/cert.pem -noout -ext subjectAltName | tail -n 1 | tr -d ' ')"
+expect "and so do its provider options" on 2 grep -q "listen_addr=tcp://${LS_HOST[2]}:4567" $NODE_FILE
 expect "the cluster is healthy" turns_healthy 1
+must on 2 rm /etc/mysql/mariadb.conf.d/55-own.cnf
 
 for i in 1 2 "$third"; do must machine_kill "$i"; done
 for i in 1 2 "$third"; do must host_boot "$i" && must readdress "$i" "11$i"; done

@@ -8,6 +8,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/files.h"
 #include "plugin/ctl/setup/arbitrator.h"
+#include "plugin/ctl/setup/readdress.h"
 #include "plugin/ctl/setup/server.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
@@ -262,6 +263,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     struct ls_setup_member m = s.member;
 
     code = code != LS_CTL_OK ? code : choose_address(&m);
+    code = code != LS_CTL_OK ? code : ls_setup_readdress_check(&s.member.address, &m.address);
     if (code == LS_CTL_OK) {
         struct ls_ctl_node *n = ls_setup_server_new();
 

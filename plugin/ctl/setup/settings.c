@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/option_edits.h"
 #include "plugin/ctl/setup/identity.h"
+#include "plugin/ctl/setup/readdress.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
@@ -354,27 +355,64 @@ enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct 
     return rc;
 }
 
-/* The list comes first: with only the new address, a start would find no cluster. */
-enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
-                                  struct ls_error *err)
+struct holders {
+    int lines[16];
+    size_t count;
+};
+
+static void note_holder(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct holders *h = ctx;
+
+    if (strcmp(s->path, ls_setup_settings_path()) == 0 && ls_setup_may_hold_address(s->name) &&
+        h->count < sizeof(h->lines) / sizeof(h->lines[0])) {
+        h->lines[h->count++] = s->line;
+    }
+}
+
+static char *moved_line(const struct found *f, int number, const struct ls_address *to,
+                        const char *peers)
 {
     struct ls_setup_address_text own = ls_setup_address(to);
-    struct found f;
-    enum ls_rc rc = find(&f, err);
 
+    if (number == f->address_line) {
+        return ls_ctl_format("%-32s = gcomm://%s%s", "wsrep_cluster_address", peers,
+                             f->cluster_address + strcspn(f->cluster_address, "?"));
+    }
     if (to->port == LS_SETUP_PORT) {
         *strrchr(own.text, ':') = '\0';
     }
-    if (rc == LS_OK) {
-        char *list = ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", peers,
-                                   f.cluster_address + strcspn(f.cluster_address, "?"));
-        char *address = ls_ctl_format(LINE, "wsrep_node_address", own.text);
+    return number == f->node_address_line
+               ? ls_ctl_format("%-32s = %s", "wsrep_node_address", own.text)
+               : NULL;
+}
 
-        rc = replace_line(f.address_line, list, err);
-        rc = rc != LS_OK ? rc : replace_line(f.node_address_line, address, err);
-        free(list);
-        free(address);
+enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
+                                  struct ls_error *err)
+{
+    const char *path = ls_setup_settings_path();
+    struct ls_ctl_buf edited = {0};
+    struct holders h = {0};
+    struct found f;
+    char *text = NULL;
+    size_t size, next = 0;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : ls_ctl_option_file_read(path, note_holder, &h, err);
+    rc = rc != LS_OK ? rc : ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
+    char *cursor = text, *line;
+    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
+        bool holds = next < h.count && h.lines[next] == i;
+        char *moved = holds ? ls_setup_readdress(line, &f.settings.member.address, to)
+                            : moved_line(&f, i, to, peers);
+
+        ls_ctl_buf_add(&edited, "%s\n", moved != NULL ? moved : line);
+        next += holds;
+        free(moved);
     }
+    rc = rc != LS_OK ? rc : ls_service_edit_file(path, true, edited.text, edited.size, err);
+    ls_ctl_buf_free(&edited);
+    free(text);
     free(f.cluster_address);
     return rc;
 }

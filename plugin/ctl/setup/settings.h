@@ -39,7 +39,7 @@ void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_no
 enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err);
 /* Adds peers to the file's wsrep_cluster_address; with --dry-run it only sets *changed. */
 enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err);
-/* Sets the node's address, and the hosts of wsrep_cluster_address. */
+/* Sets the node's address wherever the file has it, and the hosts of wsrep_cluster_address. */
 enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
                                   struct ls_error *err);
 
