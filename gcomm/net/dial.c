@@ -431,7 +431,10 @@ static void attempt_failed(struct ls_net *net, struct endpoint *e, const struct 
     e->foreign = c != NULL ? c->foreign : FOREIGN_NONE;
     e->fails++;
     e->refusals = is_refusal(e, c) ? e->refusals + 1 : 0;
-    snprintf(e->refusal, sizeof(e->refusal), "%s: %s", e->addr, why);
+    /* After a fallback to a plain connection, the failure of TLS before it is the cause. */
+    if (c == NULL || !c->wants_tls || net->tls == NULL || e->refusals < 2) {
+        snprintf(e->refusal, sizeof(e->refusal), "%s: %s", e->addr, why);
+    }
     e->next_us = ls_clock_us() + e->pause_us;
     if ((c == NULL || !c->connected) && is_urgent(net, e) && e->pause_us > MEMBER_PAUSE_US) {
         e->next_us = e->dialled_us + MEMBER_PAUSE_US;

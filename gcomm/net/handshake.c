@@ -171,6 +171,7 @@ const char *ls_handshake_diagnose(struct conn *c, const char *why)
     b = c->in + c->in_pos;
     if (len >= 2 && b[1] == 3 && (b[0] == TLS_ALERT || b[0] == TLS_HANDSHAKE)) {
         note_tls_attempt(c);
+        c->wants_tls = true;
         return "it uses TLS, and this node does not: set socket.ssl_key, socket.ssl_cert and "
                "socket.ssl_ca on all nodes or on none";
     }

@@ -99,6 +99,7 @@ struct conn {
      * by an alert or a failed verification. LS_E_CLOSED: an orderly close, which is how a node
      * without TLS answers. LS_E_IO: a reset, say, which tells nothing about the peer. */
     enum ls_rc tls_error;
+    bool wants_tls;  /* it was plain, and the peer has answered with TLS */
     bool hello_sent; /* dialled: connected, and our HELLO was sent */
     enum foreign foreign;
     int64_t deadline_us;       /* of connecting or of the handshake */

@@ -90,6 +90,12 @@ done
 must server_down 1
 must on 1 sh -c 'rm /var/lib/mysql/lockstep-*.sst /var/lib/mysql/grastate.dat'
 expect "a node without a log knows the new CAs" server_up 1
+must server_down 1
+must on 1 sh -c "rm /var/lib/mysql/lockstep-*.sst /var/lib/mysql/grastate.dat; sed -i '/^trusted-key\\|^revoked-key/d' $NODE_TLS/ca.pem"
+must on 1 sh -c "sed -i '1,/END CERT/!d' $NODE_TLS/ca.pem; sed -i 's/socket.ssl_key=/socket.transition=yes;pc.wait_prim_timeout=PT8S;&/' $NODE_FILE"
+expect "one whose file lacks them says what to do" stays_out 1 "Failed to open channel.*does not know its CA.*run a new invitation on it"
+must on 1 sed -i 's/socket.transition=yes;pc.wait_prim_timeout=PT8S;//' "$NODE_FILE"
+expect "and that helps" runs 0 1 join "$(invitation 2)"
 
 say "  the arbitrator is removed, and returns"
 must runs 0 1 remove db4 --yes

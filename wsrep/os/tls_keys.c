@@ -18,7 +18,7 @@ struct ls_key_id ls_tls_key_id(const X509 *cert, bool as_ca)
     return id;
 }
 
-static bool is_own_ca(const X509 *cert)
+bool ls_tls_is_own_ca(const X509 *cert)
 {
     const size_t prefix = strlen(LS_TLS_OWN_CA_NAME);
     char name[64] = "";
@@ -39,7 +39,7 @@ struct ls_key_id ls_tls_own_key(SSL_CTX *ctx)
     for (int i = 0; i < sk_X509_num(chain); i++) {
         X509 *issuer = sk_X509_value(chain, i);
 
-        if (is_own_ca(issuer) && X509_check_issued(issuer, cert) == X509_V_OK) {
+        if (ls_tls_is_own_ca(issuer) && X509_check_issued(issuer, cert) == X509_V_OK) {
             return ls_tls_key_id(issuer, true);
         }
     }

@@ -9,6 +9,7 @@
 /* With 16 hex digits, the name of a CA that serves one machine. */
 #define LS_TLS_OWN_CA_NAME "Lockstep CA "
 
+bool ls_tls_is_own_ca(const X509 *cert);
 /* Zero only without memory. */
 struct ls_key_id ls_tls_key_id(const X509 *cert, bool as_ca);
 /* The key that stands for this node: that of its machine's own CA, or else its certificate's. */

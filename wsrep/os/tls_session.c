@@ -25,6 +25,7 @@ struct ls_tls_session {
     int fd;
     char refused[160];    /* subject of the refused certificate */
     char refused_ca[160]; /* subject of the CA that caused it; "": the certificate itself */
+    bool refused_own_ca;  /* that CA serves one machine */
     struct ls_key_list anchors;
 };
 
@@ -199,6 +200,7 @@ int ls_tls_on_verify(int good, X509_STORE_CTX *store)
     if (good == 0 && s != NULL && cert != NULL) {
         X509_NAME_oneline(X509_get_subject_name(cert), s->refused, (int)sizeof(s->refused));
         s->refused_ca[0] = '\0';
+        s->refused_own_ca = at != NULL && ls_tls_is_own_ca(at);
         if (at != NULL && X509_STORE_CTX_get_error_depth(store) > 0) {
             X509_NAME_oneline(X509_get_subject_name(at), s->refused_ca, (int)sizeof(s->refused_ca));
         }
@@ -223,6 +225,13 @@ static enum ls_rc explain(struct ls_tls_session *s, struct ls_error *err)
     const char *text = ERR_reason_error_string(ERR_peek_error());
 
     ERR_clear_error();
+    if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED && s->refused_own_ca &&
+        result == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN) {
+        return ls_error_set(err, LS_E_PROTO,
+                            "its certificate (%s) is refused: this node does not know its CA. If "
+                            "this node cannot rejoin its cluster, run a new invitation on it",
+                            s->refused);
+    }
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED) {
         return ls_error_set(err, LS_E_PROTO, "its certificate (%s%s%s) is refused: %s", s->refused,
                             s->refused_ca[0] != '\0' ? "; the problem is in its CA " : "",

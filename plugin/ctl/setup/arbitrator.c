@@ -391,6 +391,20 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
     return rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, m);
 }
 
+/* For one that has lost its log. */
+static enum ls_rc learn_keys(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                             struct ls_setup_member *m, struct ls_error *err)
+{
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    bool changed = false, runs;
+    enum ls_rc rc = in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK
+                        ? ls_setup_enrol_learn_keys(answer, LS_SETUP_GARB_TLS_DIR, &changed, err)
+                        : LS_OK;
+
+    free(answer);
+    return rc == LS_OK && changed ? ls_setup_arbitrator_reload(&runs, err) : rc;
+}
+
 enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca)
 {
     struct ls_setup_member m = {0};
@@ -412,5 +426,9 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
     if (ls_ctl_common.dry_run) {
         ls_setup_print_result(&m, LS_SETUP_GARB_FILE, !listens(&m));
     }
-    return ls_setup_go_ahead(&code) ? finish(in, ca, &m) : code;
+    if (!ls_setup_go_ahead(&code)) {
+        return code;
+    }
+    struct ls_error err;
+    return learn_keys(in, ca, &m, &err) == LS_OK ? finish(in, ca, &m) : ls_setup_failed(&err);
 }

@@ -2,6 +2,7 @@
 #include "plugin/ctl/setup/enrol.h"
 
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/setup/trust.h"
 #include "plugin/ctl/tls/files.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -262,6 +263,38 @@ enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
     free(cert);
     free(answer);
     return standing;
+}
+
+enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const char *dir,
+                                     bool *changed, struct ls_error *err)
+{
+    struct ls_key_lines lines, told;
+    struct ls_ctl_buf text = {0};
+    char *old = NULL;
+    bool news = false;
+
+    if (ls_key_lines_parse(answer->chain, &told) != 0 || told.trusted.count == 0) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_setup_ca_file_read(dir, &old, &lines, err);
+    for (uint32_t i = 0; rc == LS_OK && i < told.trusted.count; i++) {
+        news = news || !ls_key_list_has(&lines.trusted, &told.trusted.keys[i]);
+    }
+    if (news && !ls_ctl_common.dry_run) {
+        struct ls_x509_list certs = ls_x509_split(old);
+
+        for (size_t i = 0; i < certs.count; i++) {
+            ls_ctl_buf_add(&text, "%s", certs.items[i].pem);
+        }
+        ls_x509_list_free(&certs);
+        ls_setup_trust_merge(&lines, &told);
+        ls_setup_add_key_lines(&text, &lines);
+        rc = ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
+    }
+    *changed = *changed || news;
+    ls_ctl_buf_free(&text);
+    free(old);
+    return rc;
 }
 
 enum ls_ctl_exit ls_setup_enrol_refuse_stranger(const char *path)

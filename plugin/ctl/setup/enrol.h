@@ -33,6 +33,11 @@ enum ls_enrol_standing { LS_ENROL_STRANGER, LS_ENROL_KNOWN, LS_ENROL_REVOKED };
 enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
                                                const struct ls_setup_ca *ca, const char *dir,
                                                struct ls_setup_member *m);
+/* Adds the keys in an inviter's answer to the ca.pem in dir, for a machine that has lost its log
+ * and does not know the other nodes' CAs. Sets *changed if that is news; with --dry-run it only
+ * does so. */
+enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const char *dir,
+                                     bool *changed, struct ls_error *err);
 /* Prints that the machine is set up, in that file, for another cluster. */
 enum ls_ctl_exit ls_setup_enrol_refuse_stranger(const char *path);
 

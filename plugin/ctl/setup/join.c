@@ -252,7 +252,7 @@ static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitat
     return rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
 }
 
-/* A valid invitation tells a node whose listed peers are all gone where the cluster is. */
+/* A valid invitation tells a node without a log where the cluster is, and which CAs it has. */
 static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation *in,
                                struct ls_setup_ca *ca, struct ls_setup_member *m,
                                struct ls_enrol_answer *answer)
@@ -282,7 +282,8 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
     ls_ctl_say(LS_CTL_PLAIN, "%s is set up as a node of cluster %s, and is not Synced.", m->name,
                m->cluster);
     if (in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK &&
-        ls_setup_settings_add_peers(answer->peers, &changed, &err) != LS_OK) {
+        (ls_setup_settings_add_peers(answer->peers, &changed, &err) != LS_OK ||
+         ls_setup_enrol_learn_keys(answer, LS_SETUP_NODE_TLS_DIR, &changed, &err) != LS_OK)) {
         return ls_setup_failed(&err);
     }
     if (!changed && n->mysql != NULL && n->provider == LS_CTL_LOCKSTEP &&

@@ -182,7 +182,7 @@ const struct ls_ctl_command ls_ctl_tls_renew_command = {
         "Signs a certificate for 825 days with this machine's own CA, and has the running server "
         "or arbitrator load it. It needs no other node, and interrupts nothing. It first renews "
         "that CA if it has less time left, and copies the cluster's list of keys to `ca.pem`.\n\n"
-        "`lockstep-renew.timer` runs it each hour as root, with `--if-due`.",
+        "`lockstep-renew.timer` runs it every five minutes as root, with `--if-due`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,
