@@ -5,6 +5,7 @@
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/trust.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -152,6 +153,9 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
     } else if (w->event == LS_EV_EVICT || w->event == LS_EV_FORGET ||
                w->event == LS_EV_SWITCH_SITE) {
         ev.u.id = w->id;
+    }
+    if (w->event == LS_EV_FORCE_PRIMARY) {
+        engine_trust_leave_if_refused(e);
     }
     e->admin.forcing |= w->event == LS_EV_FORCE_PRIMARY || w->event == LS_EV_TAKE_OVER;
     engine_step(e, &ev);

@@ -42,6 +42,22 @@ bool engine_bootstrap_takes_over(const struct ls_engine *e)
     return ends_at(e, &e->opt.take_over_at);
 }
 
+/* Such a peer sends no EPOCH, so the probe would take it for absent. */
+bool engine_bootstrap_on_refusal(struct ls_engine *e, const char *addr, const char *text)
+{
+    if (e->bootstrap.probe_until_us == 0) {
+        return false;
+    }
+    if (!ends_at(e, &e->opt.alone_at)) {
+        e->bootstrap.probe_until_us = 0;
+        ls_error_log("Not bootstrapping the cluster: it runs at %s, and answers that %s. To use "
+                     "this data without the cluster, run 'lockstepctl standalone --alone'",
+                     addr, text);
+        engine_finish(e, text);
+    }
+    return true;
+}
+
 void engine_bootstrap_now(struct ls_engine *e)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};

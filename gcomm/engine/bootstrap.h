@@ -18,5 +18,7 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
                                  const struct ls_msg *msg);
 /* Whether an operator has said that this bootstrap is a takeover (rule 50). */
 bool engine_bootstrap_takes_over(const struct ls_engine *e);
+/* A peer refuses this node as removed (rule 52). False if no bootstrap is probing. */
+bool engine_bootstrap_on_refusal(struct ls_engine *e, const char *addr, const char *text);
 
 #endif

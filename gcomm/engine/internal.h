@@ -186,7 +186,8 @@ struct engine_trust {
     int64_t revoke_us;  /* when the file's next revocation may be passed on */
     int64_t refused_us; /* since when this node is refused as removed; 0: it is not */
     char refuser[LS_ADDR_SIZE], refusal[240];
-    int64_t log_us; /* when a primary node may log a refusal again */
+    int64_t log_us;         /* when a primary node may log a refusal again */
+    int64_t rival_until_us; /* until then such a refusal shows a second primary component */
 };
 
 struct admin_request {

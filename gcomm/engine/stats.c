@@ -95,7 +95,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->behind_us = st.behind_us;
     out->primary = e->open;
     out->majority = st.majority && !e->minority;
-    out->twin = st.split_brain;
+    out->twin = st.split_brain || (e->open && e->now_us < e->trust.rival_until_us);
     out->replica = st.replica;
     out->superseded = st.superseded;
     snprintf(out->switching_to, sizeof(out->switching_to), "%s",

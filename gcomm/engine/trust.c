@@ -2,11 +2,13 @@
 #include "gcomm/engine/trust.h"
 
 #include "gcomm/core/trust.h"
+#include "gcomm/engine/bootstrap.h"
 #include "gcomm/engine/loop.h"
 
 #include <stdio.h>
 
 #define LOG_AGAIN_US 300000000
+#define RIVAL_US 15000000 /* several attempts to connect */
 #define REVOKE_US 250000
 #define REFUSED_US 5000000 /* a cluster that does want this node has admitted it by then */
 
@@ -73,6 +75,16 @@ static void pass_on_revocation(struct ls_engine *e)
     }
 }
 
+void engine_trust_leave_if_refused(struct ls_engine *e)
+{
+    const struct engine_trust *t = &e->trust;
+
+    if (t->refused_us != 0 && !e->open && !e->left) {
+        ls_error_log("The node at %s refused to admit this node: %s", t->refuser, t->refusal);
+        engine_finish(e, t->refusal);
+    }
+}
+
 void engine_trust_tick(struct ls_engine *e)
 {
     struct engine_trust *t = &e->trust;
@@ -80,9 +92,8 @@ void engine_trust_tick(struct ls_engine *e)
 
     if (e->open) {
         t->refused_us = 0;
-    } else if (t->refused_us != 0 && !e->left && e->now_us - t->refused_us >= REFUSED_US) {
-        ls_error_log("The node at %s refused to admit this node: %s", t->refuser, t->refusal);
-        engine_finish(e, t->refusal);
+    } else if (e->now_us - t->refused_us >= REFUSED_US) {
+        engine_trust_leave_if_refused(e);
     }
     if (e->tls != NULL && ls_tls_take_keys(e->tls, &t->loads, &ev.u.node.key, &t->file)) {
         ev.u.node.key = ls_key_id_is_zero(&t->file.next) ? ev.u.node.key : t->file.next;
@@ -113,6 +124,10 @@ void engine_trust_refused(void *ctx, const char *addr, const char *text)
     struct engine_trust *t = &e->trust;
     int64_t now_us = ls_clock_us();
 
+    if (e->left || engine_bootstrap_on_refusal(e, addr, text)) {
+        return;
+    }
+    t->rival_until_us = e->open ? now_us + RIVAL_US : 0;
     if (e->open && now_us >= t->log_us) {
         t->log_us = now_us + LOG_AGAIN_US;
         ls_error_log("Split brain: this node is primary, but the cluster of the node at %s has "

@@ -91,6 +91,9 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     if (ls_recovery_mark_read(s->base_dir, LS_MARK_TAKE_OVER, &o->take_over_at, NULL) != LS_OK) {
         o->take_over_at.uuid = ls_uuid_zero;
     }
+    if (ls_recovery_mark_read(s->base_dir, LS_MARK_ALONE, &o->alone_at, NULL) != LS_OK) {
+        o->alone_at.uuid = ls_uuid_zero;
+    }
     o->params.unwilling = p->root->unwilling;
     ls_mutex_lock(&p->lock);
     o->params.may_differ = p->root->may_differ = ls_compare_is_in_doubt(p);

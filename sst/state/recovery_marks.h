@@ -18,7 +18,8 @@
  *
  * lockstep-no-arbitrator.dat holds the end of the log at which an operator has said that the
  * arbitrator is gone (rule 36). lockstep-take-over.dat holds the one at which this site is to take
- * over from a lost one (rule 50).
+ * over from a lost one (rule 50), and lockstep-alone.dat the one at which a removed node may
+ * bootstrap to become a stand-alone server (rule 52).
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
  * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47).
@@ -48,7 +49,8 @@ enum ls_recovery_mark {
     LS_MARK_RESTORED,
     LS_MARK_BINLOG,
     LS_MARK_UNCHECKED,
-    LS_MARK_TAKE_OVER
+    LS_MARK_TAKE_OVER,
+    LS_MARK_ALONE
 };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */

@@ -15,8 +15,8 @@ must ctl_exits 0 1 admin-login
 
 password_on() { sed -n 's/.*password:\([^ ]*\) .*/\1/p' "$(node_dir "$1")/data/mysql/lockstep_admin_login.frm" | head -n 1; }
 logs_in() { mariadb --no-defaults -h 127.0.0.1 -P "$(sql "$1" "SELECT @@port")" -u lockstep_admin "-p$2" -e "DO 1" 2>/dev/null; }
-# stays_out NODE REGEX
-stays_out() { log_mark "$1" && node_launch "$1" && ends_within 90 "$1" && log_adds "$1" "$2"; }
+# stays_out NODE REGEX [OPTION]
+stays_out() { log_mark "$1" && node_launch "$1" "${@:3}" && ends_within 90 "$1" && log_adds "$1" "$2"; }
 
 known=$(password_on 4)
 must logs_in 2 "$known"
@@ -31,6 +31,8 @@ for i in 1 2 3; do node_kill "$i"; done
 for i in 1 2 3; do node_launch "$i"; done
 for i in 1 2 3; do must node_wait "$i" 120; done
 expect "after an outage it is refused, and says how to return" stays_out 4 "was removed from the cluster. To add it again, run a new invitation"
+must sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "$(node_dir 4)/data/grastate.dat"
+expect "it bootstraps no second cluster" stays_out 4 "Not bootstrapping the cluster: it runs at" --wsrep-new-cluster
 log_segments "$(node_dir 4)/data" | xargs rm -f
 expect "also without its log" stays_out 4 "was removed from the cluster"
 must log_adds 4 "joins as a new member"

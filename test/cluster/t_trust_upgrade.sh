@@ -35,3 +35,5 @@ expect "its invitee restarts" server_up 3
 for i in 3 1; do expect "db$i replaces its CA" runs 0 $i tls replace-ca; done
 expect "which ends the CA of the earlier removal too" guest_is_refused 4 first 1
 must healthy 3
+must server_down 2
+expect "the removed node can still become a stand-alone server" runs 0 2 standalone --alone --yes

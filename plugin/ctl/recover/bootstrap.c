@@ -187,6 +187,7 @@ enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ct
     rc = rc != LS_OK ? rc : ls_saved_state_open(dir, &saved, &found, &err);
     rc = rc != LS_OK ? rc : mark_log_end(LS_MARK_NO_ARBITRATOR, b->arbitrator_gone_at, dir, &err);
     rc = rc != LS_OK ? rc : mark_log_end(LS_MARK_TAKE_OVER, b->take_over_at, dir, &err);
+    rc = rc != LS_OK ? rc : mark_log_end(LS_MARK_ALONE, b->alone_at, dir, &err);
     rc = rc != LS_OK ? rc : mark(b, saved, &found.state, &err);
     ls_service_act_as_self();
     if (rc != LS_OK) {

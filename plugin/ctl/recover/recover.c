@@ -408,8 +408,9 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
     const char *name = ls_ctl_json_get(r->source, "node");
     const char *site = ls_ctl_takes_over(r->source) ? ls_ctl_json_get(r->source, "site") : NULL;
     const json_t *log = json_object_get(r->source, "log");
-    struct ls_ctl_bootstrap b = {datadir, NULL, start_command, without_arbitrator ? log : NULL,
-                                 site != NULL ? log : NULL};
+    struct ls_ctl_bootstrap b = {
+        datadir, NULL, start_command, without_arbitrator ? log : NULL, site != NULL ? log : NULL,
+        NULL};
     bool only_mark = r->node == NULL && start_command[0] == '\0';
     enum ls_ctl_exit code;
 

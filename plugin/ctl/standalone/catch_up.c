@@ -95,6 +95,7 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
     char *command = bootstrap_command(c);
     struct ls_ctl_bootstrap b = {.datadir = c->datadir,
                                  .command = command,
+                                 .alone_at = json_object_get(position, "log"),
                                  .arbitrator_gone_at = json_object_get(position, "log")};
     enum ls_ctl_exit code = ls_ctl_bootstrap(&b, n);
 
