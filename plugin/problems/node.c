@@ -66,7 +66,9 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
     } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
                         "is disconnected from the cluster");
-        ls_problems_detail(p, "wsrep_cluster_status is Disconnected. See its error log");
+        ls_problems_detail(p, "%s",
+                           first_of(f, "lockstep_left_because",
+                                    "wsrep_cluster_status is Disconnected. See its error log"));
     } else if (ls_facts_is_fenced(f)) {
         add_fence(p, f);
     } else if (!ls_facts_has_quorum(f)) {

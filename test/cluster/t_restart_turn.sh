@@ -78,6 +78,13 @@ expect "no other node takes or ends it" has_turn 1 node3
 expect "undrain frees it" ctl_exits 0 3 undrain
 expect "on all nodes" eventually has_turn 1 ""
 
+say "  an inconsistent node"
+must sql 3 "SET wsrep_on=OFF; DELETE FROM t.k WHERE k = 'open'"
+must sql 1 "DELETE FROM t.k WHERE k = 'open'"
+is_out() { [ "$(status 3 wsrep_local_state_comment)" = Inconsistent ]; }
+must wait_until 60 is_out
+expect "can be spared, and returns by SST" restart_exits 0 3
+
 say "  the preferred writer"
 must ctl_exits 0 1 switchover node3
 must sql 3 "SET GLOBAL read_only=ON"

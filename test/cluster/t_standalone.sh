@@ -49,6 +49,16 @@ node_kill 5
 expect "it starts after a crash" standalone_exits 0 5 --yes
 expect_same "with its own commit" own "$(sql 5 "SELECT k FROM t.k WHERE k = 'own'")"
 must node_stop 5
+
+say "  a node that was removed"
+must ctl_exits 0 1 remove node4 --yes
+expect "status there says so" eventually eval 'ctl_exits 1 4 status && ctl_said "node4: is disconnected.*removed"'
+expect "restart refuses at once" exits_with 4 manage 4 restart
+expect "with that reason" ctl_said "has left the cluster: .*removed"
+expect "so does standalone" standalone_exits 4 4 --yes
+expect "which names the way on" ctl_said "add --alone"
+expect "and that works" standalone_exits 0 4 --yes --alone --bootstrap-command="$(node_dir 4)/start --wsrep-new-cluster"
+expect "with all rows" has_rows a 4
 must node_stop 4
 
 say "  after a crash of all nodes, on one that is behind"

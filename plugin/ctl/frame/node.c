@@ -414,6 +414,11 @@ bool ls_ctl_has_quorum(const struct ls_ctl_node *n)
            !ls_ctl_status_is(n, "lockstep_majority_heard", "OFF");
 }
 
+bool ls_ctl_has_left(const struct ls_ctl_node *n)
+{
+    return n->mysql != NULL && ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected");
+}
+
 bool ls_ctl_is_synced(const struct ls_ctl_node *n)
 {
     return n->mysql != NULL && ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") &&

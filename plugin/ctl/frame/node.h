@@ -65,6 +65,8 @@ bool ls_ctl_is_configured(const struct ls_ctl_node *n);
 bool ls_ctl_has_status(const struct ls_ctl_node *n);
 /* In a primary component, and a quorum answers it. */
 bool ls_ctl_has_quorum(const struct ls_ctl_node *n);
+/* It runs, but has left its cluster, and does not return by itself. */
+bool ls_ctl_has_left(const struct ls_ctl_node *n);
 /* Connected, in a primary component, Synced and ready. */
 bool ls_ctl_is_synced(const struct ls_ctl_node *n);
 

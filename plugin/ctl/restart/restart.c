@@ -149,14 +149,14 @@ static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restar
     int64_t since = ls_clock_us(), limit_us = r->timeout_us > 0 ? r->timeout_us : SPARE_US;
     enum ls_ctl_exit code = LS_CTL_OK;
     char *why, *reported = ls_ctl_format("%s", "");
-    bool queued, alone = false;
+    bool queued, hopeless = false;
 
     while (code == LS_CTL_OK && (why = try_turn(n, r->force, &queued)) != NULL) {
         since = queued && r->timeout_us == 0 ? ls_clock_us() : since;
-        alone = ls_ctl_status_number(n, "lockstep_expected_size", 0) == 1;
+        hopeless = ls_ctl_status_number(n, "lockstep_expected_size", 0) == 1 || ls_ctl_has_left(n);
         if (n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR) {
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
-        } else if (ls_ctl_common.dry_run || alone || ls_clock_us() - since >= limit_us) {
+        } else if (ls_ctl_common.dry_run || hopeless || ls_clock_us() - since >= limit_us) {
             code = ls_ctl_fail(LS_CTL_REFUSED, "Not restarting %s: %s%s", n->name, why,
                                queued ? "" : ". To restart it all the same, add --force");
         } else if (strcmp(why, reported) != 0) {

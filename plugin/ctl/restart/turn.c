@@ -135,6 +135,13 @@ static char *why_too_few(struct ls_ctl_node *n)
 
 char *ls_restart_obstacle(struct ls_ctl_node *n)
 {
+    if (ls_ctl_status_is(n, "wsrep_local_state_comment", "Inconsistent")) {
+        return NULL; /* it is no member, and a restart gives it an SST */
+    }
+    if (ls_ctl_has_left(n)) {
+        return ls_ctl_format("it has left the cluster: %s",
+                             ls_ctl_status(n, "lockstep_left_because"));
+    }
     if (ls_ctl_status_is(n, "lockstep_role", "replica")) {
         return NULL;
     }

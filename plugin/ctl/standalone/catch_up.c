@@ -52,7 +52,7 @@ enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_
                            "Not going on from this node: %s. Choose another one, or see "
                            "'lockstepctl recover --help'",
                            problem != NULL ? problem : "it may differ after a DDL mismatch");
-    } else if (n->mysql == NULL && c->bootstrap_command == NULL &&
+    } else if ((n->mysql == NULL || ls_ctl_has_left(n)) && c->bootstrap_command == NULL &&
                ls_setup_options.start_command != NULL) {
         code = ls_ctl_fail(LS_CTL_USAGE, "With --start-command, --alone needs --bootstrap-command");
     }
@@ -84,9 +84,10 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
 {
     struct ls_error err;
 
-    if (n->mysql != NULL) {
+    if (n->mysql != NULL && !ls_ctl_has_left(n)) {
         return ls_ctl_force_primary(n, 0, NULL);
     }
+    ls_ctl_disconnect(n);
     json_t *position =
         ls_setup_server_stop(&err) == LS_OK ? ls_ctl_position_read(c->datadir, &err) : NULL;
     if (position == NULL) {
@@ -119,6 +120,11 @@ static enum ls_ctl_exit become_synced(const struct ls_catch_up *c, struct ls_ctl
                            "Start the other nodes, and repeat the command. If they are lost, add "
                            "--alone",
                            why[0] != '\0' ? ": " : "", why);
+    }
+    if (rc != LS_OK && !c->alone && !ls_ctl_interrupted()) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s. " REPEAT "; if the cluster has removed this node, with --alone",
+                           err.text);
     }
     return rc == LS_OK ? code : fail_step(&err);
 }

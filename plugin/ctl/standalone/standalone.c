@@ -112,6 +112,12 @@ static enum ls_ctl_exit leave(struct ls_ctl_node *n, int64_t *seqno, char **othe
     if (code != LS_CTL_OK) {
         return code;
     }
+    if (!wanted.alone && ls_ctl_has_left(n)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s has left the cluster, and gets none of its later commits. To go on "
+                           "with what it has, add --alone. It has left because: %s",
+                           n->name, ls_ctl_status(n, "lockstep_left_because"));
+    }
     show_plan(n);
     if (!ls_ctl_confirm(&code, "Make this node a stand-alone server?")) {
         return code;

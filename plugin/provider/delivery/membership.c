@@ -21,6 +21,7 @@
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 
 #include <stdlib.h>
 
@@ -274,6 +275,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     note_format(p, ev->joined.seqno);
     p->cluster.group = ev->config->group;
     p->cluster.joined_seqno = ev->joined.seqno;
+    p->cluster.left_because[0] = '\0';
     p->state.sync_asked = false;
     p->cluster.components++;
     ls_requests_forget_ended(p);
@@ -334,6 +336,7 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     ls_timeline_add(&p->timeline, "view", LS_TIMELINE_WARNING, "This node has left the cluster%s%s",
                     ev->text[0] != '\0' ? ": " : "", ev->text);
     ls_mutex_lock(&p->lock);
+    ls_text_copy(p->cluster.left_because, sizeof(p->cluster.left_because), ev->text);
     bool fault = ev->failed && p->link.connected; /* a start that fails reports it itself */
     p->link.state = ls_link_next(p->link.state, fault ? LS_LINK_ON_FAULT : LS_LINK_ON_LEFT);
     bool failed = p->link.state == LS_LINK_FAILED;

@@ -127,6 +127,7 @@ struct ls_cluster {
     uint32_t different_count;
     /* Only shown, and written by any thread. */
     char address[2048];       /* wsrep_cluster_address of this connection; "" if it is longer */
+    char left_because[400];   /* "": the node has not left since it was last admitted */
     char fenced_by[128];      /* the owner of a fence that this process has stored */
     _Atomic bool flow_recent; /* flow control has recently paused commits; no lock */
 };

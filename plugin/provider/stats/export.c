@@ -553,6 +553,8 @@ static void fill_newest(struct text *t, const struct ls_members *all)
     add_link(t, all);
     begin(t, "admits_plain");
     more(t, "%s", all->stats.admits_plain ? "ON" : "OFF");
+    begin(t, "left_because");
+    more(t, "%s", all->left_because);
 }
 
 /* They travel with the rows, which every release of the plugin shows whatever their names. */

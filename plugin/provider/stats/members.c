@@ -32,6 +32,7 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     all->config = p->cluster.config;
     all->self.id = p->cluster.self;
+    ls_text_copy(all->left_because, sizeof(all->left_because), p->cluster.left_because);
     bool paused = p->gate.parked; /* changes of the membership wait too */
     ls_mutex_unlock(&p->lock);
 

@@ -10,6 +10,7 @@ struct ls_provider;
 
 /* One consistent reading. */
 struct ls_members {
+    char left_because[400];
     struct ls_engine_stats stats;
     struct ls_member_reports reports;
     struct ls_config config;
