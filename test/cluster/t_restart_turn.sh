@@ -46,6 +46,10 @@ expect "the node is in rotation again" test ! -e "$LS_WORK/disabled1"
 expect "and has no turn" has_turn 1 ""
 expect "the transaction commits" wait "$open"
 unset "LS_PID[idle]"
+sql 1 "BEGIN; INSERT INTO t.k VALUES ('local'); DO SLEEP(12); COMMIT" &
+open=$!
+expect "so does one on the socket" restart_exits 1 1 --drain-timeout=1
+expect "which commits too" wait "$open"
 
 say "  a start that fails"
 touch "$(node_dir 1)/broken"
@@ -79,8 +83,8 @@ expect "undrain frees it" ctl_exits 0 3 undrain
 expect "on all nodes" eventually has_turn 1 ""
 
 say "  an inconsistent node"
-must sql 3 "SET wsrep_on=OFF; DELETE FROM t.k WHERE k = 'open'"
-must sql 1 "DELETE FROM t.k WHERE k = 'open'"
+must sql 3 "SET wsrep_on=OFF; INSERT INTO t.k VALUES ('twice')"
+must sql 1 "INSERT INTO t.k VALUES ('twice')"
 is_out() { [ "$(status 3 wsrep_local_state_comment)" = Inconsistent ]; }
 must wait_until 60 is_out
 expect "can be spared, and returns by SST" restart_exits 0 3

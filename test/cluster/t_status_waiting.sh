@@ -28,6 +28,7 @@ say "  a node is stopped"
 must node_stop 2
 expect "the arbitrator misses it" eventually on_arbitrator 1 --json
 expect "by name" ctl_json '[m["name"] for m in j["missing"]] == ["node2"] and j["quorum"]'
+expect "and blames no address list" ctl_json 'not any("wsrep_cluster_address" in p["text"] for p in j["problems"])'
 expect "status on that node" by_files 1 2 status
 expect_same "has one row with its name" 1 "$(grep -c '^node2 ' "$LS_WORK/ctl.out")"
 expect "and none with the socket's" test -z "$(grep '^/' "$LS_WORK/ctl.out")"

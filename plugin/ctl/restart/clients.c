@@ -15,12 +15,13 @@
 #define CLOSE_US 5000000 /* the least time that a transaction gets to end */
 
 /* INNODB_TRX also makes the query fail without the PROCESS privilege, where PROCESSLIST alone would
- * look empty. */
+ * look empty. %d: whether a session on the socket counts while it has a transaction open. */
 #define CLIENTS                                                                                    \
     "(SELECT COUNT(*) FROM information_schema.INNODB_TRX) AS transactions "                        \
     "FROM information_schema.PROCESSLIST p "                                                       \
     "LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID "                   \
-    "WHERE p.ID <> CONNECTION_ID() AND p.HOST LIKE '%%:%%' AND p.COMMAND <> 'Binlog Dump' "        \
+    "WHERE p.ID <> CONNECTION_ID() AND p.COMMAND <> 'Binlog Dump' "                                \
+    "AND (p.HOST LIKE '%%:%%' OR (%d AND t.trx_id IS NOT NULL)) "                                  \
     "AND p.USER NOT IN ('system user', 'unauthenticated user') "                                   \
     "AND IS_FREE_LOCK(CONCAT('" LS_CTL_JOB_MARK "', p.ID))"
 #define IS_BUSY "p.COMMAND <> 'Sleep' OR t.trx_id IS NOT NULL"
@@ -31,12 +32,14 @@ struct count {
     int64_t reported;
 };
 
-static bool count_clients(struct ls_ctl_node *n, struct count *c)
+static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c)
 {
-    json_t *rows = ls_ctl_rows(n, "SELECT COUNT(*) AS connected, SUM(" IS_BUSY ") AS busy, "
-                                  "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
-                                  "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
-                                  "WHERE VARIABLE_NAME = 'CONNECTIONS') AS ever, " CLIENTS);
+    json_t *rows = ls_ctl_rows(n,
+                               "SELECT COUNT(*) AS connected, SUM(" IS_BUSY ") AS busy, "
+                               "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
+                               "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                               "WHERE VARIABLE_NAME = 'CONNECTIONS') AS ever, " CLIENTS,
+                               local_too);
     const json_t *row = json_array_get(rows, 0);
     int64_t connected = ls_ctl_json_number(row, "connected", 0);
 
@@ -61,7 +64,8 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
 
     ls_ctl_say(LS_CTL_PLAIN, "Closing the remaining connections between their transactions.");
     while (ok && left->connected > 0 && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US)) {
-        json_t *rows = ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS), *row;
+        json_t *rows = ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true),
+               *row;
         size_t i;
 
         ok = rows != NULL;
@@ -103,7 +107,7 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
     do {
         int64_t before = c.ever;
 
-        if (!ls_ctl_refresh(n) || !count_clients(n, &c)) {
+        if (!ls_ctl_refresh(n) || !count_clients(n, w->close, &c)) {
             return fail_in_sql(n, "counted");
         }
         arrived_us = c.ever != before ? ls_clock_us() : arrived_us;

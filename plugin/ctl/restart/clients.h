@@ -1,5 +1,5 @@
 /* The clients of a node that is drained: connections over TCP, apart from replicas, background jobs
- * and our own. */
+ * and our own. With `close`, open transactions on the socket count too. */
 #ifndef LS_CTL_CLIENTS_H
 #define LS_CTL_CLIENTS_H
 

@@ -267,6 +267,14 @@ static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_r
 /* A server that takes no SQL is stopping, stopped, or on its way into the cluster. */
 static enum ls_ctl_exit restart_without_sql(struct ls_ctl_node *n, const struct ls_restart *r)
 {
+    char *provider = ls_ctl_server_setting("wsrep-provider");
+    bool node = provider != NULL || ls_setup_options.start_command != NULL;
+
+    free(provider);
+    if (!node) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "This machine's server is no node. To restart an "
+                                           "arbitrator, run 'systemctl restart garb'");
+    }
     if (ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "The server takes no SQL. Would %s, and wait until it is Synced.",
                    r->force ? "restart it" : "start it unless it runs");

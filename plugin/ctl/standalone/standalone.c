@@ -2,6 +2,7 @@
 #include "plugin/ctl/standalone/standalone.h"
 
 #include "gcomm/log/identity.h"
+#include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/jobs.h"
@@ -162,6 +163,15 @@ static void tidy_database(struct ls_ctl_node *n)
                                    "', ') FROM information_schema.EVENTS "
                                    "WHERE STATUS = 'SLAVESIDE_DISABLED'");
 
+    char *admin = ls_ctl_value(n, "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host)) "
+                                  "FROM mysql.global_priv WHERE User = '" LS_CTL_ADMIN_USER "'");
+
+    if (admin != NULL) {
+        ls_ctl_warn("The cluster's admin login still works here, with the password that the other "
+                    "nodes have. To end that, run DROP USER %s",
+                    admin);
+    }
+    free(admin);
     if (plugin != NULL && !ls_ctl_exec(n, "UNINSTALL PLUGIN `%s`", plugin)) {
         ls_ctl_warn("Cannot uninstall the status plugin: %s", n->error);
     }

@@ -59,6 +59,9 @@ static const char *fact(const void *view, const char *name)
 {
     bool quorum = ls_ctl_member_is(view, "quorum");
 
+    if (strcmp(name, "lockstep_expected_size") == 0) {
+        return "known"; /* the missing nodes are those that the cluster remembers */
+    }
     return strcmp(name, "wsrep_cluster_status") == 0      ? (quorum ? "Primary" : "non-Primary")
            : strcmp(name, "lockstep_majority_heard") == 0 ? (quorum ? "ON" : "OFF")
                                                           : NULL;
