@@ -9,7 +9,7 @@ LS_NET=10.0.0
 # shellcheck source=test/packaging/roots.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../packaging/roots.sh"
 
-HOSTS=5
+HOSTS=6
 SYSTEM_PACKAGES=(systemd dbus openssh-server openssh-client iproute2 curl acl)
 SERVER_PACKAGES=(mariadb-server mariadb-backup) # with what they recommend, as `apt install` has it
 
