@@ -35,15 +35,15 @@ must spaces_split 4 5 6
 must ask 1 "INSERT INTO shop.item VALUES (4444)"
 for i in 1 2 3; do must has_items $i 1,2,3,4444; done
 for i in 1 2 3; do machine_kill $i; done
-must spaces_join
 for i in 4 5 6; do must until_true status_is $i wsrep_cluster_status non-Primary; done
 ANSWER=y step 4 "lockstepctl recover"
-ANY_NUMBER=1 EDIT='s/from db4/from .../; s/2026-[^.]*/.../' prints "Its last commit"
+ANY_NUMBER=1 EDIT='/^Its last/d; s/from db4/from .../; s/2026-[^.]*/.../' prints "Its last commit"
 EXIT=1 step 4 "lockstepctl status"
 says "db1.* missing"
 expect "the new site takes writes" ask 6 "INSERT INTO shop.item VALUES (5)"
 
 section $SITE "Bring the old site back"
+must spaces_join # not before the takeover: the sockets of the killed servers would still deliver the last row
 for i in 1 2 3; do must host_boot $i; done
 for i in 1 2 3; do
     must until_true on $i sh -c "journalctl -u mariadb | grep -q 'would be lost'"
