@@ -282,6 +282,22 @@ json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows)
     return missing;
 }
 
+bool ls_missing_with_site(const struct ls_facts *f, const json_t *row)
+{
+    json_t *members = json_array(), *member;
+    size_t i;
+
+    append_rows(members, f, "lockstep_member_row");
+    bool whole = json_array_size(members) > 0 && !json_is_true(json_object_get(row, "arbitrator"));
+    json_array_foreach(members, i, member)
+    {
+        whole =
+            whole && strcmp(ls_problems_field(member, "site"), ls_problems_field(row, "site")) != 0;
+    }
+    json_decref(members);
+    return whole;
+}
+
 /* ---- problems ---- */
 
 static const struct cause {
@@ -297,7 +313,7 @@ static const struct cause {
     {"failed", LS_LEVEL_ERROR, "it crashed or became unreachable", "Start it"},
 };
 
-static void add_remembered(struct ls_problems *p, const json_t *row)
+static void add_remembered(struct ls_problems *p, const struct ls_facts *f, const json_t *row)
 {
     const struct cause *cause = causes, *last = &causes[sizeof(causes) / sizeof(causes[0]) - 1];
 
@@ -308,8 +324,10 @@ static void add_remembered(struct ls_problems *p, const json_t *row)
     ls_problems_add(
         p, replica && strcmp(cause->reason, "failed") == 0 ? LS_LEVEL_WARNING : cause->level,
         LS_PROBLEM_MISSING, ls_problems_field(row, "name"), "is missing");
-    ls_problems_detail(p, "%s. %s%s, or take it out with 'lockstepctl remove'", cause->text,
-                       replica ? "It is a replica, so quorum is not affected. " : "", cause->fix);
+    ls_problems_detail(p, "%s. %s%s, or %s", cause->text,
+                       replica ? "It is a replica, so quorum is not affected. " : "", cause->fix,
+                       ls_missing_with_site(f, row) ? "restore the link to its site"
+                                                    : "take it out with 'lockstepctl remove'");
 }
 
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing)
@@ -318,7 +336,7 @@ void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, con
         const json_t *row = json_array_get(missing, i);
 
         if (ls_missing_limit(f) == NULL) {
-            add_remembered(p, row);
+            add_remembered(p, f, row);
             continue;
         }
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_MISSING, ls_problems_field(row, "name"),

@@ -18,7 +18,11 @@ const char *ls_missing_source(const struct ls_facts *f);
  * none, wsrep_incoming_addresses serves. */
 json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows);
 
-/* A problem for each of those. */
+/* Whether that missing node has data, and no member is in its site. The site may be running apart,
+ * and after a takeover it stops writing only if it is still admitted (rule 50). */
+bool ls_missing_with_site(const struct ls_facts *f, const json_t *row);
+
+/* A problem for each missing node. */
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing);
 /* A note if ls_missing_nodes() finds none only because it takes an entry of wsrep_cluster_address
  * for another spelling of a member. No host name is resolved. */

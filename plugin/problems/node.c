@@ -63,6 +63,11 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
                         LS_PROBLEM_STARTING, f->node, "is starting and takes no SQL yet");
         ls_problems_detail(
             p, "%s", first_of(f, "lockstep_transfer", ls_facts_text(f, "lockstep_waiting_for")));
+    } else if (!ls_facts_has_quorum(f) && ls_facts_is_on(f, "lockstep_superseded")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node,
+                        "has no quorum, because another site has taken over");
+        ls_problems_detail(p, "send the clients there. This node joins it as a replica, or its "
+                              "error log says why not");
     } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
                         "is disconnected from the cluster");

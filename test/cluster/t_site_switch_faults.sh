@@ -78,6 +78,7 @@ finishes 4 default "1 2 3" "4 5 6"
 
 say "  after: the new leader is killed, and the link is cut"
 must sql 1 "SET GLOBAL wsrep_provider_options='cluster.site=b'"
+# shellcheck disable=SC2016 # for eval
 must wait_until 30 eval '[[ $(leader_of 4) = [456] ]]'
 leader=$(leader_of 4)
 must roles_become "4 5 6" ""

@@ -3,6 +3,7 @@
 #include "plugin/ctl/doctor/events.h"
 
 #include "plugin/ctl/frame/members.h"
+#include "plugin/ctl/frame/output.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -149,4 +150,18 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     json_decref(events);
     free((void *)rows);
     return findings;
+}
+
+void ls_doctor_warn_of_events(struct ls_ctl_node *n)
+{
+    char *name = ls_ctl_value(
+        n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME)"
+           " FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' ORDER BY 1 LIMIT 1");
+
+    if (name != NULL) {
+        ls_ctl_warn("Events such as %s do not move with the votes. Once those have moved, "
+                    "'lockstepctl doctor' prints the statements that enable the events there",
+                    name);
+    }
+    free(name);
 }

@@ -322,6 +322,12 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
                            "incomplete data to all nodes. Recover another node",
                            name);
     }
+    if (!force && ls_ctl_member_is(r->source, "superseded")) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Another site has taken over from %s, and has the commits since then. "
+                           "Let this site join it. Only if that site is lost too, add --force",
+                           name);
+    }
     if (!force && ls_ctl_member_is(r->source, "may_differ")) {
         return ls_ctl_fail(
             LS_CTL_REFUSED,

@@ -2,6 +2,7 @@
  * shows, and the one at which a running replica last knew that it had every commit. */
 #include "plugin/ctl/recover/takeover.h"
 
+#include "plugin/ctl/doctor/events.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
@@ -156,4 +157,5 @@ void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct l
                ls_ctl_json_get(source, "site"), voters, voters == 1 ? "" : "s");
     ls_ctl_say(LS_CTL_PLAIN, "The other nodes join when they run and reach it. One that has "
                              "commits of its own stops instead, and its error log names them.");
+    ls_doctor_warn_of_events(primary);
 }

@@ -22,13 +22,17 @@
 #define EVICT_US 30000000
 #define FORGET_US 10000000 /* the provider itself waits up to 5 s for the cluster */
 
-static bool keep_login;
+static bool keep_login, site_is_gone;
 
 static const struct ls_ctl_option options[] = {
     {"keep-login", NULL,
      "Do not change the password of the admin login, which the node knows. Copies of `admin.cnf` "
      "then stay valid.",
      .flag = &keep_login},
+    {"site-is-gone", NULL,
+     "Remove a missing node although its whole site is missing. If that site ever runs again, "
+     "nothing stops it from taking writes of its own.",
+     .flag = &site_is_gone},
     {0}};
 
 struct outcome {
@@ -343,6 +347,14 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json
         ls_ctl_cluster_warn(c);
         return ls_ctl_fail(LS_CTL_FAILED,
                            "No Synced node other than %s answers. Run the command on one", name);
+    }
+    struct ls_facts f = ls_ctl_facts(agent);
+    if (!is_member(target) && !site_is_gone && ls_missing_with_site(&f, target)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Not removing %s: its whole site is missing, and may be running. After "
+                           "a takeover by either site, both would then take writes for good. If "
+                           "its servers will never start with their data again, add --site-is-gone",
+                           name);
     }
     print_plan(nodes, target);
     warn_of_invitees(agent, nodes, target);

@@ -4,6 +4,7 @@
 #include "plugin/ctl/site/switchover.h"
 
 #include "gcomm/core/votes.h"
+#include "plugin/ctl/doctor/events.h"
 #include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/members.h"
@@ -277,6 +278,7 @@ static enum ls_ctl_exit move_votes(struct switchover *s, bool *moved)
                                  "be Synced, and less than %.0f s behind",
                                  s->name, MAX_LAG_S);
     }
+    ls_doctor_warn_of_events(s->node);
     if (!ls_ctl_confirm(&code, "Make %s the primary site?", s->name)) {
         return code;
     }
