@@ -102,6 +102,16 @@ static bool is_leftover(const struct ls_start_peers *s, const struct ls_config *
     return !expected;
 }
 
+/* A clone of a member's disk keeps its id. Once it is bootstrapped, only its address tells it from
+ * that member in a later epoch. */
+static bool may_be_clone(const struct ls_config *config, const struct ls_start_peer *p)
+{
+    const struct ls_member *m = ls_config_find(config, &p->id);
+
+    return m != NULL && m->addr[0] != '\0' && !ls_uuid_equal(&p->epoch_id, &config->epoch_id) &&
+           strcmp(m->addr, p->addr) != 0;
+}
+
 /* A member keeps its id when it joins another cluster. A site that has taken over (rule 50) is
  * often missing by the time that the old one meets it. */
 static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene *now,
@@ -112,7 +122,8 @@ static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene 
                      ls_expected_find(config, &p->id) != NULL;
 
     return (p->listed && !is_leftover(s, config, p)) ||
-           ((counts(s, ls_config_find(config, &p->id)) || took_over) &&
+           (((counts(s, ls_config_find(config, &p->id)) && !may_be_clone(config, p)) ||
+             took_over) &&
             ls_uuid_equal(&p->group, &config->group));
 }
 

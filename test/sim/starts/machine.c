@@ -167,7 +167,7 @@ static void create_core(struct machine *m)
     if (m->plan.offers_view) {
         s.lineage = m->ev.data.view;
     }
-    (void)snprintf(s.me.addr, sizeof(s.me.addr), "%d", m->address);
+    m->address_text[0] = s.me.addr[0] = (char)('0' + m->address);
     (void)snprintf(s.me.name, sizeof(s.me.name), "%llu", (unsigned long long)m->name);
     ls_core_params_default(&s.params);
     m->core = ls_core_create(&s, &err);

@@ -149,6 +149,7 @@ static void connect_to(struct machine *m, const struct machine *peer)
                                                      .incarnation = peer->v.disk.incarnation,
                                                      .up = true,
                                                      .by_name = true,
+                                                     .addr = peer->address_text,
                                                      .listed = m->site == peer->site &&
                                                                (m->list >> peer->address & 1) != 0};
 }

@@ -49,6 +49,7 @@ struct machine {
     struct sites *world;
     int address, site;
     uint64_t name, hardware;
+    char address_text[2];
     unsigned list; /* one bit for each machine */
     struct volume v;
     struct ls_gtid permit, refused; /* log.discard, and what the last refusal has named */

@@ -336,7 +336,7 @@ static void test_leads_to(void **state)
         {.id = {{3}}, .listed = true, .group = theirs, .epoch_id = later},
         {.id = {{4}}, .group = theirs, .epoch_id = later},
         {.id = {{5}}, .group = ours, .epoch_id = epoch},
-        {.id = {{2}}, .group = ours},
+        {.id = {{2}}, .addr = "b:1", .group = ours},
         {.id = {{6}}, .group = ours, .epoch_id = later},
         {.id = {{7}}},
     };
@@ -348,6 +348,10 @@ static void test_leads_to(void **state)
         assert_int_equal(ls_start_peers_leads_to(&home, &now, &p[i]), i < 4);
         assert_int_equal(ls_start_peers_leads_to(&away, &now, &p[i]), i < 2);
     }
+    const struct ls_start_peer clone = {
+        .id = {{2}}, .addr = "c:1", .group = ours, .epoch_id = later};
+    assert_false(
+        ls_start_peers_leads_to(&home, &(struct ls_start_scene){&two, &clone, 1, false}, &clone));
 }
 
 static void test_leftover_entry(void **state)
