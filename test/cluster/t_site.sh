@@ -16,6 +16,15 @@ expect "a dry run" ctl_exits 0 1 switchover --site b --dry-run
 expect "shows the roles" ctl_said "^node2 +b +replica +voter"
 expect "and the events that would stop" ctl_said "Events such as t.nightly do not move"
 expect "and changes none" roles_are 1 2
+must sql 2 "SET GLOBAL read_only=ON"
+expect "a site with read_only is refused" ctl_exits 4 1 switchover --site b --yes
+expect "with the remedy" ctl_said "read_only=OFF"
+must sql 2 "SET GLOBAL read_only=OFF"
+must sql 2 "SET SESSION wsrep_on=OFF; INSERT INTO t.k VALUES ('stray')"
+must ctl_exits 1 1 verify t.k
+expect "so is one that is known to differ" ctl_exits 4 1 switchover --site b --yes
+expect "until a repair" ctl_said "lockstepctl repair"
+must ctl_exits 0 1 repair t.k --yes
 must writers_start a 1 2
 expect "the switchover" ctl_exits 0 2 switchover --site B --yes
 expect "names the writer" ctl_said "^Site b is the primary site, and node2 is the writer"

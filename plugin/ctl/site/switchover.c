@@ -6,7 +6,9 @@
 #include "gcomm/core/votes.h"
 #include "plugin/ctl/doctor/events.h"
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
@@ -210,6 +212,46 @@ static void print_plan(const struct switchover *s)
     ls_ctl_blank_line();
 }
 
+/* A repair takes the voters' rows for the right ones, so a switchover would turn it around. */
+static bool nodes_differ(const struct switchover *s)
+{
+    json_t *known = ls_ctl_job(s->node, "differences");
+    bool differ = json_array_size(json_object_get(known, "objects")) > 0 ||
+                  json_object_get(known, "more") != NULL;
+
+    json_decref(known);
+    return differ;
+}
+
+static bool would_vote(const struct switchover *s, const char *name)
+{
+    for (uint32_t i = 0; i < s->then.count; i++) {
+        if (!s->then.members[i].replica && strcmp(s->then.members[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Of the site's nodes that we can log in to, none would take an application's writes. */
+static bool is_read_only(const struct switchover *s)
+{
+    struct ls_ctl_cluster c = {0};
+    size_t seen = 0, read_only = 0;
+
+    (void)ls_ctl_cluster_open(&c);
+    for (size_t i = 0; i < c.count; i++) {
+        if (c.nodes[i]->mysql != NULL && would_vote(s, c.nodes[i]->name)) {
+            struct ls_facts f = ls_ctl_facts(c.nodes[i]);
+
+            seen++;
+            read_only += ls_facts_is_on(&f, "read_only");
+        }
+    }
+    ls_ctl_cluster_close(&c);
+    return seen > 0 && read_only == seen;
+}
+
 static enum ls_ctl_exit check_site(const struct switchover *s)
 {
     bool known = false;
@@ -230,6 +272,18 @@ static enum ls_ctl_exit check_site(const struct switchover *s)
     if (ls_ctl_status(s->node, "wsrep_schema_change")[0] == '{') {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "'lockstepctl alter' is changing a table. Let it end first");
+    }
+    if (nodes_differ(s)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "The nodes are known to differ, as 'lockstepctl status' shows. Run "
+                           "'lockstepctl repair' first");
+    }
+    if (is_read_only(s)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Site %s has read_only set, so applications could not write there. Run "
+                           "SET GLOBAL read_only=OFF on its nodes, and take it out of their option "
+                           "files. As replicas they refuse writes all the same",
+                           s->name);
     }
     return LS_CTL_OK;
 }
