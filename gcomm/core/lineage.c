@@ -9,9 +9,11 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/leader.h"
+#include "gcomm/core/store.h"
 
 #define LINEAGE_VERSION 3 /* of the wire and of the cluster format */
 #define COMMIT_VERSION 4  /* of the wire */
+#define BASE_VERSION 5    /* of the wire: the commit that is named may be a log's base */
 #define VIEW_LEAP_MAX (INT64_C(1) << 32)
 
 static uint32_t member_tag(const struct ls_uuid *id)
@@ -200,7 +202,9 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
     struct ls_log_pos before;
     struct ls_entry e;
 
-    if (commit->index == 0 || commit->seqno <= 0) {
+    if (commit->index == 0 || commit->seqno <= 0 ||
+        (core_store_pos_at(c, commit->index, &before) &&
+         ls_hash128_equal(before.chain, commit->chain))) {
         return false;
     }
     return commit->seqno > c->last.seqno ||
@@ -227,6 +231,11 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
             join->u.join.last_commit = ls_entry_pos(&e);
             return;
         }
+    }
+    /* The database has what came before the log, as after an SST. */
+    if (p->format >= BASE_VERSION && c->base.seqno > 0) {
+        join->flags |= LS_JOIN_COMMIT;
+        join->u.join.last_commit = c->base;
     }
 }
 

@@ -180,7 +180,7 @@ struct ls_msg {
             uint64_t epoch;        /* highest epoch seen */
             uint8_t need_state;    /* it needs an SST whatever its log says */
             struct ls_lineage lineage;
-            struct ls_log_pos last_commit; /* its newest committed write-set */
+            struct ls_log_pos last_commit; /* its newest committed write-set, or its log's base */
         } join;
         struct {
             uint8_t from_log; /* 1: continue the joiner's log; 0: start a new log after `base` */

@@ -394,7 +394,8 @@ static void choose_action(const struct ls_start_evidence *ev, struct ls_start_pl
         start_plan_set(plan, LS_START_NEW_LOG, LS_WHY_NO_SAVED_STATE, LS_LOGGER_INFO,
                        "There is no saved position: starting with a new write-set log and member "
                        "id");
-        plan->set_aside = ls_start_has_unapplied(ev);
+        plan->set_aside =
+            ls_start_has_unapplied(ev) || (!ev->bootstrap && start_newest_in_files(ev) >= 0);
     } else if (unfit != LS_WHY_NOTHING) {
         drop_log(ev, plan, unfit, why);
     } else {

@@ -159,9 +159,17 @@ struct ls_start_answer {
     int64_t continued; /* the cluster's log equals this node's up to this seqno; 0: unknown */
 };
 
-/* Rule 50, before an admission by the same cluster. rank and last: this node's, and the newest
- * write-set in its log that has not failed certification. False: no takeover has left that
- * write-set out. Else the plan is LS_START_CONTINUE or LS_START_REFUSE. */
+/* The newest seqno at which this node may have a commit; undefined: it has none. That is in_log, if
+ * its log has a write-set after `base`. Otherwise any seqno up to `base` may be one that an SST has
+ * brought or a purge has removed. database: its position, or undefined. admitted: since the start,
+ * so that a database without a position is one that awaits its SST. */
+int64_t ls_start_newest_commit(const struct ls_start_evidence *ev, int64_t in_log, int64_t base,
+                               int64_t database, bool admitted);
+
+/* Rule 50, before an admission by the same cluster. rank and last: this node's, and its newest
+ * commit, counting each write-set that has not failed certification. False: no takeover has left
+ * that out. Else the plan is LS_START_CONTINUE or LS_START_REFUSE. The advice goes by
+ * files.base_seqno. */
 bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                          uint64_t rank, int64_t last, struct ls_start_plan *plan);
 

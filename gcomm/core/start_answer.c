@@ -5,6 +5,46 @@
 
 #include <stdio.h>
 
+int64_t ls_start_newest_commit(const struct ls_start_evidence *ev, int64_t in_log, int64_t base,
+                               int64_t database, bool admitted)
+{
+    if (in_log >= 0 || base <= 0) {
+        return in_log;
+    }
+    if (database >= 0) {
+        return database < base ? database : base;
+    }
+    return admitted || ev->data.interrupted_sst || ev->data.saved == LS_SAVED_NEVER
+               ? LS_SEQNO_UNDEFINED
+               : base;
+}
+
+/* How to keep the commits after `kept`, of which the log has those after `base`. Unless `exact`,
+ * the cluster may have any of them. */
+static void advise(char *text, size_t size, int64_t kept, int64_t base, int64_t last, bool exact)
+{
+    const char *which = exact ? "them there" : "there only those that it lacks";
+    char earlier[120] = "";
+
+    if (base >= last) {
+        (void)snprintf(text, size,
+                       "find them in another node's log or in this database (this node's log has "
+                       "none of them), and repeat %s",
+                       which);
+        return;
+    }
+    if (base > kept) {
+        (void)snprintf(earlier, sizeof(earlier),
+                       ". Those before seqno %lld are not in this node's log: find them in another "
+                       "node's, or in this database",
+                       (long long)base + 1);
+    }
+    (void)snprintf(text, size,
+                   "read them with 'lockstepctl log --rows --unconfirmed --seqno %lld-' and repeat "
+                   "%s%s",
+                   (long long)(base > kept ? base : kept) + 1, which, earlier);
+}
+
 /* The takeover's seqno answers even when the leader's log no longer reaches back to it. A write-set
  * that is not known to be committed counts: after a power cut, the last acknowledged ones are such.
  */
@@ -12,29 +52,32 @@ bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_sta
                          uint64_t rank, int64_t last, struct ls_start_plan *plan)
 {
     int64_t kept = ls_takeover_kept(&answer->takeover, rank);
+    const bool exact = kept > 0;
+    const int64_t base = ev->files.base_seqno;
     const struct ls_gtid name = {answer->joined.uuid, last};
     char loss[200];
-    char advice[120];
+    char advice[260];
 
     kept = answer->continued > kept ? answer->continued : kept;
     if (!ls_rank_supersedes(answer->rank, rank) || last <= kept) {
         return false;
     }
     *plan = (struct ls_start_plan){.position = name};
-    (void)snprintf(loss, sizeof(loss),
-                   kept > 0
-                       ? "this node has commits of seqnos %lld to %lld, which the cluster lacks"
-                       : "there was more than one takeover, and the cluster may lack some of "
-                         "this node's commits of seqnos %lld to %lld",
-                   (long long)kept + 1, (long long)last);
+    if (!exact) {
+        (void)snprintf(loss, sizeof(loss),
+                       "the cluster may lack some of this node's commits up to seqno %lld. There "
+                       "was more than one takeover, so the first of them is not known",
+                       (long long)last);
+    } else {
+        (void)snprintf(loss, sizeof(loss),
+                       "this node %s commits of seqnos %lld to %lld, which the cluster lacks",
+                       base >= last ? "may have" : "has", (long long)kept + 1, (long long)last);
+    }
     if (start_loss_is_permitted(ev, &name.uuid, last)) {
         start_loss_permit(plan, LS_START_CONTINUE, loss);
         return true;
     }
-    (void)snprintf(
-        advice, sizeof(advice),
-        "read them with 'lockstepctl log --rows --unconfirmed --seqno %lld-' and repeat them there",
-        (long long)kept + 1);
+    advise(advice, sizeof(advice), kept, base, last, exact);
     start_loss_refuse(plan, "Not joining the site that has taken over", loss, advice, &name);
     return true;
 }
@@ -94,8 +137,12 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
         ls_uuid_equal(&answer->epoch_id, &f->member_epoch)) {
         return; /* within an epoch the cluster has everything that was committed */
     }
-    if (same_cluster && ls_start_taken_over(ev, answer, f->member_rank, f->last_commit, plan)) {
+    if (same_cluster &&
+        ls_start_taken_over(ev, answer, f->member_rank, start_newest_in_files(ev), plan)) {
         return;
+    }
+    if (f->last_commit < 0) {
+        return; /* the operator has given up the database, and the log adds nothing to it */
     }
     if (!ev->data.stored_asked) {
         plan->action = LS_START_ASK_POSITION;

@@ -25,6 +25,12 @@ bool ls_start_has_unapplied(const struct ls_start_evidence *ev)
     return ev->files.last_commit > (same ? ev->position.seqno : LS_SEQNO_UNDEFINED);
 }
 
+int64_t start_newest_in_files(const struct ls_start_evidence *ev)
+{
+    return ls_start_newest_commit(ev, ev->files.last_commit, ev->files.base_seqno,
+                                  LS_SEQNO_UNDEFINED, false);
+}
+
 struct start_loss start_loss_measure(const struct ls_start_evidence *ev)
 {
     const struct ls_start_files *f = &ev->files;

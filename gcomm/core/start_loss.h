@@ -39,4 +39,7 @@ static inline bool start_is_saved_missing(const struct ls_start_evidence *ev)
     return ev->data.saved >= LS_SAVED_MISSING;
 }
 
+/* ls_start_newest_commit() for a database whose position is unknown. */
+int64_t start_newest_in_files(const struct ls_start_evidence *ev);
+
 #endif

@@ -146,29 +146,41 @@ static bool is_foreign_leader(struct ls_engine *e, const struct ls_uuid *id)
 
 /* ---- rule 35 ---- */
 
-/* Rule 50. It holds for an IST too, which truncates what this log does not know to be committed. */
-static bool is_left_out(struct ls_engine *e, const struct ls_start_answer *answer,
-                        struct ls_start_plan *plan)
+static int64_t newest_commit(struct ls_engine *e, int64_t position)
 {
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    if (st.config->count ==
-        0) { /* it has discarded its log, and the former identity knew the epoch */
+    return ls_start_newest_commit(&e->evidence, ls_evidence_committed(e->log, position),
+                                  ls_log_recent_base(e->log).seqno, st.database_seqno, e->welcomed);
+}
+
+/* Rule 50. It holds for an IST too, which truncates what this log does not know to be committed. */
+static bool is_left_out(struct ls_engine *e, const struct ls_start_answer *answer,
+                        struct ls_start_plan *plan)
+{
+    struct ls_start_evidence ev = e->evidence;
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    /* It has discarded its log, and the former identity knew the epoch. */
+    if (st.config->count == 0) {
+        ev.files.base_seqno = e->plan.set_aside ? ev.files.base_seqno : e->position.seqno;
         return e->plan.offers_view && answer->lineage != LS_LINEAGE_PROVEN &&
                ls_uuid_equal(&e->position.uuid, &answer->joined.uuid) &&
-               ls_start_taken_over(
-                   &e->evidence, answer, e->evidence.files.member_rank,
-                   e->plan.set_aside ? e->evidence.files.last_commit : e->position.seqno, plan);
+               ls_start_taken_over(&ev, answer, ev.files.member_rank,
+                                   e->plan.set_aside ? ev.files.last_commit : e->position.seqno,
+                                   plan);
     }
     uint64_t rank = ls_epoch_rank(st.config->epoch, &st.config->epoch_id);
     if (!ls_uuid_equal(&st.config->group, &answer->joined.uuid) ||
         !ls_rank_supersedes(answer->rank, rank)) {
         return false;
     }
-    int64_t last = st.database_seqno > st.last.seqno ? st.database_seqno
-                                                     : ls_evidence_committed(e->log, INT64_MAX);
-    return ls_start_taken_over(&e->evidence, answer, rank, last, plan);
+    int64_t last =
+        st.database_seqno > st.last.seqno ? st.database_seqno : newest_commit(e, INT64_MAX);
+    ev.files.base_seqno = ls_log_base(e->log).seqno;
+    return ls_start_taken_over(&ev, answer, rank, last, plan);
 }
 
 /* The admission would replace the log, and then the database. False: this node has left instead. */
@@ -205,7 +217,7 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
          */
         int64_t position =
             e->plan.log_usable && !e->welcomed ? e->position.seqno : LS_SEQNO_UNDEFINED;
-        ls_start_welcomed(&e->evidence, &answer, ls_evidence_committed(e->log, position),
+        ls_start_welcomed(&e->evidence, &answer, newest_commit(e, position),
                           e->plan.offers_view && !e->welcomed, &plan);
     }
     engine_recovery_log_plan(&plan);

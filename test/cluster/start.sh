@@ -52,3 +52,6 @@ joins_with_discard() {
     node_kill "$1"
     node_start "$1" "$(with_option "$1" "$(named_discard "$1")")"
 }
+
+# rebuild_by_sst NODE: replaces its database and its log by an SST.
+rebuild_by_sst() { node_stop "$1" && rm "$(data_of "$1")/grastate.dat" && START_TIMEOUT=180 node_start "$1"; }

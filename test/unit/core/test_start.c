@@ -491,6 +491,50 @@ static void test_taken_over(void **state)
     answer.takeover = (struct ls_takeover){.seqno = LAST + 500, .from = 1};
     assert_true(ls_start_taken_over(&ev, &answer, own, LAST - 5, &plan));
     assert_int_equal(plan.action, LS_START_REFUSE);
+    assert_non_null(strstr(plan.text, "the first of them is not known"));
+    assert_non_null(strstr(plan.text, "only those that it lacks"));
+    assert_null(strstr(plan.text, "seqnos 1 to"));
+}
+
+/* An SST has brought the commits up to seqno 210, of which the takeover has kept 205. */
+static void test_rebuilt(void **state)
+{
+    const int64_t none = LS_SEQNO_UNDEFINED;
+    const uint64_t own = ls_epoch_rank(3, &epoch);
+    struct ls_start_answer answer = {.joined = {ours, 900},
+                                     .epoch_id = later,
+                                     .rank = ls_epoch_rank(LS_EPOCH_LEAP, &epoch),
+                                     .takeover = {.seqno = 205}};
+    struct ls_start_evidence ev;
+    struct ls_start_plan plan = decide(NO_GRASTATE | UNAPPLIED, &ev);
+
+    (void)state;
+    assert_int_equal(ls_start_newest_commit(&ev, 218, 210, 220, false), 218);
+    assert_int_equal(ls_start_newest_commit(&ev, none, 210, 220, true), 210);
+    assert_int_equal(ls_start_newest_commit(&ev, none, 210, 200, false), 200);
+    assert_int_equal(ls_start_newest_commit(&ev, none, 210, none, false), 210);
+    assert_int_equal(ls_start_newest_commit(&ev, none, 210, none, true), none);
+    assert_int_equal(ls_start_newest_commit(&ev, none, 0, 220, false), none);
+
+    ev.files.base_seqno = 210;
+    assert_true(ls_start_taken_over(&ev, &answer, own, 218, &plan));
+    assert_non_null(strstr(plan.text, "seqnos 206 to 218"));
+    assert_non_null(strstr(plan.text, "--seqno 211-' and repeat them there. Those before seqno"));
+    assert_non_null(strstr(plan.text, ":218 to wsrep_provider_options"));
+
+    ev.files.last_commit = none; /* and grastate.dat was removed */
+    ev.files.member_rank = own;
+    ls_start_decide(&ev, &plan);
+    assert_true(plan.set_aside);
+    ls_start_admitted(&ev, &answer, &plan);
+    assert_int_equal(plan.action, LS_START_REFUSE);
+    assert_int_equal(plan.position.seqno, 210);
+    assert_null(strstr(plan.text, "lockstepctl log"));
+    answer.takeover.seqno = 210;
+    ls_start_admitted(&ev, &answer, &plan);
+    assert_int_equal(plan.action, LS_START_CONTINUE);
+    ev.data.interrupted_sst = true;
+    assert_int_equal(ls_start_newest_commit(&ev, none, 210, none, false), none);
 }
 
 static void test_admitted(void **state)
@@ -533,6 +577,7 @@ int main(void)
         cmocka_unit_test(test_leftover_entry),
         cmocka_unit_test(test_the_list_goes_first),
         cmocka_unit_test(test_taken_over),
+        cmocka_unit_test(test_rebuilt),
         cmocka_unit_test(test_snapshot_joins),
     };
 
