@@ -291,6 +291,7 @@ static void on_tick(struct ls_core *c)
         core_members_tick(c);
         core_member_requests_tick(c);
         core_keys_tick(c);
+        core_site_tick(c);
         core_epoch_force_tick(c);
         core_epoch_split_brain_tick(c);
         core_ddl_recovery_tick(c);
@@ -464,6 +465,8 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     }
     out->database_seqno = core_site_database_seqno(core);
     out->superseded = core_site_is_superseded(core);
+    out->switching_to = core_site_switching_to(core);
+    out->switch_withdrawals = core->site.withdrawal.count;
     out->leader_since_us = core->leader.since_us;
     out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
     out->behind_us =

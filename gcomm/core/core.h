@@ -176,7 +176,7 @@ enum ls_event_type {
     LS_EV_ROLE,     /* make a member a replica or a voter, if that is possible now (rule 48) */
     LS_EV_PLAN,     /* prefer a writer, or take or end this node's turn to restart (rule 54) */
 
-    LS_EV_SWITCH_SITE, /* move the votes to this member's site, if that is ready now (rule 49) */
+    LS_EV_SWITCH_SITE, /* move the votes to this member's site (rule 49); zero: withdraw that */
     LS_EV_TAKE_OVER,   /* force a primary component in place of a lost site (rule 50) */
 };
 
@@ -396,6 +396,8 @@ struct ls_core_status {
     bool read_lease;                /* this node holds one (rule 32) */
     bool split_brain;               /* leader: another primary component has this cluster's name */
     bool superseded;                /* it knows of a takeover that its log lacks (rule 50) */
+    const char *switching_to;       /* of a switchover whose entry or withdrawal is open; or "" */
+    uint64_t switch_withdrawals;    /* how many this node has begun (rule 49) */
     int64_t database_seqno;         /* as far as the core knows; it may be beyond the log */
     int64_t leader_since_us;        /* leader: when it was elected */
     int64_t sure_until_us;          /* leader: no other is elected before; 0: not certain */

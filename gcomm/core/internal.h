@@ -165,6 +165,7 @@ struct peer {
     struct peer_read_lease read_lease;
     struct peer_reach reach;
     struct peer_fetch fetch;
+    uint64_t site_round; /* leader: the last one of a switchover that it answered */
 
     /* leader only: its other requests */
     bool wants_leave, leaves_inconsistent;
@@ -439,10 +440,20 @@ struct epoch_state {
 };
 
 /* site.c (rules 49 and 50) */
+struct site_withdrawal {
+    bool open;
+    uint64_t count;
+    uint64_t term, index; /* the leader's answer; term 0: none yet */
+    int64_t sent_us;
+};
+
 struct site_state {
-    char switch_to[LS_SITE_SIZE]; /* leader: the site that was asked for, */
+    char switch_to[LS_SITE_SIZE]; /* the site that was asked for; on the leader, */
     uint64_t switch_term;         /* in this term */
     int64_t switch_until_us;
+    uint64_t round; /* leader: its question to that site, */
+    bool answered;  /* which a node with data has answered */
+    struct site_withdrawal withdrawal;
     bool take_over;         /* the forced campaign or the bootstrap in progress is a takeover */
     int64_t start_seqno;    /* the database's */
     uint64_t superseded_by; /* durable; see ls_core_start */

@@ -16,6 +16,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_lease.h"
+#include "gcomm/core/site.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -194,6 +195,7 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
         !core_lease_may_answer(c, from, m)) {
         return; /* the reader asks again */
     }
+    core_site_on_round(c, m);
     bool granted =
         (m->u.read.round & READ_LEASE_ROUND) != 0 && p != NULL && core_read_grant_give(c, p);
     r = core_send(c, from, LS_MSG_READ_RESP);
@@ -204,7 +206,8 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
 
 void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (core_lease_answer(c, p, m) || core_read_lease_on_response(c, p, m)) {
+    if (core_lease_answer(c, p, m) || core_read_lease_on_response(c, p, m) ||
+        core_site_on_answer(c, p, m)) {
         return;
     }
     if (!c->reads.running || m->u.read.round != c->reads.round) {

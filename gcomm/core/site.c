@@ -14,18 +14,73 @@
 #include "gcomm/core/follower.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/read_index.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/votes.h"
 
 #include <string.h>
 
-/* A request that lasted would move the votes long after the command reported that it had failed. */
-#define REQUEST_US 1000000
+#define REQUEST_US 1000000 /* the node that asked may have died before it could withdraw */
+
+/* Marks in the round of a READ_REQ. */
+#define PROBE_ROUND (UINT64_C(1) << 61)    /* leader to the nodes that are to vote */
+#define WITHDRAW_ROUND (UINT64_C(1) << 60) /* to the leader: drop the request */
 
 /* ---- switchover ---- */
 
-void core_site_request_switch(struct ls_core *c, const struct ls_uuid *member)
+static bool is_requested(const struct ls_core *c)
+{
+    return c->site.switch_term == c->term && c->now_us <= c->site.switch_until_us;
+}
+
+/* A site that has just failed still looks well, and an entry that needs its quorum would stop the
+ * healthy one. So only answers to this request count. A repetition keeps a round that is still on
+ * its way, or a long round trip would never end in time. */
+static void probe(struct ls_core *c, const char *site)
+{
+    if (!is_requested(c) || c->site.answered || strcmp(c->site.switch_to, site) != 0) {
+        c->site.round = (c->site.round + 1) | PROBE_ROUND;
+        c->site.answered = false;
+    }
+    for (uint32_t i = 0; i < c->latest.count; i++) {
+        const struct ls_member *m = &c->latest.members[i];
+        const struct peer *p = core_peers_find(c, &m->id);
+
+        if (p != NULL && p->up && (m->no_data || strcmp(m->site, site) == 0)) {
+            core_read_index_ask(c, p, c->site.round);
+        }
+    }
+}
+
+/* The leader drops the request, and names the end of its log. Once that is committed in the same
+ * term, the switchover is either made or never will be. */
+static void pursue_withdrawal(struct ls_core *c)
+{
+    struct site_withdrawal *w = &c->site.withdrawal;
+    const struct peer *leader = core_peers_find(c, &c->leader_id);
+
+    if (c->role == LS_ROLE_LEADER && w->term != c->term && c->last.term == c->term) {
+        c->site.switch_until_us = 0;
+        w->term = c->term;
+        w->index = c->last.index;
+    }
+    if (w->term == c->term) {
+        w->open = c->commit < w->index;
+    } else if (leader != NULL && leader->up && c->now_us - w->sent_us >= c->params.heartbeat_us) {
+        w->sent_us = c->now_us;
+        core_read_index_ask(c, leader, w->count | WITHDRAW_ROUND);
+    }
+}
+
+void core_site_tick(struct ls_core *c)
+{
+    if (c->site.withdrawal.open) {
+        pursue_withdrawal(c);
+    }
+}
+
+static void request_switch(struct ls_core *c, const struct ls_uuid *member)
 {
     const struct ls_member *m = ls_config_find(&c->latest, member);
 
@@ -33,6 +88,7 @@ void core_site_request_switch(struct ls_core *c, const struct ls_uuid *member)
         return;
     }
     if (c->role == LS_ROLE_LEADER) {
+        probe(c, m->site);
         memcpy(c->site.switch_to, m->site, sizeof(c->site.switch_to));
         c->site.switch_term = c->term;
         c->site.switch_until_us = c->now_us + REQUEST_US;
@@ -40,10 +96,65 @@ void core_site_request_switch(struct ls_core *c, const struct ls_uuid *member)
     } else if (!ls_uuid_is_zero(&c->leader_id)) {
         struct ls_msg *request = core_send(c, &c->leader_id, LS_MSG_CHANGE);
 
+        memcpy(c->site.switch_to, m->site, sizeof(c->site.switch_to));
         request->u.change.kind = LS_CHANGE_SITE;
         request->u.change.id = *member;
         request->u.change.value = 0;
     }
+}
+
+void core_site_request_switch(struct ls_core *c, const struct ls_uuid *member)
+{
+    if (!ls_uuid_is_zero(member)) {
+        request_switch(c, member);
+        return;
+    }
+    c->site.withdrawal =
+        (struct site_withdrawal){.open = true, .count = c->site.withdrawal.count + 1};
+    pursue_withdrawal(c);
+}
+
+void core_site_on_round(struct ls_core *c, const struct ls_msg *m)
+{
+    if ((m->u.read.round & WITHDRAW_ROUND) != 0) {
+        c->site.switch_until_us = 0;
+    }
+}
+
+bool core_site_on_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+{
+    struct site_withdrawal *w = &c->site.withdrawal;
+    uint64_t round = m->u.read.round;
+
+    if (m->term == c->term && round == (w->count | WITHDRAW_ROUND) && w->open &&
+        ls_uuid_equal(&p->id, &c->leader_id)) {
+        w->term = c->term;
+        w->index = m->u.read.index;
+        pursue_withdrawal(c);
+    } else if (m->term == c->term && round == c->site.round && c->role == LS_ROLE_LEADER &&
+               is_requested(c)) {
+        const struct ls_member *member = ls_config_find(&c->latest, &p->id);
+
+        p->site_round = round;
+        c->site.answered |= member != NULL && !member->no_data;
+        core_reconfigure_propose(c);
+    }
+    return (round & (PROBE_ROUND | WITHDRAW_ROUND)) != 0;
+}
+
+const char *core_site_switching_to(const struct ls_core *c)
+{
+    if (strcmp(c->old.primary_site, c->latest.primary_site) != 0) {
+        return c->latest.primary_site;
+    }
+    return c->site.withdrawal.open && core_is_primary(c) ? ls_site_name(c->site.switch_to) : "";
+}
+
+static bool has_answered(const struct ls_core *c, const struct ls_member *m)
+{
+    const struct peer *p = core_peers_find(c, &m->id);
+
+    return ls_uuid_equal(&m->id, &c->me.id) || (p != NULL && p->site_round == c->site.round);
 }
 
 /* Whether commits may depend on this member from the next entry on. */
@@ -62,8 +173,7 @@ bool core_site_switch(struct ls_core *c, struct ls_config *next)
 {
     bool ready[LS_MAX_MEMBERS];
 
-    if (c->site.switch_term != c->term || c->now_us > c->site.switch_until_us ||
-        core_is_leaving(c) || ls_votes_are_at(next, c->site.switch_to)) {
+    if (!is_requested(c) || core_is_leaving(c) || ls_votes_are_at(next, c->site.switch_to)) {
         return false;
     }
     ls_votes_move(&c->latest, next, c->site.switch_to);
@@ -72,6 +182,7 @@ bool core_site_switch(struct ls_core *c, struct ls_config *next)
 
         ready[i] = !m->replica && is_ready(c, m);
         m->role = ready[i] ? LS_MEMBER_VOTER : m->role;
+        ready[i] = ready[i] && has_answered(c, m);
     }
     if (!ls_votes_suffice(next, ready)) {
         *next = c->latest;
@@ -242,7 +353,7 @@ void core_site_on_change(struct ls_core *c, const struct peer *p, const struct l
     if (m->u.change.kind == LS_CHANGE_SUPERSEDED) {
         give_way(c, p, ls_epoch_rank((uint64_t)m->u.change.value * LS_EPOCH_LEAP, &m->u.change.id));
     } else if (c->role == LS_ROLE_LEADER && m->term == c->term && core_peers_is_member(c, &p->id)) {
-        core_site_request_switch(c, &m->u.change.id);
+        request_switch(c, &m->u.change.id);
     }
 }
 

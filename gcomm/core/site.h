@@ -4,8 +4,16 @@
 
 #include "gcomm/core/internal.h"
 
-/* Asks for a switchover to the site of this member. It lapses unless it can be proposed soon. */
+/* Asks for a switchover to the site of this member. It lapses unless it can be proposed soon.
+ * A zero id withdraws the request. */
 void core_site_request_switch(struct ls_core *c, const struct ls_uuid *member);
+/* Before a READ_REQ is answered. */
+void core_site_on_round(struct ls_core *c, const struct ls_msg *m);
+/* Takes a READ_RESP. False: it belongs to no switchover. */
+bool core_site_on_answer(struct ls_core *c, struct peer *p, const struct ls_msg *m);
+void core_site_tick(struct ls_core *c);
+/* See ls_core_status. */
+const char *core_site_switching_to(const struct ls_core *c);
 /* Leader: fills `next`, a copy of the latest configuration. False: no switchover is due. */
 bool core_site_switch(struct ls_core *c, struct ls_config *next);
 

@@ -360,7 +360,8 @@ void ls_engine_set_low_on_memory(struct ls_engine *e, bool on);
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err);
 /* The same in place of a lost site (rule 50). */
 enum ls_rc ls_engine_take_over(struct ls_engine *e, struct ls_error *err);
-/* Asks for a switchover to this member's site (rule 49), and does not wait. */
+/* Asks for a switchover to this member's site (rule 49), and does not wait. A zero id withdraws
+ * the request: see switch_withdrawals. */
 enum ls_rc ls_engine_switch_site(struct ls_engine *e, const struct ls_uuid *member,
                                  struct ls_error *err);
 /* The quorum weight of this node from now on. */
@@ -399,7 +400,9 @@ struct ls_engine_stats {
     bool primary;
     bool majority;   /* heard recently; turns false before the view turns non-primary */
     bool superseded; /* a site has taken over without this node (rule 50) */
-    char switching_to[LS_SITE_SIZE]; /* the site of an uncommitted switchover; "": none */
+    char switching_to[LS_SITE_SIZE]; /* the site of an undecided switchover; "": none */
+    char primary_site[LS_SITE_SIZE]; /* as committed; see ls_config */
+    uint64_t switch_withdrawals;     /* see ls_core_status */
     bool twin;                       /* see ls_core_status */
     bool read_lease;
     bool replica; /* by the end of its log, or else by its option */

@@ -98,9 +98,9 @@ void engine_stats_publish(struct ls_engine *e)
     out->twin = st.split_brain || (e->open && e->now_us < e->trust.rival_until_us);
     out->replica = st.replica;
     out->superseded = st.superseded;
-    snprintf(out->switching_to, sizeof(out->switching_to), "%s",
-             strcmp(st.old->primary_site, st.config->primary_site) != 0 ? st.config->primary_site
-                                                                        : "");
+    snprintf(out->switching_to, sizeof(out->switching_to), "%s", st.switching_to);
+    memcpy(out->primary_site, st.old->primary_site, sizeof(out->primary_site));
+    out->switch_withdrawals = st.switch_withdrawals;
     out->read_lease = st.read_lease;
     if (e->open) {
         out->waiting_for[0] = '\0';

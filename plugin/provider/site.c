@@ -10,6 +10,8 @@
 
 #define PATIENCE_US 5000000
 #define REPEAT_US 500000
+#define WITHDRAW_US 3000000
+#define POLL_US 20000
 
 /* Waits until the deadline while the votes are elsewhere. *member: one in that site; zero: none. */
 static bool await_votes(struct ls_provider *p, const char *site, int64_t deadline_us,
@@ -48,6 +50,39 @@ static enum ls_rc request_switch(struct ls_engine *e, const char *site,
     return ls_engine_switch_site(e, member, err);
 }
 
+/* Says that the votes have not moved only when the request can no longer take effect. */
+static enum ls_rc withdraw(struct ls_provider *p, struct ls_engine *e, const char *site,
+                           struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + WITHDRAW_US;
+    const char *name = ls_site_name(site);
+    struct ls_engine_stats stats;
+    struct ls_uuid member;
+
+    ls_engine_get_stats(e, &stats);
+    uint64_t before = stats.switch_withdrawals;
+    enum ls_rc rc = ls_engine_switch_site(e, &ls_uuid_zero, err);
+
+    while (rc == LS_OK && ls_clock_us() < deadline_us) {
+        if (await_votes(p, site, ls_clock_us() + POLL_US, &member)) {
+            return LS_OK;
+        }
+        ls_engine_get_stats(e, &stats);
+        if (stats.primary && stats.switch_withdrawals > before && stats.switching_to[0] == '\0' &&
+            strcmp(stats.primary_site, name) != 0) {
+            return ls_error_set(err, LS_E_TIMEOUT,
+                                "cluster.site: the votes have not moved to site %s in time. More "
+                                "than half of its nodes must be connected and keep up. See "
+                                "'lockstepctl switchover --site %s'",
+                                name, name);
+        }
+    }
+    return ls_error_set(err, LS_E_TIMEOUT,
+                        "cluster.site: the switchover to site %s is not decided yet, and the votes "
+                        "may still move. See 'lockstepctl switchover --site %s'",
+                        name, name);
+}
+
 /* A request is lost with its leader, and lapses while the site is not ready, so it is repeated. */
 enum ls_rc ls_site_switch(struct ls_provider *p, struct ls_engine *e, const char *value,
                           struct ls_error *err)
@@ -61,11 +96,7 @@ enum ls_rc ls_site_switch(struct ls_provider *p, struct ls_engine *e, const char
     }
     while (!await_votes(p, site, until_us, &member)) {
         if (ls_clock_us() > deadline_us) {
-            return ls_error_set(err, LS_E_TIMEOUT,
-                                "cluster.site: the votes have not moved to site %s in time. More "
-                                "than half of its nodes must be connected and keep up. See "
-                                "'lockstepctl switchover --site %s'",
-                                ls_site_name(site), ls_site_name(site));
+            return withdraw(p, e, site, err);
         }
         enum ls_rc rc = request_switch(e, site, &member, err);
         if (rc != LS_OK) {

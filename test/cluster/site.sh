@@ -52,6 +52,31 @@ writers_stop() {
 }
 writers_gap() { "$LS_ROOT/test/cluster/site_load.py" gap "$LS_WORK/load.$1"; }
 
+is_pending() { [ -n "$(status "$1" lockstep_switching_to)" ]; }
+has_proposed() { log_adds "$1" "Switchover: moving the votes"; }
+
+# half_switch NODE SITE: the link fails between the site's answer and the leader's entry, so only the leader's site has
+# that. The entry is told by its size, which needs socket.compression=no, and a pause of the writers `a`.
+half_switch() {
+    local leader i targets=$FIRST
+    [ "$2" = default ] || targets=$STANDBY
+    leader=$(status "$1" lockstep_leader | tr -dc 0-9)
+    log_mark "$leader"
+    kill -STOP "${LS_PID[load_a]}"
+    for _ in 1 2 3; do
+        sleep 1
+        for i in $targets; do space_filter "$i" ip length gt 500 drop; done
+        sql "$leader" "SET GLOBAL wsrep_provider_options='cluster.site=$2'" 2>/dev/null
+        # shellcheck disable=SC2086 # a list of nodes
+        has_proposed "$leader" && spaces_split $STANDBY
+        for i in $targets; do space_heal "$i"; done
+        has_proposed "$leader" && break
+        roles_become "" "$targets"
+    done
+    kill -CONT "${LS_PID[load_a]}"
+    is_pending "$leader"
+}
+
 keys_on() { sql "$1" "SET SESSION wsrep_sync_wait=15; SELECT k FROM t.k" | sort; }
 
 # nothing_invented NAME NODE: the node has no row that a client was told had failed.

@@ -18,6 +18,7 @@
 #define REQUEST_US 3000000 /* no disk is lost while a request may still take effect */
 #define WELL_US 60000000
 #define SWITCH_US 2000000
+#define FROZEN_US 300000 /* twice this is less than a request lasts */
 #define TAKEOVER_US 90000000
 #define SETTLED_US 3000000 /* a process has met its peers by then */
 
@@ -398,6 +399,48 @@ static void switch_calmly(struct ls_world *w, struct ls_node *target)
     }
 }
 
+static void expect_unmoved(struct ls_world *w, const char *site, const char *when)
+{
+    for (int i = 0; i < w->count; i++) {
+        const struct ls_node *n = &w->nodes[i];
+
+        if (n->running && strcmp(status_of(n).config->primary_site, site) == 0) {
+            ls_oracle_fail(&w->oracle, "switchover: n%d moves the votes to site %s %s", i, site,
+                           when);
+        }
+    }
+}
+
+/* The site stands still from just before the request until just after its withdrawal. */
+static void switch_to_frozen(struct ls_world *w, struct ls_node *target)
+{
+    struct ls_event withdrawal = {.type = LS_EV_SWITCH_SITE};
+    struct ls_node *asked = NULL;
+
+    for (int i = 0; i < w->count; i++) {
+        struct ls_node *n = &w->nodes[(i + w->seed / 4) % (uint64_t)w->count];
+
+        if (strcmp(n->site, target->site) != 0) {
+            asked = n;
+        } else if (!n->arbiter && ls_fault_undo_room(w, 1)) {
+            n->paused = true;
+            ls_fault_undo_at(w, LS_UNDO_PAUSE, n->slot, 0, 2 * FROZEN_US);
+        }
+    }
+    if (asked == NULL) {
+        return;
+    }
+    ask_switch(asked, target);
+    ls_world_run_until(w, w->now + FROZEN_US);
+    expect_unmoved(w, target->site, "without its answer");
+    ls_host_step(asked, &withdrawal);
+    ls_world_run_until(w, w->now + SWITCH_US);
+    expect_unmoved(w, target->site, "after the withdrawal");
+    if (asked->running && status_of(asked).switching_to[0] != '\0') {
+        ls_oracle_fail(&w->oracle, "switchover: n%d's withdrawal is not confirmed", asked->slot);
+    }
+}
+
 static void set_link(struct ls_world *w, const char *site, int slot, bool cut)
 {
     for (int i = 0; i < w->count; i++) {
@@ -551,7 +594,11 @@ void ls_sites_run(struct ls_world *w)
 
     if (well && target != NULL && w->params.window_entries > 100 &&
         w->params.window_bytes > 100000) {
-        switch_calmly(w, target);
+        if (w->seed % 4 == 2) {
+            switch_to_frozen(w, target);
+        } else {
+            switch_calmly(w, target);
+        }
         well = becomes_well(w);
     }
     lose_site(w, well);

@@ -32,6 +32,7 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         break;
     case LS_ITEM_SYNCED:
         ls_views_synced(p, recv_ctx, item);
+        ls_progress_applied(p); /* after an SST, an idle cluster gives no other occasion */
         break;
     case LS_ITEM_ROLES:
         ls_views_roles(p, item);
