@@ -4,6 +4,7 @@
 . "$(dirname "$0")/site.sh"
 test_begin
 must spaces_make 6
+NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS;}socket.compression=no"
 must sites_prepare
 must sites_launch
 must writers_start a 1 2 3 4 5 6
@@ -14,15 +15,6 @@ start_all() {
     for i in "$@"; do node_wait "$i" 120 || return 1; done
 }
 leader_of() { status "$1" lockstep_leader | tr -dc 0-9; }
-is_pending() { [ -n "$(status "$1" lockstep_switching_to)" ]; }
-# half_switch NODE SITE: the link is cut just before the leader's entry, so only its own site has that.
-half_switch() {
-    local leader
-    leader=$(leader_of "$1")
-    spaces_split 4 5 6 || return 1
-    sql "$leader" "SET GLOBAL wsrep_provider_options='cluster.site=$2'" 2>/dev/null
-    is_pending "$leader"
-}
 # finishes NODE SITE VOTERS REPLICAS
 finishes() {
     expect "the repeated command finishes it" ctl_exits 0 "$1" switchover --site "$2" --yes --timeout 60
