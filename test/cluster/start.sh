@@ -53,5 +53,14 @@ joins_with_discard() {
     node_start "$1" "$(with_option "$1" "$(named_discard "$1")")"
 }
 
-# rebuild_by_sst NODE: replaces its database and its log by an SST.
-rebuild_by_sst() { node_stop "$1" && rm "$(data_of "$1")/grastate.dat" && START_TIMEOUT=180 node_start "$1"; }
+# rebuild_by_sst NODE: replaces its database, and leaves it a log without a transaction. That log begins at the commit cut,
+# which follows the last commit a little later.
+rebuild_by_sst() {
+    for _ in 1 2 3; do
+        sleep 2
+        node_stop "$1" && rm "$(data_of "$1")/grastate.dat" && START_TIMEOUT=180 node_start "$1" || return 1
+        in_space "$1" "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app \
+            --socket="$(node_dir "$1")/sock" log --unconfirmed </dev/null | grep -q "No transaction matches" && return 0
+    done
+    return 1
+}
