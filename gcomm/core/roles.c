@@ -45,7 +45,7 @@ static bool is_connected(const struct ls_core *c, const struct ls_uuid *id)
 }
 
 /* A rebuilt node has a new member UUID, and is known by its name. If its option has changed too,
- * an operator has set it up anew, and no record counts. */
+ * an operator has set it up again, and no record counts. */
 static struct record find_record(const struct ls_core *c, const struct ls_member *m)
 {
     const struct ls_config *config = &c->latest;

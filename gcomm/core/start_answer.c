@@ -142,7 +142,7 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
         return;
     }
     if (f->last_commit < 0) {
-        return; /* the operator has given up the database, and the log adds nothing to it */
+        return; /* the operator has discarded the database, and the log adds nothing to it */
     }
     if (!ev->data.stored_asked) {
         plan->action = LS_START_ASK_POSITION;

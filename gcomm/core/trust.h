@@ -1,5 +1,5 @@
-/* Who may connect (rule 52): the keys of the expected nodes, and the nodes and keys that are out.
- * Pure functions of a configuration. */
+/* Which nodes may connect (rule 52): the keys of the expected nodes, and the nodes and keys that
+ * are out. Pure functions of a configuration. */
 #ifndef LS_CORE_TRUST_H
 #define LS_CORE_TRUST_H
 

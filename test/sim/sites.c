@@ -411,7 +411,7 @@ static void expect_unmoved(struct ls_world *w, const char *site, const char *whe
     }
 }
 
-/* The site stands still from just before the request until just after its withdrawal. */
+/* The site is stalled from just before the request until just after its withdrawal. */
 static void switch_to_frozen(struct ls_world *w, struct ls_node *target)
 {
     struct ls_event withdrawal = {.type = LS_EV_SWITCH_SITE};

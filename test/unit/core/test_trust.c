@@ -1,4 +1,4 @@
-/* Who may connect (rule 52). */
+/* Which nodes may connect (rule 52). */
 #include "gcomm/core/trust.h"
 
 #include <setjmp.h>
