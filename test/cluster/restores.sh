@@ -36,7 +36,7 @@ round() {
     local i writers=()
     for i in 1 2 3; do
         for _ in $(seq 40); do statement; done >"$LS_WORK/load$i"
-        # The server can hang if its own CREATE TABLE ... SELECT meets a backup (docs/operating/backup.md).
+        # The server can hang if its own CREATE TABLE ... SELECT meets a backup (docs/reference/backup.md).
         [ "${*:1:2}" != "back_up $i" ] || sed -i '/^CREATE OR REPLACE TABLE/d' "$LS_WORK/load$i"
         client "$i" --force <"$LS_WORK/load$i" >/dev/null 2>&1 &
         writers+=($!)

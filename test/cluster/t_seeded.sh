@@ -1,4 +1,4 @@
-# Nodes that are seeded by hand while clients write, as docs/operating/backup.md describes: a backup and a copy of a stopped
+# Nodes that are seeded by hand while clients write, as docs/reference/backup.md describes: a backup and a copy of a stopped
 # member catch up by IST, and a backup that has diverged receives an SST, once its commits are named, although its seqno fits.
 . "$(dirname "$0")/lib.sh"
 need mariabackup
