@@ -1,40 +1,12 @@
 # shellcheck shell=bash
-# A cluster of the last release is upgraded node by node under load. It keeps its format and the way back until an
+# A cluster of the first release is upgraded node by node under load. It keeps its format and the way back until an
 # operator raises the format, which is refused while a member is too old. After that the old release stays out.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/upgrades.sh
+. "$(dirname "$0")/upgrades.sh"
 profile_without log_key "the old release has no such option"
 test_begin
-must "$LS_ROOT/scripts/build-release" 4fc6e78
-must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"
-old=--wsrep-provider=$LS_WORK/old.so
 must with_plugin
-must cluster_prepare 3
-must node_start 1 "$old" --wsrep-new-cluster
-for i in 2 3; do node_launch "$i" "$old"; done
-for i in 2 3; do must node_wait "$i"; done
-must streams_table
-must keys_table 1 t.k
-
-raise() { sql "$1" "SET GLOBAL wsrep_provider_options='cluster.raise_format=$2'" 2>/dev/null; }
-has_format() { [ "$(status "$1" lockstep_format)" = "$2" ]; }
-
-# swap HOW NODE WRITER [ARG]: the node stops or crashes and starts again, while another one takes writes.
-round=0
-swap() {
-    local how=$1 node=$2 writer=$3 load=l$((round += 1))
-    shift 3
-    load_start "$load" "$writer" t.k
-    must load_grows "$load"
-    log_mark "$node"
-    must "node_$how" "$node"
-    must node_start "$node" "$@"
-    must load_grows "$load"
-    load_stop "$load"
-    expect "node$node is back by IST" came_back_by_ist "$node"
-    expect "and has every acknowledged row" nothing_lost "$load" "$node" t.k
-}
+cluster_of_release 4fc6e78
 
 swap stop 1 2
 swap kill 2 1
