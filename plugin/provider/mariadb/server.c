@@ -66,6 +66,12 @@ bool ls_server_shows_replicas(void)
            ls_symbols.replicas_lock_size == sizeof(ls_mutex) + sizeof(void *);
 }
 
+static bool is_ending(void)
+{
+    return ls_process_term_pending() ||
+           (ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0);
+}
+
 enum ls_replicas ls_server_replicas(void)
 {
     bool starting =
@@ -76,7 +82,11 @@ enum ls_replicas ls_server_replicas(void)
     }
     unsigned running = ls_symbols.running_replicas(true);
     ls_mutex_unlock(ls_symbols.replicas_lock);
-    return running > 0 ? LS_REPLICAS_RUN : LS_REPLICAS_NONE;
+    if (running == 0) {
+        return LS_REPLICAS_NONE;
+    }
+    /* A server that shuts down answers 1, whatever runs. */
+    return is_ending() ? LS_REPLICAS_UNKNOWN : LS_REPLICAS_RUN;
 }
 
 bool ls_server_skips_foreign_keys(void)
@@ -161,12 +171,6 @@ static void *killed_connection(void)
     void *connection = ls_symbols.kill_level != NULL ? ls_server_connection() : NULL;
 
     return connection != NULL && ls_symbols.kill_level(connection) != 0 ? connection : NULL;
-}
-
-static bool is_ending(void)
-{
-    return ls_process_term_pending() ||
-           (ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0);
 }
 
 bool ls_server_is_shutting_down(void)

@@ -13,7 +13,7 @@ bool ls_server_set_ready(bool ready);
  * view. */
 bool ls_server_restarts_replica(void);
 /* Whether the SQL thread of an asynchronous replica runs. It never waits, so the answer can be
- * unknown: for a moment, or for good unless ls_server_shows_replicas(). */
+ * unknown: for a moment, during a shutdown, or for good unless ls_server_shows_replicas(). */
 enum ls_replicas { LS_REPLICAS_NONE, LS_REPLICAS_RUN, LS_REPLICAS_UNKNOWN };
 enum ls_replicas ls_server_replicas(void);
 bool ls_server_shows_replicas(void);

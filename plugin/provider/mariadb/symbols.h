@@ -89,7 +89,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_DEADLOCK | LS_FOR_PURGE | LS_FOR_ALTER, thread_id, "thd_get_thread_id",              \
        unsigned long, const void *thd)                                                             \
     FN(LS_FOR_KILL | LS_FOR_PURGE, reset_killed, "_ZN3THD12reset_killedEv", void, void *thd)       \
-    VAR(LS_FOR_KILL | LS_FOR_PURGE, shutting_down, "abort_loop", const volatile char)              \
+    VAR(LS_FOR_KILL | LS_FOR_PURGE | LS_FOR_EARLY_REFUSAL, shutting_down, "abort_loop",            \
+        const volatile char)                                                                       \
     /* rolled-back rows leave the write-set */                                                     \
     VAR(LS_FOR_ROLLBACK, emulates_binlog, "wsrep_emulate_bin_log", const volatile char)            \
     FN(LS_FOR_ROLLBACK, begin_events, "_ZN3THD27binlog_start_trans_and_stmtEv", void, void *thd)   \

@@ -112,6 +112,21 @@ static void test_ready_stays_on_while_a_replica_may_run(void **state)
     ls_ready_destroy(&r);
 }
 
+static void test_a_shutdown_is_no_running_replica(void **state)
+{
+    static char shutting_down;
+
+    (void)state;
+    ls_symbols.shutting_down = &shutting_down;
+    show_replicas();
+    replicas = 1;
+    assert_int_equal(ls_server_replicas(), LS_REPLICAS_RUN);
+    shutting_down = 1;
+    assert_int_equal(ls_server_replicas(), LS_REPLICAS_UNKNOWN);
+    ls_symbols.shutting_down = NULL;
+    replicas = 0;
+}
+
 static void test_ready_stays_on_while_it_would_skip_foreign_keys(void **state)
 {
     static unsigned long long mode = 0x7f; /* all flags of 10.11 */
@@ -192,6 +207,7 @@ int main(void)
         cmocka_unit_test(test_silent_without_a_server),
         cmocka_unit_test(test_series),
         cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),
+        cmocka_unit_test(test_a_shutdown_is_no_running_replica),
         cmocka_unit_test(test_ready_stays_on_while_it_would_skip_foreign_keys),
         cmocka_unit_test(test_only_background_connections_are_revived),
     };
