@@ -21,6 +21,12 @@ must archive_all 1
 must sql 1 "INSERT INTO t.a VALUES (2); INSERT INTO t.a VALUES (3)"
 must plans 0
 expect "a restore takes what the archive lacks from the node's log" ctl_json "j['seqno'] == $(status 1 wsrep_last_committed) and j['transactions'] == 2"
+must sql 1 "CREATE TABLE t.late (id INT PRIMARY KEY)"
+must exits_with 0 on 1 archive "$store" --once # before the log shows how that has ended
+must sql 1 "INSERT INTO t.late VALUES (1)"
+plans_to_the_end() { plans 0 && ctl_json "j['seqno'] == $(status 1 wsrep_last_committed)"; }
+expect "also the outcome of DDL" eventually plans_to_the_end
+expect "and does not warn of the archive's end then" eval '! grep "before the outcome" "$LS_WORK/ctl.err"'
 must archive_all 1
 
 : >"$oldest/backup.json"

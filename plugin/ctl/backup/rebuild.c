@@ -219,6 +219,11 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
     if (rc == LS_OK) {
         extend(r);
     }
+    if (rc == LS_OK && r->route.open != 0) {
+        ls_ctl_warn("The log ends before the outcome of seqno %" PRId64
+                    ", so the restore ends before that seqno",
+                    r->route.open);
+    }
     return rc;
 }
 

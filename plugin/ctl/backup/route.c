@@ -118,11 +118,6 @@ static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_
                             ", before that point. Use --to latest for all that it has",
                             route->timeline, ls_log_reader_pos(h->reader).seqno - (h->open != 0));
     }
-    if (h->open != 0) {
-        ls_ctl_warn("The archive ends before the outcome of seqno %" PRId64
-                    ", so the restore ends before that seqno",
-                    h->open);
-    }
     return LS_OK;
 }
 
@@ -172,6 +167,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     ls_ctl_progress_end();
     route->seqno = rc == LS_OK ? t->seqno - 1 : h->seqno;
     if (rc == LS_E_NOTFOUND) {
+        route->open = is_latest(goal) ? h->open : 0;
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
     }
     rc = rc != LS_OK ? rc : check_endings(goal, &endings, h, err);

@@ -24,6 +24,7 @@ struct ls_route {
     /* Where it ends without a node's log. If that is less than `seqno`, such a log goes on after
      * log_from. */
     int64_t archived, log_from;
+    int64_t open;        /* not 0: it ends before this seqno, whose outcome the log does not show */
     int64_t count;       /* of transactions to replay */
     json_t *last, *next; /* described: the last of them, and the first that stays out; or NULL */
 };
