@@ -221,9 +221,12 @@ const char *ls_tables_hint(const char *pattern)
     char db[LS_TABLE_NAME_SIZE], table[LS_TABLE_NAME_SIZE];
 
     ls_tables_split(pattern, db, table);
-    return strpbrk(db, "%*?,") != NULL ||
-                   (strcmp(table, "*") != 0 && strpbrk(table, "%*?,") != NULL)
-               ? ". The only wildcard is DB.*; repeat --table for several tables"
+    if (strpbrk(db, "%*?,") != NULL ||
+        (strcmp(table, "*") != 0 && strpbrk(table, "%*?,") != NULL)) {
+        return ". The only wildcard is DB.*; repeat --table for several tables";
+    }
+    return strchr(pattern, '`') == NULL && strchr(table, '.') != NULL
+               ? ". The first dot ends the database's name, unless that is in backticks"
                : "";
 }
 
