@@ -360,7 +360,9 @@ static void add_format(struct text *t, const struct ls_members *all)
     if (format > 0 && format < LS_FORMAT_CHANGES) {
         more(t, "online ALTER, exact keys, missing nodes, ");
     }
-    more(t, "%s", format > 0 && format < LS_RECORD_FORMAT ? "checks of DDL" : "");
+    if (format > 0 && format < LS_RECORD_FORMAT) {
+        more(t, "checks of DDL, replicas and sites, switchover, refusal of removed nodes");
+    }
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
 }
