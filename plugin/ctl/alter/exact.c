@@ -103,7 +103,7 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
         return "a copy would replace NULL with the time of each chunk";
     }
     return ls_alter_conversion(c) == LS_ALTER_OTHER
-               ? "a copy may convert its values otherwise than ALTER TABLE"
+               ? "a copy and ALTER TABLE may convert its values differently"
                : NULL;
 }
 

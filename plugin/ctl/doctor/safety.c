@@ -151,7 +151,7 @@ static void check_apply_errors(struct ls_doctor *d, const struct ls_ctl_node *n)
     if ((mask & IGNORE_ALL_DDL_ERRORS) != 0) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Set wsrep_ignore_apply_errors=3.",
                          "wsrep_ignore_apply_errors is %lld. DDL that fails on this node is "
-                         "ignored, and the schemas then differ unnoticed.",
+                         "ignored, and the node stays in the cluster with another schema.",
                          (long long)mask);
     }
 }

@@ -270,7 +270,8 @@ static void check_events(struct ls_doctor *d)
     if (is_standalone(d)) {
         report_names(d,
                      find_tables(d,
-                                 "SELECT CONCAT('`', EVENT_SCHEMA, '`.`', EVENT_NAME, '`') AS name"
+                                 "SELECT CONCAT('`', REPLACE(EVENT_SCHEMA, '`', '``'), '`.`',"
+                                 " REPLACE(EVENT_NAME, '`', '``'), '`') AS name"
                                  " FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'",
                                  "Event", "to be run"),
                      LS_DOCTOR_NOTE,

@@ -182,7 +182,7 @@ static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
         code = code != LS_CTL_OK ? code : await_writer(n, name);
     }
     if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
-        ls_ctl_say(LS_CTL_GOOD, "%s is the writer, and stays it whenever it can serve.", name);
+        ls_ctl_say(LS_CTL_GOOD, "%s is the writer, and will be whenever it can serve.", name);
         if (strcmp(old, name) != 0) {
             ls_ctl_say(LS_CTL_PLAIN, "Sessions that are open on %s go on there until they end.",
                        old);
