@@ -109,16 +109,15 @@ def disks(report: str) -> str:
 
 
 def disks_headline(report: str) -> str:
-    """README.md's second table: the ratios of one client's inserts on each disk, and of its causal reads."""
+    """README.md's second table: the ratios of one client's inserts and causal reads, on the first disk of the report."""
     found = [cells for cells in disk_rows(report) if cells[1].startswith("One client")]
-    columns = list(dict.fromkeys(cells[0] for cells in disk_rows(report)))
-    ratios: dict[str, dict[str, str]] = {}
+    body = []
     for disk, load, setting, _, _, ratio, _ in found:
         if "reads" in load:
             setting = setting.replace("`log_bin`, flush=2", "Reads with `wsrep_sync_wait=1`")
-        ratios.setdefault(setting, {})[disk] = ratio
-    body = [[setting, *(ratios[setting].get(disk, "") for disk in columns)] for setting in ratios]
-    text = table(["One client's inserts, in multiples of galera-4", *columns], body)
+        if disk == found[0][0]:
+            body.append([setting, ratio])
+    text = table(["One client's inserts, in multiples of galera-4", found[0][0] if found else ""], body)
     return f"{text}\n\n{BUSY if BUSY in report else ''}"
 
 
@@ -176,26 +175,27 @@ def headline(reports: dict[str, str]) -> str:
     """README.md's table. It has only rows in which both providers have the same my.cnf and their default options."""
     tables = {name: PARTS[name].table(report) for name, report in reports.items()}
 
-    def ratios(name: str, *titles: str) -> list[str]:
-        return ["1", "; ".join(rows(tables[name], title, 1)[0][3] for title in titles)]
+    def ratio(name: str, title: str) -> list[str]:
+        return ["1", rows(tables[name], title, 1)[0][3]]
 
     def values(name: str, title: str) -> list[str]:
         return rows(tables[name], title, 1)[0][1:]
 
-    def worst(*cases: str) -> list[str]:
-        sides = zip(*(values("failover", re.escape(FAILURES[case])) for case in cases))
-        return ["; ".join(cell.split(" / ")[1] for cell in side) for side in sides]
+    def worst(case: str) -> list[str]:
+        return [cell.split(" / ")[1] for cell in values("failover", re.escape(FAILURES[case]))]
 
     text = table(["", "galera-4", "Lockstep"], [
-        ["sysbench throughput with flush=0: one client; 16 clients",
-         *ratios("switched", "One .* flush=0", "16 .* flush=0")],
-        ["The same with flush=1", *ratios("switched", "One .* flush=1", "16 .* flush=1")],
-        ["Reads a second of one client with `wsrep_sync_wait=1`: on loopback; over a 2 ms round trip",
-         *ratios("slower", "One client reads .*", "The same, 2 ms round trip")],
+        ["sysbench throughput of one client, flush=0", *ratio("switched", "One .* flush=0")],
+        ["Of 16 clients, flush=0", *ratio("switched", "16 .* flush=0")],
+        ["Of one client, flush=1", *ratio("switched", "One .* flush=1")],
+        ["Of 16 clients, flush=1", *ratio("switched", "16 .* flush=1")],
+        ["Reads a second of one client with `wsrep_sync_wait=1`, on loopback", *ratio("slower", "One client reads .*")],
+        ["The same over a 2 ms round trip", *ratio("slower", "The same, 2 ms round trip")],
         ["Round trips for a commit between distant nodes",
          *(max(cell.split(", "), key=float) for cell in values("latency", "Median"))],
         ["Writes stop after `kill -9` of a node, at worst", *worst("kill")],
-        ["After a node hangs; loses its network", *worst("stop", "cut")],
+        ["After a node hangs", *worst("stop")],
+        ["After a node loses its network", *worst("cut")],
         ["Acknowledged rows lost in power cuts of all nodes, flush=0", *values("outage", "Acknowledged .* flush=0")],
         ["First commit after a full outage with one disk lost", *values("outage", ".* one disk lost")],
     ])
