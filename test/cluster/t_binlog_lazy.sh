@@ -4,7 +4,9 @@
 # is missing after a power cut. Node 2 writes into its own what its own clients do only.
 . "$(dirname "$0")/lib.sh"
 test_begin
+# The server's variable log_bin_index does not show an index of such a name.
 NODE_CNF="log-bin=bin
+log-bin-index=db.example.list
 sync-binlog=0"
 must cluster_prepare 3
 for i in 1 2 3; do

@@ -10,6 +10,8 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/os/file.h"
 
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -165,13 +167,28 @@ static enum ls_rc read_file(const char *path, int64_t *seqno, struct ls_error *e
     return rc;
 }
 
-/* One path on each line; a relative one starts at the data directory, like the server's. */
+static const char *file_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash != NULL ? slash + 1 : path;
+}
+
+/* One path on each line; a relative one starts at the data directory, like the server's.
+ * The server opens a name with a dot as it is given, but its variable log_bin_index has ".index" in
+ * place of the extension. */
 static enum ls_rc read_index(char **text, size_t *size, struct ls_error *err)
 {
-    const char *path = *ls_symbols.binlog_index;
+    const char *shown = *ls_symbols.binlog_index, *given = *ls_symbols.binlog_index_option;
+    char path[PATH_MAX];
 
-    return path != NULL ? ls_file_read_small(path, INDEX_MAX, text, size, err)
-                        : ls_error_set(err, LS_E_NOTFOUND, "the binary log has no index");
+    if (shown == NULL) {
+        return ls_error_set(err, LS_E_NOTFOUND, "the binary log has no index");
+    }
+    bool as_given = given != NULL && strchr(file_name(given), '.') != NULL;
+    (void)snprintf(path, sizeof(path), "%.*s%s", (int)(file_name(shown) - shown), shown,
+                   file_name(as_given ? given : shown));
+    return ls_file_read_small(path, INDEX_MAX, text, size, err);
 }
 
 /* Cuts the last line off the text and returns it. NULL: none is left. */

@@ -239,6 +239,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
        bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \
     VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
+    VAR(LS_FOR_BINLOG, binlog_index_option, "opt_binlog_index_name", const char *const)            \
     VAR(LS_FOR_BINLOG, encryption, "encryption_handler", const struct ls_server_encryption)        \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
