@@ -16,6 +16,17 @@ for writer in 2 1; do
     expect_same "and has led throughout" "$term" "$(status $writer lockstep_term)"
 done
 
+must node_stop 3
+must node_wipe 3
+log_forget 3
+node_launch 3 --wsrep-sst-method=mysqldump # which fails, for lack of an account
+expect "a dump comes from Galera's choice, even from the writer" wait_until 60 log_says 3 "Selected .*\(node1\)"
+node_kill 3
+must node_wipe 3
+for i in 1 2; do must wait_until 60 node_is_synced "$i"; done
+must node_start 3
+must eventually ctl_exits 0 1 switchover node1
+
 must sql 2 "SET wsrep_on=OFF; UPDATE t.k SET k = 'wrong'"
 must ctl_exits 1 1 verify t
 must rebuild

@@ -18,6 +18,7 @@
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
+#include "plugin/provider/transfer/requests.h"
 #include "sst/donor/donor.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
@@ -63,11 +64,13 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     }
     struct ls_engine_stats stats;
     ls_engine_get_stats(e, &stats);
+    /* A dump logs in here with the donor's own wsrep_sst_auth, which may be set only on the node
+     * that Galera would choose. */
+    const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : &stats.leader;
     ls_mutex_lock(&p->lock);
-    ls_failed_donors_list(p, &stats.leader, r.donors, sizeof(r.donors));
-    bool waits = !r.ist_wanted &&
-                 ls_failed_donors_avoid_mismatches(p, &stats.leader, r.donors, sizeof(r.donors)) ==
-                     LS_E_NOTFOUND;
+    ls_failed_donors_list(p, spared, r.donors, sizeof(r.donors));
+    bool waits = !r.ist_wanted && ls_failed_donors_avoid_mismatches(
+                                      p, spared, r.donors, sizeof(r.donors)) == LS_E_NOTFOUND;
     ls_mutex_unlock(&p->lock);
     if (waits) {
         ls_node_drop_engine(p);

@@ -16,6 +16,12 @@
 
 #define DUMP_METHOD "mysqldump" /* with its NUL: so the server's request begins */
 
+bool ls_requests_is_dump(const struct ls_sst_request *r)
+{
+    return r->request_size >= sizeof(DUMP_METHOD) &&
+           memcmp(r->request, DUMP_METHOD, sizeof(DUMP_METHOD)) == 0;
+}
+
 /* The same process as when it was chosen: one that was started again knows nothing of it. */
 static bool is_still_in(const struct ls_config *c, const struct ls_uuid *donor,
                         uint64_t incarnation)
@@ -149,8 +155,7 @@ static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
     if (d->size > 0) {
         memcpy(d->request, r->request, d->size);
     }
-    d->dumps = d->bypass_at == LS_SEQNO_UNDEFINED && d->size >= sizeof(DUMP_METHOD) &&
-               memcmp(d->request, DUMP_METHOD, sizeof(DUMP_METHOD)) == 0;
+    d->dumps = d->bypass_at == LS_SEQNO_UNDEFINED && ls_requests_is_dump(r);
     ls_deferred_donate(
         p, &(struct ls_item){
                .type = LS_ITEM_DONATE, .seqno = e->seqno, .index = e->index, .donation = d});

@@ -9,7 +9,10 @@
 #include <stdint.h>
 
 struct ls_provider;
+struct ls_sst_request;
 
+/* Its method is mysqldump. Any thread, without `lock`. */
+bool ls_requests_is_dump(const struct ls_sst_request *r);
 void ls_requests_check_donor(struct ls_provider *p, bool missed);
 /* Forgets the transfers of this donor; NULL: of all donors that have left. */
 void ls_requests_forget(struct ls_provider *p, const struct ls_uuid *donor);
