@@ -274,10 +274,10 @@ node_launch() {
     : >"$dir/started"
     (
         cd "$dir/data" || exit 1
-        PATH=$LS_WORK/machine:$PATH
         ulimit -c unlimited
         unset MYSQL_PWD
-        LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} as_server setsid "${program[@]}" --defaults-file="$dir/my.cnf" \
+        PATH=$LS_WORK/machine:$PATH LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} \
+            as_server setsid "${program[@]}" --defaults-file="$dir/my.cnf" \
             ${position:+--wsrep-start-position="$position"} "$@" 9>&- >>"$dir/output" 2>&1
     ) &
     LS_PID[$i]=$!

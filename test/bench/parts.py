@@ -109,7 +109,7 @@ def disks(report: str) -> str:
 
 
 def disks_headline(report: str) -> str:
-    """README.md's second table: the ratios of one client's inserts and causal reads, on the first disk of the report."""
+    """README.md's second table: the ratios of one client's inserts and causal reads, on the report's first disk."""
     found = [cells for cells in disk_rows(report) if cells[1].startswith("One client")]
     body = []
     for disk, load, setting, _, _, ratio, _ in found:

@@ -26,7 +26,7 @@ must exits_with 0 on 1 archive "$store" --once # before the log shows how that h
 must sql 1 "INSERT INTO t.late VALUES (1)"
 plans_to_the_end() { plans 0 && ctl_json "j['seqno'] == $(status 1 wsrep_last_committed)"; }
 expect "also the outcome of DDL" eventually plans_to_the_end
-expect "and does not warn of the archive's end then" eval '! grep "before the outcome" "$LS_WORK/ctl.err"'
+expect_same "and does not warn of the archive's end then" 0 "$(grep -c 'before the outcome' "$LS_WORK/ctl.err")"
 must archive_all 1
 
 : >"$oldest/backup.json"

@@ -90,8 +90,10 @@ static int answer(struct ls_lineage first, struct ls_lineage joiner, uint16_t fo
     ls_core_params_default(&start.params);
     l.core = ls_core_create(&start, NULL);
     assert_non_null(l.core);
-    step(&l, (struct ls_event){.type = LS_EV_BOOTSTRAP,
-                               .u.bootstrap = {cluster, first.position.seqno, 0, format}});
+    step(&l,
+         (struct ls_event){
+             .type = LS_EV_BOOTSTRAP,
+             .u.bootstrap = {.group = cluster, .seqno = first.position.seqno, .format = format}});
     step(&l, (struct ls_event){.type = LS_EV_APPLIED, .u.seqno = first.position.seqno + 1});
     step(&l, (struct ls_event){.type = LS_EV_TICK}); /* the commit cut passes the bootstrap */
     ask_to_join(&l, joiner);
