@@ -19,7 +19,7 @@ reaches_the_end() { eventually is_archived 1 "$(status 1 wsrep_last_committed)";
 
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.t0 (id INT PRIMARY KEY, n INT, v TEXT); CREATE TABLE t.t1 LIKE t.t0;
     CREATE TABLE t.t2 LIKE t.t0; CREATE TABLE t.slow LIKE t.t0; CREATE TABLE t.still LIKE t.t0; INSERT INTO t.t0 VALUES (1, 0, '');
-    INSERT INTO t.still SELECT seq, seq, HEX(RANDOM_BYTES(500)) FROM t.seq_1_to_20000"
+    INSERT INTO t.still SELECT seq, seq, HEX(RANDOM_BYTES(500)) FROM t.seq_1_to_50000"
 must node_stop 2 # which writes its pages
 must node_start 2
 must session_open slow 3

@@ -13,16 +13,21 @@ waiting() {
     id=$(sql 1 "SELECT id FROM information_schema.processlist WHERE info LIKE 'ALTER TABLE d.t %' AND state LIKE '%isolation%'")
     [ -n "$id" ]
 }
-for how in "KILL QUERY" KILL; do
+killed_in_the_queue() {
+    must sql 1 "ALTER TABLE d.t DROP COLUMN IF EXISTS c_${how##* }"
     client 1 -e "ALTER TABLE d.big FORCE, ALGORITHM=COPY" >/dev/null 2>&1 &
     long=$!
     must wait_until 20 altering
     client 1 -e "ALTER TABLE d.t ADD COLUMN c_${how##* } INT" >/dev/null 2>&1 &
     short=$!
-    must wait_until 20 waiting
-    must sql 1 "$how $id"
+    wait_until 20 waiting && sql 1 "$how $id"
+    killed=$?
     wait $short
     wait $long
+    return $killed
+}
+for how in "KILL QUERY" KILL; do
+    must wait_until 90 killed_in_the_queue
     expect "after $how all nodes have the new column" wait_until 20 changed "c_${how##* }"
 done
 expect "writes go on" sql 1 "INSERT INTO d.t (i) VALUES (1)"

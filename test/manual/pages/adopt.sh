@@ -13,6 +13,7 @@ section operating/migrate.md "With lockstepctl"
 USED+=("apt install" admin-login wsrep_ignore_apply_errors "[sst]" '$ lockstepctl doctor') # the page migrate has them
 shell 1 "lockstepctl admin-login --yes"
 to_lockstep
+USED+=(--position) # on 11.8 only the way back, below, has these steps
 shell 4 "systemctl disable --now mariadb; printf 'GALERA_NODES=10.0.0.1,10.0.0.2\\nGALERA_GROUP=production\\n' >/etc/default/garb
     systemctl enable --now garb"
 must until_true status_is 1 wsrep_cluster_size 4
