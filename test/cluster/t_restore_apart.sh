@@ -11,12 +11,12 @@ rm "$(node_dir 1)"/data/lockstep*
 must node_start 1 --wsrep-new-cluster
 must sql 1 "CREATE DATABASE other"
 must exits_with 0 on --user=app --socket="$(node_dir 1)/sock" backup "$LS_WORK/archive"
-must sql 1 "DROP TABLE t.a"
 mkdir "$(node_dir 2)"
 NODES=2 node_configure 2
 touch "$(node_dir 2)/started" # as under systemd, InnoDB is asked for its position
 server_owns "$(node_dir 2)"
 must exits_with 0 on restore "$LS_WORK/archive" --datadir "$(node_dir 2)/data" --to latest --yes
+must sql 1 "DROP TABLE t.a"
 
 node_launch 2
 expect "it refuses to join" wait_until 60 log_says 2 "was restored from the cluster that it is about to join"
