@@ -113,7 +113,7 @@ expect "keys that a new collation makes equal" is_refused t.cased "MODIFY k VARC
 expect "a unique key on a new constant column" is_refused t.a "ADD c INT NOT NULL, ADD UNIQUE (c)" "1000 rows have"
 expect "another engine, which ALGORITHM=INSTANT does not stop" is_refused t.a ENGINE=Aria "only InnoDB"
 expect "dropping the primary key" is_refused t.a "DROP PRIMARY KEY" "would have no primary key"
-expect "a key whose values change" is_refused t.a "MODIFY id FLOAT" "may convert its values otherwise"
+expect "a key whose values change" is_refused t.a "MODIFY id FLOAT" "may convert its values differently"
 expect "another key" is_refused t.a "DROP PRIMARY KEY, ADD PRIMARY KEY (n)" "could not be found"
 must run 1 "CREATE TRIGGER caller AFTER DELETE ON audited FOR EACH ROW UPDATE a SET n = 0"
 expect "a table that a trigger writes to" is_refused t.a FORCE "the trigger or routine .* may write to it"
