@@ -3,6 +3,8 @@
 # docs/guarantees.md promises of the binary log, no more and no less, is what is seen in it: each transaction once, but its end
 # is missing after a power cut. Node 2 writes into its own what its own clients do only.
 . "$(dirname "$0")/lib.sh"
+profile_without encryption "mariadb-binlog reads the files, which it cannot decrypt"
+profile_without binlog "node 2 logs only its own clients"
 test_begin
 # The server's variable log_bin_index does not show an index of such a name.
 NODE_CNF="log-bin=bin
