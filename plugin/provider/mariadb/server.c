@@ -66,10 +66,9 @@ bool ls_server_shows_replicas(void)
            ls_symbols.replicas_lock_size == sizeof(ls_mutex) + sizeof(void *);
 }
 
-static bool is_ending(void)
+static bool has_begun_shutdown(void)
 {
-    return ls_process_term_pending() ||
-           (ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0);
+    return ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0;
 }
 
 enum ls_replicas ls_server_replicas(void)
@@ -86,7 +85,7 @@ enum ls_replicas ls_server_replicas(void)
         return LS_REPLICAS_NONE;
     }
     /* A server that shuts down answers 1, whatever runs. */
-    return is_ending() ? LS_REPLICAS_UNKNOWN : LS_REPLICAS_RUN;
+    return has_begun_shutdown() ? LS_REPLICAS_UNKNOWN : LS_REPLICAS_RUN;
 }
 
 bool ls_server_skips_foreign_keys(void)
@@ -171,6 +170,11 @@ static void *killed_connection(void)
     void *connection = ls_symbols.kill_level != NULL ? ls_server_connection() : NULL;
 
     return connection != NULL && ls_symbols.kill_level(connection) != 0 ? connection : NULL;
+}
+
+static bool is_ending(void)
+{
+    return ls_process_term_pending() || has_begun_shutdown();
 }
 
 bool ls_server_is_shutting_down(void)

@@ -15,10 +15,10 @@
 #include "plugin/provider/transfer/failed_donors.h"
 #include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/rejoin.h"
+#include "plugin/provider/transfer/requests.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
-#include "plugin/provider/transfer/requests.h"
 #include "sst/donor/donor.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
