@@ -30,6 +30,9 @@ must ctl_exits 0 1 log --table t.%
 expect "so is a wildcard that is none" ctl_said 'only wildcard is DB\.\*'
 must ctl_exits 0 1 log --table my.db.orders
 expect "and a database with a dot, which needs backticks" ctl_said "first dot ends"
+must sql 1 "CREATE DATABASE \`my.db\`; CREATE TABLE \`my.db\`.orders (id INT PRIMARY KEY); INSERT INTO \`my.db\`.orders VALUES (4711)"
+must ctl_exits 0 1 log --table "\`my.db\`.orders"
+expect "with them it is found" ctl_said 'VALUES \(4711\)'
 
 has_left_log() { sql 1 "UPDATE t.v SET password = UUID() WHERE i6 = '::'" && sleep 2 && ctl_exits 3 1 undo "$inserted" --dry-run >/dev/null; }
 commit 1 "CREATE TABLE t.big (id INT PRIMARY KEY, b LONGBLOB)"
