@@ -1,6 +1,8 @@
 /* Reads definitions of tables from the server; see table.h. */
 #include "plugin/ctl/alter/table.h"
 
+#include "wsrep/base/sql.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -161,9 +163,7 @@ static char *definition_in(const char *create)
     static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
     const char *at = create + strcspn(create, "`");
 
-    while (*at == '`' && strchr(at + 1, '`') != NULL) {
-        at = strchr(at + 1, '`') + 1; /* a doubled backtick continues the name */
-    }
+    at += ls_sql_token_at(at, at + strlen(at), LS_SQL_BACKSLASH_PLAIN).size; /* the table's name */
     char *text = ls_ctl_format("%s", at);
     char *cut = NULL;
     for (char *next = text; (next = strstr(next, options)) != NULL; next++) {
