@@ -86,6 +86,7 @@ static void check_state(json_t *findings, const char *store, const json_t *state
 {
     int64_t archived = ls_ctl_json_number(state, "seqno", 0);
     int64_t behind = seqno > archived ? seqno - archived : 0;
+    const char *plural = behind == 1 ? "" : "s";
     int64_t lag_s = age_s(state, is_stalled(state, seqno) ? "grew" : "caught_up");
     int timeline = (int)ls_ctl_json_number(state, "timeline", 1);
     char *previous = ls_timeline_dir(store, timeline - 1);
@@ -96,12 +97,12 @@ static void check_state(json_t *findings, const char *store, const json_t *state
     } else if (age_s(state, "updated") > LATE_S) {
         add(findings, true,
             "No archiver has run for %s, and the archive is %" PRId64
-            " seqnos behind. Start lockstep-archive.service",
-            ls_ctl_duration(age_s(state, "updated") * 1000000).text, behind);
+            " seqno%s behind. Start lockstep-archive.service",
+            ls_ctl_duration(age_s(state, "updated") * 1000000).text, behind, plural);
     } else {
         add(findings, lag_s > LATE_S,
-            "The archive is at seqno %" PRId64 ", %" PRId64 " seqnos and %s behind", archived,
-            behind, behind > 0 ? ls_ctl_duration(lag_s * 1000000).text : "0 s");
+            "The archive is at seqno %" PRId64 ", %" PRId64 " seqno%s and %s behind", archived,
+            behind, plural, behind > 0 ? ls_ctl_duration(lag_s * 1000000).text : "0 s");
     }
     if (ls_file_exists(previous)) {
         add(findings, false,

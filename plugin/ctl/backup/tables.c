@@ -385,12 +385,15 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
                                             t->aside, t->aside, t->name)));
 
     if (done) {
+        size_t keys = json_array_size(t->blueprint.keys);
+        size_t triggers = json_array_size(t->blueprint.triggers);
+
         warn_of_parts(t);
         ls_ctl_say(LS_CTL_GOOD,
                    "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
-                   " rows, %zu foreign keys, %zu triggers.",
-                   t->db, t->name, j->rebuild->route.seqno, t->rows,
-                   json_array_size(t->blueprint.keys), json_array_size(t->blueprint.triggers));
+                   " row%s, %zu foreign key%s, %zu trigger%s.",
+                   t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s", keys,
+                   keys == 1 ? "" : "s", triggers, triggers == 1 ? "" : "s");
         json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
                                                      "rows", (json_int_t)t->rows));
     }
