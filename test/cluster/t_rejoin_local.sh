@@ -60,13 +60,16 @@ resets 3
 must sql 3 "INSERT INTO mysql.servers (Server_name) VALUES ('own')"
 keeps 3 "it may have been changed"
 resets 3
-must sql 3 "FLUSH TABLES t.exported FOR EXPORT; system cp -p $(node_dir 3)/data/t/exported.ibd $LS_WORK; UNLOCK TABLES;
-    ALTER TABLE t.imported DISCARD TABLESPACE"
-must cp -p "$LS_WORK/exported.ibd" "$(node_dir 3)/data/t/imported.ibd"
-must sql 3 "ALTER TABLE t.imported IMPORT TABLESPACE"
-must wait_until 10 test ! -e "$(node_dir 3)/data/lockstep-replicated.dat"
+must sql 3 "FLUSH TABLES t.exported FOR EXPORT; system cp -p $(node_dir 3)/data/t/exported.ibd $LS_WORK; UNLOCK TABLES"
+import="ALTER TABLE t.imported DISCARD TABLESPACE; system cp -p $LS_WORK/exported.ibd $(node_dir 3)/data/t/imported.ibd;
+    ALTER TABLE t.imported IMPORT TABLESPACE"
+must sql 3 "$import"
 keeps 3 "it may have been changed"
 expect_same "the imported row is there" 1 "$(sql 3 "SELECT id FROM t.imported")"
+resets 3
+must sql 3 "CREATE TABLE t.earlier LIKE t.own; $import; CREATE TABLE t.later LIKE t.own"
+keeps 3 "it may have been changed"
+expect_same "so is one that was imported between two DDL statements" 1 "$(sql 3 "SELECT id FROM t.imported")"
 resets 3
 
 say "changes to InnoDB tables that bypass replication"

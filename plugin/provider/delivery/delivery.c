@@ -226,7 +226,6 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
         ls_ddl_ordered(p, e, ws.header.flags, is_of_this_connection(p, e));
         ls_streams_statement(&p->streams, e->seqno, &view);
-        atomic_store(&p->delivered_toi_seqno, e->seqno);
     }
     if ((ws.header.flags & LS_WS_CHANGE) != 0) {
         ls_deferred_follow(p, &view);

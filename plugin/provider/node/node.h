@@ -275,9 +275,8 @@ struct ls_provider {
     struct ls_counters counters;
     struct ls_timeline timeline;
     _Atomic int64_t delivered_seqno;
-    _Atomic int64_t delivered_toi_seqno; /* of the last TOI statement */
-    _Atomic int64_t delivered_writeset;  /* the same without views */
-    _Atomic int64_t delivered_own;       /* the last one that a client of this node commits */
+    _Atomic int64_t delivered_writeset; /* the same without views */
+    _Atomic int64_t delivered_own;      /* the last one that a client of this node commits */
 
     /* One lock for all owners, because several waits test fields of different owners together. */
     ls_mutex lock;

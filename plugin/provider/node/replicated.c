@@ -1,6 +1,7 @@
 /* Sets, renews and removes lockstep-replicated.dat: see replicated.h. */
 #include "plugin/provider/node/replicated.h"
 
+#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/session.h"
 
@@ -18,12 +19,14 @@ static struct {
     char dir[PATH_MAX];
     bool watched; /* every session of this process has replicated so far */
     bool holds;
+    bool in_statement; /* a TOI statement runs, and new tablespaces are its own */
 } mark = {.lock = LS_MUTEX_STATIC};
 
 /* InnoDB has shut down by now. An SST script may have deleted the mark. A failure leaves it
  * outdated, which only rules an SST out. */
 static void renew_at_exit(void)
 {
+    ls_replicated_look();
     ls_mutex_lock(&mark.lock);
     if (mark.holds && ls_recovery_mark_is_set(mark.dir, LS_MARK_REPLICATED) &&
         !ls_local_data_is_vouched(mark.dir)) {
@@ -67,13 +70,42 @@ void ls_replicated_begin(void)
     ls_mutex_unlock(&mark.lock);
 }
 
-void ls_replicated_end(void)
+/* `lock` is held. */
+static void end(void)
 {
-    ls_mutex_lock(&mark.lock);
     mark.watched = false;
     if (mark.holds) {
         remove_mark();
     }
+}
+
+void ls_replicated_end(void)
+{
+    ls_mutex_lock(&mark.lock);
+    end();
+    ls_mutex_unlock(&mark.lock);
+}
+
+/* `lock` is held. */
+static void look(void)
+{
+    if (ls_data_files_collect() && !mark.in_statement) {
+        end();
+    }
+}
+
+void ls_replicated_look(void)
+{
+    ls_mutex_lock(&mark.lock);
+    look();
+    ls_mutex_unlock(&mark.lock);
+}
+
+void ls_replicated_set_statement(bool runs)
+{
+    ls_mutex_lock(&mark.lock);
+    look();
+    mark.in_statement = runs;
     ls_mutex_unlock(&mark.lock);
 }
 

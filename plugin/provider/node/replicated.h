@@ -12,6 +12,11 @@ void ls_replicated_init(const char *data_dir);
 void ls_replicated_begin(void);
 /* Before a session may change the database on this node only. */
 void ls_replicated_end(void);
+/* A few times a second. A tablespace that has appeared while no TOI statement ran ends the mark: it
+ * may be on this node only, as one that is about to be imported. */
+void ls_replicated_look(void);
+/* Right before and after the execution of a TOI statement. Both look first. */
+void ls_replicated_set_statement(bool runs);
 bool ls_replicated_holds(void);
 
 #endif

@@ -1,7 +1,6 @@
 /* Samples the apply order, and writes the log lines and lockstep_apply_wait. */
 #include "plugin/provider/node/stall.h"
 
-#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
@@ -25,7 +24,6 @@ struct watch {
     int64_t logged; /* the seqno whose wait was logged; 0: none */
     bool logged_stalled;
     int64_t wait_log_us, throttle_log_us; /* when each may be logged again */
-    int64_t files_seen_at; /* the applied seqno when the new files were last collected */
 };
 
 static const char *summary_of(struct ls_provider *p, struct watch *w, int64_t seqno)
@@ -146,18 +144,6 @@ static void sample(struct ls_provider *p, struct watch *w)
     }
 }
 
-/* A tablespace that appears while no TOI statement runs may be on this node only, as one that is
- * about to be imported. */
-static void watch_files(struct ls_provider *p, struct watch *w)
-{
-    int64_t applied = ls_monitor_position(&p->apply_order);
-
-    if (ls_data_files_collect() && atomic_load(&p->delivered_toi_seqno) <= w->files_seen_at) {
-        ls_replicated_end();
-    }
-    w->files_seen_at = applied;
-}
-
 static void *run(void *arg)
 {
     struct ls_provider *p = arg;
@@ -168,7 +154,7 @@ static void *run(void *arg)
         if (!ls_cond_wait_until(&p->stall.stop, &p->lock, ls_clock_us() + LS_STALL_SAMPLE_US)) {
             ls_mutex_unlock(&p->lock);
             sample(p, &w);
-            watch_files(p, &w);
+            ls_replicated_look();
             ls_mutex_lock(&p->lock);
         }
     }
