@@ -43,6 +43,11 @@ writers() {
 # shellcheck disable=SC2016 # expanded for each row
 expect "three nodes write the same values, in other spellings" writers "ELT(\$node, 'x\$i', 'X\$i', 'x\$i  ')"
 expect_same "  and each is there once" 300 "$(run 1 "SELECT COUNT(*) FROM page")"
+# The server's own check locks the gap around a hash, so an applier can still abort a client. Certification must not.
+failures() { for node in 1 2 3; do status $node wsrep_local_cert_failures; done | xargs; }
+before=$(failures)
 # shellcheck disable=SC2016
 expect "three nodes write different values" writers "SHA1('\$node \$i')"
-expect_silent "  without a conflict" cat "$LS_WORK"/errors.[123]
+expect_same "  which all pass certification" "$before" "$(failures)"
+expect_same "  and each is there, unless its client was aborted" $((900 - $(cat "$LS_WORK"/errors.[123] | grep -c "^ERROR 1213"))) \
+    "$(run 1 "SELECT COUNT(*) FROM page")"
