@@ -80,7 +80,8 @@ for i in 1 2 3; do
     rm -rf "$(node_dir "$i")/data"
     node_configure $i
 done
-expect "a machine without options restores from the bucket" exits_with 0 "$(ctl_program)" --no-defaults restore $url --yes \
+expect "a machine without options restores from the bucket" exits_with 0 env PATH="$(server_path)" \
+    "$(ctl_program)" --no-defaults restore $url --yes \
     --s3-endpoint "$(s3_endpoint)" --s3-credentials-file "$LS_WORK/credentials" --archive-key-file "$LS_WORK/archive.key" \
     --to latest --datadir "$(node_dir 1)/data"
 must node_start 1 --wsrep-new-cluster

@@ -7,6 +7,7 @@ root=${LS_DEBIAN13_ROOT:-/var/tmp/lockstep-trixie}
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
 [[ $(mariadbd --version) = *" 10.11."* && -x $root/usr/sbin/mariadbd ]] || test_skip "it needs MariaDB 10.11, and scripts/test-debian13 before"
+[ -z "$(sanitizer_preload)" ] || test_skip "the newer server runs on its own C library, without the sanitizer's runtime"
 must with_plugin
 must prepare_ordinary
 must cluster_start 2

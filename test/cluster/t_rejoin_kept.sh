@@ -87,6 +87,7 @@ must sql 2 "SET GLOBAL wsrep_sst_auth = 'nobody:wrong'"
 miss
 must mv "$data/system1" "$data/ibdata1"
 node_launch 3 --wsrep-sst-donor=node2 --innodb-data-file-path=ibdata1:12M:autoextend
+must wait_until 60 log_adds 3 "Rejoining by SST"
 expect "the joiner ends" ends_within 120 3
 expect "its script has deleted the database" test ! -e "$data/t"
 for i in 3 2 1; do node_kill "$i"; done
