@@ -51,7 +51,8 @@ must ends_within 30 3
 must mkdir "$data/moved"
 must cp "$(node_dir 1)/data/ibdata1" "$data/"
 server_owns "$data"
-galera_recovery_fails() { ! (cd "$data" && as_server galera_recovery --defaults-file="$(node_dir 3)/my.cnf" &>/dev/null); }
+# Its server aborts on a provider with a sanitizer, and a core file would count as this node's own data.
+galera_recovery_fails() { ! (cd "$data" && ulimit -c 0 && as_server galera_recovery --defaults-file="$(node_dir 3)/my.cnf" &>/dev/null); }
 expect "galera_recovery cannot open such files" galera_recovery_fails
 log_forget 3
 log_mark 3
