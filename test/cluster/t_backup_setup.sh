@@ -66,6 +66,7 @@ truncate -s 100 "$dir/data/$newest"-*/stream.00000000
 expect "a damaged backup fails the test" exits_with 1 connected $other backup test
 expect "which status shows" eventually status_says 1 "The last test of the backups failed"
 expect "and a metric" eventually metric_is lockstep_backup_test_failing 1
+sleep 3 # until a backup is due again
 expect "nothing is pruned then" eval "runs 0 $other && ctl_json \"list(j) == ['backup']\""
 
 archiver_kill $writer
