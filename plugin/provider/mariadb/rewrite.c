@@ -121,9 +121,11 @@ static size_t count_events(const void *events, size_t size)
     return count;
 }
 
+enum reach { EVERY_QUERY, LAST_EVENT };
+
 /* added: at most how many bytes the edit adds to an event, beside a variable's head. */
-static void *rewrite(const void *events, size_t size, edit_fn *edit, const void *arg, size_t added,
-                     size_t *copy_size)
+static void *rewrite(const void *events, size_t size, enum reach reach, edit_fn *edit,
+                     const void *arg, size_t added, size_t *copy_size)
 {
     const size_t room =
         1 + size + count_events(events, size) * (added + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
@@ -141,7 +143,8 @@ static void *rewrite(const void *events, size_t size, edit_fn *edit, const void 
             checksum = has_checksums(&e);
         }
         size_t body = e.size - (checksum ? LS_EVENT_CHECKSUM_SIZE : 0);
-        if (ls_events_query(&e, &q) && q.head <= body) {
+        if (ls_events_query(&e, &q) && q.head <= body &&
+            (reach == EVERY_QUERY || ls_reader_left(&r) == 0)) {
             uint8_t *event = w.pos;
             edit(&w, &e, q.head, body, arg);
             seal(&w, event, checksum);
@@ -182,27 +185,30 @@ bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *o
 
 void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size)
 {
-    return rewrite(events, size, put_statement, &text, text.len, copy_size);
+    return rewrite(events, size, LAST_EVENT, put_statement, &text, text.len, copy_size);
 }
 
 void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size)
 {
-    return ls_rewrite_text(events, size, (struct ls_piece){text, strlen(text)}, copy_size);
+    const struct ls_piece piece = {text, strlen(text)};
+
+    return rewrite(events, size, EVERY_QUERY, put_statement, &piece, piece.len, copy_size);
 }
 
 void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
                            size_t *copy_size)
 {
-    return rewrite(events, size, put_variables, v, sizeof(uint32_t) + v->collations.len, copy_size);
+    return rewrite(events, size, EVERY_QUERY, put_variables, v,
+                   sizeof(uint32_t) + v->collations.len, copy_size);
 }
 
 void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
 {
     LS_ASSERT(strlen(name) <= UINT8_MAX);
-    return rewrite(events, size, put_time_zone, name, strlen(name), copy_size);
+    return rewrite(events, size, EVERY_QUERY, put_time_zone, name, strlen(name), copy_size);
 }
 
 void *ls_rewrite_no_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
 {
-    return rewrite(events, size, drop_time_zone, name, 0, copy_size);
+    return rewrite(events, size, EVERY_QUERY, drop_time_zone, name, 0, copy_size);
 }

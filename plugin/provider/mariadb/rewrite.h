@@ -10,7 +10,10 @@
 /* Takes its GTID, changes nothing and stays out of the binary log. */
 #define LS_STATEMENT_NOTHING "DO 0"
 
+/* Puts another statement in the place of all that the write-set would execute. */
 void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size);
+/* Rewords the statement. A query event before it stays: that is how the server sends the temporary
+ * table of a CREATE TABLE ... LIKE. */
 void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size);
 
 /* The statement, which is the last event. */

@@ -110,6 +110,23 @@ static void test_a_refused_statement_does_nothing(void **state)
     assert_int_equal(size, sizeof(events)); /* what is no event stays as it is */
 }
 
+static void test_only_the_last_query_is_reworded(void **state)
+{
+    enum { ONE = LS_EVENT_HEADER + 15, BOTH = 2 * ONE };
+    uint8_t events[BOTH] = {
+        [LS_EVENT_TYPE_AT] = LS_EVENT_QUERY,       [LS_EVENT_SIZE_AT] = ONE,       [ONE - 1] = 'x',
+        [ONE + LS_EVENT_TYPE_AT] = LS_EVENT_QUERY, [ONE + LS_EVENT_SIZE_AT] = ONE, [BOTH - 1] = 'y',
+    };
+    size_t size;
+
+    (void)state;
+    uint8_t *copy = ls_rewrite_text(events, sizeof(events), (struct ls_piece){"z", 1}, &size);
+    assert_int_equal(size, sizeof(events));
+    events[BOTH - 1] = 'z';
+    assert_memory_equal(copy, events, size);
+    free(copy);
+}
+
 static void test_a_time_zone_is_added_and_dropped(void **state)
 {
     enum { HEAD = LS_EVENT_HEADER + 14, VARIABLES = LS_EVENT_HEADER + 11 };
@@ -139,6 +156,7 @@ int main(void)
         cmocka_unit_test(test_outcome_bytes),
         cmocka_unit_test(test_notes),
         cmocka_unit_test(test_errors),
+        cmocka_unit_test(test_only_the_last_query_is_reworded),
         cmocka_unit_test(test_a_time_zone_is_added_and_dropped),
         cmocka_unit_test(test_a_refused_statement_does_nothing),
     };
