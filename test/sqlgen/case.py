@@ -1,0 +1,64 @@
+"""A test case: statements that set up a database, sessions, and their steps in order. Any subset of the steps is valid.
+
+A replay file is a case as JSON, with one line for each statement.
+"""
+import json
+from dataclasses import asdict, dataclass, field
+from typing import Optional
+
+DATABASE = "sqlgen"
+ACCOUNT_PREFIX = "sqlgen_"
+PASSWORD = "sqlgen-Secret.3"
+COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
+
+
+@dataclass
+class Step:
+    session: int
+    sql: str
+    family: str = ""
+    wait: bool = False  # the next step begins only when this one has ended or is blocked
+    # commit, implicit (commits before it runs), may_commit, rollback, savepoint NAME or rollback_to NAME
+    control: str = ""
+    tag: int = 0  # what it writes into the column tag; no other step does
+    # [table, row number, tag or None or COUNTER] or [table or "", name of an object, whether it exists]
+    effects: list = field(default_factory=list)
+    voids: list = field(default_factory=list)  # tables that it may empty or replace
+    target: Optional[int] = None  # the session whose connection id completes the statement
+    portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
+
+
+@dataclass
+class Case:
+    seed: int
+    features: list
+    binlog: bool
+    setup: list
+    sessions: list  # {"node": index from 0, "user": an account of the setup, or None for the administrator}
+    steps: list
+    note: str = ""
+
+    def families(self):
+        return {step.family for step in self.steps}
+
+    def save(self, path):
+        blank = asdict(Step(-1, ""))
+        fields = asdict(self)
+        fields["steps"] = [{k: v for k, v in step.items() if v != blank[k]} for step in fields["steps"]]
+        parts = []
+        for name, value in fields.items():
+            text = json.dumps(value)
+            if name in ("setup", "steps"):
+                text = "[\n" + ",\n".join(f"  {json.dumps(item)}" for item in value) + "\n ]"
+            parts.append(f' "{name}": {text}')
+        path.write_text("{\n" + ",\n".join(parts) + "\n}\n")
+
+    @classmethod
+    def load(cls, path):
+        fields = json.loads(path.read_text(encoding="utf-8-sig"))
+        return cls(**{**fields, "steps": [Step(**step) for step in fields["steps"]]})
+
+    def describe(self, step):
+        session = self.sessions[step.session]
+        who = f"s{step.session} on node{session['node'] + 1}" + (f" as {session['user']}" if session["user"] else "")
+        return f"{who}: {step.sql}" + ("" if step.target is None else f" <s{step.target}>")

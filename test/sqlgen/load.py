@@ -1,0 +1,158 @@
+"""Runs the steps of a case, with a thread for each session, and records what each client was told."""
+import queue
+import threading
+import time
+from dataclasses import dataclass
+
+import pymysql
+from pymysql.constants import CLIENT, SERVER_STATUS
+
+from .case import ACCOUNT_PREFIX, DATABASE, PASSWORD, Step
+from .node import error_of, query
+
+DISCONNECTED = {1053, 1927, 2006, 2013, 2014}
+PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
+# Sessions block each other all the time, so the server must end their waits soon.
+SHORT_WAITS = "SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 2"
+
+
+@dataclass
+class Outcome:
+    step: Step
+    error: int = 0
+    message: str = ""
+    rows: int = 0  # matched or written
+    is_open: bool = False  # the session is in a transaction afterwards
+    was_sent: bool = True
+    has_ended: bool = False
+
+
+def clear(nodes, timeout):
+    """Drops what a case has left, also what only some nodes have."""
+    for node in nodes:
+        with node.connect(timeout) as connection:
+            query(connection, "SET wsrep_sync_wait = 15")
+            if query(connection, f"SHOW DATABASES LIKE '{DATABASE}'"):
+                query(connection, f"DROP DATABASE {DATABASE}")
+            accounts = query(connection, f"SELECT user, is_role FROM mysql.user WHERE user LIKE '{ACCOUNT_PREFIX}%'")
+            for kind, is_role in (("USER", "N"), ("ROLE", "Y")):
+                names = ", ".join(name for name, role in accounts if role == is_role)
+                if names:
+                    query(connection, f"DROP {kind} IF EXISTS {names}")
+
+
+def set_up(nodes, case, timeout):
+    with nodes[0].connect(timeout) as connection:
+        for sql in [f"CREATE DATABASE {DATABASE}", f"USE {DATABASE}", *case.setup]:
+            query(connection, sql)
+    for node in nodes[1:]:
+        with node.connect(timeout) as connection:
+            query(connection, "SET wsrep_sync_wait = 15")
+            query(connection, "SELECT 1 FROM mysql.db LIMIT 1")
+
+
+class Session(threading.Thread):
+    def __init__(self, load, node, user):
+        super().__init__(daemon=True)
+        self.load, self.node = load, node
+        self.login = {"user": user, "password": PASSWORD} if user else {}
+        self.steps = queue.SimpleQueue()
+        self.outcomes = []
+        self.given = self.ended = 0
+        self.blocked_at = None
+        self.connection = None
+        self.connection_id = 0
+
+    def run(self):
+        while (step := self.steps.get()) and not self.load.is_stopped:
+            outcome = Outcome(step)
+            self.outcomes.append(outcome)
+            self.execute(outcome)
+            with self.load.progress:
+                outcome.has_ended = True
+                self.ended += 1
+                self.load.last_progress = time.monotonic()
+                self.load.progress.notify_all()
+        self.disconnect()
+
+    def disconnect(self):
+        if self.connection and self.connection.open:
+            self.connection.close()
+        self.connection = None
+
+    def execute(self, outcome):
+        step = outcome.step
+        target = "" if step.target is None else f" {self.load.sessions[step.target].connection_id}"
+        try:
+            if not self.connection:
+                self.connection = self.node.connect(database=DATABASE, init_command=SHORT_WAITS,
+                                                    client_flag=CLIENT.FOUND_ROWS, **self.login)
+                self.connection_id = self.connection.thread_id()
+            with self.connection.cursor() as cursor:
+                outcome.rows = cursor.execute(step.sql + target)
+        except pymysql.Error as exception:
+            outcome.error, outcome.message = error_of(exception)
+            outcome.was_sent = self.connection is not None
+            if outcome.was_sent and outcome.error not in DISCONNECTED:
+                self.refresh_status(outcome)
+        if outcome.error in DISCONNECTED:
+            self.disconnect()
+        elif self.connection:
+            outcome.is_open = bool(self.connection.server_status & SERVER_STATUS.SERVER_STATUS_IN_TRANS)
+
+    def refresh_status(self, outcome):
+        """An error does not say whether the transaction goes on, but the answer to a ping does."""
+        for _ in range(3):
+            try:
+                return self.connection.ping(reconnect=False)
+            except pymysql.Error as exception:
+                outcome.message += f"; then {exception}"
+                if error_of(exception)[0] in DISCONNECTED:
+                    break
+        return self.disconnect()
+
+
+class Load:
+    """run() blocks, so a test with other work calls it in a thread. It survives nodes that are down."""
+
+    def __init__(self, nodes, case):
+        self.case = case
+        self.progress = threading.Condition()
+        self.last_progress = time.monotonic()
+        self.is_stopped = False
+        self.sessions = [Session(self, nodes[place["node"]], place["user"]) for place in case.sessions]
+
+    def run(self, timeout, is_broken=lambda: False):
+        """Returns False if no statement has ended for timeout seconds, or if is_broken() during a wait."""
+        for session in self.sessions:
+            session.start()
+        for step in self.case.steps:
+            session = self.sessions[step.session]
+            self.await_session(session)
+            session.given += 1
+            session.steps.put(step)
+            if step.wait:
+                self.await_session(session)
+        for session in self.sessions:
+            session.steps.put(None)
+        for session in self.sessions:
+            while session.join(1) or session.is_alive():
+                if time.monotonic() - self.last_progress > timeout or is_broken():
+                    self.stop()
+                    return False
+        return True
+
+    def await_session(self, session):
+        with self.progress:
+            if self.is_stopped or session.blocked_at == session.ended:
+                return
+            if not self.progress.wait_for(lambda: session.ended == session.given, PATIENCE):
+                session.blocked_at = session.ended
+
+    def stop(self):
+        """No further step begins."""
+        self.is_stopped = True
+
+    def history(self):
+        """The outcomes of each session, in its order."""
+        return [list(session.outcomes) for session in self.sessions]

@@ -1,0 +1,114 @@
+"""What the database may contain, given only what the clients were told. It is pure, and needs no server."""
+from collections import defaultdict
+
+from .case import COUNTER
+from .load import DISCONNECTED
+
+DEADLOCK = 1213
+FAILED_IN_COMMIT = 1180
+INTERRUPTED = {1317, 1969}  # DDL that is interrupted after it was ordered still runs
+YES, NO, MAYBE = "yes", "no", "maybe"
+
+
+def fate_of_failed(outcome):
+    """Whether a statement that got an error has taken effect nevertheless."""
+    if not outcome.was_sent:
+        return NO
+    if not outcome.has_ended or outcome.error in DISCONNECTED:
+        return MAYBE
+    if outcome.step.control == "implicit":
+        return MAYBE if outcome.error in INTERRUPTED else NO
+    return MAYBE if outcome.error == FAILED_IN_COMMIT else NO
+
+
+def fates(outcomes):
+    """Yields each outcome of a session with YES, NO or MAYBE: whether it is committed. Those with effects in order."""
+    pending, savepoints = [], {}
+
+    def settle(fate, start=0):
+        settled = [(outcome, fate) for outcome in pending[start:]]
+        del pending[start:]
+        if not start:
+            savepoints.clear()
+        return settled
+
+    for outcome in outcomes:
+        control, _, name = outcome.step.control.partition(" ")
+        if outcome.error or not outcome.has_ended:
+            fate = fate_of_failed(outcome)
+            if outcome.error == DEADLOCK or not outcome.is_open:
+                # An error does not say whether it came before or after an implicit commit.
+                yield from settle({"implicit": MAYBE, "may_commit": MAYBE, "commit": fate}.get(control, NO))
+            yield outcome, fate
+            continue
+        if control in ("commit", "implicit"):
+            yield from settle(YES)
+            yield outcome, YES
+            continue
+        if control == "rollback":
+            yield from settle(NO)
+        elif control == "rollback_to":
+            yield from settle(NO, savepoints.get(name, 0))
+        elif control == "savepoint":
+            savepoints[name] = len(pending)
+        pending.append(outcome)
+        if not outcome.is_open:
+            yield from settle(YES)
+    yield from settle(NO)
+
+
+class Model:
+    def __init__(self, history):
+        self.values = {}  # (table, row number or object name) -> the values that it may have
+        self.writers = {}  # the same key -> the last outcome that has set it
+        self.counters = defaultdict(lambda: [0, 0])  # (table, row number) -> least and greatest v
+        self.undone = {}  # tag that no row may have -> its outcome
+        self.void = set()
+        for outcomes in history:
+            for outcome, fate in fates(outcomes):
+                self.add(outcome, fate)
+
+    def add(self, outcome, fate):
+        step = outcome.step
+        self.void.update(step.voids)
+        if fate == NO and step.tag:
+            self.undone[step.tag] = outcome
+        for table, item, value in step.effects:
+            is_row = isinstance(item, int)
+            has_matched = not is_row or outcome.rows or outcome.error or not outcome.has_ended
+            if value == COUNTER:
+                self.counters[table, item][0] += bool(has_matched and fate == YES)
+                self.counters[table, item][1] += bool(has_matched and fate != NO)
+                continue
+            possible = self.values.setdefault((table, item), {None if is_row else False})
+            self.writers[table, item] = outcome
+            if has_matched and fate == YES:
+                possible.clear()
+            if has_matched and fate != NO:
+                possible.add(value)
+
+    def violations(self, snapshot):
+        """Yields (summary, details) for each way in which a node's snapshot contradicts what a client was told."""
+        for table, rows in snapshot.marks.items():
+            for tag in {tag for _, tag, _ in rows} & self.undone.keys():
+                outcome = self.undone[tag]
+                yield (f"a statement that {'failed' if outcome.error else 'was rolled back'} has left rows",
+                       f"{table} has tag {tag} of: {told(outcome)}")
+        for (table, item), possible in self.values.items():
+            if table in self.void:
+                continue
+            if isinstance(item, int):
+                found = {tag for n, tag, _ in snapshot.marks.get(table, ()) if n == item} or {None}
+            else:
+                found = {snapshot.has(table, item)}
+            if not found & possible:
+                yield (f"{'a row' if isinstance(item, int) else 'an object'} is not as acknowledged",
+                       f"{table} {item} is {found}, not {possible}; last: {told(self.writers[table, item])}")
+        for (table, number), (least, most) in self.counters.items():
+            found = max((v for n, _, v in snapshot.marks.get(table, ()) if n == number), default=0)
+            if table not in self.void and not least <= found <= most:
+                yield "a counter is not as acknowledged", f"{table} {number} has v = {found}, not {least} to {most}"
+
+
+def told(outcome):
+    return f"{outcome.step.sql[:200]} -> {f'{outcome.error} {outcome.message}' if outcome.error else 'OK'}"

@@ -1,0 +1,46 @@
+"""A running node, as the load and the oracle reach it."""
+import os
+from dataclasses import dataclass
+from typing import Optional
+
+import pymysql
+
+ENCODERS_ONLY = dict(pymysql.converters.encoders)  # results stay as the server has sent them
+
+
+@dataclass
+class Node:
+    name: str
+    address: dict  # unix_socket, or host and port
+    user: str = "root"
+    password: str = ""
+    error_log: Optional[str] = None
+
+    def connect(self, timeout=None, **more):
+        return pymysql.connect(**{"user": self.user, "password": self.password, "autocommit": None,
+                                  "charset": "utf8mb4", "conv": ENCODERS_ONLY, "use_unicode": False,
+                                  "read_timeout": timeout, **self.address, **more})
+
+    def log_size(self):
+        return os.path.getsize(self.error_log) if self.error_log else 0
+
+    def log_since(self, offset):
+        if not self.error_log:
+            return ""
+        with open(self.error_log, "rb") as log:
+            log.seek(offset)
+            return log.read().decode("latin1")
+
+
+def query(connection, sql):
+    """The rows, with each value as a str of its bytes, or None."""
+    with connection.cursor() as cursor:
+        cursor.execute(sql)
+        return [tuple(value if value is None else value.decode("latin1") for value in row) for row in cursor]
+
+
+def error_of(exception):
+    """The number and text of a pymysql error. One without a number means that the connection is unusable."""
+    if len(exception.args) == 2 and isinstance(exception.args[0], int) and exception.args[0]:
+        return exception.args
+    return 2013, str(exception)

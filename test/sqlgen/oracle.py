@@ -1,0 +1,179 @@
+"""Judges running nodes after a load. It knows nothing of how they were started."""
+import os
+import re
+import subprocess
+import time
+from collections import Counter
+from contextlib import ExitStack
+from dataclasses import dataclass
+
+import pymysql
+
+from .model import Model, told
+from .node import query
+from .snapshot import Snapshot
+
+FATAL = ("crash", "hang", "left")  # the kinds of finding after which a cluster is of no further use
+CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
+LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
+HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
+
+
+@dataclass
+class Finding:
+    kind: str
+    summary: str  # without what varies from case to case, so that findings can be grouped
+    details: str = ""
+
+    def __str__(self):
+        return f"{self.kind}: {self.summary}"
+
+
+def general(text):
+    return re.sub(r"0x[0-9a-f]+|[0-9a-f-]{36}|\d+", "N", re.sub(r"^\S+ +\S+ \d+ \[\w+\] ", "", text)).strip()[:160]
+
+
+def status(connection):
+    return dict(query(connection, "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', "
+                                  "'wsrep_ready', 'lockstep_ddl_mismatches', 'lockstep_apply_wait')"))
+
+
+def differences(kind, nodes, contents):
+    """Findings for the objects that the nodes do not agree on. Each content maps an object to lines in any order."""
+    for key in sorted(set().union(*contents)):
+        lines = [Counter(content.get(key, ["(missing)"])) for content in contents]
+        if any(each != lines[0] for each in lines):
+            common = lines[0]
+            for each in lines:
+                common = common & each
+            details = [f"{node.name}: {[line[:300] for line in sorted(each - common)[:3]]}"
+                       for node, each in zip(nodes, lines)]
+            what = "is missing on some nodes" if any(key not in content for content in contents) else "differs"
+            yield Finding(kind, f"{key[0]} {what}", "\n".join([" ".join(key), *details]))
+
+
+def false_refusals(history):
+    for outcomes in history:
+        for outcome in outcomes:
+            if outcome.step.portable and outcome.error == 1180 and outcome.message.startswith("Refused"):
+                yield Finding("refusal", general(outcome.message.partition(". ")[2])[:50], told(outcome))
+
+
+class Oracle:
+    """Make it before the load, since it notes where the error logs and binary logs end."""
+
+    def __init__(self, nodes, timeout):
+        self.nodes, self.timeout = nodes, timeout
+        self.log_starts = [node.log_size() for node in nodes]
+        self.binlog_starts, self.mismatches = [], []
+        for node in nodes:
+            with node.connect(timeout) as connection:
+                self.binlog_starts.append(query(connection, "SHOW MASTER STATUS"))
+                self.mismatches.append(status(connection).get("lockstep_ddl_mismatches"))
+
+    def check(self, history, has_ended=True):
+        """The findings, gravest first. has_ended is the result of Load.run()."""
+        if has_ended and not self.is_broken():
+            try:
+                findings = list(self.compare(history))
+                return list(self.casualties()) or findings
+            except pymysql.Error as exception:
+                return list(self.casualties()) or [self.hang(history, f"the oracle got {exception}")]
+        return list(self.casualties()) or [self.hang(history, f"no statement has ended for {self.timeout} s")]
+
+    def logs(self):
+        return [(node, node.log_since(start)) for node, start in zip(self.nodes, self.log_starts)]
+
+    def is_broken(self):
+        return any(CRASH.search(log) or LEFT.search(log) for _, log in self.logs())
+
+    def casualties(self):
+        """Nodes that have crashed or left the cluster, by their error logs."""
+        if any(CRASH.search(log) for _, log in self.logs()):
+            time.sleep(3)  # for the stack trace
+        errors = [f"{node.name}: {line[:400]}" for node, log in self.logs() for line in log.splitlines()
+                  if re.search(r"\[ERROR\]|Assertion|Error_code", line)]
+        for node, log in self.logs():
+            if CRASH.search(log):
+                frames = [line for line in log.splitlines() if re.search(r"\[0x[0-9a-f]+\]$", line)
+                          and not HANDLER_FRAMES.search(line)]
+                names = re.findall(r"\((\w+)\+", "\n".join(frames))
+                assertion = re.search(r"Assertion.*", log)
+                summary = general(assertion[0]) if assertion else f"{CRASH.search(log)[0]} in {' '.join(names[:2])}"
+                yield Finding("crash", summary, "\n".join([node.name, *errors[:8], *frames[:16]]))
+        for node, log in self.logs():
+            if LEFT.search(log):
+                code = re.search(r"Error_code: (\d+)", "\n".join(errors))
+                summary = f"voted out after error {code[1]}" if code else general(errors[0][7:] if errors else "")
+                yield Finding("left", summary, "\n".join([node.name, *errors[:10]]))
+                return
+
+    def hang(self, history, reason):
+        details, states = [reason], set()
+        details += [f"waits: s{outcomes[-1].step.session} {outcomes[-1].step.sql[:200]}"
+                    for outcomes in history if outcomes and not outcomes[-1].has_ended]
+        for node, log in self.logs():
+            try:
+                with node.connect(10) as connection:
+                    state = status(connection)
+                    if state["wsrep_ready"] != "ON":
+                        return Finding("left", f"a node is {state['wsrep_local_state_comment']}",
+                                       f"{node.name}\n{log[-2000:]}")
+                    for _, user, _, _, command, _, doing, sql, *_ in query(connection, "SHOW FULL PROCESSLIST"):
+                        if doing and not re.search("idle|committed|^starting$|empty queue", doing) or (
+                                sql and "PROCESSLIST" not in sql):
+                            states.add(general(doing or command))
+                            details.append(f"{node.name}: {user}, {command}, {doing}: {(sql or '')[:200]}")
+            except pymysql.Error as exception:
+                states.add("no answer")
+                details.append(f"{node.name}: {exception}")
+        return Finding("hang", ", ".join(sorted(states)), "\n".join(details))
+
+    def settle(self, connections):
+        """Waits until the sessions' streams are rolled back and DDL that has outlived its client is applied."""
+        deadline = time.monotonic() + self.timeout
+        for connection in connections:
+            query(connection, "SET wsrep_sync_wait = 15, time_zone = '+00:00'")
+        while True:
+            places = set()
+            for connection in connections * 2:
+                places.add(query(connection, "SELECT COUNT(*), (SELECT variable_value FROM information_schema."
+                                             "global_status WHERE variable_name = 'wsrep_last_committed') "
+                                             "FROM mysql.wsrep_streaming_log")[0])
+            if len(places) == 1 and places.pop()[0] == "0":
+                return True
+            if time.monotonic() > deadline or self.is_broken():
+                return False
+            time.sleep(0.2)
+
+    def compare(self, history):
+        with ExitStack() as stack:
+            connections = [stack.enter_context(node.connect(self.timeout)) for node in self.nodes]
+            if not self.settle(connections):
+                yield Finding("hang", "the nodes do not come to rest, or keep fragments of a stream")
+                return
+            snapshots = [Snapshot(connection) for connection in connections]
+            states = [status(connection) for connection in connections]
+        for kind in ("definitions", "accounts", "rows"):
+            yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
+        for summary, details in Model(history).violations(snapshots[0]):
+            yield Finding("effect", summary, details)
+        for node, start in zip(self.nodes, self.binlog_starts):
+            if start:
+                yield from self.verify_binlog(node, *start[0][:2])
+        for state, before in zip(states, self.mismatches):
+            if state.get("lockstep_ddl_mismatches") != before:
+                yield Finding("mismatch", "DDL has failed on some nodes only", state["lockstep_ddl_mismatches"])
+                break
+        yield from false_refusals(history)
+
+    def verify_binlog(self, node, file, position):
+        """Reads through the server, which alone can decrypt the log."""
+        address = [f"--{name.replace('unix_', '')}={value}" for name, value in node.address.items()]
+        result = subprocess.run(
+            ["mariadb-binlog", "--no-defaults", "--read-from-remote-server", *address, f"--user={node.user}",
+             "--verify-binlog-checksum", "--skip-gtid-strict-mode", "--to-last-log", f"--start-position={position}",
+             file], env={**os.environ, "MYSQL_PWD": node.password}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+            text=True, errors="replace")
+        if result.returncode or "ERROR" in result.stderr:
+            yield Finding("binlog", general(result.stderr.partition("\n")[0]), f"{node.name}: {result.stderr[:600]}")
