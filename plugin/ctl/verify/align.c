@@ -322,6 +322,9 @@ enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *s
 
     snprintf(b.table, sizeof(b.table), "verify_barrier_%016llx",
              (unsigned long long)ls_os_random());
+    if (v->barrier_table != NULL) {
+        snprintf(b.table, sizeof(b.table), "%s", v->barrier_table);
+    }
     /* Catching up first keeps a lagging node from prolonging the pause. */
     if (open_sender(&b) && ls_verify_each(v, ls_verify_catch_up, NULL)) {
         result = pass_barrier(&b);

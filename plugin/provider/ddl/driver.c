@@ -15,6 +15,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/replicated.h"
+#include "plugin/records/barrier.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -242,17 +243,21 @@ static struct ls_definitions read_definitions(const struct ls_provider *p,
 }
 
 /* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
- * But a binary log must not get it twice. */
+ * But a binary log must not get it twice. Nor does the barrier of lockstepctl need one: the SST
+ * after a crash would replace the rows that a repair is copying from this node. */
 void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compares)
 {
     bool idle = !ls_server_has_binlog() &&
                 ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
+    bool barrier = ls_summary_is(r->events.ptr, r->events.len, ls_barrier_is);
 
-    if (compares || idle || ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
+    if (compares || idle || barrier ||
+        ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
         r->before = read_definitions(p, r);
     }
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
-    r->marked = compares || !idle || !r->before.first_exists;
+    bool changes_nothing = r->before.first_exists ? idle : barrier && r->before.known;
+    r->marked = compares || !changes_nothing;
     if (r->marked) {
         ls_ddl_mark_begin(p, r->seqno, ls_definitions_fingerprint(&r->before));
     }
