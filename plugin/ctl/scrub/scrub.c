@@ -7,6 +7,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/scrub/walk.h"
+#include "plugin/ctl/verify/excluded.h"
 #include "plugin/ctl/verify/known.h"
 #include "wsrep/os/clock.h"
 
@@ -154,6 +155,7 @@ static enum round walk_next(struct daemon *d)
     json_decref(s->state);
     s->state = ls_verify_job(&s->v, LS_SCRUB_JOB);
     json_object_set_new(s->state, "interval", json_integer(interval_us / SECOND_US));
+    ls_verify_excluded_put(s->state, &s->excluded);
     if (json_object_get(s->state, "recent") != NULL) {
         name = "recent";
     } else if (d->changes != d->handled) {
