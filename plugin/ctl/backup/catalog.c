@@ -1,8 +1,8 @@
 /* See catalog.h. */
 #include "plugin/ctl/backup/catalog.h"
 
+#include "plugin/ctl/backup/layers.h"
 #include "plugin/ctl/bucket/driver.h"
-#include "plugin/ctl/bucket/stream.h"
 #include "plugin/ctl/frame/output.h"
 
 #include <stdlib.h>
@@ -165,13 +165,9 @@ enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)
 
 enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
+    json_t *survey = ls_layers_survey(b, 1, err);
+    enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
 
-    for (size_t i = 0; rc == LS_OK && i < ls_catalog_layers(b); i++) {
-        char *stem = ls_catalog_name(b, i, "stream");
-
-        rc = ls_stream_check(b->bucket, stem, ls_catalog_parts(b, i, "stream"), err);
-        free(stem);
-    }
+    json_decref(survey);
     return rc;
 }

@@ -7,6 +7,7 @@
  *     setup                         shows the keys to the next node, until there is a backup
  *     timelines/NUMBER              empty; says that the timeline exists
  *     log/NUMBER/...                its pieces (pieces.h)
+ *     index/NUMBER/...              their names (chapters.h)
  *     log/state                     as log/state.json of a directory
  *
  * The record's `layers` name the folders in data/ that a restore needs, the full backup's first. */
@@ -33,7 +34,7 @@ enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err);
 const struct ls_backup *ls_catalog_newest(const struct ls_backups *list);
 /* Adds the position to the record, and stores it. */
 enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err);
-/* By listings: LS_E_CORRUPT if an object of its layers is missing. */
+/* By a listing: LS_E_CORRUPT if an object of its layers is missing, or has another size. */
 enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err);
 
 size_t ls_catalog_layers(const struct ls_backup *b);

@@ -20,7 +20,8 @@
 
 static struct {
     int64_t keep, keep_us;
-} opt = {-1, -1};
+    bool thorough;
+} opt = {.keep = -1, .keep_us = -1};
 
 struct timeline {
     int number;
@@ -37,6 +38,7 @@ struct inventory {
     bool newest_is_damaged;
     struct ls_bucket *bucket; /* not NULL: the stock stands for the timelines */
     struct ls_stock stock;
+    bool brief;                   /* the stock is not thorough */
     int64_t keep, keep_us, now_s; /* for a prune; -1: not given */
     json_t *result;
 };
@@ -58,7 +60,7 @@ static enum ls_rc open_bucket(struct inventory *v, struct ls_error *err)
         return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
     }
     v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
-    return rc != LS_OK ? rc : ls_stock_open(&v->stock, v->bucket, &v->backups, err);
+    return rc != LS_OK ? rc : ls_stock_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
 }
 
 static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
@@ -142,7 +144,8 @@ static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct 
 static json_t *describe(struct inventory *v, const struct ls_backup *b, struct ls_error *err)
 {
     json_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
-    enum ls_rc objects = reaches != NULL && v->bucket != NULL ? ls_catalog_check(b, err) : LS_OK;
+    enum ls_rc objects =
+        reaches != NULL && v->bucket != NULL ? ls_stock_check(&v->stock, b, err) : LS_OK;
     enum ls_relation relation;
 
     if (objects == LS_E_CORRUPT) {
@@ -162,12 +165,14 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
             return NULL;
         }
     }
-    return json_pack(
-        "{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b, s:b, s:O?, s:O?}", "name", ls_ctl_json_text(b->name),
-        "node", json_object_get(b->record, "node"), "bytes", json_object_get(b->record, "bytes"),
-        "seqno", (json_int_t)b->exact_from, "time", ls_moment_text(b->finished_s).text, "reaches",
-        reaches, "suspect", ls_omissions_warn(b), "objects_missing", objects != LS_OK, "stored",
-        json_object_get(b->record, "stored"), "base", json_object_get(b->record, "base"));
+    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b, s:b, s:b, s:O?, s:O?}", "name",
+                     ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
+                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
+                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
+                     ls_omissions_warn(b), "objects_missing", objects != LS_OK, "objects_checked",
+                     v->bucket != NULL && ls_stock_is_checked(&v->stock, b), "stored",
+                     json_object_get(b->record, "stored"), "base",
+                     json_object_get(b->record, "base"));
 }
 
 /* Returns whether the backup is whole, and an unbroken log continues it. */
@@ -202,7 +207,7 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
     ls_ctl_cell(table, sound ? LS_CTL_PLAIN : LS_CTL_BAD, "%s%s",
                 to.size > 0 ? to.text : "no archived log continues it",
                 suspect ? "; it may have lost commits"
-                : lacks ? "; objects of it are missing"
+                : lacks ? "; objects of it are missing or damaged"
                         : "");
     ls_ctl_buf_free(&to);
     return sound;
@@ -231,6 +236,10 @@ static enum ls_ctl_exit list(struct inventory *v)
         sound = add_row(table, json_array_get(all, i));
     }
     ls_ctl_table_print(table);
+    if (v->stock.first_surveyed > 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "Only --thorough checks the objects of the backups before %s.",
+                   v->backups.items[v->stock.first_surveyed].name);
+    }
     ls_ctl_print_json(json_pack("{s:o}", "backups", all));
     return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
@@ -429,7 +438,7 @@ static enum ls_ctl_exit run(struct inventory *v, char *store,
 
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
-    return run(&(struct inventory){0}, ls_store_choose(arguments), list);
+    return run(&(struct inventory){.brief = !opt.thorough}, ls_store_choose(arguments), list);
 }
 
 enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_us,
@@ -463,7 +472,13 @@ static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
     return code;
 }
 
-static const struct ls_ctl_option list_options[] = {LS_SOURCE_KEY_OPTION, LS_BUCKET_OPTIONS, {0}};
+static const struct ls_ctl_option list_options[] = {
+    {"thorough", NULL, "In a bucket, look for every object instead of using the index.",
+     .flag = &opt.thorough},
+    LS_SOURCE_KEY_OPTION,
+    LS_BUCKET_OPTIONS,
+    {0},
+};
 
 const struct ls_ctl_command ls_ctl_backup_list_command = {
     .name = "backup list",
@@ -476,6 +491,7 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
         "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
         "The JSON has "
         "`backups`, each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
+        "`objects_checked`, "
         "`seqno`, `time`, `suspect` (it may have "
         "lost commits) and `reaches` (`timeline`, "
         "`seqno`, `time`, `segment_missing`, `damaged`).",

@@ -2,6 +2,7 @@
 #include "plugin/ctl/backup/mirror.h"
 
 #include "gcomm/log/copy.h"
+#include "plugin/ctl/backup/chapters.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
@@ -188,6 +189,7 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
 
 /* ---- which pieces ---- */
 
+/* It may be a chapter, which then has the first piece. */
 static size_t find_first(const struct ls_pieces *p, const struct ls_mirror_wish *wish)
 {
     size_t first = 0;
@@ -202,7 +204,7 @@ static size_t find_first(const struct ls_pieces *p, const struct ls_mirror_wish 
             (int64_t)p->items[first].written_s + CLOCK_SKEW_S < wish->since_s)) {
         first++;
     }
-    for (size_t margin = 0; margin < MARGIN_PIECES && first > 0 &&
+    for (size_t margin = 0; margin < MARGIN_PIECES && first > 0 && p->items[first].pieces == 0 &&
                             ls_piece_follows(&p->items[first - 1], &p->items[first]);
          margin++) {
         first--;
@@ -210,14 +212,19 @@ static size_t find_first(const struct ls_pieces *p, const struct ls_mirror_wish 
     return first;
 }
 
-/* Sets m->shortfall. */
+static bool is_chapter(const struct ls_mirror *m, size_t item)
+{
+    return item < m->pieces.count && m->pieces.items[item].pieces > 0;
+}
+
+/* Sets m->shortfall. It ends early at a chapter. */
 static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror_wish *wish)
 {
     const struct ls_piece_id *ids = m->pieces.items;
     size_t end = first + 1, margin = 0;
 
     m->shortfall = (struct ls_error){0};
-    for (; end < m->pieces.count; end++) {
+    for (; end < m->pieces.count && !is_chapter(m, end); end++) {
         if (!ls_piece_follows(&ids[end - 1], &ids[end])) {
             ls_error_set(&m->shortfall, LS_E_CORRUPT,
                          "the archived log is damaged: %s/log/%d lacks what follows seqno %" PRId64
@@ -237,6 +244,26 @@ static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror
         }
     }
     return end;
+}
+
+/* Opens the chapters that it meets. */
+static enum ls_rc find_range(struct ls_mirror *m, const struct ls_mirror_wish *wish, size_t *first,
+                             size_t *end, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    while (rc == LS_OK) {
+        if ((*first = find_first(&m->pieces, wish)) >= m->pieces.count) {
+            return ls_error_set(err, LS_E_NOTFOUND, "timeline %d of %s has no log from there",
+                                m->timeline, ls_bucket_url(m->bucket));
+        }
+        *end = is_chapter(m, *first) ? *first : find_end(m, *first, wish);
+        if (!is_chapter(m, *end)) {
+            break;
+        }
+        rc = ls_chapters_open(m->bucket, m->timeline, &m->pieces, *end, err);
+    }
+    return rc;
 }
 
 static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
@@ -284,6 +311,7 @@ enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mi
                            struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
+    size_t first = 0, end = 0;
 
     if (timeline != m->timeline) {
         rc = empty_directory(m, err);
@@ -291,18 +319,13 @@ enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mi
         m->timeline = timeline;
     }
     if (rc == LS_OK && m->pieces.items == NULL &&
-        (rc = ls_pieces_list(m->bucket, timeline, &m->pieces, err)) != LS_OK) {
+        (rc = ls_chapters_outline(m->bucket, timeline, &m->pieces, err)) != LS_OK) {
         forget_pieces(m);
     }
-    if (rc != LS_OK) {
+    if (rc != LS_OK || (rc = find_range(m, wish, &first, &end, err)) != LS_OK) {
         return rc;
     }
-    size_t first = find_first(&m->pieces, wish);
-    if (first >= m->pieces.count) {
-        return ls_error_set(err, LS_E_NOTFOUND, "timeline %d of %s has no log from there", timeline,
-                            ls_bucket_url(m->bucket));
-    }
-    size_t end = find_end(m, first, wish), next = find_next(m, first);
+    size_t next = find_next(m, first);
     char *dir = ls_timeline_dir(m->dir, timeline);
     rc = next == first ? empty_directory(m, err) : LS_OK;
     m->first = m->pieces.items[first];

@@ -13,9 +13,9 @@ struct ls_mirror {
      * the wish, LS_E_CORRUPT for a missing or damaged piece. Else its code is LS_OK. */
     struct ls_error shortfall;
 
-    size_t margin; /* pieces beyond the wish; a large one counts as several */
-    int timeline;  /* that of the pieces; 0: none */
-    struct ls_pieces pieces;
+    size_t margin;                  /* pieces beyond the wish; a large one counts as several */
+    int timeline;                   /* that of the pieces; 0: none */
+    struct ls_pieces pieces;        /* an outline (chapters.h) */
     struct ls_piece_id first, last; /* in the directory; end_index 0: none */
 };
 

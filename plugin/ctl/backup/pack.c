@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/digest.h"
+#include "plugin/ctl/backup/layers.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -180,7 +181,18 @@ enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
-/* The last check finds what a prune on another node has removed meanwhile. */
+/* This also finds what a prune on another node has removed meanwhile. */
+static enum ls_rc check_stored(struct ls_backup *b, struct ls_error *err)
+{
+    json_t *survey = ls_layers_survey(b, 1, err);
+    enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
+
+    rc = rc != LS_OK ? rc : ls_layers_check_sum(survey, b, err);
+    ls_layers_record(survey, b);
+    json_decref(survey);
+    return rc;
+}
+
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
 {
     char *files = ls_ctl_format("data/%s/files", p->folder);
@@ -197,7 +209,7 @@ enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
                            json_pack("{s:O, s:I, s:I}", "layers", p->layers, "bytes",
                                      (json_int_t)p->bytes, "stored",
                                      (json_int_t)ls_relay_stored_bytes(p->relay)));
-    return rc != LS_OK ? rc : ls_catalog_check(p->backup, err);
+    return rc != LS_OK ? rc : check_stored(p->backup, err);
 }
 
 void ls_pack_close(struct ls_pack *p, bool discard)

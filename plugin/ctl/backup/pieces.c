@@ -3,6 +3,7 @@
 #include "plugin/ctl/backup/pieces.h"
 
 #include "gcomm/core/core.h"
+#include "plugin/ctl/backup/chapters.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 #define VERSION 1
 #define PER_FOLDER 100000
 #define TIMELINES "timelines/"
+#define CHAPTERS "index/"
 #define TIMELINES_MAX 100000
 #define CANDIDATES 8
 #define CHAIN "%016" PRIx64 ".%016" PRIx64
@@ -29,10 +31,12 @@ char *ls_piece_bound(int timeline, uint64_t index)
 char *ls_piece_name(int timeline, const struct ls_piece_id *id)
 {
     char *bound = ls_piece_bound(timeline, id->end_index);
+    bool chapter = id->pieces > 0;
     char *name = ls_ctl_format(
-        "%s-%" PRId64 "-" CHAIN "-%" PRIu64 "-%" PRId64 "-" CHAIN "-%" PRIu32 "-%08" PRIx32, bound,
-        id->end_seqno, id->end_chain.hi, id->end_chain.lo, id->base_index, id->base_seqno,
-        id->base_chain.hi, id->base_chain.lo, id->written_s, id->writer);
+        "%s%s-%" PRId64 "-" CHAIN "-%" PRIu64 "-%" PRId64 "-" CHAIN "-%" PRIu32 "-%08" PRIx32,
+        chapter ? CHAPTERS : "log/", bound + strlen("log/"), id->end_seqno, id->end_chain.hi,
+        id->end_chain.lo, id->base_index, id->base_seqno, id->base_chain.hi, id->base_chain.lo,
+        id->written_s, chapter ? id->pieces : id->writer);
 
     free(bound);
     return name;
@@ -65,11 +69,12 @@ static struct ls_hash128 take_chain(const char **at)
 }
 
 /* A name counts only if we would have written it like that. */
-static bool parse_name(const char *name, uint64_t stored, struct ls_piece_id *id)
+bool ls_piece_parse_name(const char *name, uint64_t stored, struct ls_piece_id *id)
 {
-    const char *at = name + strlen("log/");
-    int timeline = (int)take_number(&at, 10);
+    const char *at = name + strcspn(name, "/");
 
+    at += *at != '\0';
+    int timeline = (int)take_number(&at, 10);
     id->end_index = take_number(&at, 10) * PER_FOLDER;
     id->end_index += take_number(&at, 10);
     id->end_seqno = (int64_t)take_number(&at, 10);
@@ -80,6 +85,7 @@ static bool parse_name(const char *name, uint64_t stored, struct ls_piece_id *id
     id->written_s = (uint32_t)take_number(&at, 10);
     id->writer = (uint32_t)take_number(&at, 16);
     id->stored = stored;
+    id->pieces = strncmp(name, CHAPTERS, strlen(CHAPTERS)) == 0 ? id->writer : 0;
     char *again = ls_piece_name(timeline, id);
     bool valid = strcmp(again, name) == 0 && id->base_index < id->end_index;
     free(again);
@@ -209,32 +215,41 @@ enum ls_rc ls_pieces_add_timeline(struct ls_bucket *b, int timeline, struct ls_e
 }
 
 struct collection {
-    struct ls_pieces pieces;
-    size_t capacity, most;
-    bool last_only;
+    struct ls_pieces *pieces;
+    size_t capacity, left;
+    uint64_t to_index;
 };
 
 static bool collect(void *ctx, const char *name, uint64_t size)
 {
     struct collection *c = ctx;
+    struct ls_pieces *p = c->pieces;
     struct ls_piece_id id;
 
-    if (parse_name(name, size, &id)) {
-        if (c->pieces.count == c->capacity) {
-            c->capacity = 2 * c->capacity + CANDIDATES;
-            c->pieces.items = ls_ctl_grow(c->pieces.items, c->capacity, sizeof(id));
-        }
-        c->pieces.count = c->last_only ? 0 : c->pieces.count;
-        c->pieces.items[c->pieces.count++] = id;
+    if (!ls_piece_parse_name(name, size, &id)) {
+        return true;
     }
-    return c->pieces.count < c->most;
+    if (id.end_index > c->to_index) {
+        return false;
+    }
+    if (p->count >= c->capacity) {
+        c->capacity = 2 * p->count + CANDIDATES;
+        p->items = ls_ctl_grow(p->items, c->capacity, sizeof(id));
+    }
+    p->items[p->count++] = id;
+    return --c->left > 0;
 }
 
-static enum ls_rc list_from(struct ls_bucket *b, int timeline, uint64_t index, struct collection *c,
-                            struct ls_error *err)
+enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_piece_search *search,
+                            struct ls_pieces *p, struct ls_error *err)
 {
-    char *folder = ls_piece_folder(timeline), *after = ls_piece_bound(timeline, index);
-    enum ls_rc rc = ls_bucket_list(b, folder, index > 0 ? after : NULL, collect, c, err);
+    struct collection c = {.pieces = p,
+                           .left = search->most > 0 ? search->most : SIZE_MAX,
+                           .to_index = search->to_index > 0 ? search->to_index : UINT64_MAX};
+    char *folder =
+        search->chapters ? ls_ctl_format(CHAPTERS "%d/", timeline) : ls_piece_folder(timeline);
+    char *after = search->from_index > 0 ? ls_piece_bound(timeline, search->from_index) : NULL;
+    enum ls_rc rc = ls_bucket_list(b, folder, after, collect, &c, err);
 
     free(folder);
     free(after);
@@ -244,19 +259,23 @@ static enum ls_rc list_from(struct ls_bucket *b, int timeline, uint64_t index, s
 enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_index,
                                struct ls_piece_id *out, struct ls_error *err)
 {
-    struct collection c = {.most = SIZE_MAX, .last_only = true};
-    enum ls_rc rc = list_from(b, timeline, from_index, &c, err);
+    struct ls_piece_search search = {.from_index = from_index};
+    struct ls_pieces p = {0};
+    enum ls_rc rc = from_index == 0 ? ls_chapters_end(b, timeline, &search.from_index, err) : LS_OK;
 
-    if (rc == LS_OK) {
-        *out = c.pieces.count > 0 ? c.pieces.items[0] : (struct ls_piece_id){0};
+    rc = rc != LS_OK ? rc : ls_pieces_gather(b, timeline, &search, &p, err);
+    if (rc == LS_OK && p.count == 0 && search.from_index > from_index) {
+        rc = ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, &p, err);
     }
-    free(c.pieces.items);
+    if (rc == LS_OK) {
+        *out = p.count > 0 ? p.items[p.count - 1] : (struct ls_piece_id){0};
+    }
+    free(p.items);
     return rc;
 }
 
-/* A damaged piece has no position. */
-static enum ls_rc search_piece(struct ls_bucket *b, int timeline, const struct ls_piece_id *id,
-                               const struct ls_log_pos *pos, bool *out, struct ls_error *err)
+enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_piece_id *id,
+                           const struct ls_log_pos *pos, bool *out, struct ls_error *err)
 {
     char *name = ls_piece_name(timeline, id);
     struct ls_ctl_buf piece = {0};
@@ -277,16 +296,17 @@ static enum ls_rc search_piece(struct ls_bucket *b, int timeline, const struct l
 enum ls_rc ls_pieces_contain(struct ls_bucket *b, int timeline, const struct ls_log_pos *pos,
                              bool *out, struct ls_error *err)
 {
-    struct collection c = {.most = CANDIDATES};
-    enum ls_rc rc = list_from(b, timeline, pos->index, &c, err);
+    struct ls_piece_search search = {.from_index = pos->index, .most = CANDIDATES};
+    struct ls_pieces p = {0};
+    enum ls_rc rc = ls_pieces_gather(b, timeline, &search, &p, err);
 
     *out = false;
-    for (size_t i = 0; rc == LS_OK && !*out && i < c.pieces.count; i++) {
-        if (c.pieces.items[i].base_index <= pos->index) {
-            rc = search_piece(b, timeline, &c.pieces.items[i], pos, out, err);
+    for (size_t i = 0; rc == LS_OK && !*out && i < p.count; i++) {
+        if (p.items[i].base_index <= pos->index) {
+            rc = ls_piece_search(b, timeline, &p.items[i], pos, out, err);
         }
     }
-    free(c.pieces.items);
+    free(p.items);
     return rc;
 }
 
@@ -307,21 +327,27 @@ static size_t find_earlier(const struct ls_piece_id *items, size_t count,
     return count;
 }
 
-enum ls_rc ls_pieces_list(struct ls_bucket *b, int timeline, struct ls_pieces *out,
-                          struct ls_error *err)
+void ls_pieces_choose(struct ls_pieces *p)
 {
-    struct collection c = {.most = SIZE_MAX};
-    enum ls_rc rc = list_from(b, timeline, 0, &c, err);
-    struct ls_piece_id *items = c.pieces.items;
-    size_t first = c.pieces.count;
+    struct ls_piece_id *items = p->items;
+    size_t first = p->count;
 
     for (size_t left = first; left > 0; left = find_earlier(items, left - 1, &items[first])) {
         items[--first] = items[left - 1];
     }
-    *out = (struct ls_pieces){items, c.pieces.count - first};
+    p->count -= first;
     if (first > 0) {
-        memmove(items, items + first, out->count * sizeof(*items));
+        memmove(items, items + first, p->count * sizeof(*items));
     }
+}
+
+enum ls_rc ls_pieces_list(struct ls_bucket *b, int timeline, struct ls_pieces *out,
+                          struct ls_error *err)
+{
+    *out = (struct ls_pieces){0};
+    enum ls_rc rc = ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, out, err);
+
+    ls_pieces_choose(out);
     return rc;
 }
 

@@ -22,6 +22,7 @@ struct ls_piece_id {
     struct ls_hash128 base_chain, end_chain;
     uint32_t written_s, writer;
     uint64_t stored; /* bytes, as listed */
+    uint32_t pieces; /* not 0: it is a chapter (chapters.h), with the latest time of its pieces */
 };
 
 /* These are for free(). */
@@ -31,6 +32,8 @@ char *ls_piece_bound(int timeline, uint64_t index);
 char *ls_piece_folder(int timeline);
 /* The stream with the payload of a large entry. */
 char *ls_piece_payload_stem(int timeline, const struct ls_entry *e);
+/* False: it is no name of a piece or chapter. */
+bool ls_piece_parse_name(const char *name, uint64_t stored, struct ls_piece_id *id);
 
 /* ---- the content ---- */
 
@@ -68,6 +71,9 @@ enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_
 /* Whether the timeline has this position, with the same history. */
 enum ls_rc ls_pieces_contain(struct ls_bucket *b, int timeline, const struct ls_log_pos *pos,
                              bool *out, struct ls_error *err);
+/* The same for one piece. A missing or damaged one has no position. */
+enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_piece_id *id,
+                           const struct ls_log_pos *pos, bool *out, struct ls_error *err);
 
 /* The pieces of a timeline, oldest first. Where one is missing, the next does not follow. */
 struct ls_pieces {
@@ -75,7 +81,20 @@ struct ls_pieces {
     size_t count;
 };
 
-/* For free(out->items), in any case. */
+/* By the index at which they end. A 0 sets no bound. */
+struct ls_piece_search {
+    uint64_t from_index, to_index;
+    size_t most;
+    bool chapters;
+};
+
+/* Adds the listed pieces of all branches to p. */
+enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_piece_search *search,
+                            struct ls_pieces *p, struct ls_error *err);
+/* Keeps those on the way from the farthest back. */
+void ls_pieces_choose(struct ls_pieces *p);
+/* Both for the whole timeline, at a request for each 1,000 pieces; ls_chapters_outline() takes few.
+ * For free(out->items), in any case. */
 enum ls_rc ls_pieces_list(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                           struct ls_error *err);
 bool ls_piece_follows(const struct ls_piece_id *earlier, const struct ls_piece_id *later);

@@ -4,7 +4,7 @@
 #include "plugin/ctl/backup/shipper.h"
 
 #include "plugin/ctl/backup/catalog.h"
-#include "plugin/ctl/backup/pieces.h"
+#include "plugin/ctl/backup/chapters.h"
 #include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -22,6 +22,7 @@
 #define GIVE_UP_US 15000000 /* before a new timeline, in which another node may continue */
 #define PROBLEM_PAUSE_US 5000000
 #define RETRY_US 3000000
+#define INDEX_US 600000000
 #define IDLE_ROUNDS 5
 #define BLOCK_BYTES ((size_t)64 << 10)
 
@@ -36,7 +37,7 @@ struct shipper {
     int timeline;            /* 0: there is none */
     struct ls_piece_id last; /* end_index 0: the timeline is empty */
     bool has_seen_backup;
-    int64_t moved_us, surveyed_us, reported_us, reported_seqno;
+    int64_t moved_us, surveyed_us, reported_us, reported_seqno, index_due_us;
 
     /* The node's log. */
     struct ls_log_files files;
@@ -404,6 +405,25 @@ static enum ls_rc run_round(struct shipper *s, bool *more, struct ls_error *err)
     return rc;
 }
 
+/* For this long at most, so that an archive without an index holds no piece up. A failure only
+ * costs readers some listings. */
+static void extend_index(struct shipper *s, int64_t us)
+{
+    int64_t began_us = ls_clock_us();
+    struct ls_error why;
+
+    while (s->last.end_index != 0 && ls_clock_us() >= s->index_due_us &&
+           ls_clock_us() - began_us < us && !ls_ctl_interrupted()) {
+        bool wrote = false;
+
+        if (ls_chapters_extend(s->bucket, s->timeline, &wrote, &why) != LS_OK) {
+            ls_ctl_warn("The index of the archive is not extended: %s", why.text);
+            wrote = false;
+        }
+        s->index_due_us = wrote ? 0 : ls_clock_us() + INDEX_US;
+    }
+}
+
 static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *poster)
 {
     struct ls_error err = {0};
@@ -417,6 +437,7 @@ static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *p
         return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY ? LS_CTL_PROBLEM : LS_CTL_FAILED,
                            "Not archiving: %s", err.text);
     }
+    extend_index(s, INT64_MAX);
     ls_archive_post(poster, &(struct ls_archive_progress){.caught_up_s = s->caught_up_s,
                                                           .seqno = s->last.end_seqno});
     ls_ctl_say(LS_CTL_PLAIN, "The archive is at seqno %" PRId64 ".", s->last.end_seqno);
@@ -449,6 +470,7 @@ static void ship(struct shipper *s, struct ls_archive_poster *poster)
         if (rc != LS_OK) {
             detach(s);
         }
+        extend_index(s, failed ? 0 : ROUND_US / 2);
         if (failed && is_news(&err, &known)) {
             ls_ctl_warn("Not archiving: %s", err.text);
             known = err;

@@ -2,6 +2,8 @@
 #include "plugin/ctl/backup/stock.h"
 
 #include "plugin/ctl/backup/catalog.h"
+#include "plugin/ctl/backup/chapters.h"
+#include "plugin/ctl/backup/layers.h"
 #include "plugin/ctl/bucket/driver.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
@@ -13,7 +15,7 @@
 #define ABANDONED_S 86400
 
 enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct ls_backups *backups,
-                         struct ls_error *err)
+                         bool thorough, struct ls_error *err)
 {
     *s = (struct ls_stock){
         .bucket = b, .backups = backups, .state = ls_bucket_get_json(b, "log/state", err)};
@@ -23,8 +25,9 @@ enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct l
 
     s->timelines = ls_ctl_alloc((size_t)(s->newest + 1) * sizeof(*s->timelines));
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
-        rc = ls_pieces_list(b, t, &s->timelines[t], err);
+        rc = (thorough ? ls_pieces_list : ls_chapters_outline)(b, t, &s->timelines[t], err);
     }
+    s->first_surveyed = thorough ? 0 : ls_layers_first_cheap(backups);
     return rc;
 }
 
@@ -35,6 +38,7 @@ void ls_stock_close(struct ls_stock *s)
     }
     free(s->timelines);
     json_decref(s->state);
+    json_decref(s->survey);
 }
 
 static json_t *reach_from(const struct ls_stock *s, int timeline, size_t piece,
@@ -64,8 +68,7 @@ json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, st
         size_t piece = ls_pieces_find(&s->timelines[t], b->pos.index);
         bool contains = false;
 
-        if (piece < s->timelines[t].count &&
-            ls_pieces_contain(s->bucket, t, &b->pos, &contains, err) != LS_OK) {
+        if (ls_chapters_contain(s->bucket, t, &s->timelines[t], &b->pos, &contains, err) != LS_OK) {
             json_decref(reaches);
             return NULL;
         }
@@ -74,6 +77,42 @@ json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, st
         }
     }
     return reaches;
+}
+
+static bool is_layer_of(const struct ls_backup *below, const struct ls_backup *b)
+{
+    size_t own = ls_catalog_layers(below) - 1;
+
+    return json_equal(json_array_get(json_object_get(below->record, "layers"), own),
+                      json_array_get(json_object_get(b->record, "layers"), own));
+}
+
+bool ls_stock_is_checked(const struct ls_stock *s, const struct ls_backup *b)
+{
+    return b >= s->backups->items + s->first_surveyed;
+}
+
+enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
+{
+    const struct ls_backup *first = s->backups->items + s->first_surveyed;
+
+    if (!ls_stock_is_checked(s, b)) {
+        return LS_OK;
+    }
+    if (s->survey == NULL &&
+        (s->survey = ls_layers_survey(first, s->backups->count - s->first_surveyed, err)) == NULL) {
+        return err->code;
+    }
+    enum ls_rc rc = ls_layers_check(s->survey, b, err);
+    for (const struct ls_backup *below = b; rc == LS_OK; below--) {
+        if (below->record != NULL && is_layer_of(below, b)) {
+            rc = ls_layers_check_sum(s->survey, below, err);
+        }
+        if (below == first) {
+            break;
+        }
+    }
+    return rc;
 }
 
 /* ---- prune ---- */
@@ -125,10 +164,11 @@ static enum ls_rc prune_timeline(const struct ls_stock *s, int timeline, size_t 
     char *folder = ls_piece_folder(timeline);
     char *last = first < p->count ? ls_piece_bound(timeline, p->items[first].base_index + 1) : NULL;
     enum ls_rc rc = first > 0 ? ls_relay_delete_all(s->bucket, folder, last, err) : LS_OK;
+    struct ls_pieces kept = {first < p->count ? p->items + first : NULL, p->count - first};
 
     free(folder);
     free(last);
-    return rc;
+    return rc != LS_OK ? rc : ls_chapters_audit(s->bucket, timeline, &kept, err);
 }
 
 static bool note_folder(void *ctx, const char *name, uint64_t size)
@@ -171,7 +211,8 @@ static bool goes(const struct ls_backups *backups, size_t first_kept, const char
     int64_t began_s = ls_backup_name_time(folder);
 
     return backups->count > 0 && !is_used(backups, first_kept, folder) &&
-           (began_s < ls_backup_name_time(backups->items[first_kept].name) ||
+           (is_used(backups, 0, folder) ||
+            began_s < ls_backup_name_time(backups->items[first_kept].name) ||
             began_s + ABANDONED_S < ls_backup_name_time(backups->items[backups->count - 1].name));
 }
 

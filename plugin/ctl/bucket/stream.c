@@ -145,35 +145,3 @@ void ls_stream_close(struct ls_stream_reader *r)
     ls_ctl_buf_free(&r->part);
     free(r->stem);
 }
-
-struct census {
-    const char *stem;
-    uint64_t found;
-};
-
-static bool count_part(void *ctx, const char *name, uint64_t size)
-{
-    struct census *c = ctx;
-    char *wanted = ls_stream_part_name(c->stem, c->found);
-
-    c->found += strcmp(name, wanted) == 0;
-    free(wanted);
-    return strncmp(name, c->stem, strlen(c->stem)) == 0;
-}
-
-enum ls_rc ls_stream_check(struct ls_bucket *b, const char *stem, uint64_t parts,
-                           struct ls_error *err)
-{
-    char *folder = ls_ctl_format("%.*s", (int)(strrchr(stem, '/') + 1 - stem), stem);
-    struct census c = {stem, 0};
-    enum ls_rc rc = ls_bucket_list(b, folder, stem, count_part, &c, err);
-
-    if (rc == LS_OK && c.found < parts) {
-        char *name = ls_stream_part_name(stem, c.found);
-
-        rc = ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b), name);
-        free(name);
-    }
-    free(folder);
-    return rc;
-}

@@ -46,8 +46,4 @@ enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, si
                           struct ls_error *err);
 void ls_stream_close(struct ls_stream_reader *r);
 
-/* By a listing: LS_E_CORRUPT, with its name, if a part is missing. */
-enum ls_rc ls_stream_check(struct ls_bucket *b, const char *stem, uint64_t parts,
-                           struct ls_error *err);
-
 #endif

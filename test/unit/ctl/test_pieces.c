@@ -1,11 +1,12 @@
-/* The timeline in a tree of pieces that several archivers have written at once. */
-#include "plugin/ctl/backup/pieces.h"
+/* The timeline in a tree of pieces that several archivers have written at once, and its index. */
+#include "plugin/ctl/backup/chapters.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "wsrep/service/folder.h"
 #include "wsrep/service/service.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -102,12 +103,147 @@ static void a_missing_piece_is_a_gap(void **state)
     assert_int_equal(last.end_index, 0);
 }
 
+/* ---- chapters ---- */
+
+static char *path_of(uint64_t base, uint64_t end)
+{
+    struct ls_piece_id id = {.base_index = base % FORK,
+                             .end_index = end % FORK,
+                             .base_chain = {base, 0},
+                             .end_chain = {end, 0},
+                             .writer = 1};
+    char *name = ls_piece_name(1, &id), *path = ls_ctl_format("%s/%s", dir, name);
+
+    free(name);
+    return path;
+}
+
+/* Pieces of two entries each, as empty files. */
+static void put_run(uint64_t base, uint64_t end)
+{
+    put(base, base + 2, 1);
+    for (base += 2; base < end; base += 2) {
+        char *path = path_of(base, base + 2);
+        FILE *file = fopen(path, "w");
+
+        assert_non_null(file);
+        assert_int_equal(fclose(file), 0);
+        free(path);
+    }
+}
+
+static void lose_run(uint64_t base, uint64_t end)
+{
+    for (; base < end; base += 2) {
+        char *path = path_of(base, base + 2);
+
+        assert_int_equal(remove(path), 0);
+        free(path);
+    }
+}
+
+static int write_index(void)
+{
+    int count = -1;
+
+    for (bool wrote = true; wrote; count++) {
+        assert_int_equal(ls_chapters_extend(bucket, 1, &wrote, &err), LS_OK);
+    }
+    return count;
+}
+
+static void audit(void)
+{
+    struct ls_pieces all;
+
+    assert_int_equal(ls_pieces_list(bucket, 1, &all, &err), LS_OK);
+    assert_int_equal(ls_chapters_audit(bucket, 1, &all, &err), LS_OK);
+    free(all.items);
+}
+
+/* With its chapters opened, the outline is the full listing. */
+static void assert_outline(int chapters)
+{
+    struct ls_pieces all, outline;
+    struct ls_piece_id last;
+
+    assert_int_equal(ls_pieces_list(bucket, 1, &all, &err), LS_OK);
+    assert_int_equal(ls_chapters_outline(bucket, 1, &outline, &err), LS_OK);
+    for (size_t i = 0; i < outline.count; i++) {
+        if (outline.items[i].pieces > 0) {
+            assert_int_equal(ls_chapters_open(bucket, 1, &outline, i, &err), LS_OK);
+            chapters--;
+        }
+    }
+    assert_int_equal(chapters, 0);
+    assert_int_equal(outline.count, all.count);
+    for (size_t i = 0; i < all.count; i++) {
+        assert_int_equal(outline.items[i].base_chain.hi, all.items[i].base_chain.hi);
+        assert_int_equal(outline.items[i].end_chain.hi, all.items[i].end_chain.hi);
+        assert_int_equal(outline.items[i].stored, all.items[i].stored);
+    }
+    assert_int_equal(ls_pieces_find_last(bucket, 1, 0, &last, &err), LS_OK);
+    assert_int_equal(last.end_chain.hi, all.items[all.count - 1].end_chain.hi);
+    free(all.items);
+    free(outline.items);
+}
+
+static void chapters_follow_the_pieces(void **state)
+{
+    put_run(0, 5000);
+    put(100, 103, 2);
+    lose_run(3000, 3002);
+    assert_outline(0);
+    assert_int_equal(write_index(), 1); /* up to the gap */
+    put_run(5000, 11400);
+    assert_outline(1);
+    assert_int_equal(write_index(), 2);
+    assert_outline(3);
+    put_run(3000, 3002); /* it is repaired */
+    assert_outline(3);
+    lose_run(0, 200); /* by the prune of a release without chapters */
+    assert_outline(2);
+    lose_run(4000, 4002);
+    audit();
+    assert_outline(1);
+}
+
+static void a_damaged_chapter_is_listed(void **state)
+{
+    struct ls_pieces outline;
+
+    put_run(0, 4200);
+    assert_int_equal(write_index(), 1);
+    assert_int_equal(ls_chapters_outline(bucket, 1, &outline, &err), LS_OK);
+    char *name = ls_piece_name(1, &outline.items[0]);
+    assert_int_equal(ls_bucket_put(bucket, name, "1 log", 5, NULL, &err), LS_OK);
+    assert_outline(1);
+    free(name);
+    free(outline.items);
+}
+
+static void a_chapter_that_does_not_fit_is_ignored(void **state)
+{
+    put_run(0, 4200);
+    assert_int_equal(write_index(), 1);
+    put(1000, FORK + 4300, 1); /* a fork from within the chapter wins */
+    assert_outline(0);
+    lose_run(3000, 4200);
+    char *path = path_of(1000, FORK + 4300);
+    assert_int_equal(remove(path), 0);
+    free(path);
+    assert_outline(0); /* the log ends before the chapter does */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_farthest_branch_counts, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_fork_is_never_spliced_in, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_missing_piece_is_a_gap, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(chapters_follow_the_pieces, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_damaged_chapter_is_listed, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_chapter_that_does_not_fit_is_ignored, set_up, tear_down),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
