@@ -16,6 +16,7 @@ from .snapshot import Snapshot
 FATAL = ("crash", "hang", "left")  # the kinds of finding after which a cluster is of no further use
 CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
 LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
+REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
 
@@ -31,6 +32,17 @@ class Finding:
 
 def general(text):
     return re.sub(r"0x[0-9a-f]+|[0-9a-f-]{36}|\d+", "N", re.sub(r"^\S+ +\S+ \d+ \[\w+\] ", "", text)).strip()[:160]
+
+
+def last_errors(log):
+    """The last errors before the node crashed or left, or else before the end of its log."""
+    lines = []
+    for line in log.splitlines():
+        if re.search(r"\[ERROR\]|Assertion|Error_code", line) and not REPEATED.search(line):
+            lines.append(re.sub(r" on query. Default database: '\w*'|WSREP: ", "", line).replace("\t", " "))
+        if CRASH.search(line) or LEFT.search(line):
+            break
+    return lines[-3:]
 
 
 def status(connection):
@@ -91,8 +103,7 @@ class Oracle:
         """Nodes that have crashed or left the cluster, by their error logs."""
         if any(CRASH.search(log) for _, log in self.logs()):
             time.sleep(3)  # for the stack trace
-        errors = [f"{node.name}: {line[:400]}" for node, log in self.logs() for line in log.splitlines()
-                  if re.search(r"\[ERROR\]|Assertion|Error_code", line)]
+        errors = [f"{node.name}: {line[:600]}" for node, log in self.logs() for line in last_errors(log)]
         for node, log in self.logs():
             if CRASH.search(log):
                 frames = [line for line in log.splitlines() if re.search(r"\[0x[0-9a-f]+\]$", line)
@@ -100,12 +111,13 @@ class Oracle:
                 names = re.findall(r"\((\w+)\+", "\n".join(frames))
                 assertion = re.search(r"Assertion.*", log)
                 summary = general(assertion[0]) if assertion else f"{CRASH.search(log)[0]} in {' '.join(names[:2])}"
-                yield Finding("crash", summary, "\n".join([node.name, *errors[:8], *frames[:16]]))
+                yield Finding("crash", summary, "\n".join([node.name, *errors, *frames[:16]]))
         for node, log in self.logs():
             if LEFT.search(log):
-                code = re.search(r"Error_code: (\d+)", "\n".join(errors))
-                summary = f"voted out after error {code[1]}" if code else general(errors[0][7:] if errors else "")
-                yield Finding("left", summary, "\n".join([node.name, *errors[:10]]))
+                coded = sorted((line for line in errors if "Error_code" in line),
+                               key=lambda line: ("Ignoring" not in line, line.split()[1:3]))
+                cause = re.sub(r".*Error_code: (\d+).*", r"after error \1", coded[-1]) if coded else "without an error"
+                yield Finding("left", f"a node has left {cause}", "\n".join([node.name, *errors]))
                 return
 
     def hang(self, history, reason):
@@ -172,8 +184,8 @@ class Oracle:
         address = [f"--{name.replace('unix_', '')}={value}" for name, value in node.address.items()]
         result = subprocess.run(
             ["mariadb-binlog", "--no-defaults", "--read-from-remote-server", *address, f"--user={node.user}",
-             "--verify-binlog-checksum", "--skip-gtid-strict-mode", "--to-last-log", f"--start-position={position}",
-             file], env={**os.environ, "MYSQL_PWD": node.password}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+             "--verify-binlog-checksum", "--to-last-log", f"--start-position={position}", file],
+            env={**os.environ, "MYSQL_PWD": node.password}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
             text=True, errors="replace")
         if result.returncode or "ERROR" in result.stderr:
             yield Finding("binlog", general(result.stderr.partition("\n")[0]), f"{node.name}: {result.stderr[:600]}")

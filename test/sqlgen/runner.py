@@ -10,6 +10,9 @@ from . import known, load
 from .oracle import FATAL, Oracle
 from .shrink import Shrinker
 
+# After these findings a cluster would give the next case a fault that is not its own.
+LASTING = (*FATAL, "mismatch", "binlog")
+
 
 class InvalidSetup(Exception):
     pass
@@ -50,7 +53,7 @@ class Runner:
         self.history = work.history()
         findings = oracle.check(self.history, has_ended)
         self.logs = oracle.logs()
-        if any(finding.kind in (*FATAL, "mismatch") for finding in findings):
+        if any(finding.kind in LASTING for finding in findings):
             self.cluster.end()
         return findings
 
@@ -84,7 +87,7 @@ class Runner:
         for title, text, families in self.causes:
             if text == str(finding) and families <= case.families():
                 rest = replace(case, steps=[step for step in case.steps if step.family not in families])
-                if finding.kind in FATAL or not self.reproduces(rest, finding):
+                if finding.kind in LASTING or not self.reproduces(rest, finding):
                     return title
         return None
 
@@ -111,7 +114,7 @@ class Runner:
             title += f" ({', '.join(sorted(small.families()))})"
             print(textwrap.indent(self.transcript(small, last[1]), "    "))
         name = known.recognise(last[0], small, is_shrunk)
-        if is_shrunk or (finding.kind in FATAL and self.shrink_seconds):
+        if is_shrunk or (finding.kind in LASTING and self.shrink_seconds):
             self.causes.append((f"known: {name}" if name else title, str(finding),
                                 small.families() if is_shrunk else set()))
         print(textwrap.indent(last[0].details, "  | "))

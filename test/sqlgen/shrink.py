@@ -50,8 +50,9 @@ class Shrinker:
         is_serial = all(step.wait for step in self.case.steps)
         if not is_serial and not self.accepts(steps=[replace(step, wait=True) for step in self.case.steps]):
             self.tries = 2
-        self.cut_steps_by(lambda step: step.session)
+        self.accepts(steps=[step for step in self.case.steps if step.control or step.sql.startswith("SET ")])
         self.cut_steps_by(lambda step: step.family)
+        self.cut_steps_by(lambda step: step.session)
         self.cut_unused_tables()
         while time.monotonic() < self.deadline:
             count = len(self.case.steps)
