@@ -10,6 +10,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
@@ -123,6 +124,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_symbols_load();
     ls_innodb_find(&p->innodb);
     ls_session_find();
+    ls_exempt_find();
     ls_client_replace_init(p, ls_commit_release_forgotten);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);

@@ -151,7 +151,7 @@ static enum ls_ddl_next outcome(const struct ls_ddl *d, const struct ls_ddl_endi
                           (d->matches == LS_CLEARANCE_SKIP && e->change == LS_CHANGE_NOTHING))) {
         return LS_NEXT_UNKNOWN;
     }
-    if (e->passed || e->refused || e->killed) {
+    if (e->passed || e->refused || e->killed || e->incidental) {
         return d->executes ? LS_NEXT_VOTE : LS_NEXT_UNKNOWN;
     }
     if (e->error != 0 && d->executes) {

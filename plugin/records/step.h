@@ -70,7 +70,8 @@ struct ls_ddl_ending {
     bool passed;  /* the server has passed an error to the provider */
     bool refused; /* by the session's locks, account or settings, which no applier has */
     bool killed;
-    bool unsure;               /* it has succeeded, but an applier may take that for a failure */
+    bool incidental; /* the error may be of this node or this moment, and not repeat elsewhere */
+    bool unsure;     /* it has succeeded, but an applier may take that for a failure */
     enum ls_ddl_change change; /* if it was refused */
 };
 

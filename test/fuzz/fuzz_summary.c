@@ -1,6 +1,7 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
 #include "plugin/provider/mariadb/objects.h"
+#include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/shown.h"
 #include "plugin/provider/mariadb/statement.h"
@@ -34,6 +35,10 @@ static void read_clauses(const uint8_t *data, size_t size)
     (void)ls_clauses_name_charset(&text);
     free(ls_clauses_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
+    free(ls_portable_text(&text, &(struct ls_portable_session){"`u`@`h`", "`r`", true}, &len));
+    free(ls_portable_default_role(&text, &len));
+    free(ls_portable_view(&text, &text, &len));
+    (void)ls_portable_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {
         free(query.memory);
     }

@@ -114,6 +114,7 @@ ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig:
 ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_statement SOURCES provider/test_statement.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clauses SOURCES provider/test_clauses.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_portable SOURCES provider/test_portable.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_events SOURCES provider/test_events.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_stall SOURCES provider/test_stall.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_symbols SOURCES provider/test_symbols.c LINK ls_provider PkgConfig::CMOCKA)

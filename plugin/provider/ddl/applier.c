@@ -5,7 +5,10 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/carried.h"
+#include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/statement.h"
+#include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -100,15 +103,22 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
         ls_ddl_run_prepare(p, &t->run, false);
     }
     ls_ddl_run_begin(p, &t->run);
+    ls_exempt_applier(t->run.events.ptr, t->run.events.len);
     ls_hidden_error_begin(&t->watch);
 }
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
 {
-    const struct ls_ddl_ending e = {.error = ls_hidden_error_end(&t->watch), .passed = voted};
+    struct ls_ddl_ending e = {.error = ls_hidden_error_end(&t->watch), .passed = voted};
 
-    if (ls_ddl_run_end(p, &t->run, &e) == LS_NEXT_REPORT) {
+    ls_exempt_end();
+    e.incidental = ls_ddl_is_incidental(p, e.error) &&
+                   !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
+    const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
+    if (next == LS_NEXT_REPORT) {
         ls_outcome_failed_late(p, t->run.seqno, t->run.events.ptr, t->run.events.len);
+    } else if (next == LS_NEXT_VOTE && !voted) {
+        ls_ddl_vote_hidden(p, t->run.seqno, e.error);
     }
     free(t->rewritten);
     t->rewritten = NULL;

@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/driver.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
@@ -16,6 +17,7 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/replicated.h"
 #include "plugin/records/barrier.h"
+#include "plugin/records/vote.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -232,6 +234,21 @@ enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_dd
 }
 
 /* ---- around the execution ---- */
+
+/* Members at older formats may forget their own hidden errors, and answer "success". */
+bool ls_ddl_is_incidental(struct ls_provider *p, unsigned error)
+{
+    return error != 0 && !ls_refusal_is_of_existence(error) &&
+           ls_node_format(p) >= LS_FORMAT_OUTCOMES;
+}
+
+void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(error, text)};
+
+    ls_votes_accept(p, &(struct ls_failure){.seqno = seqno, .error = &hidden, .statement = true});
+}
 
 static struct ls_definitions read_definitions(const struct ls_provider *p,
                                               const struct ls_ddl_run *r)

@@ -5,6 +5,8 @@
 #include "plugin/provider/mariadb/hidden_error.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/statement.h"
+#include "plugin/provider/mariadb/summary.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
@@ -69,7 +71,10 @@ static void read_digest(struct accounts *a)
 void ls_accounts_begin_statement(const void *events, size_t size)
 {
     ls_objects_of_events(events, size, NULL, 0, add, &statement.named);
-    statement.watched = statement.named.count > 1 && !ls_server_holds_table_locks();
+    statement.watched =
+        (statement.named.count > 1 ||
+         (statement.named.count == 1 && ls_summary_is(events, size, ls_statement_replaces))) &&
+        !ls_server_holds_table_locks();
     if (statement.watched) {
         read_digest(&statement.named);
         ls_hidden_error_begin(&statement.watch);

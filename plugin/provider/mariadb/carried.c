@@ -1,11 +1,16 @@
 /* The time and the collations become status variables of the query event. Other settings have no
- * such form, and become a SET STATEMENT before its text. */
+ * such form, and become a SET STATEMENT before its text, which portable.h rewords. */
 #include "plugin/provider/mariadb/carried.h"
 
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
+
+#include "wsrep/base/assert.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +18,8 @@
 
 #define COLLATIONS_MAX 8 /* the server's limit */
 #define CHARSET_PRIMARY 32
-#define SETTINGS_SIZE 512
+#define SETTINGS_SIZE 1024
+#define CHARACTER_MAX 4 /* bytes */
 
 struct events {
     void *bytes;
@@ -70,22 +76,142 @@ static void *add_variables(const void *events, size_t size, const struct ls_sql_
     return ls_rewrite_variables(events, size, &v, copy_size);
 }
 
-void *ls_carried_attach(const void *events, size_t size, const char *zone, size_t *copy_size)
+/* A copy for free() in the client's character set. NULL: that lacks a character. */
+static char *for_client(const char *utf8, size_t *len)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    const size_t room = *len * CHARACTER_MAX;
+    unsigned errors = 0;
+
+    if (s->convert == NULL || s->client_charset == NULL || s->utf8mb3 == NULL) {
+        return NULL;
+    }
+    char *copy = calloc(1, room + 1);
+    LS_ASSERT(copy != NULL);
+    *len = s->convert(copy, (unsigned)room, s->client_charset(ls_server_connection()), utf8,
+                      (unsigned)*len, s->utf8mb3, &errors);
+    if (errors != 0) {
+        free(copy);
+        return NULL;
+    }
+    return copy;
+}
+
+/* What CURRENT_USER or CURRENT_ROLE stands for, for free(). NULL: nothing, as on the thread of an
+ * asynchronous replica. */
+static char *own_name(bool role)
+{
+    struct ls_server_account a = {0};
+    void *connection = ls_server_connection();
+
+    if (ls_symbols.own_account != NULL && connection != NULL) {
+        ls_symbols.own_account(connection, &a, role);
+    }
+    if (a.user.length + a.host.length == 0) {
+        return NULL;
+    }
+    char *name = malloc(2 * (a.user.length + a.host.length) + sizeof("``@``"));
+    LS_ASSERT(name != NULL);
+    char *end = ls_portable_quote(name, a.user.str, a.user.length);
+    if (!role) {
+        end = ls_portable_quote(stpcpy(end, "@"), a.host.str, a.host.length);
+    }
+    size_t len = (size_t)(end - name);
+    char *converted = for_client(name, &len);
+    free(name);
+    return converted;
+}
+
+/* The next four return a new text for free(), or NULL if this one stays. */
+
+static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
+{
+    char *utf8 = ls_portable_default_role(text, len);
+    char *converted = utf8 != NULL ? for_client(utf8, len) : NULL;
+
+    free(utf8);
+    return converted;
+}
+
+static char *complete_view(const struct ls_sql_text *text, size_t *len)
+{
+    const struct ls_server_text *sent = ls_session_text();
+
+    return sent != NULL
+               ? ls_portable_view(
+                     text, &(struct ls_sql_text){sent->str, sent->length, text->sql_mode}, len)
+               : NULL;
+}
+
+static char *reword(const struct ls_sql_text *text, size_t *len)
+{
+    char *account = own_name(false), *role = own_name(true);
+    char *copy = ls_portable_text(
+        text, &(struct ls_portable_session){account, role, ls_session_takes_utf8_for_mb4()}, len);
+
+    free(account);
+    free(role);
+    return copy;
+}
+
+static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_text *text,
+                          size_t *len)
 {
     const enum ls_command command = ls_session_command();
+    char settings[SETTINGS_SIZE] = "";
+
+    if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
+        command == LS_COMMAND_ROWS) {
+        ls_session_unusual_settings(false, settings, sizeof(settings));
+        ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
+    } else if (ls_portable_is_on_accounts(text)) {
+        ls_session_unusual_settings(true, settings, sizeof(settings));
+    }
+    return settings[0] != '\0' ? ls_clauses_add_settings(text, settings, len) : NULL;
+}
+
+struct draft {
+    struct ls_sql_text text;
+    char *memory; /* NULL: it is the server's */
+    size_t next_len;
+};
+
+static void revise(struct draft *d, char *next)
+{
+    if (next != NULL) {
+        free(d->memory);
+        d->text.at = d->memory = next;
+        d->text.len = d->next_len;
+    }
+}
+
+static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct ls_sql_text text)
+{
+    struct draft d = {.text = text};
+    size_t size = 0;
+
+    revise(&d, quote_default_role(&d.text, &d.next_len));
+    revise(&d, complete_view(&d.text, &d.next_len));
+    revise(&d, reword(&d.text, &d.next_len));
+    revise(&d, add_settings(innodb, &d.text, &d.next_len));
+    if (d.memory != NULL) {
+        void *copy =
+            ls_rewrite_text(e->bytes, e->size, (struct ls_piece){d.memory, d.text.len}, &size);
+        replace(e, copy, size);
+        free(d.memory);
+    }
+}
+
+void *ls_carried_attach(const struct ls_innodb *innodb, const void *events, size_t size,
+                        const char *zone, size_t *copy_size)
+{
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
-    char settings[SETTINGS_SIZE];
     struct events e = {0};
-    size_t len = 0;
 
     e.bytes = add_variables(events, size, &query.text, &e.size);
-    if (has_text && (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE) &&
-        ls_session_unusual_settings(settings, sizeof(settings))) {
-        char *text = ls_clauses_add_settings(&query.text, settings, &len);
-        void *copy = ls_rewrite_text(e.bytes, e.size, (struct ls_piece){text, len}, &size);
-        replace(&e, copy, size);
-        free(text);
+    if (has_text) {
+        adapt_text(innodb, &e, query.text);
     }
     if (zone != NULL) {
         void *copy = ls_rewrite_time_zone(e.bytes, e.size, zone, &size);

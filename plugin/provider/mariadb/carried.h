@@ -6,9 +6,12 @@
 
 #include <stddef.h>
 
+struct ls_innodb;
+
 /* For the statement of this thread's connection. Returns a copy of its events, for free(). zone: as
  * for ls_rewrite_time_zone(); NULL: none. */
-void *ls_carried_attach(const void *events, size_t size, const char *zone, size_t *copy_size);
+void *ls_carried_attach(const struct ls_innodb *innodb, const void *events, size_t size,
+                        const char *zone, size_t *copy_size);
 
 /* For an applier whose server is older than character_set_collations: a copy for free() whose text
  * names the collations that the origin has chosen. NULL: none is needed. */

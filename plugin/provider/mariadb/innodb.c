@@ -198,6 +198,8 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
         innodb->status = find_shown(engine->status_variables, "Innodb", SHOWN_FUNCTION);
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
+        innodb->compresses = find_variable(engine, "compression_default", FLAGS_OF_SWITCH);
+        innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
     }
 }
 
@@ -274,13 +276,48 @@ enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
     return rc;
 }
 
-void ls_innodb_recheck(const struct ls_innodb *innodb)
+unsigned *ls_innodb_lock_wait(const struct ls_innodb *innodb)
 {
     const struct ls_server_setting *timeout = innodb->lock_wait_timeout;
     void *connection = ls_server_connection();
 
-    if (timeout != NULL && timeout->of != NULL && connection != NULL) {
-        *timeout->of(connection, timeout->offset) = LOOK_AGAIN_SECONDS;
+    return timeout != NULL && timeout->of != NULL && connection != NULL
+               ? timeout->of(connection, timeout->offset)
+               : NULL;
+}
+
+void ls_innodb_recheck(const struct ls_innodb *innodb)
+{
+    unsigned *seconds = ls_innodb_lock_wait(innodb);
+
+    if (seconds != NULL) {
+        *seconds = LOOK_AGAIN_SECONDS;
+    }
+}
+
+static void add_if_own(char *out, size_t size, const char *name, unsigned own, unsigned global)
+{
+    const size_t used = strlen(out);
+
+    if (own != global) {
+        snprintf(out + used, size - used, "%sinnodb_%s=%u", used > 0 ? ", " : "", name, own);
+    }
+}
+
+/* Without a connection, `of` finds the global value. */
+void ls_innodb_add_own_defaults(const struct ls_innodb *innodb, char *out, size_t size)
+{
+    const struct ls_server_switch *c = innodb->compresses;
+    const struct ls_server_setting *k = innodb->key_id;
+    void *connection = ls_server_connection();
+
+    if (c != NULL && c->of != NULL) {
+        add_if_own(out, size, "compression_default", *c->of(connection, c->offset) != 0,
+                   *c->of(NULL, c->offset) != 0);
+    }
+    if (k != NULL && k->of != NULL) {
+        add_if_own(out, size, "default_encryption_key_id", *k->of(connection, k->offset),
+                   *k->of(NULL, k->offset));
     }
 }
 

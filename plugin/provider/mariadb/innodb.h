@@ -5,6 +5,7 @@
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct ls_server_setting;
@@ -16,7 +17,8 @@ struct ls_innodb {
     const volatile unsigned *flush_timeout;
     volatile unsigned long *flush_at_commit;
     const struct ls_server_setting *lock_wait_timeout;
-    const struct ls_server_switch *strict_mode;
+    const struct ls_server_switch *strict_mode, *compresses;
+    const struct ls_server_setting *key_id;
     const char *const volatile *log_dir;
     const struct ls_server_shown *status;
     unsigned server_version; /* 101119 for 10.11.19; 0: not found */
@@ -30,6 +32,12 @@ void ls_innodb_find(struct ls_innodb *innodb);
  * way, but not those that get there during the wait. It checks again when the wait times out, which
  * is no error for such a connection. By default that takes innodb_lock_wait_timeout, 50 s. */
 void ls_innodb_recheck(const struct ls_innodb *innodb);
+/* Where that connection keeps the timeout. NULL: it was not found. */
+unsigned *ls_innodb_lock_wait(const struct ls_innodb *innodb);
+
+/* Appends "name=value, ..." for the defaults of new tables that this thread's session has changed.
+ */
+void ls_innodb_add_own_defaults(const struct ls_innodb *innodb, char *out, size_t size);
 
 /* innodb_strict_mode of this thread's connection. False: it cannot be read from this server. */
 bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on);

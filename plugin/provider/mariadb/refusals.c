@@ -1,17 +1,22 @@
-/* The errors of the checks that depend on the session. */
+/* Classes of the server's errors. */
 #include "plugin/provider/mariadb/refusals.h"
+
+#include <stddef.h>
 
 enum {
     ER_DBACCESS_DENIED_ERROR = 1044,
     ER_ACCESS_DENIED_ERROR = 1045,
     ER_TABLE_NOT_LOCKED_FOR_WRITE = 1099,
     ER_TABLE_NOT_LOCKED = 1100,
+    ER_TOO_BIG_SELECT = 1104,
     ER_TABLEACCESS_DENIED_ERROR = 1142,
     ER_COLUMNACCESS_DENIED_ERROR = 1143,
     ER_NO_SUCH_TABLE = 1146,
+    ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE = 1175,
     ER_LOCK_OR_ACTIVE_TRANSACTION = 1192,
     ER_CANT_UPDATE_WITH_READLOCK = 1223,
     ER_SPECIFIC_ACCESS_DENIED_ERROR = 1227,
+    ER_OPTION_PREVENTS_STATEMENT = 1290,
     ER_VIEW_INVALID = 1356,
     ER_PROCACCESS_DENIED_ERROR = 1370,
     ER_CANT_CREATE_USER_WITH_GRANT = 1410,
@@ -37,13 +42,40 @@ enum ls_refusal ls_refusal_of(unsigned error)
     case ER_CANT_CREATE_USER_WITH_GRANT:
     case ER_ACCESS_DENIED_NO_PASSWORD_ERROR:
     case ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
+    case ER_TOO_BIG_SELECT:
+    case ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
         return LS_REFUSAL_SESSION;
+    case ER_OPTION_PREVENTS_STATEMENT:
     case ER_ALTER_OPERATION_NOT_SUPPORTED:
     case ER_ALTER_OPERATION_NOT_SUPPORTED_REASON:
         return LS_REFUSAL_METHOD;
     default:
         return LS_REFUSAL_NONE;
     }
+}
+
+bool ls_refusal_is_of_existence(unsigned error)
+{
+    static const unsigned errors[] = {
+        1007, 1008, 1049,       /* database */
+        1050, 1051, 1146, 1356, /* table */
+        1965, 4091, 4092,       /* view, sequence */
+        1060, 1061, 1068, 1091, /* column, index */
+        1826,                   /* constraint */
+        1304, 1305,             /* routine */
+        1359, 1360,             /* trigger */
+        1537, 1539,             /* event */
+        1396, 1141, 1147, 1403, /* account, privilege */
+        1476, 1477,             /* server */
+        1125, 1968,             /* loadable function, plugin */
+    };
+
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+        if (errors[i] == error) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool ls_refusal_misses_table(unsigned error)

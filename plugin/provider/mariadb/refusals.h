@@ -8,11 +8,15 @@
 enum ls_refusal {
     LS_REFUSAL_NONE,    /* success, or an error that all equal nodes get */
     LS_REFUSAL_SESSION, /* by the session's locks or account: no applier gets this error */
-    LS_REFUSAL_METHOD,  /* of ALTER TABLE, by the session's setting or the statement's own clause */
+    LS_REFUSAL_METHOD,  /* by a setting that appliers may share, or the statement's own clause */
 };
 
 enum ls_refusal ls_refusal_of(unsigned error);
 /* Whether the error says that a table is missing, also one below a view. */
 bool ls_refusal_misses_table(unsigned error);
+
+/* Whether it says that an object is there already, or is not there. On one node only, that follows
+ * from a change without replication, which is what wsrep_ignore_apply_errors is for. */
+bool ls_refusal_is_of_existence(unsigned error);
 
 #endif

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/temporary.h"
 
 #include "wsrep/base/logger.h"
 
@@ -158,19 +159,9 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     return true;
 }
 
-/* The statement of this thread's connection; NULL: it cannot be read from this server. */
-static const struct ls_server_text *statement(void)
-{
-    void *connection = ls_server_connection();
-    const struct ls_server_text *text =
-        connection != NULL && ls_symbols.query != NULL ? ls_symbols.query(connection) : NULL;
-
-    return text != NULL && text->str != NULL ? text : NULL;
-}
-
 bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
 {
-    const struct ls_server_text *text = statement();
+    const struct ls_server_text *text = ls_session_text();
     char reason[REASON_SIZE];
 
     if (text == NULL) {
@@ -178,6 +169,11 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
     }
     if (!held && ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
         return ls_server_fail_statement(reason);
+    }
+    if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_MIXED) {
+        return ls_server_fail_statement(
+            "The other nodes lack this statement's temporary table, so no node has changed. Give "
+            "that table a statement of its own, or use an ordinary table");
     }
     if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
         return ls_server_fail_statement(
@@ -197,35 +193,35 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
 
 bool ls_refuse_exchanges(void)
 {
-    const struct ls_server_text *text = statement();
+    const struct ls_server_text *text = ls_session_text();
 
     return text == NULL || ls_statement_exchanges(text->str, text->length);
 }
 
 bool ls_refuse_names_sequence(void)
 {
-    const struct ls_server_text *text = statement();
+    const struct ls_server_text *text = ls_session_text();
 
     return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }
 
 bool ls_refuse_checks_other_table(void)
 {
-    const struct ls_server_text *text = statement();
+    const struct ls_server_text *text = ls_session_text();
 
     return text == NULL || ls_statement_checks_other_table(text->str, text->length);
 }
 
 bool ls_refuse_reads_definitions(void)
 {
-    const struct ls_server_text *text = statement();
+    const struct ls_server_text *text = ls_session_text();
 
     return text == NULL || ls_statement_reads_definitions(text->str, text->length);
 }
 
 bool ls_refuse_creates_child(void)
 {
-    const struct ls_server_text *text = ls_session_creates_table() ? statement() : NULL;
+    const struct ls_server_text *text = ls_session_creates_table() ? ls_session_text() : NULL;
 
     return text != NULL && ls_statement_names_parent(text->str, text->length);
 }

@@ -22,19 +22,22 @@
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *osu_method;
-static const void *timestamp, *secure_timestamp, *collations;
+static const void *timestamp, *secure_timestamp, *collations, *old_mode;
 
-/* What CREATE TABLE and ALTER TABLE depend on, and the server does not replicate. */
+/* What statements depend on, and the server does not replicate. */
 static struct setting {
     const char *name, *stock; /* the server's default */
-    bool is_number;
+    enum { NAME, NAME_OR_NULL, NUMBER, SWITCH } type;
+    bool of_accounts; /* else of tables */
     const void *variable;
 } settings[] = {
-    {"default_storage_engine", "'InnoDB'", false, NULL},
-    {"div_precision_increment", "4", true, NULL},
-    {"default_week_format", "0", true, NULL},
-    {"default_regex_flags", "''", false, NULL},
-    {"system_versioning_alter_history", "'ERROR'", false, NULL},
+    {"default_storage_engine", "'InnoDB'", NAME, false, NULL},
+    {"enforce_storage_engine", "NULL", NAME_OR_NULL, false, NULL},
+    {"old_passwords", "0", SWITCH, true, NULL},
+    {"div_precision_increment", "4", NUMBER, false, NULL},
+    {"default_week_format", "0", NUMBER, false, NULL},
+    {"default_regex_flags", "''", NAME, false, NULL},
+    {"system_versioning_alter_history", "'ERROR'", NAME, false, NULL},
 };
 
 #define SETTING_COUNT (sizeof(settings) / sizeof(settings[0]))
@@ -102,6 +105,7 @@ void ls_session_find(void)
     sync_frm = find_variable("sync_frm");
     timestamp = find_variable("timestamp");
     secure_timestamp = find_variable("secure_timestamp");
+    old_mode = find_variable("old_mode");
     collations = find_variable("character_set_collations");
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         settings[i].variable = find_variable(settings[i].name);
@@ -140,25 +144,26 @@ unsigned ls_session_error(void)
     return connection != NULL ? (unsigned)ls_symbols.status(connection) : 0;
 }
 
-static const struct ls_server_text *statement_text(void)
+const struct ls_server_text *ls_session_text(void)
 {
     void *connection = ls_symbols.query != NULL ? ls_server_connection() : NULL;
+    const struct ls_server_text *text = connection != NULL ? ls_symbols.query(connection) : NULL;
 
-    return connection != NULL ? ls_symbols.query(connection) : NULL;
+    return text != NULL && text->str != NULL ? text : NULL;
 }
 
 const void *ls_session_statement(void)
 {
-    const struct ls_server_text *text = statement_text();
+    const struct ls_server_text *text = ls_session_text();
 
     return text != NULL ? text->str : NULL;
 }
 
 char *ls_session_shared_text(void)
 {
-    const struct ls_server_text *text = statement_text();
+    const struct ls_server_text *text = ls_session_text();
 
-    if (text == NULL || text->str == NULL || memchr(text->str, '\0', text->length) != NULL) {
+    if (text == NULL || memchr(text->str, '\0', text->length) != NULL) {
         return NULL;
     }
     size_t len = ls_statement_shared_length(text->str, text->length);
@@ -339,7 +344,13 @@ static bool read_setting(const struct setting *s, int scope, char out[VALUE_SIZE
     const char *value = value_of(s->variable, scope);
     uint32_t number;
 
-    if (value != NULL && s->is_number) {
+    if (value == NULL && s->type == NAME_OR_NULL) {
+        snprintf(out, VALUE_SIZE, "NULL");
+        return true;
+    }
+    if (value != NULL && s->type == SWITCH) {
+        snprintf(out, VALUE_SIZE, "%d", *value != 0);
+    } else if (value != NULL && s->type == NUMBER) {
         memcpy(&number, value, sizeof(number));
         snprintf(out, VALUE_SIZE, "%u", number);
     } else if (value != NULL) {
@@ -349,18 +360,32 @@ static bool read_setting(const struct setting *s, int scope, char out[VALUE_SIZE
 }
 
 /* An applier has the global value of the time when it started, which may not be today's. */
-bool ls_session_unusual_settings(char *out, size_t size)
+void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
 {
     char own[VALUE_SIZE], global[VALUE_SIZE];
 
     out[0] = '\0';
     for (const struct setting *s = settings; s < settings + SETTING_COUNT; s++) {
-        if (read_setting(s, SCOPE_SESSION, own) && read_setting(s, SCOPE_GLOBAL, global) &&
-            strcmp(own, NO_TABLES) != 0 &&
+        if (s->of_accounts == of_accounts && read_setting(s, SCOPE_SESSION, own) &&
+            read_setting(s, SCOPE_GLOBAL, global) && strcmp(own, NO_TABLES) != 0 &&
             (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
             size_t used = strlen(out);
             snprintf(out + used, size - used, "%s%s=%s", used > 0 ? ", " : "", s->name, own);
         }
     }
-    return out[0] != '\0';
+}
+
+bool ls_session_creates_in_vain(void)
+{
+    char engine[VALUE_SIZE];
+
+    return ls_session_creates_table() && read_setting(&settings[0], SCOPE_SESSION, engine) &&
+           strcmp(engine, NO_TABLES) == 0;
+}
+
+bool ls_session_takes_utf8_for_mb4(void)
+{
+    const char *value = value_of(old_mode, SCOPE_SESSION);
+
+    return value != NULL && strstr(value, "UTF8_IS_UTF8MB3") == NULL;
 }

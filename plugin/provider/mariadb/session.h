@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct ls_server_text;
+
 /* Looks the variables up; at init, while no plugin is being installed. */
 void ls_session_find(void);
 
@@ -19,6 +21,8 @@ bool ls_session_creates_table(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
 unsigned ls_session_error(void);
+/* As its client has sent it. NULL: it cannot be read from this server. */
+const struct ls_server_text *ls_session_text(void);
 /* Identifies the statement, as against those of the triggers and functions that it calls. NULL:
  * unknown. */
 const void *ls_session_statement(void);
@@ -43,9 +47,13 @@ bool ls_session_shares_time(void);
 /* Whether this server has character_set_collations; its value, or NULL. */
 bool ls_session_has_collations(void);
 const char *ls_session_collations(void);
-/* "name=value, ..." for those settings of DDL that an applier may not have. False: there are none.
- */
-bool ls_session_unusual_settings(char *out, size_t size);
+/* "name=value, ..." for the settings that an applier may not have: those of account statements, or
+ * else those of tables. */
+void ls_session_unusual_settings(bool of_accounts, char *out, size_t size);
+/* CREATE TABLE, with a default engine that creates none and is not among those settings. */
+bool ls_session_creates_in_vain(void);
+/* old_mode lacks UTF8_IS_UTF8MB3. */
+bool ls_session_takes_utf8_for_mb4(void);
 
 /* Has `notify` called whenever a statement turns wsrep_on off, or changes the server's own tables
  * without being replicated, before that statement returns. Call it before there are sessions.

@@ -411,13 +411,27 @@ bool ls_statement_exchanges(const char *text, size_t len)
     return false;
 }
 
-bool ls_statement_tolerates_errors(const char *text, size_t len)
+bool ls_statement_maintains(const char *text, size_t len)
 {
     static const char *const maintains[] = {"ANALYZE", "OPTIMIZE", "REPAIR", NULL};
     struct words w = {text, text + len, ""};
 
-    return first_word(&w) && (is_one_of(w.word, maintains) ||
-                              (is(&w, "ALTER") && find_kind(&w) && skip_word(&w, "IF")));
+    return first_word(&w) && is_one_of(w.word, maintains);
+}
+
+bool ls_statement_tolerates_errors(const char *text, size_t len)
+{
+    struct words w = {text, text + len, ""};
+
+    return ls_statement_maintains(text, len) ||
+           (first_word(&w) && is(&w, "ALTER") && find_kind(&w) && skip_word(&w, "IF"));
+}
+
+bool ls_statement_replaces(const char *text, size_t len)
+{
+    struct words w = {text, text + len, ""};
+
+    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "OR");
 }
 
 static void copy_keyword(char out[LS_STATEMENT_WORD_SIZE], const struct words *w)

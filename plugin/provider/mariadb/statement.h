@@ -32,6 +32,10 @@ bool ls_statement_drops_tables(const char *text, size_t len);
 /* Whether it is CREATE TABLE IF NOT EXISTS. */
 bool ls_statement_creates_if_absent(const char *text, size_t len);
 
+/* Whether it is ANALYZE, OPTIMIZE or REPAIR. */
+bool ls_statement_maintains(const char *text, size_t len);
+/* Whether it is CREATE OR REPLACE. */
+bool ls_statement_replaces(const char *text, size_t len);
 /* Whether it can succeed although the server raises an error (hidden_error.h). */
 bool ls_statement_tolerates_errors(const char *text, size_t len);
 

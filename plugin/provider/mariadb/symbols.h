@@ -44,6 +44,12 @@ struct ls_server_text {
     size_t length;
 };
 
+/* A LEX_USER */
+struct ls_server_account {
+    struct ls_server_text user, host;
+    void *login;
+};
+
 /* A SHOW_VAR that names a counter of the session. */
 struct ls_server_status {
     const char *name;
@@ -155,6 +161,12 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, collation_name, "get_charset_name", const char *, unsigned number)        \
     FN(LS_FOR_EQUAL_DDL, append_key, "wsrep_thd_append_key", int, void *thd, const void *keys,     \
        int count, int type)                                                                        \
+    FN(LS_FOR_EQUAL_DDL, own_account, "_Z19get_default_definerP3THDP8LEX_USERb", void, void *thd,  \
+       struct ls_server_account *out, bool role)                                                   \
+    VAR(LS_FOR_EQUAL_DDL, applier_user, "wsrep_user", const char *const)                           \
+    FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
+    FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
+       void *thd, const char *key, unsigned len)                                                   \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \

@@ -4,10 +4,16 @@
 #include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/refuse.h"
+#include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/temporary.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/old_formats.h"
+
+#include "wsrep/base/assert.h"
+
+#include <string.h>
 
 static bool may_use_sequences(const struct ls_provider *p, const struct ls_local_toi *t)
 {
@@ -33,6 +39,11 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
         f->names_second_table = ls_refuse_checks_other_table();
         f->exchanges = ls_refuse_exchanges();
+    }
+    if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_ONLY) {
+        t->is_private = true;
+        t->shared_text = strdup(LS_STATEMENT_NOTHING);
+        LS_ASSERT(t->shared_text != NULL);
     }
     if (command != LS_COMMAND_UNKNOWN) {
         t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
@@ -75,9 +86,12 @@ static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_
             change_of(p, t) == LS_CHANGE_NOTHING);
 }
 
-struct ls_ddl_ending ls_evidence_after(const struct ls_provider *p, const struct ls_local_toi *t,
+struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
                                        const wsrep_buf_t *error)
 {
+    if (t->is_private) {
+        return (struct ls_ddl_ending){.unsure = true};
+    }
     struct ls_ddl_ending e = {.error = ls_accounts_end_statement(ls_session_error()),
                               .passed = error != NULL && error->len > 0,
                               .killed = ls_server_kill_error() != 0};
@@ -85,6 +99,7 @@ struct ls_ddl_ending ls_evidence_after(const struct ls_provider *p, const struct
     bool held = (t->flags & LS_WS_HELD) != 0;
 
     e.refused = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && held);
+    e.incidental = ls_ddl_is_incidental(p, e.error) && !ls_session_creates_in_vain();
     e.change = e.refused && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;

@@ -12,13 +12,14 @@ struct ls_local_toi {
     void *note;            /* for free(); NULL: the server does not expose its command */
     size_t note_size;
     char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
+    bool is_private;   /* it changes temporary tables only */
     struct ls_ddl_run run;
 };
 
 void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                         bool may_become_unsafe, struct ls_local_toi *t);
 /* error: what the server has passed to the provider. */
-struct ls_ddl_ending ls_evidence_after(const struct ls_provider *p, const struct ls_local_toi *t,
+struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
                                        const wsrep_buf_t *error);
 
 #endif

@@ -14,6 +14,7 @@
 #include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/backup_lock.h"
 #include "plugin/provider/mariadb/carried.h"
+#include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
@@ -22,7 +23,6 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/order/ballot.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/session.h"
@@ -53,7 +53,7 @@ static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
     const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
     size_t size = 0;
 
-    void *events = ls_carried_attach(action->ptr, action->len, zone, &size);
+    void *events = ls_carried_attach(&p->innodb, action->ptr, action->len, zone, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
@@ -275,6 +275,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
+    ls_exempt_origin(&p->innodb);
     /* The other nodes execute it even if it was killed here. The server protects a statement from
      * KILL from now on, but would abort one that was killed earlier, and ignore its error
      * (wsrep_ignore_apply_errors). */
@@ -401,17 +402,18 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     return status;
 }
 
-/* An error that the server hides is put to the vote too if no applier can be expected to have it:
- * then this node alone has changed, or has not. A lost vote is logged. */
+/* An error that the server hides is put to the vote too, unless the appliers are certain to have
+ * it. A lost vote is logged. */
 static void vote(struct ls_provider *p, const struct ls_ddl_ending *e, const wsrep_buf_t *error)
 {
-    char text[LS_VOTE_HIDDEN_SIZE];
-    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(e->error, text)};
-
-    ls_votes_accept(p, &(struct ls_failure){.seqno = local.run.seqno,
-                                            .error = e->passed ? error : &hidden,
-                                            .statement = true});
-    if ((e->refused || e->killed) && is_held() && atomic_load(&p->state.inconsistent)) {
+    if (e->passed) {
+        ls_votes_accept(
+            p, &(struct ls_failure){.seqno = local.run.seqno, .error = error, .statement = true});
+    } else {
+        ls_ddl_vote_hidden(p, local.run.seqno, e->error);
+    }
+    if ((((e->refused || e->killed) && is_held()) || (e->incidental && !e->passed)) &&
+        atomic_load(&p->state.inconsistent)) {
         ls_server_close_connection(); /* its error would say that no node has changed */
     }
 }
@@ -436,6 +438,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    ls_exempt_end();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);

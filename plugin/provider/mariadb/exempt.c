@@ -1,0 +1,145 @@
+/* Overwrites fields of the connection, and puts their values back. */
+#include "plugin/provider/mariadb/exempt.h"
+
+#include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/portable.h"
+#include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/symbols.h"
+
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
+#define TIMER_WITHIN 4096  /* words from the start of the connection */
+#define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
+
+/* All are as wide as a long. */
+static struct limit {
+    const char *name;
+    unsigned long none;
+    bool of_appliers; /* only */
+    const void *variable;
+} limits[] = {
+    {"lock_wait_timeout", A_YEAR, true, NULL}, /* the server lifts a client's */
+    {"alter_algorithm", 0, true, NULL},        /* a client's makes it a held statement */
+    {"enforce_storage_engine", 0, true, NULL}, /* a client's is sent along */
+    {"max_session_mem_used", INT64_MAX, false, NULL},
+    {"max_tmp_session_space_usage", INT64_MAX, false, NULL},
+    {"tmp_disk_table_size", INT64_MAX, false, NULL},
+};
+
+#define LIMIT_COUNT (sizeof(limits) / sizeof(limits[0]))
+
+static _Thread_local struct {
+    struct {
+        volatile unsigned long *at, value;
+    } words[LIMIT_COUNT + 2];
+    size_t count;
+    unsigned *row_wait, row_wait_seconds;
+} saved;
+
+void ls_exempt_find(void)
+{
+    for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
+        limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
+    }
+}
+
+static void overwrite(void *at, unsigned long value)
+{
+    volatile unsigned long *word = at;
+
+    saved.words[saved.count].at = word;
+    saved.words[saved.count++].value = *word;
+    *word = value;
+}
+
+static void ignore_timeout(void *connection)
+{
+}
+
+/* The timer of max_statement_time runs already. It is a part of the connection, and is recognised
+ * by its callback and that one's argument. */
+static void silence_timer(void *connection)
+{
+    unsigned long *words = connection;
+
+    for (size_t i = 0; ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
+        if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
+            overwrite(&words[i], (uintptr_t)ignore_timeout);
+            return;
+        }
+    }
+}
+
+static void lift_limits(void *connection, bool is_applier)
+{
+    for (const struct limit *l = limits; l < limits + LIMIT_COUNT; l++) {
+        if (l->variable != NULL && ls_symbols.session_slot != NULL &&
+            (is_applier || !l->of_appliers)) {
+            overwrite((void *)ls_symbols.session_slot(l->variable, connection, NULL), l->none);
+        }
+    }
+    silence_timer(connection);
+}
+
+void ls_exempt_origin(const struct ls_innodb *innodb)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL) {
+        return;
+    }
+    lift_limits(connection, false);
+    saved.row_wait = ls_innodb_lock_wait(innodb);
+    if (saved.row_wait != NULL) {
+        saved.row_wait_seconds = *saved.row_wait;
+        ls_innodb_recheck(innodb);
+    }
+}
+
+/* The server spares only a connection without a user the check of GRANT PROXY, and gives its
+ * appliers one that has no proxy rights. */
+static void forget_user(void *connection)
+{
+    struct ls_server_account account;
+
+    if (ls_symbols.own_account != NULL && ls_symbols.applier_user != NULL) {
+        ls_symbols.own_account(connection, &account, false);
+        const char **user = (const char **)(void *)account.user.str - USER_BEFORE_NAME;
+        if (*user == *ls_symbols.applier_user) {
+            overwrite((void *)user, 0);
+        }
+    }
+}
+
+void ls_exempt_applier(const void *events, size_t size)
+{
+    void *connection = ls_server_connection();
+    struct ls_rewrite_query query;
+
+    if (connection == NULL) {
+        return;
+    }
+    lift_limits(connection, true);
+    if (ls_rewrite_read(events, size, &query)) {
+        if (ls_portable_is_on_proxies(&query.text)) {
+            forget_user(connection);
+        }
+        free(query.memory);
+    }
+}
+
+void ls_exempt_end(void)
+{
+    while (saved.count > 0) {
+        saved.count--;
+        *saved.words[saved.count].at = saved.words[saved.count].value;
+    }
+    if (saved.row_wait != NULL) {
+        *saved.row_wait = saved.row_wait_seconds;
+        saved.row_wait = NULL;
+    }
+}

@@ -1,0 +1,175 @@
+/* The text that appliers get for a statement. */
+#include "plugin/provider/mariadb/portable.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+struct row {
+    const char *text, *wanted; /* NULL: it stays */
+};
+
+/* What is left out becomes blanks, whose number does not matter. */
+static void squeeze(char *text)
+{
+    char *to = text;
+
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at != ' ' || (to > text && at[1] != ' ' && at[1] != '\0')) {
+            *to++ = *at;
+        }
+    }
+    *to = '\0';
+}
+
+static void check(const struct row *rows, size_t count, const struct ls_portable_session *session)
+{
+    for (const struct row *r = rows; r < rows + count; r++) {
+        const struct ls_sql_text text = {r->text, strlen(r->text), 0};
+        size_t len = 0;
+        char *found = session != NULL ? ls_portable_text(&text, session, &len)
+                                      : ls_portable_default_role(&text, &len);
+        if (found != NULL) {
+            assert_int_equal(len, strlen(found));
+            squeeze(found);
+        }
+        assert_string_equal(found != NULL ? found : "stays",
+                            r->wanted != NULL ? r->wanted : "stays");
+        free(found);
+    }
+}
+
+#define CHECK(rows, session) check(rows, sizeof(rows) / sizeof((rows)[0]), session)
+
+static const struct ls_portable_session usual = {"`u`@`h`", "`r`", false};
+
+static void test_waits_are_left_out(void **state)
+{
+    static const struct row rows[] = {
+        {"ALTER TABLE t NOWAIT ADD x INT", "ALTER TABLE t ADD x INT"},
+        {"alter online ignore table if exists d.`t` wait 0 force",
+         "alter online ignore table if exists d.`t` force"},
+        {"ALTER TABLE t WAIT 0.5e-1 FORCE", "ALTER TABLE t FORCE"},
+        {"ALTER TABLE t /*M!100300 WAIT +3 */ FORCE", "ALTER TABLE t /*M!100300 */ FORCE"},
+        {"ALTER TABLE nowait ADD wait INT, DROP nowait", NULL},
+        {"ALTER TABLE .nowait NOWAIT", "ALTER TABLE .nowait"},
+        {"CREATE OR REPLACE UNIQUE INDEX nowait ON t (a(3), wait) NOWAIT",
+         "CREATE OR REPLACE UNIQUE INDEX nowait ON t (a(3), wait)"},
+        {"DROP INDEX i ON t WAIT 1", "DROP INDEX i ON t"},
+        {"DROP TABLES IF EXISTS nowait, wait NOWAIT", "DROP TABLES IF EXISTS nowait, wait"},
+        {"RENAME TABLE a NOWAIT TO wait, b WAIT 2 TO nowait",
+         "RENAME TABLE a TO wait, b TO nowait"},
+        {"TRUNCATE t NOWAIT", "TRUNCATE t"},
+        {"TRUNCATE TABLE nowait", NULL},
+        {"OPTIMIZE TABLE a, [b c] NOWAIT", "OPTIMIZE TABLE a, [b c]"},
+        {"CREATE TABLE nowait (wait INT) COMMENT 'NOWAIT'", NULL},
+        {"", NULL},
+    };
+
+    (void)state;
+    CHECK(rows, &usual);
+}
+
+static void test_only_literal_settings_stay(void **state)
+{
+    static const struct row rows[] = {
+        {"SET STATEMENT lock_wait_timeout=0 FOR DROP TABLE t NOWAIT", "DROP TABLE t"},
+        {"SET STATEMENT a=1, b='x,y' FOR DROP TABLE t", NULL},
+        {"SET STATEMENT `MAX_STATEMENT_TIME`=0.1, a=1 FOR DO 1", "SET STATEMENT a=1 FOR DO 1"},
+        {"SET STATEMENT a=1, b=@b, c=IF(1, 2, 3), d=DEFAULT FOR DO 1",
+         "SET STATEMENT a=1 FOR DO 1"},
+        {"SET STATEMENT a=1, b=@@b, c=-1 FOR DO 1", "SET STATEMENT a=1, c=-1 FOR DO 1"},
+        {"SET STATEMENT a=@a FOR SET STATEMENT b=@b FOR DO 1", "DO 1"},
+        {"/*M!100102 SET STATEMENT a=@a FOR */ DO 1", "/*M!100102 */ DO 1"},
+        {"SET STATEMENT a=@", ""},
+    };
+
+    (void)state;
+    CHECK(rows, &usual);
+}
+
+static void test_accounts_are_named(void **state)
+{
+    static const struct row rows[] = {
+        {"GRANT x TO CURRENT_USER()", "GRANT x TO `u`@`h`"},
+        {"revoke current_role from current_user ( ), v", "revoke `r` from `u`@`h` , v"},
+        {"GRANT SELECT (a) ON d.current_user TO 'CURRENT_USER'@current_role", NULL},
+        {"ALTER USER CURRENT_USER ACCOUNT LOCK", "ALTER USER `u`@`h` ACCOUNT LOCK"},
+        {"CREATE ROLE admin, CURRENT_ROLE WITH ADMIN CURRENT_ROLE",
+         "CREATE ROLE admin, CURRENT_ROLE WITH ADMIN `r`"},
+        {"CREATE USER CURRENT_USER", NULL},
+        {"CREATE VIEW v AS SELECT CURRENT_USER()", NULL},
+        {"ALTER TABLE user ADD a TEXT DEFAULT CURRENT_USER", NULL},
+    };
+    static const struct row without_role[] = {{"GRANT x TO CURRENT_ROLE", NULL}};
+
+    (void)state;
+    CHECK(rows, &usual);
+    CHECK(without_role, &(struct ls_portable_session){.account = "`u`@`h`"});
+}
+
+static void test_a_default_role_is_quoted(void **state)
+{
+    static const struct row rows[] = {
+        {"SET DEFAULT ROLE 'r' FOR 'u'@'%'", NULL},
+        {"SET DEFAULT ROLE 'NONE' FOR 'o'b`'@'%'", "SET DEFAULT ROLE `NONE` FOR `o'b```@`%`"},
+        {"SET DEFAULT ROLE 'a\\b' FOR ''@''", "SET DEFAULT ROLE `a\\b` FOR ``@``"},
+        {"SET DEFAULT ROLE '' FOR '", NULL},
+    };
+
+    (void)state;
+    CHECK(rows, NULL);
+}
+
+static void assert_view(const char *written, const char *sent, const char *wanted)
+{
+    size_t len = 0;
+    char *found = ls_portable_view(&(struct ls_sql_text){written, strlen(written), 0},
+                                   &(struct ls_sql_text){sent, strlen(sent), 0}, &len);
+
+    assert_string_equal(found != NULL ? found : "stays", wanted);
+    free(found);
+}
+
+static void test_a_view_loses_no_clause(void **state)
+{
+    (void)state;
+    assert_view("ALTER DEFINER=`u`@`h` VIEW `v` AS SELECT 1", "alter view v as SELECT 1",
+                "alter view v as SELECT 1");
+    assert_view("CREATE DEFINER=`view`@`h` VIEW `v` AS SELECT 1",
+                "create view if not exists v as SELECT 1",
+                "CREATE DEFINER=`view`@`h` VIEW IF NOT EXISTS `v` AS SELECT 1");
+    assert_view("CREATE VIEW `if` AS SELECT 1", "CREATE VIEW `if` AS SELECT 1", "stays");
+    assert_view("ALTER TABLE view FORCE", "ALTER TABLE view FORCE", "stays");
+}
+
+static void test_utf8_is_spelt_out(void **state)
+{
+    static const struct row rows[] = {
+        {"CREATE TABLE utf8 (a TEXT CHARACTER SET 'utf8') COLLATE=utf8_bin",
+         "CREATE TABLE utf8 (a TEXT CHARACTER SET 'utf8mb4') COLLATE=utf8mb4_bin"},
+        {"ALTER DATABASE d CHARSET UTF8", "ALTER DATABASE d CHARSET UTF8mb4"},
+        {"ALTER TABLE t CHARSET utf8mb3", NULL},
+        {"CREATE PROCEDURE p(a TEXT CHARSET utf8) DO 1", NULL},
+    };
+
+    (void)state;
+    CHECK(rows, &(struct ls_portable_session){.utf8_is_mb4 = true});
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_waits_are_left_out),
+        cmocka_unit_test(test_only_literal_settings_stay),
+        cmocka_unit_test(test_accounts_are_named),
+        cmocka_unit_test(test_a_default_role_is_quoted),
+        cmocka_unit_test(test_a_view_loses_no_clause),
+        cmocka_unit_test(test_utf8_is_spelt_out),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
