@@ -2,7 +2,7 @@
 import queue
 import threading
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
@@ -155,4 +155,4 @@ class Load:
 
     def history(self):
         """The outcomes of each session, in its order."""
-        return [list(session.outcomes) for session in self.sessions]
+        return [[replace(outcome) for outcome in session.outcomes] for session in self.sessions]

@@ -132,14 +132,14 @@ class Oracle:
                         return Finding("left", f"a node is {state['wsrep_local_state_comment']}",
                                        f"{node.name}\n{log[-2000:]}")
                     for _, user, _, _, command, _, doing, sql, *_ in query(connection, "SHOW FULL PROCESSLIST"):
-                        if doing and not re.search("idle|committed|^starting$|empty queue", doing) or (
+                        if doing and not re.search("idle|committed|After apply|^starting$|empty queue", doing) or (
                                 sql and "PROCESSLIST" not in sql):
                             states.add(general(doing or command))
                             details.append(f"{node.name}: {user}, {command}, {doing}: {(sql or '')[:200]}")
             except pymysql.Error as exception:
                 states.add("no answer")
                 details.append(f"{node.name}: {exception}")
-        return Finding("hang", ", ".join(sorted(states)), "\n".join(details))
+        return Finding("hang", ", ".join(sorted(states)) or "a client waits for an idle server", "\n".join(details))
 
     def settle(self, connections):
         """Waits until the sessions' streams are rolled back and DDL that has outlived its client is applied."""
