@@ -33,7 +33,7 @@ enum outcome {
 struct reversal {
     struct ls_undo_plan *plan;
     struct ls_ctl_node *node, *reader;
-    bool stopped;
+    bool stopped, was_rejected;
     json_t *left; /* has the row_name() of each row that has conflicted */
 
     /* The row event at hand. */
@@ -244,11 +244,21 @@ static bool is_rejection(unsigned error)
            error == ER_NO_REFERENCED_ROW_2;
 }
 
+/* The server rejects a deleted row whose key exists again, so a search for it would only double
+ * the work. It is still needed to name a conflict, and to go on after one without a failed
+ * statement. */
+static bool needs_comparison(const struct reversal *r, size_t count)
+{
+    return r->rows.kind != LS_ROW_DELETE || !r->table->has[LS_UNDO_KEY] || count == 1 ||
+           r->was_rejected || r->plan->conflicts.path != NULL;
+}
+
 /* All of these rows, or none. */
 static enum outcome try_rows(struct reversal *r, const struct row *rows, size_t count)
 {
     struct ls_ctl_buf where = {0};
     struct statement s = {0};
+    bool compares = needs_comparison(r, count);
 
     if (has_left_row(r, rows, count)) {
         return LEFT;
@@ -256,13 +266,16 @@ static enum outcome try_rows(struct reversal *r, const struct row *rows, size_t 
     ls_ctl_buf_bytes(&s.events, r->map_event.bytes, r->map_event.size);
     for (size_t i = count; i-- > 0;) {
         load_row(r, &rows[i]);
-        ls_undo_add_match(&where, r->table, &r->map, r->after, r->scope);
+        if (compares) {
+            ls_undo_add_match(&where, r->table, &r->map, r->after, r->scope);
+        }
         add_inverse(r, &s);
     }
     end_event(r, &s, true);
-    enum outcome outcome = compare(r, where.text, count);
+    enum outcome outcome = compares ? compare(r, where.text, count) : REVERSED;
     if (outcome == REVERSED && !r->stopped && !ls_send_events(r->node, &s.events)) {
         outcome = REJECTED;
+        r->was_rejected = true;
         if (!is_rejection(r->node->error_number)) {
             refuse_for_error(r, r->node);
         }
