@@ -102,6 +102,13 @@ mistake=$seqno
 expect "a cascade is refused" refuses 't.`p-1`' "cascades from t.p-1 to t.child" "$mistake"
 commit 1 "ALTER TABLE t.child DROP FOREIGN KEY fk"
 expect "also when its key is gone" refuses 't.`p-1`' "dropped a foreign key" "$mistake"
+for loss in "CREATE TABLE copy LIKE kid; RENAME TABLE kid TO aside, copy TO kid; DROP TABLE aside" "CREATE OR REPLACE TABLE kid (id INT PRIMARY KEY)"; do
+    commit 1 "USE t; DROP TABLE IF EXISTS kid; CREATE OR REPLACE TABLE mom (id INT PRIMARY KEY); INSERT INTO mom VALUES (1);
+        CREATE TABLE kid (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES mom (id) ON DELETE CASCADE); INSERT INTO kid VALUES (1); DELETE FROM mom"
+    mistake=$seqno
+    commit 1 "USE t; $loss"
+    expect "or its child, by $loss" refuses t.mom "dropped a foreign key of t.kid" "$mistake"
+done
 
 commit 1 "CREATE TABLE t.audit (id INT AUTO_INCREMENT PRIMARY KEY, what TEXT);
     CREATE TRIGGER t.d AFTER DELETE ON t.child FOR EACH ROW INSERT INTO t.audit (what) VALUES ('delete');

@@ -5,6 +5,7 @@
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/range.h"
+#include "plugin/ctl/history/spelling.h"
 
 #include <inttypes.h>
 
@@ -16,6 +17,7 @@ static struct {
 
 struct lister {
     struct ls_ctl_node *node; /* may not be connected */
+    struct ls_ctl_list tables;
     struct ls_range range;
     struct ls_schema schema; /* opened with the first rows */
     int64_t listed;
@@ -32,14 +34,14 @@ static enum ls_rc print_rows(struct lister *l, struct ls_error *err)
     if (named && l->schema.node == NULL) {
         rc = ls_schema_open(&l->schema, l->node, &l->range.source, h->transaction.seqno, err);
     }
-    return rc != LS_OK ? rc : ls_describe_rows(h, &opt.tables, named ? &l->schema : NULL, err);
+    return rc != LS_OK ? rc : ls_describe_rows(h, &l->tables, named ? &l->schema : NULL, err);
 }
 
 static enum ls_rc print_transaction(struct lister *l, struct ls_error *err)
 {
     struct ls_history *h = &l->range.history;
     bool matches;
-    json_t *description = ls_describe_transaction(h, &opt.tables, &matches, err);
+    json_t *description = ls_describe_transaction(h, &l->tables, &matches, err);
 
     if (description == NULL) {
         return err->code;
@@ -71,6 +73,7 @@ static enum ls_ctl_exit list(int64_t *listed)
     if (opt.rows || ls_source_choice.from == NULL) {
         ls_ctl_connect(l.node); /* the files are enough */
     }
+    l.tables = ls_spelling_fold(&opt.tables, l.node);
     enum ls_ctl_exit code = ls_range_open(&l.range, l.node, opt.follow);
     l.range.history.files.unconfirmed = opt.unconfirmed;
     while (code == LS_CTL_OK && ls_range_next(&l.range, &code)) {
@@ -81,7 +84,12 @@ static enum ls_ctl_exit list(int64_t *listed)
                     "), but may have taken effect in part. --failed lists it",
                     l.failed);
     }
+    if (code == LS_CTL_OK && l.listed == 0 && l.node->mysql == NULL &&
+        ls_spelling_may_differ(&l.tables)) {
+        ls_ctl_warn("If the cluster has lower_case_table_names=1, write --table in lower case");
+    }
     *listed = l.listed;
+    ls_spelling_free(&l.tables);
     ls_schema_close(&l.schema);
     ls_range_close(&l.range);
     ls_ctl_node_free(l.node);

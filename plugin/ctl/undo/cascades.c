@@ -1,6 +1,8 @@
 /* See cascades.h. */
 #include "plugin/ctl/undo/cascades.h"
 
+#include "plugin/ctl/history/ddl.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -126,25 +128,37 @@ static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, co
     }
 }
 
-/* Such a statement does not name the parent table. */
-static bool may_drop_foreign_key(const struct ls_sql_text *sql)
+/* A table loses a key also when it is dropped, or swapped for a copy. None of these statements
+ * names the key's parent. */
+static bool may_lose_key(const struct ls_sql_text *sql, const char *db, const char *table)
 {
-    return ls_words_has(sql, "ALTER") && ls_words_has(sql, "DROP") &&
-           (ls_words_has(sql, "FOREIGN") || ls_words_has(sql, "CONSTRAINT"));
+    return ls_ddl_may_change_columns(sql, db, table) ||
+           (ls_words_may_change(sql, db, table) && ls_words_has(sql, "DROP") &&
+            (ls_words_has(sql, "FOREIGN") || ls_words_has(sql, "CONSTRAINT")));
 }
 
-static void check_dropped_keys(struct ls_undo_plan *p, const struct ls_schema *schema)
+/* The keys that the server has now say nothing of a possible child that DDL has changed since. */
+static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *schema)
 {
-    bool may_have_cascaded = false;
+    const char *db, *table;
+    json_t *tables, *unused;
 
-    for (size_t i = 0; i < p->table_count; i++) {
-        may_have_cascaded |= p->tables[i]->opened_others;
-    }
-    for (size_t i = 0; may_have_cascaded && i < schema->count; i++) {
-        if (may_drop_foreign_key(&schema->statements[i].sql)) {
-            doubt(p, ls_ctl_format("Seqno %" PRId64 " may have dropped a foreign key since, so it "
-                                   "is unknown whether the transaction cascaded",
-                                   schema->statements[i].seqno));
+    json_object_foreach(p->opened, db, tables)
+    {
+        json_object_foreach(tables, table, unused)
+        {
+            size_t i = 0;
+
+            while (i < schema->count && !may_lose_key(&schema->statements[i].sql, db, table)) {
+                i++;
+            }
+            if (i < schema->count) {
+                doubt(p, ls_ctl_format("Seqno %" PRId64
+                                       " may have dropped a foreign key of %s%s%s since, so it "
+                                       "is unknown whether the transaction cascaded",
+                                       schema->statements[i].seqno, db, db[0] != '\0' ? "." : "",
+                                       db[0] != '\0' ? table : "a table"));
+            }
         }
     }
 }
@@ -164,6 +178,6 @@ enum ls_rc ls_undo_check_cascades(struct ls_undo_plan *p, struct ls_schema *sche
         check_key(p, schema, keys, first, end);
     }
     json_decref(keys);
-    check_dropped_keys(p, schema);
+    check_lost_keys(p, schema);
     return rc;
 }

@@ -14,7 +14,7 @@ struct reading {
     struct ls_undo_plan *plan;
     const struct ls_transaction *transaction;
     bool takes, leaves;          /* rows of this transaction */
-    size_t maps;                 /* of the statement at hand */
+    json_t *maps;                /* of the statement at hand: [database, table] */
     struct ls_ctl_buf statement; /* the first whose rows are taken */
     struct ls_ctl_buf record;
 };
@@ -117,6 +117,23 @@ static bool has_old_type(const struct ls_table_map *map)
     return false;
 }
 
+/* If the statement's tables are unknown, "*" stands for all. */
+static void note_opened(const struct reading *r)
+{
+    json_t *opened = r->plan->opened;
+
+    for (size_t i = 0; i == 0 || i < json_array_size(r->maps); i++) {
+        const json_t *names = json_array_get(r->maps, i);
+        const char *db = names != NULL ? json_string_value(json_array_get(names, 0)) : "";
+        const char *table = names != NULL ? json_string_value(json_array_get(names, 1)) : "*";
+
+        if (json_object_get(opened, db) == NULL) {
+            json_object_set_new_nocheck(opened, db, json_object());
+        }
+        json_object_set_new_nocheck(json_object_get(opened, db), table, json_null());
+    }
+}
+
 static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct ls_error *err)
 {
     struct ls_undo_table *t = note_table(r, c->map);
@@ -124,9 +141,14 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
 
     if ((c->rows.flags & LS_ROWS_NO_FOREIGN_KEY_CHECKS) == 0) {
         t->checked[c->rows.kind] = true;
-        t->opened_others |= c->rows.kind != LS_ROW_INSERT && r->maps != 1;
+        if (c->rows.kind != LS_ROW_INSERT && json_array_size(r->maps) != 1) {
+            t->opened_others = true;
+            note_opened(r);
+        }
     }
-    r->maps = (c->rows.flags & LS_ROWS_STATEMENT_END) != 0 ? 0 : r->maps;
+    if ((c->rows.flags & LS_ROWS_STATEMENT_END) != 0) {
+        json_array_clear(r->maps);
+    }
     r->takes |= t->taken;
     r->leaves |= !t->taken;
     if (!t->taken) {
@@ -151,6 +173,7 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
 {
     struct ls_sql_text sql = {c->text, c->text_size, c->db};
     struct reading *r = ctx;
+    struct ls_piece names[2];
 
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
         struct ls_ctl_buf text = {0};
@@ -166,7 +189,11 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
         r->statement.size = 0;
         ls_words_add_excerpt(&r->statement, &sql, EXCERPT_BYTES);
     }
-    r->maps += c->event.type == LS_EVENT_TABLE_MAP;
+    if (ls_table_map_names(&c->event, names)) {
+        json_array_append_new(r->maps,
+                              json_pack("[o, o]", json_stringn_nocheck(names[0].data, names[0].len),
+                                        json_stringn_nocheck(names[1].data, names[1].len)));
+    }
     return c->map != NULL ? take_rows(r, c, err) : LS_OK;
 }
 
@@ -198,13 +225,14 @@ static void count_session(const struct reading *r)
 static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
                                    struct ls_error *err)
 {
-    struct reading r = {.plan = p, .transaction = &h->transaction};
+    struct reading r = {.plan = p, .transaction = &h->transaction, .maps = json_array()};
     enum ls_rc rc = ls_changes_each(h, take_change, &r, err);
     bool matches;
 
     if (r.takes) {
         count_session(&r);
     }
+    json_decref(r.maps);
     ls_ctl_buf_free(&r.statement);
     ls_ctl_buf_free(&r.record);
     p->splits |= r.takes && r.leaves;
@@ -245,6 +273,7 @@ enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *sou
     p->refusals = json_array();
     p->warnings = json_array();
     p->sessions = json_array();
+    p->opened = json_object();
     rc = rc != LS_OK ? rc : ls_history_seek(&h, p->first - 1, err);
     rc = rc != LS_OK ? rc : ls_spool_open(&p->spool, err);
     h.upto = p->last;
@@ -287,5 +316,6 @@ void ls_undo_plan_free(struct ls_undo_plan *p)
     json_decref(p->refusals);
     json_decref(p->warnings);
     json_decref(p->sessions);
+    json_decref(p->opened);
     ls_spool_close(&p->spool);
 }

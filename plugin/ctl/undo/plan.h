@@ -57,10 +57,11 @@ struct ls_undo_plan {
     const struct ls_ctl_list *patterns;
     struct ls_undo_table **tables;
     size_t table_count;
-    bool splits;                 /* a transaction is taken back only in part */
-    int64_t count;               /* of transactions */
-    json_t *transactions;        /* the first few, described */
-    struct ls_spool spool;       /* records: the seqno, a table map event and a row event */
+    json_t *opened;        /* by the statements that set opened_others: database to table to null */
+    bool splits;           /* a transaction is taken back only in part */
+    int64_t count;         /* of transactions */
+    json_t *transactions;  /* the first few, described */
+    struct ls_spool spool; /* records: the seqno, a table map event and a row event */
     json_t *refusals, *warnings; /* strings */
     json_t *sessions;            /* the first few: node, connection, transaction_count, first_seqno,
                                     first_statement */

@@ -5,6 +5,7 @@
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/send.h"
+#include "plugin/ctl/history/spelling.h"
 #include "plugin/ctl/undo/checks.h"
 #include "plugin/ctl/undo/conflicts.h"
 #include "plugin/ctl/undo/reverse.h"
@@ -20,6 +21,7 @@ static bool ignores_cascades;
 
 struct undo {
     struct ls_ctl_node *reader, *writer; /* two connections to one node */
+    struct ls_ctl_list tables;
     struct ls_source source;
     struct ls_schema schema;
     struct ls_undo_plan plan;
@@ -217,6 +219,7 @@ static enum ls_ctl_exit undo(struct undo *u)
                            u->reader->name);
     }
     u->reader->timeout_us = CHECK_TIMEOUT_US;
+    u->tables = ls_spelling_fold(&tables, u->reader);
     u->source = ls_source_find(u->reader);
     if (ls_undo_plan_read(p, &u->source, &err) != LS_OK ||
         (!ls_undo_is_refused(p) &&
@@ -239,7 +242,7 @@ static enum ls_ctl_exit undo(struct undo *u)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct undo u = {.plan = {.patterns = &tables,
+    struct undo u = {.plan = {.patterns = &u.tables,
                               .ignores_cascades = ignores_cascades,
                               .conflicts.path = conflicts_path}};
 
@@ -257,6 +260,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     enum ls_ctl_exit code = undo(&u);
     ls_ctl_node_free(u.writer);
     ls_undo_plan_free(&u.plan);
+    ls_spelling_free(&u.tables);
     ls_schema_close(&u.schema);
     ls_source_free(&u.source);
     ls_ctl_node_free(u.reader);
