@@ -2,6 +2,7 @@
 #include "plugin/ctl/backup/blueprint.h"
 
 #include "plugin/ctl/backup/tokens.h"
+#include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -10,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define WORK_NAME "_replaced_"
 #define NAME_STEM_MAX 60 /* of 64 characters; the rest is for a number */
 
 /* ---- reading ---- */
@@ -65,7 +67,7 @@ static bool split_table(struct ls_blueprint *b, const char *text)
     }
 }
 
-/* Leaves the names out of "head TRIGGER name when ON table rest". */
+/* Leaves the names out of "head TRIGGER name when ON table FOR EACH ROW body". */
 static bool split_trigger(json_t *trigger, const char *text)
 {
     struct ls_tokens s = ls_tokens_of(text, strlen(text));
@@ -73,7 +75,10 @@ static bool split_trigger(json_t *trigger, const char *text)
     set_span(trigger, "head", text, ls_tokens_seek(&s, "TRIGGER", NULL));
     const char *from = ls_tokens_seek(&s, ls_ctl_json_get(trigger, "begins"), NULL);
     set_span(trigger, "when", from, ls_tokens_seek(&s, "ON", NULL));
-    set_span(trigger, "rest", ls_tokens_seek(&s, "FOR EACH ROW", NULL), s.end);
+    ls_tokens_seek(&s, "FOR EACH ROW", NULL);
+    ls_tokens_advance(&s);
+    ls_tokens_advance(&s);
+    set_span(trigger, "body", s.at + s.size, s.end);
     return s.size > 0;
 }
 
@@ -225,16 +230,15 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
 }
 
 /* It is sent in the character set that it was written in, whose bytes a literal such as
- * _utf8mb4'...' takes as they are. */
-static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t)
+ * _utf8mb4'...' takes as they are. rest follows FOR EACH ROW. */
+static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t, const char *rest)
 {
     const char *charset = ls_ctl_json_get(t, "charset");
     struct ls_ctl_buf sql = {0};
 
     charset = strncmp(charset, "utf8", strlen("utf8")) == 0 ? "utf8mb4" : charset;
-    ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` %s", ls_ctl_json_get(t, "head"),
-                   ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table,
-                   ls_ctl_json_get(t, "rest"));
+    ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` FOR EACH ROW%s", ls_ctl_json_get(t, "head"),
+                   ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table, rest);
     char *text =
         strcmp(charset, "utf8mb4") == 0
             ? ls_ctl_format("%s", sql.text)
@@ -314,7 +318,7 @@ bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const ch
     json_array_foreach(b->triggers, i, part)
     {
         done = done && choose_name(b, n, part, named_for, TRIGGER_NAMES) &&
-               add_trigger(n, table, part);
+               add_trigger(n, table, part, ls_ctl_json_get(part, "body"));
     }
     return done;
 }
@@ -337,38 +341,113 @@ bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, co
     return done;
 }
 
-/* A part's `alias` is the name that it has in place of its own. */
-static bool rename_parts(struct ls_blueprint *b, struct ls_ctl_node *n, json_t *parts, bool back)
+/* ---- work names ---- */
+
+bool ls_blueprint_is_work_name(const char *name)
 {
-    const char *table = b->layout.name;
+    return strncmp(name, WORK_NAME, strlen(WORK_NAME)) == 0;
+}
+
+/* A key's `alias` is the name that it has in place of its own. */
+static bool rename_keys(struct ls_blueprint *b, struct ls_ctl_node *n, bool back)
+{
     bool done = true;
 
-    for (size_t i = 0; done && i < json_array_size(parts); i++) {
-        json_t *part = json_array_get(parts, i);
-        const char *from = ls_ctl_json_get(part, back ? "alias" : "name");
+    for (size_t i = 0; done && i < json_array_size(b->keys); i++) {
+        json_t *key = json_array_get(b->keys, i);
+        const char *from = ls_ctl_json_get(key, back ? "alias" : "name");
 
         if (from[0] == '\0') {
             continue;
         }
-        json_object_set_new(part, "new_name",
-                            back ? json_incref(json_object_get(part, "name"))
-                                 : json_sprintf("_replaced_%016" PRIx64, ls_os_random()));
-        done = parts == b->keys
-                   ? add_key(n, table, part, from)
-                   : add_trigger(n, table, part) && ls_ctl_exec(n, "DROP TRIGGER `%s`", from);
+        json_object_set_new(key, "new_name",
+                            back ? json_incref(json_object_get(key, "name"))
+                                 : json_sprintf(WORK_NAME "%016" PRIx64, ls_os_random()));
+        done = add_key(n, b->layout.name, key, from);
         if (done && !back) {
-            json_object_set(part, "alias", json_object_get(part, "new_name"));
+            json_object_set(key, "alias", json_object_get(key, "new_name"));
         }
     }
     return done;
 }
 
+/* In hexadecimal, which reads alike in every sql_mode and character set. */
+static void add_condition(struct ls_ctl_buf *sql, const char *column, const char *name)
+{
+    ls_ctl_buf_add(sql, " AND %s = _utf8mb4 ", column);
+    ls_ctl_buf_hex(sql, name, strlen(name));
+}
+
+/* No statement renames a trigger. So a stand-in is put beside it, which runs the same body only
+ * while the table lacks the original. The one statement that drops or creates the original thus
+ * switches between the two. The stand-in's name is the same in every run, so that a repetition
+ * adds no second one. */
+static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
+{
+    const char *name = ls_ctl_json_get(t, "name"), *table = b->layout.name;
+    uint64_t hash = ls_hash64_seeded(name, strlen(name), ls_hash64(table, strlen(table)));
+    struct ls_ctl_buf rest = {0};
+
+    json_object_set_new(t, "new_name", json_sprintf(WORK_NAME "%016" PRIx64, hash));
+    ls_ctl_buf_sql(
+        &rest,
+        " PRECEDES `%s` BEGIN IF NOT EXISTS (SELECT 1 FROM information_schema.TRIGGERS WHERE 1",
+        name);
+    add_condition(&rest, "EVENT_OBJECT_SCHEMA", b->layout.db);
+    add_condition(&rest, "EVENT_OBJECT_TABLE", table);
+    add_condition(&rest, "BINARY TRIGGER_NAME", name);
+    ls_ctl_buf_add(&rest, ") THEN %s\n; END IF; END", ls_ctl_json_get(t, "body"));
+    bool done = ls_ctl_exec(n, "DROP TRIGGER IF EXISTS `%s`", ls_ctl_json_get(t, "new_name")) &&
+                add_trigger(n, table, t, rest.text);
+    ls_ctl_buf_free(&rest);
+    if (done) {
+        json_object_set(t, "alias", json_object_get(t, "new_name"));
+        done = ls_ctl_exec(n, "DROP TRIGGER `%s`", name);
+    }
+    return done;
+}
+
+static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
+{
+    const char *alias = ls_ctl_json_get(t, "alias");
+    struct ls_ctl_buf rest = {0};
+
+    if (alias[0] == '\0') {
+        return true;
+    }
+    char *exists = ls_ctl_value(
+        n,
+        "SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = '%s' AND "
+        "EVENT_OBJECT_TABLE = '%s' AND BINARY TRIGGER_NAME = '%s'",
+        b->layout.db, b->layout.name, ls_ctl_json_get(t, "name"));
+    json_object_set(t, "new_name", json_object_get(t, "name"));
+    ls_ctl_buf_sql(&rest, " PRECEDES `%s` %s", alias, ls_ctl_json_get(t, "body"));
+    bool done = exists != NULL &&
+                (strcmp(exists, "0") != 0 || add_trigger(n, b->layout.name, t, rest.text)) &&
+                ls_ctl_exec(n, "DROP TRIGGER `%s`", alias);
+    ls_ctl_buf_free(&rest);
+    free(exists);
+    return done;
+}
+
 bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n)
 {
-    return rename_parts(b, n, b->keys, false) && rename_parts(b, n, b->triggers, false);
+    bool done = rename_keys(b, n, false);
+
+    for (size_t i = 0; done && i < json_array_size(b->triggers); i++) {
+        json_t *t = json_array_get(b->triggers, i);
+
+        done = ls_blueprint_is_work_name(ls_ctl_json_get(t, "name")) || yield_trigger(b, n, t);
+    }
+    return done;
 }
 
 bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n)
 {
-    return rename_parts(b, n, b->keys, true) && rename_parts(b, n, b->triggers, true);
+    bool done = rename_keys(b, n, true);
+
+    for (size_t i = 0; done && i < json_array_size(b->triggers); i++) {
+        done = reclaim_trigger(b, n, json_array_get(b->triggers, i));
+    }
+    return done;
 }

@@ -32,10 +32,11 @@ bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node
 bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,
                          const char *named_for);
 /* For the table that it was read from: gives the keys and triggers work names, so that another
- * table can have theirs. Each keeps working; a trigger fires twice between two statements. */
+ * table can have theirs. Each keeps working, and a trigger fires once for a row at every moment. */
 bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n);
 /* Takes that back, as far as it was done. */
 bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n);
+bool ls_blueprint_is_work_name(const char *name);
 /* Drops what was attached. */
 bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, const char *table);
 

@@ -231,8 +231,9 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "
         "names. A table that exists gives the exit code 4 without `--replace`. The exit code is 1 "
-        "if rows then lack their parent. In place of `cluster_uuid` the JSON has `tables` (`name`, "
-        "`rows`) and `broken_keys`.",
+        "if rows then lack their parent, or a view no longer works. In place of `cluster_uuid` the "
+        "JSON has `tables` (`name`, "
+        "`rows`), `broken_keys`, `broken_views` and `dropped_triggers` (`name`, `definition`).",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -5,6 +5,7 @@
 
 #include "plugin/ctl/alter/change.h"
 #include "plugin/ctl/backup/blueprint.h"
+#include "plugin/ctl/backup/dependents.h"
 #include "plugin/ctl/backup/relatives.h"
 #include "plugin/ctl/backup/transfer.h"
 #include "plugin/ctl/frame/cluster.h"
@@ -26,6 +27,7 @@ struct table {
     char *aside; /* the same in every run, so that the next finishes what one has left */
     bool exists;
     struct ls_blueprint blueprint, present;
+    json_t *triggers; /* of the present table (dependents.h) */
     int64_t rows;
 };
 
@@ -35,8 +37,9 @@ struct job {
     struct ls_ctl_node *node;
     struct table *tables;
     size_t count;
-    json_t *restored, *broken_keys;
-    bool swapped; /* or may be */
+    json_t *restored, *broken_keys, *dropped_triggers, *broken_views;
+    json_t *views; /* that have worked before; NULL if no table is replaced */
+    bool swapped;  /* or may be */
 };
 
 typedef enum ls_rc step_fn(struct job *j, struct table *t, struct ls_error *err);
@@ -124,12 +127,13 @@ static bool fold(struct ls_ctl_node *n, char **name)
 static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    json_t *row, *rows = fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_name)
-                             ? ls_ctl_rows(n,
-                                           "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
-                                           "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
-                                           t->db)
-                             : NULL;
+    json_t *row,
+        *rows = fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_db) && fold(n, &t->old_name)
+                    ? ls_ctl_rows(n,
+                                  "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
+                                  "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
+                                  t->db)
+                    : NULL;
     enum ls_rc rc = outcome(rows != NULL, j, t, err);
     bool is_view = false;
     size_t i;
@@ -177,6 +181,13 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
                t->old_db, t->old_name, t->db, t->name,
                t->exists ? " The present table is dropped, and all later changes to it are lost."
                          : "");
+    json_t *triggers = t->exists ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
+    for (i = 0; i < json_array_size(triggers); i++) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Its trigger %s is put back as it was then, or dropped if it is newer.",
+                   ls_ctl_json_get(json_array_get(triggers, i), "name"));
+    }
+    json_decref(triggers);
     json_array_foreach(keys, i, key)
     {
         if (is_from_outside(j, key)) {
@@ -307,7 +318,9 @@ static enum ls_rc make_room(struct job *j, struct table *t, struct ls_error *err
         ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
 
     if (done && t->exists) {
-        done = raise_counter(n, t->db, t->staged, t->name) &&
+        j->views = j->views != NULL ? j->views : ls_dependents_views(n);
+        t->triggers = j->views != NULL ? ls_dependents_triggers(n, t->db, t->name) : NULL;
+        done = t->triggers != NULL && raise_counter(n, t->db, t->staged, t->name) &&
                (ls_blueprint_read(n, t->db, t->name, &t->present, &ignored) != LS_OK ||
                 ls_blueprint_yield_names(&t->present, n));
     }
@@ -379,6 +392,10 @@ static void warn_of_parts(const struct table *t)
 static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
+    json_t *restored = ls_dependents_triggers(n, t->db, t->name);
+
+    ls_dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
+    json_decref(restored);
     bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
                 (!t->exists || (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
                                 ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name,
@@ -450,6 +467,7 @@ static enum ls_ctl_exit change(struct job *j)
         free(t->staged);
         t->staged = NULL;
     }
+    ls_dependents_warn_of_views(j->node, j->views, j->broken_views);
     return for_each(j, check_keys, &err) == LS_OK
                ? LS_CTL_OK
                : ls_ctl_fail(LS_CTL_PROBLEM, "Cannot check the foreign keys of %s", err.text);
@@ -475,10 +493,13 @@ static enum ls_ctl_exit restore(struct job *j)
         return code;
     }
     json_t *result = ls_rebuild_json(j->rebuild);
-    json_object_update_new(result, json_pack("{s:b, s:O, s:O}", "restored", confirmed, "tables",
-                                             j->restored, "broken_keys", j->broken_keys));
+    json_object_update_new(result,
+                           json_pack("{s:b, s:O, s:O, s:O, s:O}", "restored", confirmed, "tables",
+                                     j->restored, "broken_keys", j->broken_keys, "dropped_triggers",
+                                     j->dropped_triggers, "broken_views", j->broken_views));
     ls_ctl_print_json(result);
-    return j->rebuild->suspect || j->rebuild->incomplete || json_array_size(j->broken_keys) > 0
+    return j->rebuild->suspect || j->rebuild->incomplete || json_array_size(j->broken_keys) > 0 ||
+                   json_array_size(j->broken_views) > 0
                ? LS_CTL_PROBLEM
                : LS_CTL_OK;
 }
@@ -491,7 +512,9 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
                     .tables = ls_ctl_alloc(choice->names.count * sizeof(*j.tables)),
                     .count = choice->names.count,
                     .restored = json_array(),
-                    .broken_keys = json_array()};
+                    .broken_keys = json_array(),
+                    .dropped_triggers = json_array(),
+                    .broken_views = json_array()};
     enum ls_ctl_exit code = restore(&j);
 
     for (struct table *t = j.tables; t < j.tables + j.count; t++) {
@@ -507,6 +530,7 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
                         t->name, j.node->error);
         }
         ls_blueprint_free(&t->present);
+        json_decref(t->triggers);
         free(t->aside);
         ls_blueprint_free(&t->blueprint);
         free(t->old_db);
@@ -517,6 +541,9 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
     }
     json_decref(j.restored);
     json_decref(j.broken_keys);
+    json_decref(j.dropped_triggers);
+    json_decref(j.broken_views);
+    json_decref(j.views);
     ls_ctl_node_free(j.node);
     free(j.tables);
     return code;
