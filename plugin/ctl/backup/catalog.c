@@ -123,6 +123,7 @@ enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err)
     enum ls_rc rc = ls_bucket_put(b, MARK "-probe", "", 0, NULL, err);
 
     rc = rc != LS_OK ? rc : ls_bucket_delete(b, MARK "-probe", err);
+    ls_bucket_warn_of_versions(b);
     rc = rc != LS_OK ? rc : ls_bucket_put(b, MARK, "", 0, NULL, err);
     return rc != LS_OK ? rc : read_mark(b, err);
 }

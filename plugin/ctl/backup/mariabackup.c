@@ -8,6 +8,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/child.h"
 
@@ -18,6 +19,8 @@
 #define END_POLL_US 10000
 #define END_POLLS 100
 #define OUTPUT_BYTES (1 << 20)
+#define REDO_POLL_US 100000
+#define REDO_LAG_BYTES (12 << 20) /* mariabackup buffers 10 MiB before it writes */
 
 /* Options that say how to work, and cannot leave anything out of the copy. */
 #define FOR_BOTH_STEPS                                                                             \
@@ -157,6 +160,11 @@ struct piped {
     uint64_t output_at; /* what precedes was searched */
     bool locks;
     int64_t done, expected;
+
+    struct ls_ctl_node *node;
+    const struct ls_pack *pack;
+    int64_t lsn, lsn_us; /* the server's, and when it was read; -1: it cannot be read */
+    int64_t least_lead;  /* of that LSN over the bytes of redo log in the stream */
 };
 
 static enum ls_rc read_pipe(void *ctx, void *out, size_t size, size_t *got, struct ls_error *err)
@@ -181,10 +189,9 @@ static enum ls_rc read_pipe(void *ctx, void *out, size_t size, size_t *got, stru
 
 /* From this stage on it holds locks that make the node's clients wait. It says so before it takes
  * them. If its output cannot be read, they are assumed. */
-static bool holds_locks(void *ctx)
+static bool holds_locks(struct piped *p)
 {
     static const char mark[] = "BACKUP STAGE FLUSH";
-    struct piped *p = ctx;
     char text[1 << 14];
     size_t got = sizeof(text);
     int fd = -1;
@@ -198,6 +205,33 @@ static bool holds_locks(void *ctx)
     }
     ls_file_close(fd);
     return p->locks;
+}
+
+/* The thread that copies the redo log writes to the same pipe. If that keeps it waiting, the server
+ * overwrites what it has yet to copy, and the backup fails. */
+static bool is_redo_behind(struct piped *p)
+{
+    int64_t size = strtoll(ls_ctl_variable(p->node, "innodb_log_file_size"), NULL, 10);
+
+    if (p->lsn >= 0 && ls_clock_us() - p->lsn_us >= REDO_POLL_US) {
+        char *lsn =
+            ls_ctl_value(p->node, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                                  "WHERE VARIABLE_NAME = 'INNODB_LSN_CURRENT'");
+
+        p->lsn = lsn != NULL ? strtoll(lsn, NULL, 10) : -1;
+        p->lsn_us = ls_clock_us();
+        if (p->lsn >= 0 && p->lsn - p->pack->redo_bytes < p->least_lead) {
+            p->least_lead = p->lsn - p->pack->redo_bytes;
+        }
+        free(lsn);
+    }
+    return p->lsn < 0 || p->lsn - p->pack->redo_bytes - p->least_lead >
+                             (size / 4 < REDO_LAG_BYTES ? size / 4 : REDO_LAG_BYTES);
+}
+
+static bool must_not_wait(void *ctx)
+{
+    return holds_locks(ctx) || is_redo_behind(ctx);
 }
 
 /* A stream that is cut short is only the effect of mariabackup's failure. */
@@ -222,7 +256,12 @@ static enum ls_rc await_end(const struct piped *p, enum ls_rc rc, struct ls_erro
 enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_ctl_node *n,
                                  int64_t expected_bytes, struct ls_pack *pack, struct ls_error *err)
 {
-    struct piped p = {.fd = -1, .output = output, .expected = expected_bytes};
+    struct piped p = {.fd = -1,
+                      .output = output,
+                      .expected = expected_bytes,
+                      .node = n,
+                      .pack = pack,
+                      .least_lead = INT64_MAX};
     struct ls_argv argv = {0};
     char *password = begin_copy(&argv, dir, n, err);
 
@@ -233,7 +272,7 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
                                   &p.pid, &p.fd, err);
     }
     if (rc == LS_OK) {
-        rc = ls_pack_take(pack, &(struct ls_xb_source){read_pipe, &p}, holds_locks, err);
+        rc = ls_pack_take(pack, &(struct ls_xb_source){read_pipe, &p}, must_not_wait, err);
         ls_ctl_progress_end();
         rc = await_end(&p, rc, err);
     }

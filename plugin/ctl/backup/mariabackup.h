@@ -9,8 +9,9 @@
  */
 enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ctl_node *n,
                                int64_t expected_bytes, struct ls_error *err);
-/* The same into a bucket; dir is a temporary one. A slow store delays no commit: while mariabackup
- * holds its locks, what the store does not take at once goes into a temporary file. */
+/* The same into a bucket; dir is a temporary one. A slow store delays no commit, and fails no
+ * backup: while mariabackup holds its locks, or has redo log to write, what the store does not take
+ * at once goes into a temporary file. */
 enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_ctl_node *n,
                                  int64_t expected_bytes, struct ls_pack *pack,
                                  struct ls_error *err);

@@ -126,6 +126,7 @@ static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *sou
     struct ls_ctl_buf *note = c->offset + c->size <= NOTE_BYTES_MAX ? note_for(p, c->path) : NULL;
     uint64_t end = c->offset + c->size;
 
+    p->redo_bytes += strcmp(c->path, "ib_logfile0") == 0 ? (int64_t)c->size : 0;
     for (uint64_t at = c->offset; rc == LS_OK && at < end;) {
         size_t size = LS_BLOCK_BYTES - at % LS_BLOCK_BYTES;
 

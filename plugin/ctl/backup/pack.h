@@ -16,6 +16,7 @@ struct ls_pack {
     char *folder, *stream_stem, *blocks_stem;
     json_t *layers, *files;
     int64_t bytes;                  /* of all files so far */
+    int64_t redo_bytes;             /* those of the redo log among them */
     struct ls_ctl_buf galera, info; /* mariabackup's files with the position, and its options */
     struct ls_ctl_buf head;
     uint8_t block[LS_BLOCK_BYTES];

@@ -489,9 +489,37 @@ static void ship(struct shipper *s, struct ls_archive_poster *poster)
     }
 }
 
+/* After a boot, the credentials or keys may be written later than the archiver starts. Its unit
+ * does not restart it after an error of usage. */
+static void await_files(const char *url)
+{
+    struct ls_archive_poster poster = ls_archive_poster_open(url);
+    struct ls_error err = {0}, known = {0};
+    struct ls_bucket *b = NULL;
+
+    while (ls_bucket_open(url, &b, &err) == LS_E_IO) {
+        if (strcmp(err.text, known.text) != 0) {
+            ls_ctl_warn("Not archiving yet: %s", err.text);
+            known = err;
+        }
+        ls_archive_post(&poster, &(struct ls_archive_progress){.problem = err.text});
+        if (!ls_ctl_sleep(ROUND_US)) {
+            break;
+        }
+    }
+    ls_bucket_close(b);
+    ls_archive_poster_close(&poster);
+}
+
 enum ls_ctl_exit ls_shipper_run(const char *url, const struct ls_source *source, const char *host,
                                 const char *name, bool once)
 {
+    if (!once) {
+        await_files(url);
+    }
+    if (ls_ctl_interrupted()) {
+        return LS_CTL_OK;
+    }
     struct shipper s = {.bucket = ls_catalog_open(url),
                         .source = source,
                         .host = host,

@@ -257,6 +257,7 @@ enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
         rc = prune_timeline(s, t, first_needed(s, t, first_kept), err);
     }
+    ls_bucket_warn_of_versions(s->bucket);
     ls_listing_free(&folders);
     return rc;
 }

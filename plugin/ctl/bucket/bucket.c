@@ -71,14 +71,18 @@ static enum ls_rc read_keys(const char *path, struct ls_log_keys *keys, struct l
         ls_cipher_wipe(text, size);
     }
     free(text);
-    return rc == LS_OK ? rc : ls_error_wrap(err, rc, "cannot use archive-key-file %s", path);
+    if (rc != LS_OK) {
+        ls_error_wrap(err, rc, "cannot use archive-key-file %s", path);
+        return err->code = LS_E_IO;
+    }
+    return LS_OK;
 }
 
 static enum ls_rc set_up(struct ls_bucket *b, struct ls_error *err)
 {
     static const struct ls_ctl_option options[] = {LS_BUCKET_OPTIONS, {0}};
     const struct ls_bucket_choice *c = &ls_bucket_choice;
-    enum ls_rc rc = ls_ctl_options_from_files(options, err);
+    enum ls_rc rc = ls_ctl_options_from_files(options, err) == LS_OK ? LS_OK : LS_E_INVAL;
 
     if (rc == LS_OK && (c->streams == 0 || c->streams > LS_BUCKET_STREAMS_MAX)) {
         return ls_error_set(err, LS_E_INVAL, "archive-streams must be from 1 to %d",
@@ -112,9 +116,10 @@ enum ls_rc ls_bucket_open(const char *url, struct ls_bucket **out, struct ls_err
         b->url[--size] = '\0';
     }
     *out = NULL;
-    if (set_up(b, err) != LS_OK) {
+    enum ls_rc rc = set_up(b, err);
+    if (rc != LS_OK) {
         ls_bucket_close(b);
-        return err->code = LS_E_INVAL;
+        return err->code = rc == LS_E_IO ? rc : LS_E_INVAL;
     }
     b->retry_us = INT64_MAX;
     ls_bucket_limit_retries(b, ls_bucket_choice.retry_us >= 0 ? ls_bucket_choice.retry_us
@@ -258,6 +263,17 @@ enum ls_rc ls_bucket_delete(struct ls_bucket *b, const char *name, struct ls_err
         rc = b->driver->remove(b->driver, name, err);
     } while (tries_again(b, &a, &rc, err));
     return name_error(b, rc == LS_E_NOTFOUND ? LS_OK : rc, "delete", name, err);
+}
+
+void ls_bucket_warn_of_versions(const struct ls_bucket *b)
+{
+    if (b->driver->keeps_versions) {
+        ls_ctl_warn(
+            "The bucket of %s keeps the versions of deleted objects. Pruning frees space only "
+            "with a lifecycle rule that expires noncurrent versions and expired delete "
+            "markers. That rule must not expire current objects",
+            b->url);
+    }
 }
 
 enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *after,

@@ -39,8 +39,9 @@ struct ls_bucket;
 
 /* It begins with a scheme, and so is no path. */
 bool ls_bucket_is_url(const char *text);
-/* Checks the settings, and reads the credentials and keys; it makes no request. LS_E_INVAL: they
- * are wrong. */
+/* Checks the settings, and reads the credentials and keys; it makes no request. LS_E_INVAL: the
+ * settings are wrong. LS_E_IO: one of those files cannot be used, which another program may yet
+ * write. */
 enum ls_rc ls_bucket_open(const char *url, struct ls_bucket **out, struct ls_error *err);
 /* A handle for another thread. Close it before the first. */
 struct ls_bucket *ls_bucket_clone(const struct ls_bucket *b);
@@ -66,6 +67,8 @@ enum ls_rc ls_bucket_get(struct ls_bucket *b, const char *name, struct ls_ctl_bu
                          struct ls_error *err);
 /* A missing object is no error. */
 enum ls_rc ls_bucket_delete(struct ls_bucket *b, const char *name, struct ls_error *err);
+/* Warns if this handle's deletions have freed no space. */
+void ls_bucket_warn_of_versions(const struct ls_bucket *b);
 
 /* False ends the listing. It must not use the handle. */
 typedef bool ls_bucket_each_fn(void *ctx, const char *name, uint64_t size);

@@ -89,7 +89,7 @@ enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, str
     free(text);
     if (rc != LS_OK) {
         ls_error_wrap(err, rc, "cannot use s3-credentials-file %s", path);
-        return err->code = LS_E_INVAL;
+        return err->code = LS_E_IO;
     }
     return LS_OK;
 }

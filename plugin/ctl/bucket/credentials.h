@@ -9,7 +9,7 @@ struct ls_credentials {
     char token[4096]; /* "" unless the key is temporary */
 };
 
-/* Takes the profile `default`, or the only one. No error quotes the file. */
+/* Takes the profile `default`, or the only one. The error is LS_E_IO, and never quotes the file. */
 enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, struct ls_error *err);
 
 #endif

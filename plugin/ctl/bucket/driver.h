@@ -37,7 +37,8 @@ struct ls_driver {
     void (*close)(struct ls_driver *d);
 
     atomic_bool cancelled;
-    int64_t silence_us; /* a request fails when nothing has moved for this long */
+    bool keeps_versions; /* a deletion has only hidden its object */
+    int64_t silence_us;  /* a request fails when nothing has moved for this long */
 };
 
 /* place is the URL without its scheme. */

@@ -1,13 +1,15 @@
-/* Requests to S3, which libcurl sends and signs (AWS Signature Version 4). Before version 8 it
- * signs the URL as it is given, so ours is already in the canonical form: a path that needs no
- * escapes, and parameters that are sorted and escaped. */
+/* Requests to S3, which libcurl sends. A URL is built in the canonical form of its signature: a
+ * path that needs no escapes, and parameters that are sorted and escaped. */
 #include "plugin/ctl/bucket/credentials.h"
 #include "plugin/ctl/bucket/driver.h"
 #include "plugin/ctl/bucket/s3_reply.h"
+#include "plugin/ctl/bucket/signature.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/history/moment.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/service/date.h"
 #include "wsrep/service/md5.h"
 
 #include <curl/curl.h>
@@ -15,14 +17,16 @@
 #include <string.h>
 #include <strings.h>
 
-#define CURL_OLDEST 0x075800 /* RHEL 9 has an older one, which lacks fixes of the signature */
+#define UNSIGNED "UNSIGNED-PAYLOAD"
 #define PREFIX_BYTES_MAX 700 /* a key has at most 1,024 */
 #define CREDENTIALS_LAST_US 10000000
 
 struct s3 {
     struct ls_driver driver;
     const struct ls_bucket_choice *choice;
-    char *base;   /* the URL of the bucket */
+    const char *scheme;
+    char *host;
+    char *path;   /* of the bucket: "/" or "/name/" */
     char *prefix; /* "" or "a/b/" */
     struct ls_credentials credentials;
     int64_t credentials_us;
@@ -65,6 +69,17 @@ static size_t on_write(char *bytes, size_t unit, size_t count, void *ctx)
     return unit * count;
 }
 
+static size_t on_header(char *line, size_t unit, size_t count, void *ctx)
+{
+    static const char marker[] = "x-amz-delete-marker: true";
+    struct s3 *s = ctx;
+
+    if (unit * count >= strlen(marker) && strncasecmp(line, marker, strlen(marker)) == 0) {
+        s->driver.keeps_versions = true;
+    }
+    return unit * count;
+}
+
 static int on_progress(void *ctx, curl_off_t to_get, curl_off_t got, curl_off_t to_send,
                        curl_off_t sent)
 {
@@ -90,23 +105,45 @@ static struct curl_slist *add_header(struct curl_slist *headers, const char *nam
 
 /* The signature covers Content-MD5, by which the store refuses a body that was damaged on its way.
  * A bucket with Object Lock demands it. */
-static struct curl_slist *make_headers(const struct s3 *s)
+static struct curl_slist *make_headers(const struct s3 *s, const char *method, const char *path,
+                                       const char *query)
 {
-    struct curl_slist *headers = add_header(NULL, "x-amz-content-sha256", "UNSIGNED-PAYLOAD");
+    struct ls_date d = ls_date_utc(ls_moment_now());
+    char *now = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour,
+                              d.minute, d.second);
     char md5[LS_MD5_BASE64_SIZE];
+    const struct ls_signed_header fields[] = {
+        {"content-md5", s->body != NULL && ls_md5_base64(s->body, s->body_size, md5) ? md5 : NULL},
+        {"host", s->host},
+        {"x-amz-content-sha256", UNSIGNED},
+        {"x-amz-date", now},
+        {"x-amz-security-token", s->credentials.token[0] != '\0' ? s->credentials.token : NULL},
+    };
+    struct ls_signed_request r = {.method = method,
+                                  .path = path,
+                                  .query = query,
+                                  .headers = fields,
+                                  .header_count = sizeof(fields) / sizeof(fields[0]),
+                                  .time = now,
+                                  .payload = UNSIGNED,
+                                  .region =
+                                      s->choice->region != NULL ? s->choice->region : "us-east-1"};
+    char *signature = ls_signature_make(&r, &s->credentials);
+    struct curl_slist *headers =
+        signature != NULL ? add_header(NULL, "Authorization", signature) : NULL;
 
-    if (s->body != NULL && ls_md5_base64(s->body, s->body_size, md5)) {
-        headers = add_header(headers, "content-md5", md5);
+    for (size_t i = 0; headers != NULL && i < r.header_count; i++) {
+        if (fields[i].value != NULL) {
+            headers = add_header(headers, fields[i].name, fields[i].value);
+        }
     }
-    return s->credentials.token[0] != '\0'
-               ? add_header(headers, "x-amz-security-token", s->credentials.token)
-               : headers;
+    free(signature);
+    free(now);
+    return headers;
 }
 
 static void set_options(struct s3 *s, const char *method, const char *url)
 {
-    char *signing =
-        ls_ctl_format("aws:amz:%s:s3", s->choice->region != NULL ? s->choice->region : "us-east-1");
     CURL *c = s->curl;
 
     curl_easy_setopt(c, CURLOPT_URL, url);
@@ -114,9 +151,8 @@ static void set_options(struct s3 *s, const char *method, const char *url)
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(c, CURLOPT_USERAGENT, "lockstepctl/" LS_VERSION);
-    curl_easy_setopt(c, CURLOPT_AWS_SIGV4, signing);
-    curl_easy_setopt(c, CURLOPT_USERNAME, s->credentials.id);
-    curl_easy_setopt(c, CURLOPT_PASSWORD, s->credentials.secret);
+    curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, on_header);
+    curl_easy_setopt(c, CURLOPT_HEADERDATA, s);
     curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_write);
     curl_easy_setopt(c, CURLOPT_WRITEDATA, s);
     curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, on_progress);
@@ -137,7 +173,6 @@ static void set_options(struct s3 *s, const char *method, const char *url)
     } else {
         curl_easy_setopt(c, CURLOPT_CUSTOMREQUEST, method);
     }
-    free(signing);
 }
 
 static enum ls_rc judge_transfer(const struct s3 *s, CURLcode code, const char *detail,
@@ -173,12 +208,16 @@ static enum ls_rc judge_status(const struct s3 *s, long status, struct ls_error 
     if (status == 404 && strcmp(e.code, "NoSuchKey") == 0) {
         return ls_error_set(err, LS_E_NOTFOUND, "it is missing");
     }
-    bool passes = (status >= 500 && status != 501) || status == 408 || status == 409 ||
+    /* The program that renews the key may be late. */
+    bool expired =
+        strcmp(e.code, "ExpiredToken") == 0 || strcmp(e.code, "TokenRefreshRequired") == 0;
+    bool passes = expired || (status >= 500 && status != 501) || status == 408 || status == 409 ||
                   status == 429 || strcmp(e.code, "RequestTimeout") == 0 ||
                   strcmp(e.code, "BadDigest") == 0 || strcmp(e.code, "IncompleteBody") == 0;
     const char *hint = e.region[0] != '\0' || status / 100 == 3 ? "Check s3-endpoint and s3-region"
                        : strcmp(e.code, "RequestTimeTooSkewed") == 0 ? "Set this machine's clock"
                        : strcmp(e.code, "NoSuchBucket") == 0         ? "Create the bucket"
+                       : expired ? "Renew the key in s3-credentials-file"
                        : status == 401 || status == 403
                            ? "Check s3-credentials-file, s3-region and the key's permissions"
                            : "";
@@ -188,35 +227,37 @@ static enum ls_rc judge_status(const struct s3 *s, long status, struct ls_error 
                         hint);
 }
 
-/* Another program may renew temporary credentials. While it writes the file, the old ones stay. */
-static void renew_credentials(struct s3 *s)
+/* Another program may renew temporary credentials. While it writes the file, the old ones stay.
+ * Returns whether they have changed. */
+static bool renew_credentials(struct s3 *s)
 {
     struct ls_credentials found;
     struct ls_error ignored;
+    bool changed = ls_credentials_read(s->choice->credentials_file, &found, &ignored) == LS_OK &&
+                   (strcmp(found.id, s->credentials.id) != 0 ||
+                    strcmp(found.secret, s->credentials.secret) != 0 ||
+                    strcmp(found.token, s->credentials.token) != 0);
 
-    if (ls_clock_us() - s->credentials_us > CREDENTIALS_LAST_US) {
-        s->credentials_us = ls_clock_us();
-        if (ls_credentials_read(s->choice->credentials_file, &found, &ignored) == LS_OK) {
-            s->credentials = found;
-        }
-        ls_cipher_wipe(&found, sizeof(found));
+    if (changed) {
+        s->credentials = found;
     }
+    s->credentials_us = ls_clock_us();
+    ls_cipher_wipe(&found, sizeof(found));
+    return changed;
 }
 
-/* Frees the URL. */
-static enum ls_rc request(struct s3 *s, const char *method, char *url, struct ls_ctl_buf *reply,
-                          struct ls_error *err)
+static enum ls_rc send_once(struct s3 *s, const char *method, const char *path, const char *query,
+                            long *status, struct ls_error *err)
 {
+    struct curl_slist *headers = make_headers(s, method, path, query);
     char detail[CURL_ERROR_SIZE] = "";
-    long status = 0;
 
-    if (s->curl == NULL && (s->curl = curl_easy_init()) == NULL) {
-        free(url);
-        return ls_error_set(err, LS_E_NOMEM, "no memory for a request");
+    if (headers == NULL) {
+        return ls_error_set(err, LS_E_IO, "OpenSSL cannot sign the request");
     }
-    renew_credentials(s);
-    struct curl_slist *headers = make_headers(s);
-    s->reply = reply;
+    char *url = ls_ctl_format("%s://%s%s%s%s", s->scheme, s->host, path,
+                              query[0] != '\0' ? "?" : "", query);
+    s->reply->size = 0;
     s->body_at = 0;
     s->moved = 0;
     s->moved_us = ls_clock_us();
@@ -224,17 +265,34 @@ static enum ls_rc request(struct s3 *s, const char *method, char *url, struct ls
     curl_easy_setopt(s->curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(s->curl, CURLOPT_ERRORBUFFER, detail);
     CURLcode code = curl_easy_perform(s->curl);
-    curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, status);
     curl_easy_reset(s->curl); /* which keeps the connection */
     curl_slist_free_all(headers);
     free(url);
-    s->body = NULL;
-    return code != CURLE_OK ? judge_transfer(s, code, detail, err) : judge_status(s, status, err);
+    return code != CURLE_OK ? judge_transfer(s, code, detail, err) : judge_status(s, *status, err);
 }
 
-static char *url_of(const struct s3 *s, const char *name)
+/* For an object, or for the bucket if name is NULL. */
+static enum ls_rc request(struct s3 *s, const char *method, const char *name, const char *query,
+                          struct ls_ctl_buf *reply, struct ls_error *err)
 {
-    return ls_ctl_format("%s/%s%s", s->base, s->prefix, name);
+    char *path =
+        ls_ctl_format("%s%s%s", s->path, name != NULL ? s->prefix : "", name != NULL ? name : "");
+    long status = 0;
+
+    if (ls_clock_us() - s->credentials_us > CREDENTIALS_LAST_US) {
+        (void)renew_credentials(s);
+    }
+    s->reply = reply;
+    enum ls_rc rc = s->curl != NULL || (s->curl = curl_easy_init()) != NULL
+                        ? send_once(s, method, path, query, &status, err)
+                        : ls_error_set(err, LS_E_NOMEM, "no memory for a request");
+    if ((status == 400 || status == 401 || status == 403) && renew_credentials(s)) {
+        rc = send_once(s, method, path, query, &status, err);
+    }
+    s->body = NULL;
+    free(path);
+    return rc;
 }
 
 static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data, size_t size,
@@ -245,7 +303,7 @@ static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data
 
     s->body = data;
     s->body_size = size;
-    enum ls_rc rc = request(s, "PUT", url_of(s, name), &reply, err);
+    enum ls_rc rc = request(s, "PUT", name, "", &reply, err);
     ls_ctl_buf_free(&reply);
     return rc;
 }
@@ -255,47 +313,40 @@ static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_bu
 {
     struct s3 *s = (struct s3 *)d;
 
-    return request(s, "GET", url_of(s, name), out, err);
+    return request(s, "GET", name, "", out, err);
 }
 
 static enum ls_rc s3_remove(struct ls_driver *d, const char *name, struct ls_error *err)
 {
     struct s3 *s = (struct s3 *)d;
     struct ls_ctl_buf reply = {0};
-    enum ls_rc rc = request(s, "DELETE", url_of(s, name), &reply, err);
+    enum ls_rc rc = request(s, "DELETE", name, "", &reply, err);
 
     ls_ctl_buf_free(&reply);
     return rc;
 }
 
-static void add_escaped(struct ls_ctl_buf *url, const char *text)
-{
-    for (; *text != '\0'; text++) {
-        ls_ctl_buf_add(url, ls_text_is_word(*text, "-_.~") ? "%c" : "%%%02X", (uint8_t)*text);
-    }
-}
-
 static enum ls_rc s3_list(struct ls_driver *d, const char *folder, const char *after,
                           const char *next, struct ls_listing *out, struct ls_error *err)
 {
-    struct ls_ctl_buf url = {0}, reply = {0};
+    struct ls_ctl_buf query = {0}, reply = {0};
     struct s3 *s = (struct s3 *)d;
 
-    ls_ctl_buf_add(&url, "%s/?", s->base);
     if (next != NULL) {
-        ls_ctl_buf_add(&url, "continuation-token=");
-        add_escaped(&url, next);
-        ls_ctl_buf_add(&url, "&");
+        ls_ctl_buf_add(&query, "continuation-token=");
+        ls_signature_escape(&query, next);
+        ls_ctl_buf_add(&query, "&");
     }
-    ls_ctl_buf_add(&url, "list-type=2&max-keys=1000&prefix=");
-    add_escaped(&url, s->prefix);
-    add_escaped(&url, folder);
+    ls_ctl_buf_add(&query, "list-type=2&max-keys=1000&prefix=");
+    ls_signature_escape(&query, s->prefix);
+    ls_signature_escape(&query, folder);
     if (next == NULL && after != NULL) {
-        ls_ctl_buf_add(&url, "&start-after=");
-        add_escaped(&url, s->prefix);
-        add_escaped(&url, after);
+        ls_ctl_buf_add(&query, "&start-after=");
+        ls_signature_escape(&query, s->prefix);
+        ls_signature_escape(&query, after);
     }
-    enum ls_rc rc = request(s, "GET", url.text, &reply, err);
+    enum ls_rc rc = request(s, "GET", NULL, query.text, &reply, err);
+    ls_ctl_buf_free(&query);
     if (rc == LS_OK && !ls_s3_read_listing(ls_ctl_buf_text(&reply), reply.size, s->prefix, out)) {
         rc = ls_error_set(err, LS_E_IO, "the reply is no S3 listing. Check s3-endpoint");
     }
@@ -310,7 +361,9 @@ static struct ls_driver *s3_clone(const struct ls_driver *d)
 
     *copy = (struct s3){.driver = *d,
                         .choice = s->choice,
-                        .base = ls_ctl_format("%s", s->base),
+                        .scheme = s->scheme,
+                        .host = ls_ctl_format("%s", s->host),
+                        .path = ls_ctl_format("%s", s->path),
                         .prefix = ls_ctl_format("%s", s->prefix),
                         .credentials = s->credentials};
     return &copy->driver;
@@ -322,7 +375,8 @@ static void s3_close(struct ls_driver *d)
 
     curl_easy_cleanup(s->curl);
     ls_cipher_wipe(&s->credentials, sizeof(s->credentials));
-    free(s->base);
+    free(s->host);
+    free(s->path);
     free(s->prefix);
     free(s);
 }
@@ -367,7 +421,7 @@ static enum ls_rc take_place(struct s3 *s, const char *place, struct ls_error *e
     bool clear = strncasecmp(endpoint, "http://", strlen("http://")) == 0;
     const char *host = ls_bucket_is_url(endpoint) ? strstr(endpoint, "://") + 3 : endpoint;
     int host_size = (int)strcspn(host, "/"), bucket_size = (int)strcspn(place, "/");
-    const char *scheme = clear ? "http" : "https";
+    const char *usual_port = clear ? ":80" : ":443";
 
     if ((host != endpoint && !clear &&
          strncasecmp(endpoint, "https://", strlen("https://")) != 0) ||
@@ -378,10 +432,18 @@ static enum ls_rc take_place(struct s3 *s, const char *place, struct ls_error *e
     if (!is_made_of(place, (size_t)bucket_size, "-_.") || place[0] == '.') {
         return ls_error_set(err, LS_E_INVAL, "s3:// must be followed by the name of a bucket");
     }
+    /* A proxy in front of the store may drop that port from the header, which is signed. */
+    int bare_size = host_size - (int)strlen(usual_port);
+    if (bare_size > 0 && strncmp(host + bare_size, usual_port, strlen(usual_port)) == 0) {
+        host_size = bare_size;
+    }
+    s->scheme = clear ? "http" : "https";
     if (style != NULL && strcasecmp(style, "host") == 0) {
-        s->base = ls_ctl_format("%s://%.*s.%.*s", scheme, bucket_size, place, host_size, host);
+        s->host = ls_ctl_format("%.*s.%.*s", bucket_size, place, host_size, host);
+        s->path = ls_ctl_format("/");
     } else if (style == NULL || strcasecmp(style, "path") == 0) {
-        s->base = ls_ctl_format("%s://%.*s/%.*s", scheme, host_size, host, bucket_size, place);
+        s->host = ls_ctl_format("%.*s", host_size, host);
+        s->path = ls_ctl_format("/%.*s/", bucket_size, place);
     } else {
         return ls_error_set(err, LS_E_INVAL, "s3-url-style must be path or host");
     }
@@ -399,13 +461,6 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
     }
     if (choice->region != NULL && !is_made_of(choice->region, strlen(choice->region), "-_.")) {
         return ls_error_set(err, LS_E_INVAL, "s3-region must be a name such as us-east-1");
-    }
-    if (curl_version_info(CURLVERSION_NOW)->version_num < CURL_OLDEST) {
-        return ls_error_set(
-            err, LS_E_INVAL,
-            "an s3:// archive needs libcurl 7.88 or later to sign its requests, and "
-            "this machine has %s. Use a directory or a file:// archive",
-            curl_version_info(CURLVERSION_NOW)->version);
     }
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return ls_error_set(err, LS_E_NOMEM, "libcurl cannot be started");

@@ -30,26 +30,60 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
         rc = rc != LS_OK ? rc : ls_scratch_open(w->spill_dir, &w->spill, err);
     }
     rc = rc != LS_OK ? rc : ls_store_check_space(w->spill_dir, w->part.size, err);
-    rc = rc != LS_OK
-             ? rc
-             : ls_file_write_at(w->spill, w->part.text, w->part.size, w->spilled, SPILL, err);
-    w->spilled += w->part.size;
+    rc = rc != LS_OK ? rc
+                     : ls_file_write_at(w->spill, w->part.text, w->part.size,
+                                        w->spilled_count * LS_STREAM_PART_BYTES, SPILL, err);
+    if (rc != LS_OK) {
+        return ls_error_wrap(err, rc, "the store is too slow, and TMPDIR cannot buffer the upload");
+    }
+    w->spilled = ls_ctl_grow(w->spilled, w->spilled_count + 1, sizeof(*w->spilled));
+    w->spilled[w->spilled_count++] = w->parts++;
     w->part.size = 0;
+    return LS_OK;
+}
+
+/* The order of uploads is free. The last in the file goes first, so that its place is used again.
+ */
+static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
+{
+    struct ls_ctl_buf part = {.text = ls_ctl_alloc(LS_STREAM_PART_BYTES + 1),
+                              .capacity = LS_STREAM_PART_BYTES + 1};
+    size_t last = --w->spilled_count;
+    enum ls_rc rc = ls_file_read_at(w->spill, part.text, LS_STREAM_PART_BYTES,
+                                    last * LS_STREAM_PART_BYTES, &part.size, SPILL, err);
+
+    if (rc == LS_OK && part.size < LS_STREAM_PART_BYTES) {
+        rc = ls_error_set(err, LS_E_IO, SPILL " was cut short");
+    }
+    if (rc == LS_OK) {
+        ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->spilled[last]),
+                       &part);
+    }
+    ls_ctl_buf_free(&part);
     return rc;
 }
 
+/* Sends the spilled parts first, and then the one at hand unless it is empty. */
 static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
 {
-    while (!w->spills && w->must_not_wait != NULL && ls_relay_is_full(w->relay) &&
-           !ls_relay_await(w->relay, ASK_US)) {
-        w->spills = w->must_not_wait(w->ctx);
-    }
-    if (w->spills) {
-        return spill(w, err);
-    }
-    enum ls_rc rc = ls_relay_is_full(w->relay) ? ls_relay_finish(w->relay, NULL, err) : LS_OK;
-    if (rc == LS_OK) {
-        ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->parts++), &w->part);
+    enum ls_rc rc = LS_OK;
+
+    while (rc == LS_OK && (w->part.size > 0 || w->spilled_count > 0)) {
+        bool full = ls_relay_is_full(w->relay);
+        bool ended = full && (w->must_not_wait == NULL || ls_relay_await(w->relay, 0));
+
+        if (ended) {
+            rc = ls_relay_finish(w->relay, NULL, err);
+        } else if (!full && w->spilled_count > 0) {
+            rc = send_spilled(w, err);
+        } else if (!full) {
+            ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->parts++),
+                           &w->part);
+        } else if (w->must_not_wait(w->ctx)) {
+            return spill(w, err);
+        } else {
+            (void)ls_relay_await(w->relay, ASK_US);
+        }
     }
     return rc;
 }
@@ -72,20 +106,8 @@ enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t 
 
 enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err)
 {
-    enum ls_rc rc = w->spills ? spill(w, err) : LS_OK;
-    char block[1 << 16];
-    size_t got = 0;
-
-    w->spills = false;
     w->must_not_wait = NULL;
-    for (uint64_t at = 0; rc == LS_OK && at < w->spilled; at += got) {
-        rc = ls_file_read_at(w->spill, block, sizeof(block), at, &got, SPILL, err);
-        if (rc == LS_OK) {
-            rc = got > 0 ? ls_stream_write(w, block, got, err)
-                         : ls_error_set(err, LS_E_IO, SPILL " was cut short");
-        }
-    }
-    return rc != LS_OK || w->part.size == 0 ? rc : send_part(w, err);
+    return send_part(w, err);
 }
 
 void ls_stream_writer_free(struct ls_stream_writer *w)
@@ -95,6 +117,7 @@ void ls_stream_writer_free(struct ls_stream_writer *w)
         ls_service_remove_dir(w->spill_dir);
         free(w->spill_dir);
     }
+    free(w->spilled);
     ls_ctl_buf_free(&w->part);
 }
 

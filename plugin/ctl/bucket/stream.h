@@ -13,17 +13,17 @@ char *ls_stream_part_name(const char *stem, uint64_t number);
 struct ls_stream_writer {
     struct ls_relay *relay;
     const char *stem;
-    /* Asked while the store keeps the writer waiting; may be NULL. After a true, the rest of the
-     * stream goes into a temporary file, and to the store when the stream is finished. */
+    /* Asked while the store keeps the writer waiting; may be NULL. With a true, the part goes into
+     * a temporary file, and from there to the store once the writer may wait again. */
     bool (*must_not_wait)(void *ctx);
     void *ctx;
 
     uint64_t parts;
     struct ls_ctl_buf part;
-    bool spills;
     int spill;
     char *spill_dir;
-    uint64_t spilled;
+    uint64_t *spilled; /* the numbers of the parts in that file */
+    size_t spilled_count;
 };
 
 enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
