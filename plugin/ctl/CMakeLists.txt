@@ -1,6 +1,6 @@
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MARIADB_CLIENT REQUIRED IMPORTED_TARGET libmariadb)
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.75)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.62)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
 # Everything but main(), so that unit tests can link it.
