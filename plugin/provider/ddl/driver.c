@@ -1,6 +1,7 @@
 /* See driver.h. */
 #include "plugin/provider/ddl/driver.h"
 
+#include "plugin/binlog/events.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/compare.h"
@@ -259,6 +260,13 @@ static struct ls_definitions read_definitions(const struct ls_provider *p,
     return d;
 }
 
+/* The text may end with its event's checksum. */
+static bool is_barrier(const char *text, size_t len)
+{
+    return ls_barrier_is(text, len) ||
+           (len > LS_EVENT_CHECKSUM_SIZE && ls_barrier_is(text, len - LS_EVENT_CHECKSUM_SIZE));
+}
+
 /* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
  * But a binary log must not get it twice. Nor does the barrier of lockstepctl need one: the SST
  * after a crash would replace the rows that a repair is copying from this node. */
@@ -266,14 +274,15 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 {
     bool idle = !ls_server_has_binlog() &&
                 ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
-    bool barrier = ls_summary_is(r->events.ptr, r->events.len, ls_barrier_is);
+    bool barrier = ls_summary_is(r->events.ptr, r->events.len, is_barrier);
 
     if (compares || idle || barrier ||
         ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
         r->before = read_definitions(p, r);
     }
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
-    bool changes_nothing = r->before.first_exists ? idle : barrier && r->before.known;
+    bool changes_nothing =
+        r->before.first_exists ? idle : barrier && r->before.known && r->before.others == 0;
     r->marked = compares || !changes_nothing;
     if (r->marked) {
         ls_ddl_mark_begin(p, r->seqno, ls_definitions_fingerprint(&r->before));
