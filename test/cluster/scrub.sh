@@ -35,3 +35,31 @@ repairs() {
     rm -f "$LS_WORK/saved.sql"
     ctl_exits "$1" 1 repair --yes --max-pause=30s --connect-timeout=60s --save "$LS_WORK/saved.sql" "${@:2}"
 }
+
+# repair_stops_before PATTERN COUNT ARG...: the same in the background, frozen before it sends that statement.
+repair_stops_before() {
+    [ -e "$LS_WORK/stop_before.so" ] || gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c"
+    rm -f "$LS_WORK/saved.sql"
+    LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=$1 STOP_COUNT=$2 setsid "$(ctl_program)" --no-defaults \
+        --user=app --socket="$(node_dir 1)/sock" repair --yes --max-pause=30s --connect-timeout=60s \
+        --save "$LS_WORK/saved.sql" "${@:3}" </dev/null >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err" 9>&- &
+    LS_PID[repair]=$!
+    wait_until 120 grep -qs '^State:.T' "/proc/${LS_PID[repair]}/status" || { ctl_show && return 1; }
+}
+
+# repair_ends CODE [SIGNAL]: lets that one go on, and it exits with the code.
+repair_ends() {
+    local code=0
+    kill "-${2:-CONT}" "${LS_PID[repair]}"
+    wait "${LS_PID[repair]}" 2>/dev/null || code=$?
+    unset "LS_PID[repair]"
+    [ "$code" = "$1" ] || { say "    exit code $code, not $1:" && ctl_show && return 1; }
+}
+
+# follows CODE WORDS [ARG...]: runs the repair that the last one has advised after these words.
+follows() {
+    local advice
+    advice=$(sed -n "s/.*$2 'lockstepctl repair \([^']*\)'.*/\1/p" "$LS_WORK/ctl.out" "$LS_WORK/ctl.err" | head -n 1)
+    [ -n "$advice" ] || { ctl_show && return 1; }
+    eval "repairs $1 $advice" '"${@:3}"'
+}

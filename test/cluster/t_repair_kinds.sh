@@ -111,9 +111,9 @@ expect "later writes apply to the repaired rows" ctl_exits 0 1 verify k
 # No majority.
 for i in 2 3; do must alone "$i" "UPDATE k.split SET v = $i WHERE id = 1"; done
 must alone 3 "UPDATE k.split SET v = 3 WHERE id = 2"
-expect "a row with three values stays" repairs 1 k.split
+expect "a table with a row of three values stays" repairs 4 k.split
 expect "... and is named" ctl_said 'no majority for 1 row \(key 1\)\. .* --from$'
-expect_same "the row beside it is repaired" "3,0,0" "$(sql 3 "SELECT GROUP_CONCAT(v ORDER BY id) FROM k.split")"
+expect_same "so does the row beside it" "3,3,0" "$(sql 3 "SELECT GROUP_CONCAT(v ORDER BY id) FROM k.split")"
 expect "status shows the difference" is_known split
 expect "an unknown node is refused" repairs 2 k.split --from node9
 expect "--from decides" repairs 0 k.split --from node2
@@ -143,7 +143,8 @@ must tables_equal "1 3" k.zoned_bare
 must alone 3 "UPDATE k.zoned SET n = 1 WHERE id = 1; DELETE FROM k.zoned WHERE id = 2; UPDATE k.zoned_bare SET n = 1"
 expect "a table with an index that depends on the time zone is repaired" repairs 0 k.zoned
 expect_same "... and that index has its rows" 3 "$(sql 3 "SELECT COUNT(*) FROM k.zoned FORCE INDEX (d) WHERE d = '2024-01-01'")"
-expect "without a key it is left alone" repairs 1 k.zoned_bare
+expect "without a key it is refused" repairs 4 k.zoned_bare
+expect "... and the rebuild is named" ctl_said '^Rebuild node3: .* wsrep_sst_donor=node1\.'
 expect "both are sound" is_sound "k.zoned, k.zoned_bare"
 must sql 1 "DROP TABLE k.zoned_bare"
 

@@ -29,23 +29,14 @@ expect_same "... and keeps its write" "1 good" "$(sql 3 "SELECT CONCAT(n, ' ', s
 
 # frozen PATTERN COUNT: a repair stops before that statement, until its pause has ended and a write to its row has committed.
 frozen() {
-    local pid n
+    local n
     n=$(sql 1 "SELECT n + 1 FROM t.held")
     alone 3 "UPDATE t.held SET s = 'bad'" || return 1
-    rm -f "$LS_WORK/saved.sql"
-    LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=$1 STOP_COUNT=$2 setsid "$(ctl_program)" --no-defaults --user=app \
-        --socket="$(node_dir 1)/sock" repair t.held --yes --max-pause=3s --connect-timeout=60s --save "$LS_WORK/saved.sql" \
-        </dev/null >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err" 9>&- &
-    pid=$!
-    LS_PID[repair]=$pid
-    wait_until 60 grep -qs '^State:.T' "/proc/$pid/status" &&
+    repair_stops_before "$1" "$2" t.held --max-pause=3s &&
         sql 2 "SET binlog_row_image=MINIMAL; UPDATE t.held SET n = $n" && table_sum 3 t.held >/dev/null
-    kill -CONT "$pid"
-    wait "$pid" || { ctl_show && return 1; }
-    unset "LS_PID[repair]"
+    repair_ends 0 || return 1
     [ "$(sql 3 "SELECT CONCAT(n, ' ', s) FROM t.held")" = "$n good" ]
 }
-must gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c"
 expect "a repair that is frozen before it writes loses no later write" frozen '^START TRANSACTION$' 1
 expect "nor does one that is frozen before it commits" frozen '^COMMIT$' 1
 expect "no node has left" cluster_wait_size 3 1 2 3

@@ -10,6 +10,8 @@
 #include "plugin/ctl/history/changes.h"
 #include "plugin/ctl/history/send.h"
 #include "plugin/ctl/history/words.h"
+#include "plugin/ctl/repair/record.h"
+#include "plugin/records/barrier.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -20,6 +22,8 @@ struct replay {
     struct ls_ctl_node *node;
     const struct ls_rulings *rulings;
     int64_t exact_from;
+    const struct ls_history *history;
+    struct ls_history ahead; /* finds the rows of repairs */
     const struct ls_transaction *transaction;
     struct ls_ctl_buf batch;
     int64_t first, last;         /* seqnos in the batch */
@@ -220,10 +224,40 @@ static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
                : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
 }
 
+/* The nodes have written a repair at its barrier, and its rows follow later in the log. */
+static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_error *err)
+{
+    struct ls_ctl_buf record = {0};
+    enum ls_rc rc = flush(r, err);
+
+    rc = rc != LS_OK ? rc : ls_repair_record_find(&r->ahead, r->history, id, &record, err);
+    if (rc == LS_E_NOTFOUND) {
+        rc = ls_rulings_accept(r->rulings, r->transaction)
+                 ? LS_OK
+                 : ls_error_set(
+                       err, LS_E_PROTO,
+                       "the log lacks the rows of the 'lockstepctl repair' at seqno %" PRId64
+                       ". Use a later backup, or restore with --accept %" PRId64
+                       " to keep the rows of this one",
+                       r->transaction->seqno, r->transaction->seqno);
+    } else if (rc == LS_OK && record.size > 0 &&
+               !(renew_session(r->node) && ls_repair_record_apply(r->node, &record) &&
+                 renew_session(r->node))) {
+        rc = ls_error_set(err, LS_E_IO, "cannot repeat the repair at seqno %" PRId64 ": %.400s",
+                          r->transaction->seqno, r->node->error);
+    }
+    ls_ctl_buf_free(&record);
+    return rc;
+}
+
 static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct replay *r = ctx;
+    struct ls_barrier barrier;
 
+    if (c->event.type == LS_EVENT_QUERY && ls_barrier_read(c->text, c->text_size, &barrier)) {
+        return barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, barrier.id, err) : LS_OK;
+    }
     if (ls_expiry_begins(c)) {
         return begin_expiry(r, err);
     }
@@ -250,8 +284,11 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
 enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
                      int64_t exact_from, struct ls_error *err)
 {
-    struct replay r = {
-        .node = n, .rulings = rulings, .exact_from = exact_from, .transaction = &h->transaction};
+    struct replay r = {.node = n,
+                       .rulings = rulings,
+                       .exact_from = exact_from,
+                       .history = h,
+                       .transaction = &h->transaction};
     enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
     int64_t start = h->seqno;
 
@@ -269,6 +306,7 @@ enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct l
                  ? flush(&r, err)
                  : ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
     }
+    ls_history_close(&r.ahead);
     ls_ctl_buf_free(&r.batch);
     ls_ctl_buf_free(&r.maps);
     ls_ctl_buf_free(&r.variables);

@@ -5,12 +5,14 @@
 #include "plugin/binlog/values.h"
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/history/readable.h"
+#include "plugin/ctl/history/send.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define TABLE_ID 1
+#define PIECE_BYTES (256 << 10)
 #define MAP_HAS_TRIGGERS 0x4000 /* so that slave_run_triggers_for_rbr runs none */
 #define ROWS_NO_CHECK_CONSTRAINTS 0x80
 
@@ -287,36 +289,67 @@ static bool add_value(struct ls_ctl_buf *b, const struct ls_column *c, const cha
     return (size + has_header) >> (8 * c->prefix) == 0;
 }
 
-bool ls_repair_add_image(struct ls_ctl_buf *images, const struct ls_repair_shape *s,
+struct ls_ctl_buf *ls_repair_pieces_add(struct ls_repair_pieces *p)
+{
+    p->at = ls_ctl_grow(p->at, p->count + 1, sizeof(*p->at));
+    p->at[p->count] = (struct ls_ctl_buf){0};
+    return &p->at[p->count++];
+}
+
+void ls_repair_pieces_free(struct ls_repair_pieces *p)
+{
+    for (size_t i = 0; i < p->count; i++) {
+        ls_ctl_buf_free(&p->at[i]);
+    }
+    free(p->at);
+    *p = (struct ls_repair_pieces){0};
+}
+
+/* A large row gets a piece of its own, since it can fill a packet. */
+static struct ls_ctl_buf *piece_for(struct ls_repair_pieces *images,
+                                    const struct ls_repair_shape *s, struct ls_repair_values row)
+{
+    size_t size = images->count > 0 ? images->at[images->count - 1].size : SIZE_MAX / 2;
+
+    for (size_t i = 0; i < s->read->count; i++) {
+        size += row.sizes[i];
+    }
+    return size > PIECE_BYTES ? ls_repair_pieces_add(images) : &images->at[images->count - 1];
+}
+
+bool ls_repair_add_image(struct ls_repair_pieces *images, const struct ls_repair_shape *s,
                          struct ls_repair_values row)
 {
-    size_t nulls = images->size;
+    struct ls_ctl_buf *piece = piece_for(images, s, row);
+    size_t nulls = piece->size;
     bool valid = true;
 
-    add_full_bitmap(images, s->read->count);
+    add_full_bitmap(piece, s->read->count);
     for (size_t i = 0; i < s->read->count && valid; i++) {
         if (row.at[i] != NULL) {
-            ((uint8_t *)images->text)[nulls + i / 8] &= (uint8_t) ~(1U << i % 8);
-            valid = add_value(images, &s->read->columns[i], row.at[i], row.sizes[i]);
+            ((uint8_t *)piece->text)[nulls + i / 8] &= (uint8_t) ~(1U << i % 8);
+            valid = add_value(piece, &s->read->columns[i], row.at[i], row.sizes[i]);
         }
     }
     return valid;
 }
 
-void ls_repair_add_events(struct ls_ctl_buf *events, const struct ls_repair_shape *s,
-                          enum ls_row_kind kind, const struct ls_ctl_buf *images)
+bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *s,
+                           enum ls_row_kind kind, const struct ls_ctl_buf *images)
 {
-    if (images->size == 0) {
-        return;
-    }
-    ls_ctl_buf_bytes(events, s->map.text, s->map.size);
-    size_t start = begin_event(events, (uint8_t)(LS_EVENT_WRITE_ROWS + kind),
+    struct ls_ctl_buf events = {0};
+
+    ls_ctl_buf_bytes(&events, s->map.text, s->map.size);
+    size_t start = begin_event(&events, (uint8_t)(LS_EVENT_WRITE_ROWS + kind),
                                LS_ROWS_STATEMENT_END | LS_ROWS_NO_FOREIGN_KEY_CHECKS |
                                    ROWS_NO_CHECK_CONSTRAINTS);
-    add_length(events, s->read->count);
-    add_full_bitmap(events, s->read->count);
-    ls_ctl_buf_bytes(events, images->text, images->size);
-    end_event(events, start);
+    add_length(&events, s->read->count);
+    add_full_bitmap(&events, s->read->count);
+    ls_ctl_buf_bytes(&events, images->text, images->size);
+    end_event(&events, start);
+    bool sent = ls_send_events(n, &events);
+    ls_ctl_buf_free(&events);
+    return sent;
 }
 
 /* ---- SQL ---- */

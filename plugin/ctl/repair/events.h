@@ -25,12 +25,20 @@ bool ls_repair_shape_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                           struct ls_repair_shape *out);
 void ls_repair_shape_free(struct ls_repair_shape *s);
 
-/* Adds the image of a row to those of one event. False: a value does not fit its column. */
-bool ls_repair_add_image(struct ls_ctl_buf *images, const struct ls_repair_shape *s,
+/* Texts or bytes in pieces, each of which goes into one statement. {0} is empty. */
+struct ls_repair_pieces {
+    struct ls_ctl_buf *at;
+    size_t count;
+};
+struct ls_ctl_buf *ls_repair_pieces_add(struct ls_repair_pieces *p);
+void ls_repair_pieces_free(struct ls_repair_pieces *p);
+
+/* Adds the image of a row. False: a value does not fit its column. */
+bool ls_repair_add_image(struct ls_repair_pieces *images, const struct ls_repair_shape *s,
                          struct ls_repair_values row);
-/* Adds a statement that deletes or inserts those rows, for ls_send_events(). */
-void ls_repair_add_events(struct ls_ctl_buf *events, const struct ls_repair_shape *s,
-                          enum ls_row_kind kind, const struct ls_ctl_buf *images);
+/* Deletes or inserts the rows of one piece. The session has had ls_send_format(). */
+bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *s,
+                           enum ls_row_kind kind, const struct ls_ctl_buf *images);
 
 /* Adds an INSERT of the row, for a session in UTC, and a line end. */
 void ls_repair_add_insert(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,

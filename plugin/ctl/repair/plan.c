@@ -1,24 +1,23 @@
-/* Collects the differing rows, refuses the tables in which no vote can be trusted, and shows both.
- */
+/* Collects the differing rows, groups their tables into families, and gathers the facts on which
+ * choice.h decides. */
 #include "plugin/ctl/repair/plan.h"
 
-#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/verify/rows.h"
 #include "plugin/ctl/verify/schema.h"
+#include "plugin/ctl/verify/verify.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define KEYS_NAMED 5
-#define CHOOSE "Decide which node is right, and give it as --from"
-
-enum ls_repair_action ls_repair_action_of(const struct ls_repair_case *c, size_t peer)
+size_t ls_repair_plan_find(const struct ls_repair *r, const char *db, const char *name)
 {
-    const struct ls_repair_copy *own = &c->copies[peer], *right = &c->copies[c->right];
+    size_t i = 0;
 
-    return ls_repair_copies_agree(own, right) ? LS_REPAIR_KEEP
-           : own->count < right->count        ? LS_REPAIR_INSERT
-           : own->count > right->count        ? LS_REPAIR_DELETE
-                                              : LS_REPAIR_UPDATE;
+    while (i < r->count &&
+           (strcmp(r->tables[i].db, db) != 0 || strcmp(r->tables[i].name, name) != 0)) {
+        i++;
+    }
+    return i;
 }
 
 /* ---- collecting ---- */
@@ -26,7 +25,7 @@ enum ls_repair_action ls_repair_action_of(const struct ls_repair_case *c, size_t
 struct reading {
     struct ls_repair *r;
     const struct ls_ctl_layout *layout;
-    const char *where;
+    struct ls_repair_pieces where;
     struct ls_repair_rows *rows; /* for each peer */
 };
 
@@ -34,8 +33,21 @@ static bool read_rows(struct ls_verify_peer *p, void *ctx)
 {
     const struct reading *at = ctx;
 
-    return ls_repair_rows_read(p->reader, at->layout, NULL, at->where,
+    return ls_repair_rows_read(p->reader, at->layout, NULL, &at->where,
                                &at->rows[p - at->r->v.peers]);
+}
+
+static struct ls_repair_step step_of(const struct ls_repair_case *c, size_t peer)
+{
+    const struct ls_repair_copy *own = &c->copies[peer], *right = &c->copies[c->right];
+
+    if (own->count == right->count) {
+        return ls_repair_copies_agree(own, right) ? (struct ls_repair_step){LS_REPAIR_KEEP, 0}
+                                                  : (struct ls_repair_step){LS_REPAIR_UPDATE, 1};
+    }
+    return own->count < right->count
+               ? (struct ls_repair_step){LS_REPAIR_INSERT, (uint32_t)(right->count - own->count)}
+               : (struct ls_repair_step){LS_REPAIR_DELETE, (uint32_t)(own->count - right->count)};
 }
 
 static void add_entry(void *ctx, const struct ls_repair_case *c)
@@ -46,10 +58,11 @@ static void add_entry(void *ctx, const struct ls_repair_case *c)
 
     e.id.where = ls_ctl_format("%s", e.id.where);
     e.key = c->row->key != NULL ? ls_ctl_format("%s", c->row->key) : NULL;
-    e.actions = c->right != LS_REPAIR_NO_PEER ? ls_ctl_alloc(r->voters.peers) : NULL;
+    e.steps =
+        c->right != LS_REPAIR_NO_PEER ? ls_ctl_alloc(r->voters.peers * sizeof(*e.steps)) : NULL;
     for (size_t i = 0; i < r->voters.peers; i++) {
-        if (e.actions != NULL) {
-            e.actions[i] = (uint8_t)ls_repair_action_of(c, i);
+        if (e.steps != NULL) {
+            e.steps[i] = step_of(c, i);
         }
         if (c->copies[i].count > 0 && c->copies[i].at->bytes > e.bytes) {
             e.bytes = c->copies[i].at->bytes;
@@ -62,57 +75,38 @@ static void add_entry(void *ctx, const struct ls_repair_case *c)
     t->entries[t->count++] = e;
 }
 
-static const char *refusal_of_history(const struct ls_verify *v, const struct ls_ctl_layout *t)
-{
-    if (t->row_end == NULL) {
-        return "its versions have transaction ids, which are each node's own. Rebuild the node";
-    }
-    for (size_t i = 0; i < v->count; i++) {
-        const char *level = ls_ctl_variable(v->peers[i].reader, "secure_timestamp");
-
-        if (strcmp(level, "YES") == 0 || strcmp(level, "REPLICATION") == 0) {
-            return "secure_timestamp forbids writing its history. Rebuild the node";
-        }
-    }
-    return NULL;
-}
-
-static bool begin_table(struct ls_repair *r, const json_t *table, const struct ls_ctl_layout *t)
+static bool begin_table(struct ls_repair *r, const json_t *table)
 {
     struct ls_verify_peer *p = &r->v.peers[0];
+    const char *db = ls_ctl_json_get(table, "db"), *name = ls_ctl_json_get(table, "name");
 
     if (r->count > 0 && r->tables[r->count - 1].object == table) {
         return true;
     }
     json_t *definition =
-        ls_verify_definition(p->reader, &(struct ls_verify_object){"table", t->db, t->name});
+        ls_verify_definition(p->reader, &(struct ls_verify_object){"table", db, name});
     if (definition == NULL) {
         return ls_verify_failed(&r->v, p, p->reader);
     }
     r->tables = ls_ctl_grow(r->tables, r->count + 1, sizeof(*r->tables));
-    r->tables[r->count++] =
-        (struct ls_repair_table){.object = json_incref((json_t *)table), .definition = definition};
-    bool exact = ls_repair_has_key(t);
-    for (size_t i = 0; i < t->key_count; i++) {
-        exact = exact && t->columns[t->key[i]].charset[0] == '\0';
-    }
-    r->tables[r->count - 1].has_exact_ids = exact;
-    if (strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") == 0) {
-        r->tables[r->count - 1].refusal = refusal_of_history(&r->v, t);
-    }
+    r->tables[r->count] = (struct ls_repair_table){.object = json_incref((json_t *)table),
+                                                   .db = db,
+                                                   .name = name,
+                                                   .definition = definition,
+                                                   .family = r->count};
+    r->count++;
     return true;
 }
 
-bool ls_repair_examine(void *ctx, const json_t *table, const struct ls_ctl_layout *t,
-                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through)
+static bool examine(void *ctx, const json_t *table, const struct ls_ctl_layout *t,
+                    const struct ls_ctl_bound *after, const struct ls_ctl_bound *through)
 {
     struct ls_repair *r = ctx;
     struct ls_ctl_layout fine = ls_ctl_layout_fine(t);
-    struct ls_ctl_buf where = {0};
+    struct reading at = {r, &fine, {0}, ls_ctl_alloc(r->voters.peers * sizeof(*at.rows))};
 
-    ls_ctl_chunk_where(&where, t, after, through);
-    struct reading at = {r, &fine, where.text, ls_ctl_alloc(r->voters.peers * sizeof(*at.rows))};
-    bool ok = ls_verify_each(&r->v, read_rows, &at) && begin_table(r, table, t);
+    ls_ctl_chunk_where(ls_repair_pieces_add(&at.where), t, after, through);
+    bool ok = ls_verify_each(&r->v, read_rows, &at) && begin_table(r, table);
     if (ok) {
         ls_repair_each_case(&r->voters, at.rows, add_entry, r);
     }
@@ -120,17 +114,108 @@ bool ls_repair_examine(void *ctx, const json_t *table, const struct ls_ctl_layou
         ls_repair_rows_free(&at.rows[i]);
     }
     free(at.rows);
-    ls_ctl_buf_free(&where);
+    ls_repair_pieces_free(&at.where);
     return ok;
 }
 
-/* ---- finishing ---- */
+static bool wants(void *ctx, const json_t *object)
+{
+    return !ls_repair_scope_excludes(&((struct ls_repair *)ctx)->scope, object);
+}
+
+/* ---- families ---- */
+
+/* The two tables of a foreign key. */
+static const struct {
+    const char *db, *name;
+} ends[] = {{"child_db", "child"}, {"parent_db", "parent"}};
+
+static size_t find_end(const struct ls_repair *r, const json_t *key, size_t end)
+{
+    return ls_repair_plan_find(r, ls_ctl_json_get(key, ends[end].db),
+                               ls_ctl_json_get(key, ends[end].name));
+}
+
+/* Compares the table at that end, unless that has been done. True: it has now. */
+static bool compare_relative(struct ls_repair *r, const json_t *key, size_t end, json_t *seen)
+{
+    struct ls_verify_target target = {.db = (char *)ls_ctl_json_get(key, ends[end].db),
+                                      .table = (char *)ls_ctl_json_get(key, ends[end].name)};
+    json_t *object =
+        json_pack("{s:s, s:s, s:s}", "kind", "table", "db", target.db, "name", target.table);
+    char *id = json_dumps(object, 0);
+    bool is_new = !ls_repair_scope_covers(&r->scope, object) && json_object_get(seen, id) == NULL;
+
+    json_object_set_new(seen, id, object);
+    free(id);
+    if (is_new) {
+        json_t *tables = ls_verify_schemas(&r->v, &target, 1);
+
+        ls_verify_rows(&r->v, tables);
+        json_decref(tables);
+    }
+    return is_new;
+}
+
+/* A child that is repaired without its parent can get rows that refer to none. */
+static void compare_relatives(struct ls_repair *r, const json_t *keys)
+{
+    json_t *seen = json_object();
+
+    for (bool more = true; more && ls_verify_goes_on(&r->v);) {
+        more = false;
+        for (size_t i = 0; i < 2 * json_array_size(keys); i++) {
+            const json_t *key = json_array_get(keys, i / 2);
+
+            more |= find_end(r, key, i % 2) < r->count && compare_relative(r, key, 1 - i % 2, seen);
+        }
+    }
+    json_decref(seen);
+}
+
+static void tie(struct ls_repair *r, size_t child, size_t parent)
+{
+    size_t a = r->tables[child].family, b = r->tables[parent].family;
+
+    r->tables[child].has_own_parents |= child == parent;
+    for (struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
+        if (t->family == a || t->family == b) {
+            t->family = a < b ? a : b;
+        }
+    }
+}
+
+static bool find_families(struct ls_repair *r)
+{
+    struct ls_verify_peer *p = &r->v.peers[0];
+    json_t *keys =
+        ls_ctl_rows(p->reader, "SELECT CONSTRAINT_SCHEMA AS child_db, TABLE_NAME AS child, "
+                               "UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
+                               "parent FROM information_schema.REFERENTIAL_CONSTRAINTS");
+
+    if (keys == NULL) {
+        return ls_verify_failed(&r->v, p, p->reader);
+    }
+    compare_relatives(r, keys);
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        size_t child = find_end(r, json_array_get(keys, i), 0);
+        size_t parent = find_end(r, json_array_get(keys, i), 1);
+
+        if (child < r->count && parent < r->count) {
+            tie(r, child, parent);
+        }
+    }
+    json_decref(keys);
+    return ls_verify_goes_on(&r->v);
+}
+
+/* ---- the facts ---- */
 
 static void free_entry(struct ls_repair_entry *e)
 {
     free(e->id.where);
     free(e->key);
-    free(e->actions);
+    free(e->steps);
 }
 
 /* The latest finding of a row first. */
@@ -153,68 +238,124 @@ static void sort_entries(struct ls_repair_table *t)
         if (kept > 0 && ls_repair_id_order(&t->entries[kept - 1].id, &t->entries[i].id) == 0) {
             free_entry(&t->entries[i]);
         } else {
-            t->undecided += t->entries[i].actions == NULL;
             t->entries[kept++] = t->entries[i];
         }
     }
     t->count = kept;
 }
 
-static int64_t count_actions(const struct ls_repair_table *t, size_t peer, enum ls_repair_action a)
+static void count_steps(struct ls_repair_table *t, size_t peers)
 {
-    int64_t count = 0;
+    t->facts.tallies = t->tallies = ls_ctl_alloc(peers * sizeof(*t->tallies));
+    for (const struct ls_repair_entry *e = t->entries; e < t->entries + t->count; e++) {
+        t->facts.undecided += e->steps == NULL;
+        for (size_t i = 0; e->steps != NULL && i < peers; i++) {
+            const struct ls_repair_step *s = &e->steps[i];
 
-    for (size_t i = 0; i < t->count; i++) {
-        count += t->entries[i].actions != NULL && t->entries[i].actions[peer] == a;
-    }
-    return count;
-}
-
-/* A row whose key differs from node to node looks like several rows that a majority lacks, and a
- * vote would delete it everywhere. A table that is not replicated has its only rows on one node. */
-static const char *refusal_of(const struct ls_repair *r, const struct ls_repair_table *t)
-{
-    size_t deleting = 0;
-
-    if (r->voters.source != LS_REPAIR_NO_PEER) {
-        return NULL;
-    }
-    if (strcmp(ls_ctl_json_get(t->object, "engine"), "InnoDB") != 0 &&
-        !ls_verify_has_accounts(ls_ctl_json_get(t->object, "db"),
-                                ls_ctl_json_get(t->object, "name"))) {
-        return "it is not InnoDB, so its writes may have reached only one node. " CHOOSE;
-    }
-    for (size_t i = 0; i < r->voters.peers - r->voters.replicas; i++) {
-        deleting += count_actions(t, i, LS_REPAIR_DELETE) > 0;
-    }
-    return 2 * deleting > r->voters.cluster_size
-               ? "most nodes have rows that the others lack, so there is no majority. " CHOOSE
-               : NULL;
-}
-
-/* A row that most nodes lack may be a copy of one without a majority, under another id. */
-static void keep_doubtful_rows(const struct ls_repair *r, struct ls_repair_table *t)
-{
-    bool doubts = t->undecided > 0 && !t->has_exact_ids;
-
-    for (struct ls_repair_entry *e = t->entries; doubts && e < t->entries + t->count; e++) {
-        if (e->actions != NULL && memchr(e->actions, LS_REPAIR_DELETE, r->voters.peers) != NULL) {
-            free(e->actions);
-            e->actions = NULL;
-            t->undecided++;
+            t->tallies[i].inserted += s->action == LS_REPAIR_INSERT ? s->rows : 0;
+            t->tallies[i].updated += s->action == LS_REPAIR_UPDATE ? s->rows : 0;
+            t->tallies[i].deleted += s->action == LS_REPAIR_DELETE ? s->rows : 0;
         }
     }
 }
 
-size_t ls_repair_plan_finish(struct ls_repair *r)
+/* Counts on the node with the fewest changes, whose count is least likely to be cut off. */
+static bool count_right_rows(struct ls_repair *r, struct ls_repair_table *t)
+{
+    size_t best = 0;
+
+    for (size_t i = 1; i < r->voters.peers; i++) {
+        best = t->tallies[i].deleted < t->tallies[best].deleted ? i : best;
+    }
+    struct ls_verify_peer *p = &r->v.peers[best];
+    char *rows = ls_ctl_value(
+        p->reader, "SELECT COUNT(*) FROM (SELECT 1 FROM `%s`.`%s`%s LIMIT %d) t", t->db, t->name,
+        t->form.coarse.row_end != NULL ? " FOR SYSTEM_TIME ALL" : "", LS_REPAIR_COUNTED);
+    if (rows == NULL) {
+        return ls_verify_failed(&r->v, p, p->reader);
+    }
+    t->facts.right_rows =
+        strtoll(rows, NULL, 10) + t->tallies[best].inserted - t->tallies[best].deleted;
+    free(rows);
+    return true;
+}
+
+static bool is_compared(const struct ls_verify *v, const struct ls_repair_table *t)
+{
+    for (size_t i = 0; i < json_array_size(v->not_compared); i++) {
+        const json_t *gap = json_array_get(v->not_compared, i);
+
+        if (strcmp(ls_ctl_json_get(gap, "database"), t->db) == 0 &&
+            strcmp(ls_ctl_json_get(gap, "name"), t->name) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
+{
+    struct ls_repair_facts *f = &t->facts;
+    const char *definition = json_string_value(t->definition);
+
+    sort_entries(t);
+    count_steps(t, r->voters.peers);
+    t->obstacle =
+        ls_repair_form_read(&r->v, t->object, definition != NULL ? definition : "", &t->form);
+    f->is_writable = t->obstacle == NULL;
+    f->is_replicated = t->form.is_transactional || ls_verify_has_accounts(t->db, t->name);
+    f->is_asked = ls_repair_scope_covers(&r->scope, t->object);
+    f->needs_name = (!f->is_replicated || r->scope.excludes_more) &&
+                    !ls_repair_scope_names(&r->scope, t->object);
+    /* Beside writes, a table without snapshots is compared only up to its first difference. */
+    f->is_compared = is_compared(&r->v, t) || (!f->is_replicated && t->form.has_separate_rows);
+    return count_right_rows(r, t);
+}
+
+static void choose(struct ls_repair *r, size_t family)
+{
+    struct ls_repair_facts *facts = ls_ctl_alloc(r->count * sizeof(*facts));
+    size_t *places = ls_ctl_alloc(r->count * sizeof(*places)), count = 0;
+
+    for (size_t i = family; i < r->count; i++) {
+        if (r->tables[i].family == family) {
+            facts[count] = r->tables[i].facts;
+            places[count++] = i;
+        }
+    }
+    struct ls_repair_choice c = ls_repair_choose(
+        facts, count, r->voters.peers, r->voters.peers - r->voters.replicas, r->voters.source);
+    c.table = places[c.table];
+    for (size_t i = 0; i < count; i++) {
+        r->tables[places[i]].choice = c;
+    }
+    free(places);
+    free(facts);
+}
+
+bool ls_repair_plan_make(struct ls_repair *r)
+{
+    r->v.guide = (struct ls_verify_guide){.ctx = r, .wants = wants, .examine = examine};
+    ls_verify_compare(&r->v, &r->scope.targets);
+    bool ok = ls_verify_goes_on(&r->v) && (r->count == 0 || find_families(r));
+    r->v.guide = (struct ls_verify_guide){0};
+    for (size_t i = 0; ok && i < r->count; i++) {
+        ok = gather_facts(r, &r->tables[i]);
+    }
+    for (size_t i = 0; ok && i < r->count; i++) {
+        if (r->tables[i].family == i) {
+            choose(r, i);
+        }
+    }
+    return ok;
+}
+
+size_t ls_repair_plan_rows(const struct ls_repair *r)
 {
     size_t rows = 0;
 
-    for (struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
-        sort_entries(t);
-        t->refusal = t->refusal != NULL ? t->refusal : refusal_of(r, t);
-        keep_doubtful_rows(r, t);
-        rows += t->refusal == NULL ? t->count - t->undecided : 0;
+    for (const struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
+        rows += t->choice.verdict == LS_REPAIR_GOES_AHEAD ? t->count : 0;
     }
     return rows;
 }
@@ -226,87 +367,11 @@ void ls_repair_plan_free(struct ls_repair *r)
             free_entry(&t->entries[i]);
         }
         free(t->entries);
+        free(t->tallies);
+        free(t->obstacle);
+        ls_repair_form_free(&t->form);
         json_decref(t->object);
         json_decref(t->definition);
     }
     free(r->tables);
-}
-
-/* ---- showing ---- */
-
-/* Prints "2 rows (keys 4, 7)" for those with this action on the peer, or with LS_REPAIR_KEEP for
- * those without a majority. */
-static void put_rows(const struct ls_repair_table *t, size_t peer, enum ls_repair_action action,
-                     int64_t count)
-{
-    int64_t named = 0;
-
-    ls_ctl_put(LS_CTL_PLAIN, "%lld row%s", (long long)count, count == 1 ? "" : "s");
-    for (const struct ls_repair_entry *e = t->entries; e < t->entries + t->count; e++) {
-        if (e->key != NULL && named < KEYS_NAMED &&
-            (e->actions != NULL ? e->actions[peer] == action && action != LS_REPAIR_KEEP
-                                : action == LS_REPAIR_KEEP)) {
-            ls_ctl_put(LS_CTL_PLAIN, "%s%s",
-                       named++ > 0  ? ", "
-                       : count == 1 ? " (key "
-                                    : " (keys ",
-                       e->key);
-        }
-    }
-    ls_ctl_put(LS_CTL_PLAIN, "%s", named == 0 ? "" : named < count ? ", ...)" : ")");
-}
-
-static void show_node(const struct ls_repair *r, const struct ls_repair_table *t, size_t peer,
-                      json_t *nodes)
-{
-    static const char *const verbs[LS_REPAIR_ACTIONS] = {"", "insert", "update", "delete"};
-    json_t *node = json_pack("{s:o}", "node", ls_ctl_json_text(r->v.peers[peer].label));
-    bool any = false;
-
-    for (enum ls_repair_action a = LS_REPAIR_INSERT; a < LS_REPAIR_ACTIONS; a++) {
-        int64_t count = count_actions(t, peer, a);
-
-        json_object_set_new(node, verbs[a], json_integer(count));
-        if (count > 0) {
-            ls_ctl_put(LS_CTL_PLAIN, "%s%s%s %s ", any ? "" : "    ",
-                       any ? "" : r->v.peers[peer].label, any ? "," : ":", verbs[a]);
-            put_rows(t, peer, a, count);
-            any = true;
-        }
-    }
-    if (any) {
-        ls_ctl_blank_line();
-        json_array_append(nodes, node);
-    }
-    json_decref(node);
-}
-
-json_t *ls_repair_plan_show(const struct ls_repair *r)
-{
-    json_t *plan = json_array();
-
-    for (const struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
-        json_t *nodes = json_array();
-
-        ls_ctl_say(LS_CTL_BOLD, "table %s.%s: %zu row%s", ls_ctl_json_get(t->object, "db"),
-                   ls_ctl_json_get(t->object, "name"), t->count,
-                   t->count == 1 ? " differs" : "s differ");
-        for (size_t i = 0; t->refusal == NULL && i < r->voters.peers; i++) {
-            show_node(r, t, i, nodes);
-        }
-        if (t->refusal != NULL) {
-            ls_ctl_say(LS_CTL_WARN, "    not repaired: %s", t->refusal);
-        } else if (t->undecided > 0) {
-            ls_ctl_put(LS_CTL_WARN, "    not repaired: there is no majority for ");
-            put_rows(t, 0, LS_REPAIR_KEEP, (int64_t)t->undecided);
-            ls_ctl_say(LS_CTL_WARN, ". " CHOOSE);
-        }
-        json_array_append_new(plan, json_pack("{s:O, s:O, s:I, s:I, s:s*, s:o}", "database",
-                                              json_object_get(t->object, "db"), "name",
-                                              json_object_get(t->object, "name"), "rows",
-                                              (json_int_t)t->count, "without_majority",
-                                              (json_int_t)t->undecided, "refusal", t->refusal,
-                                              "nodes", nodes));
-    }
-    return plan;
 }

@@ -1,8 +1,10 @@
-/* The plan of a repair: the rows that differed when the nodes were compared. What becomes of each
- * is decided again at the moment of its repair (apply.h). */
+/* The plan of a repair: the rows that differed when the nodes were compared, and for each family of
+ * tables the node that is right (choice.h). The rows are read again when they are repaired. */
 #ifndef LS_CTL_REPAIR_PLAN_H
 #define LS_CTL_REPAIR_PLAN_H
 
+#include "plugin/ctl/repair/scope.h"
+#include "plugin/ctl/repair/table.h"
 #include "plugin/ctl/repair/vote.h"
 
 enum ls_repair_action {
@@ -12,40 +14,51 @@ enum ls_repair_action {
     LS_REPAIR_DELETE,
     LS_REPAIR_ACTIONS
 };
-/* What the peer has to do, in a case that is decided. */
-enum ls_repair_action ls_repair_action_of(const struct ls_repair_case *c, size_t peer);
+
+struct ls_repair_step {
+    enum ls_repair_action action;
+    uint32_t rows; /* more than one only for equal rows without a key */
+};
 
 struct ls_repair_entry {
     struct ls_repair_id id;
     char *key;
     int64_t bytes;
-    size_t found;     /* counts the entries in the order in which they were found */
-    uint8_t *actions; /* one for each peer; NULL: there is no majority */
+    size_t found;                 /* counts the entries in the order in which they were found */
+    struct ls_repair_step *steps; /* one for each peer; NULL: there is no majority */
 };
 
 struct ls_repair_table {
     json_t *object; /* as ls_verify_schemas() has it */
+    const char *db, *name;
     json_t *definition;
-    struct ls_repair_entry *entries; /* in the order of their ids, once the plan is finished */
-    size_t count, capacity, undecided;
-    bool has_exact_ids;  /* a row cannot have two: its key has no text, such as 'a' and 'A' */
-    const char *refusal; /* why none of its rows is repaired, and what to do; NULL: they are */
+    struct ls_repair_entry *entries;
+    size_t count, capacity;
+
+    /* Once the plan is finished. The entries are then in the order of their ids. */
+    struct ls_repair_form form;
+    char *obstacle;       /* in its definition; may be NULL */
+    size_t family;        /* the place of its first table */
+    bool has_own_parents; /* a foreign key refers to the table itself */
+    struct ls_repair_tally *tallies;
+    struct ls_repair_facts facts;
+    struct ls_repair_choice choice; /* of the family; `table` is a place in the plan */
 };
 
 struct ls_repair {
     struct ls_verify v;
+    struct ls_repair_scope scope;
     struct ls_repair_voters voters;
     struct ls_repair_table *tables;
     size_t count;
 };
 
-/* The function for ls_verify_guide.examine, whose ctx is the struct ls_repair. */
-bool ls_repair_examine(void *ctx, const json_t *table, const struct ls_ctl_layout *t,
-                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
-/* After the comparison. Returns the number of rows that can be repaired. */
-size_t ls_repair_plan_finish(struct ls_repair *r);
-/* Prints it, and returns it for --json. */
-json_t *ls_repair_plan_show(const struct ls_repair *r);
+/* Compares the nodes, and decides. False: a node was lost or a query has failed; see v.error. */
+bool ls_repair_plan_make(struct ls_repair *r);
+/* The number of rows that it repairs. */
+size_t ls_repair_plan_rows(const struct ls_repair *r);
+/* The place of that table; r->count if it does not differ. */
+size_t ls_repair_plan_find(const struct ls_repair *r, const char *db, const char *name);
 void ls_repair_plan_free(struct ls_repair *r);
 
 #endif

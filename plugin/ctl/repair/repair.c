@@ -6,10 +6,9 @@
 #include "plugin/ctl/frame/privileges.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/repair/apply.h"
+#include "plugin/ctl/repair/show.h"
 #include "plugin/ctl/verify/known.h"
 #include "plugin/ctl/verify/rows.h"
-#include "plugin/ctl/verify/schema.h"
-#include "plugin/ctl/verify/verify.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -37,7 +36,6 @@ static const struct ls_ctl_option options[] = {
 
 struct command {
     struct ls_repair r;
-    struct ls_verify_targets targets;
     struct ls_verify_scope scope;
     json_t *result;
 };
@@ -92,58 +90,20 @@ static enum ls_ctl_exit check_nodes(const struct ls_verify *v)
 
 static bool is_covered(void *ctx, const json_t *object)
 {
-    const struct ls_verify_targets *targets = ctx;
-    const char *db = ls_ctl_json_get(object, "db");
-
-    return targets->count > 0 ? ls_verify_targets_have(targets, object)
-                              : (strcmp(db, "mysql") != 0 && strcmp(db, "sys") != 0) ||
-                                    ls_verify_is_system_table(db, ls_ctl_json_get(object, "name"));
+    return ls_repair_scope_covers(ctx, object);
 }
 
 static bool is_planned(void *ctx, const json_t *object)
 {
     const struct ls_repair *r = ctx;
 
-    for (const struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
-        if (json_equal(json_object_get(t->object, "db"), json_object_get(object, "db")) &&
-            json_equal(json_object_get(t->object, "name"), json_object_get(object, "name"))) {
-            return true;
-        }
-    }
-    return false;
+    return ls_repair_plan_find(r, ls_ctl_json_get(object, "db"), ls_ctl_json_get(object, "name")) <
+           r->count;
 }
 
 static bool is_of_rows(const json_t *finding)
 {
     return strcmp(ls_ctl_json_get(finding, "differs"), "rows") == 0;
-}
-
-static void advise_rebuild(const struct ls_verify *v)
-{
-    json_t *nodes = json_array();
-    struct ls_ctl_buf names = {0};
-    bool any = false;
-
-    for (size_t i = 0; i < json_array_size(v->differences); i++) {
-        const json_t *finding = json_array_get(v->differences, i);
-
-        if (!is_of_rows(finding)) {
-            ls_verify_add_minority(nodes, finding, v);
-            any = true;
-        }
-    }
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        ls_ctl_buf_add(&names, "%s%s", i > 0 ? ", " : "",
-                       json_string_value(json_array_get(nodes, i)));
-    }
-    if (any) {
-        ls_ctl_say(LS_CTL_WARN,
-                   "Definitions are not repaired. Rebuild %s: stop the server, move its data "
-                   "directory aside, and start it with an empty one. It then receives an SST.",
-                   names.size > 0 && from == NULL ? names.text : "each node that is wrong");
-    }
-    ls_ctl_buf_free(&names);
-    json_decref(nodes);
 }
 
 /* Compares the tables of the plan again. */
@@ -161,7 +121,6 @@ static void verify_again(struct ls_repair *r)
     }
     r->v.recorded = 0;
     r->v.tables = r->v.rows = r->v.rows_expected = 0;
-    r->v.guide = (struct ls_verify_guide){0};
     ls_verify_rows(&r->v, tables);
     json_decref(tables);
 }
@@ -172,11 +131,13 @@ static enum ls_ctl_exit conclude(struct command *c)
     bool differs = json_array_size(v->differences) > 0;
     bool complete = ls_verify_goes_on(v) && json_array_size(v->not_compared) == 0 &&
                     json_array_size(v->left_out) == 0;
+    bool named = c->r.scope.targets.count > 0;
+    const char *verified = json_array_size(c->r.scope.left_out) > 0
+                               ? "Verified: the nodes are equal in what was not left out."
+                           : named ? "Verified: the nodes are equal in what was named."
+                                   : "Verified: the nodes are equal.";
 
-    const char *verified = c->targets.count > 0 ? "Verified: the nodes are equal in what was named."
-                                                : "Verified: the nodes are equal.";
-
-    c->scope.everything = c->targets.count == 0 && complete && !differs;
+    c->scope.everything = !named && complete && !differs;
     if (!ls_ctl_common.dry_run) {
         ls_verify_known_update(v, &c->scope);
     }
@@ -215,7 +176,9 @@ static enum ls_ctl_exit apply(struct command *c)
                            "file with --save",
                            err.text);
     }
-    int64_t changed = ls_repair_apply(&c->r, &saved);
+    struct ls_repair_progress progress = {.saved = &saved};
+    ls_repair_apply(&c->r, &progress);
+    int64_t changed = progress.changed;
     ls_ctl_say(LS_CTL_PLAIN,
                "Repaired %" PRId64 " row%s. Commits were paused %" PRId64
                " time%s, for at most %s.",
@@ -227,10 +190,21 @@ static enum ls_ctl_exit apply(struct command *c)
         json_object_set_new(c->result, "saved", ls_ctl_json_text(path));
     }
     free(path);
+    if (progress.unrecorded[0] != '\0') {
+        ls_ctl_warn("The write-set log lacks the repaired rows (%s), so earlier backups cannot be "
+                    "restored to a later point. Run 'lockstepctl backup' now",
+                    progress.unrecorded);
+        json_object_set_new(c->result, "needs_backup", json_true());
+    } else if (changed > 0 && v->count > 0 && v->peers[0].reader->provider == LS_CTL_LOCKSTEP) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A restore from an earlier backup repeats this repair. Binary logs "
+                   "do not have it.");
+    }
     if (!ls_verify_goes_on(v)) {
         return ls_ctl_interrupted()
                    ? LS_CTL_STOPPED
-                   : ls_ctl_fail(LS_CTL_FAILED, "A node was lost. Repeat the repair");
+                   : ls_ctl_fail(LS_CTL_FAILED,
+                                 "A node was lost. Repeat the same command when it is back");
     }
     int64_t serial = ls_verify_known_serial(v);
     verify_again(&c->r);
@@ -245,18 +219,18 @@ static enum ls_ctl_exit plan_and_apply(struct command *c)
     struct ls_repair *r = &c->r;
     enum ls_ctl_exit code = LS_CTL_OK;
 
+    ls_repair_scope_read(&r->scope, &r->v);
     c->scope =
-        (struct ls_verify_scope){ls_verify_known_serial(&r->v), is_covered, &c->targets, false};
-    r->v.guide = (struct ls_verify_guide){.ctx = r, .examine = ls_repair_examine};
-    ls_verify_compare(&r->v, &c->targets);
-    if (!ls_verify_goes_on(&r->v)) {
-        return ls_ctl_interrupted()
-                   ? LS_CTL_STOPPED
+        (struct ls_verify_scope){ls_verify_known_serial(&r->v), is_covered, &r->scope, false};
+    if (!ls_repair_plan_make(r)) {
+        return ls_ctl_interrupted() ? LS_CTL_STOPPED
+               : ls_verify_goes_on(&r->v)
+                   ? ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", r->v.error)
                    : ls_ctl_fail(LS_CTL_FAILED, "A node was lost, and nothing was changed");
     }
-    size_t rows = ls_repair_plan_finish(r);
-    advise_rebuild(&r->v);
-    c->result = json_pack("{s:o, s:i}", "plan", ls_repair_plan_show(r), "repaired", 0);
+    size_t rows = ls_repair_plan_rows(r);
+    c->result = json_pack("{s:o, s:i, s:O}", "plan", ls_repair_show(r), "repaired", 0, "excluded",
+                          r->scope.left_out);
     if (json_array_size(r->v.differences) == 0) {
         ls_ctl_say(LS_CTL_PLAIN, "There is nothing to repair.");
         return conclude(c);
@@ -311,9 +285,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (max_pause_us == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "--max-pause must be above 0");
     }
-    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &c.targets);
+    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &c.r.scope.targets);
     code = code == LS_CTL_OK ? repair(&c) : code;
-    ls_verify_targets_free(&c.targets);
+    ls_repair_scope_free(&c.r.scope);
     return code;
 }
 
@@ -324,15 +298,16 @@ const struct ls_ctl_command ls_ctl_repair_command = {
     .summary = "Make rows that differ equal on all nodes while writes go on",
     .description =
         "Compares the nodes as `verify` does, and without arguments their accounts too. It shows "
-        "which rows it would change on which node, and asks. It then gives those rows the values "
-        "that a majority of the cluster has, saves the old ones in a file, and compares the tables "
-        "again. Commits are paused briefly for each batch of rows, so no write is lost. No trigger "
-        "and no cascade runs.\n\n"
-        "Without a majority it changes a row only with `--from`. For definitions that differ, it "
-        "names the node to rebuild. The account needs all privileges.\n\n"
+        "which rows it would change on which node, and asks. It then gives each table the rows of "
+        "a node that the majority agrees with in all of them, saves the old ones in a file, and "
+        "compares the tables again. Commits are paused briefly for each batch of rows, so no write "
+        "is lost. No trigger and no cascade runs.\n\n"
+        "It needs `--from` if there is no such node, or if a node would lose much of a table. It "
+        "touches a table that the scrub excludes, or that is not InnoDB, only if you name it. For "
+        "what it cannot repair, it names the node to rebuild. The account needs all privileges.\n\n"
         "Exits with 0 if the nodes are equal at the end, with 1 if they still differ, with 3 if "
         "something could not be compared, and with 4 if it could repair nothing. The JSON has "
-        "`result`, `plan`, `repaired`, `saved`, and what remains as `differences`.",
+        "`result`, `plan`, `repaired`, `saved`, `excluded`, and what remains as `differences`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -18,7 +18,8 @@ static int by_id(const void *a, const void *b)
     const struct ls_repair_row *x = a, *y = b;
     int order = ls_repair_id_order(&x->id, &y->id);
 
-    return order != 0 ? order : strcmp(x->hash, y->hash);
+    order = order != 0 ? order : strcmp(x->hash, y->hash);
+    return order != 0 ? order : (x->condition > y->condition) - (x->condition < y->condition);
 }
 
 bool ls_repair_has_key(const struct ls_ctl_layout *t)
@@ -67,48 +68,100 @@ static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_
     ls_ctl_bound_free(&key);
 }
 
-bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
-                         const struct ls_repair_shape *shape, const char *where,
-                         struct ls_repair_rows *out)
+static void take_result(const struct ls_ctl_layout *t, const struct ls_repair_shape *shape,
+                        MYSQL_RES *result, struct ls_repair_rows *out)
 {
     size_t first_value = 2 + 2 * t->key_count;
-    struct ls_ctl_buf sql = {0};
     MYSQL_ROW fields;
 
-    ls_repair_rows_free(out);
-    add_select(&sql, t, shape);
-    out->result = ls_ctl_query(n, "%s WHERE %s", sql.text, where);
-    ls_ctl_buf_free(&sql);
-    if (out->result == NULL) {
-        return false;
-    }
-    out->at = ls_ctl_alloc((mysql_num_rows(out->result) + 1) * sizeof(*out->at));
-    while ((fields = mysql_fetch_row(out->result)) != NULL) {
+    out->at = ls_ctl_grow(out->at, out->count + mysql_num_rows(result) + 1, sizeof(*out->at));
+    while ((fields = mysql_fetch_row(result)) != NULL) {
         struct ls_repair_row *row = &out->at[out->count++];
 
+        *row = (struct ls_repair_row){.condition = out->result_count};
         take_row(t, fields, row);
         if (shape != NULL) {
             size_t size = shape->read->count * sizeof(*row->sizes);
 
             row->values = fields + first_value;
             row->sizes =
-                memcpy(ls_ctl_alloc(size), mysql_fetch_lengths(out->result) + first_value, size);
+                memcpy(ls_ctl_alloc(size), mysql_fetch_lengths(result) + first_value, size);
         }
     }
-    qsort(out->at, out->count, sizeof(*out->at), by_id);
-    return true;
+    out->results[out->result_count++] = result;
+}
+
+static void free_row(struct ls_repair_row *row)
+{
+    free(row->id.where);
+    free(row->key);
+    free(row->sizes);
+}
+
+/* Two conditions can select one row, as those for 'a' and 'A' do. */
+static void sort_rows(struct ls_repair_rows *rows)
+{
+    size_t kept = 0;
+
+    if (rows->count > 0) {
+        qsort(rows->at, rows->count, sizeof(*rows->at), by_id);
+    }
+    for (struct ls_repair_row *row = rows->at; row < rows->at + rows->count; row++) {
+        const struct ls_repair_row *last = kept > 0 ? &rows->at[kept - 1] : NULL;
+
+        if (last != NULL && last->condition != row->condition &&
+            ls_repair_id_order(&last->id, &row->id) == 0) {
+            free_row(row);
+        } else {
+            rows->at[kept++] = *row;
+        }
+    }
+    rows->count = kept;
+}
+
+bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
+                         const struct ls_repair_shape *shape,
+                         const struct ls_repair_pieces *conditions, struct ls_repair_rows *out)
+{
+    struct ls_ctl_buf sql = {0};
+    MYSQL_RES *result;
+
+    ls_repair_rows_free(out);
+    out->results = ls_ctl_alloc((conditions->count + 1) * sizeof(*out->results));
+    add_select(&sql, t, shape);
+    while (out->result_count < conditions->count &&
+           (result = ls_ctl_query(n, "%s WHERE %s", sql.text,
+                                  conditions->at[out->result_count].text)) != NULL) {
+        take_result(t, shape, result, out);
+    }
+    ls_ctl_buf_free(&sql);
+    sort_rows(out);
+    return out->result_count == conditions->count;
 }
 
 void ls_repair_rows_free(struct ls_repair_rows *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
-        free(rows->at[i].id.where);
-        free(rows->at[i].key);
-        free(rows->at[i].sizes);
+        free_row(&rows->at[i]);
+    }
+    for (size_t i = 0; i < rows->result_count; i++) {
+        mysql_free_result(rows->results[i]);
     }
     free(rows->at);
-    mysql_free_result(rows->result);
+    free(rows->results);
     *rows = (struct ls_repair_rows){0};
+}
+
+bool ls_repair_add_images(struct ls_repair_pieces *images, const struct ls_repair_shape *shape,
+                          const struct ls_repair_row *rows, size_t count)
+{
+    bool valid = true;
+
+    for (size_t i = 0; i < count && valid; i++) {
+        valid = ls_repair_add_image(images, shape,
+                                    (struct ls_repair_values){rows[i].values, rows[i].sizes});
+    }
+    return valid;
 }
 
 bool ls_repair_copies_agree(const struct ls_repair_copy *a, const struct ls_repair_copy *b)

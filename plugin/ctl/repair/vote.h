@@ -5,11 +5,11 @@
 #ifndef LS_CTL_REPAIR_VOTE_H
 #define LS_CTL_REPAIR_VOTE_H
 
+#include "plugin/ctl/repair/choice.h"
 #include "plugin/ctl/repair/events.h"
 #include "plugin/ctl/verify/peers.h"
 
 #define LS_REPAIR_HASH_SIZE 33
-#define LS_REPAIR_NO_PEER SIZE_MAX
 
 struct ls_repair_id {
     char *where;                    /* the condition on the key's columns */
@@ -24,23 +24,29 @@ struct ls_repair_row {
     int64_t bytes;
     char **values; /* NULL unless they were read */
     unsigned long *sizes;
+    size_t condition; /* that has selected it */
 };
 
 /* One node's rows, in the order of their ids. */
 struct ls_repair_rows {
     struct ls_repair_row *at;
     size_t count;
-    MYSQL_RES *result; /* holds the values */
+    MYSQL_RES **results; /* hold the values */
+    size_t result_count;
 };
 
 /* t is a fine layout. */
 bool ls_repair_has_key(const struct ls_ctl_layout *t);
 void ls_repair_add_hash(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
-/* With a shape, it reads the values too. *out is {0}, or is freed first. False: see n->error. */
+/* Reads the rows that any of the conditions selects, each once. With a shape, it reads the values
+ * too. *out is {0}, or is freed first. False: see n->error. */
 bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
-                         const struct ls_repair_shape *shape, const char *where,
-                         struct ls_repair_rows *out);
+                         const struct ls_repair_shape *shape,
+                         const struct ls_repair_pieces *conditions, struct ls_repair_rows *out);
 void ls_repair_rows_free(struct ls_repair_rows *rows);
+/* Adds their images. False: a value does not fit its column. */
+bool ls_repair_add_images(struct ls_repair_pieces *images, const struct ls_repair_shape *shape,
+                          const struct ls_repair_row *rows, size_t count);
 
 /* What a node has of one id: no row, one, or without a key several equal ones. */
 struct ls_repair_copy {

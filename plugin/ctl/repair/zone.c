@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/repair/vote.h"
 
-#include <stdio.h>
 #include <string.h>
 
 static const char *zone_of(const struct ls_ctl_node *n)
@@ -51,37 +50,30 @@ static bool has_zoneless_ids(const struct ls_ctl_layout *t)
     return zoneless;
 }
 
-static bool lacks_virtual_index(struct ls_verify *v, const struct ls_ctl_layout *t)
+static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *parts)
 {
-    struct ls_verify_peer *p = &v->peers[0];
-    json_t *parts = ls_ctl_rows(p->reader, "SHOW INDEX FROM `%s`.`%s`", t->db, t->name);
-    bool lacks = parts != NULL || ls_verify_failed(v, p, p->reader);
-
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const char *name = ls_ctl_json_get(json_array_get(parts, i), "Column_name");
 
         for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
             if (!c->stored && !c->starts_period && !c->ends_period && strcmp(c->name, name) == 0) {
-                v->error_number = 0;
-                snprintf(v->error, sizeof(v->error),
-                         "the index on its virtual column %s may depend on the time zone", name);
-                lacks = false;
+                return ls_ctl_format(
+                    "the index on its virtual column %s may depend on the time zone", name);
             }
         }
     }
-    json_decref(parts);
-    return lacks;
+    return NULL;
 }
 
-bool ls_repair_zone_choose(struct ls_verify *v, struct ls_ctl_layout *t, const char *definition,
-                           struct ls_repair_zone *out)
+char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
+                            const char *definition, const json_t *parts, struct ls_repair_zone *out)
 {
     *out = (struct ls_repair_zone){0};
     if (!may_depend_on_zone(t, definition) || all_have_zone(v, "UTC")) {
-        return true;
+        return NULL;
     }
     if (!has_zoneless_ids(t) || !all_have_zone(v, zone_of(v->peers[0].reader))) {
-        return lacks_virtual_index(v, t);
+        return check_virtual_indexes(t, parts);
     }
     *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
     for (struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
@@ -96,5 +88,11 @@ bool ls_repair_zone_choose(struct ls_verify *v, struct ls_ctl_layout *t, const c
         }
         ls_ctl_buf_free(&sql);
     }
-    return true;
+    return NULL;
+}
+
+bool ls_repair_zone_enter(struct ls_ctl_node *n, bool is_local)
+{
+    return is_local ? ls_ctl_exec(n, "SET SESSION time_zone = @@GLOBAL.time_zone")
+                    : ls_ctl_chunks_session(n);
 }

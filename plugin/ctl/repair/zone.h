@@ -10,9 +10,12 @@ struct ls_repair_zone {
     json_t *compared; /* holds the expressions that the layout has got */
 };
 
-/* Chooses the zone for a fine layout, whose hashes it then makes independent of that. False: the
- * table cannot be repaired safely; see v->error. */
-bool ls_repair_zone_choose(struct ls_verify *v, struct ls_ctl_layout *t, const char *definition,
-                           struct ls_repair_zone *out);
+/* Chooses the zone for a fine layout, whose hashes it then makes independent of that. parts are the
+ * rows of SHOW INDEX. Returns why the table cannot be repaired safely, for free(), or NULL. */
+char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
+                            const char *definition, const json_t *parts,
+                            struct ls_repair_zone *out);
+/* Sets the session's zone. */
+bool ls_repair_zone_enter(struct ls_ctl_node *n, bool is_local);
 
 #endif
