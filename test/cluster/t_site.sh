@@ -24,7 +24,7 @@ must sql 2 "SET SESSION wsrep_on=OFF; INSERT INTO t.k VALUES ('stray')"
 must ctl_exits 1 1 verify t.k
 expect "so is one that is known to differ" ctl_exits 4 1 switchover --site b --yes
 expect "until a repair" ctl_said "lockstepctl repair"
-must ctl_exits 0 1 repair t.k --yes --save "$LS_WORK/saved.sql"
+must ctl_exits 0 1 repair t.k --from node1 --yes --save "$LS_WORK/saved.sql"
 must writers_start a 1 2
 expect "the switchover" ctl_exits 0 2 switchover --site B --yes
 expect "names the writer" ctl_said "^Site b is the primary site, and node2 is the writer"

@@ -1,0 +1,101 @@
+/* What a repair decides from its facts, and which statements count as its own. */
+#include "plugin/ctl/repair/choice.h"
+#include "plugin/records/barrier.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define NONE LS_REPAIR_NO_PEER
+#define PEERS 3
+
+static struct ls_repair_facts facts_of(const struct ls_repair_tally *tallies, int64_t rows)
+{
+    return (struct ls_repair_facts){.tallies = tallies,
+                                    .right_rows = rows,
+                                    .is_asked = true,
+                                    .is_replicated = true,
+                                    .is_compared = true,
+                                    .is_writable = true};
+}
+
+static void test_source(void **state)
+{
+    static const struct {
+        struct ls_repair_tally tallies[PEERS];
+        int64_t rows;
+        size_t undecided, from;
+        enum ls_repair_verdict verdict;
+        size_t source;
+    } cases[] = {
+        {{{0, 1, 0}, {0, 0, 0}, {1, 0, 1}}, 100, 0, NONE, LS_REPAIR_GOES_AHEAD, 1},
+        {{{0, 1, 0}, {0, 0, 0}, {0, 0, 0}}, 100, 1, NONE, LS_REPAIR_NO_MAJORITY, NONE},
+        {{{0, 1, 0}, {0, 1, 0}, {0, 1, 0}}, 100, 0, NONE, LS_REPAIR_NO_SOURCE, NONE},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 1}}, 0, 0, NONE, LS_REPAIR_ONLY_COPY, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 3}}, 3, 0, NONE, LS_REPAIR_ONLY_COPY, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {3, 0, 3}}, 3, 0, NONE, LS_REPAIR_GOES_AHEAD, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {50, 0, 50}}, 100, 0, NONE, LS_REPAIR_ONLY_COPY, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 10}}, 90, 0, NONE, LS_REPAIR_ONLY_COPY, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 10}}, 91, 0, NONE, LS_REPAIR_GOES_AHEAD, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 1000}}, 10000, 0, NONE, LS_REPAIR_ONLY_COPY, 0},
+        {{{0, 0, 0}, {0, 0, 0}, {0, 0, 1000}}, 0, 0, 1, LS_REPAIR_GOES_AHEAD, 1},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_repair_facts f = facts_of(cases[i].tallies, cases[i].rows);
+
+        f.undecided = cases[i].undecided;
+        struct ls_repair_choice c = ls_repair_choose(&f, 1, PEERS, PEERS, cases[i].from);
+        assert_int_equal(c.verdict, cases[i].verdict);
+        assert_int_equal(c.source, cases[i].source);
+    }
+}
+
+static void test_family(void **state)
+{
+    static const struct ls_repair_tally two_wrong[PEERS] = {{0, 1, 0}, {0, 0, 0}, {0, 1, 0}};
+    static const struct ls_repair_tally one_wrong[PEERS] = {{0, 0, 0}, {0, 1, 0}, {0, 0, 0}};
+    struct ls_repair_facts f[] = {facts_of(two_wrong, 9), facts_of(one_wrong, 9)};
+
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, NONE).verdict, LS_REPAIR_NO_SOURCE);
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_GOES_AHEAD);
+    f[0].is_writable = false;
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, NONE).verdict, LS_REPAIR_NO_SOURCE);
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_NOT_WRITABLE);
+    f[1].is_compared = false;
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_NOT_COMPARED);
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).table, 1);
+    f[1].needs_name = true;
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_NOT_NAMED);
+}
+
+static void test_barriers(void **state)
+{
+    static const struct {
+        const char *text;
+        bool is;
+    } cases[] = {
+        {"DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_0123456789abcdef`", true},
+        {"DROP TABLE IF EXISTS `lockstepctl`.`repair_barrier_0123456789abcdef`", true},
+        {"DROP TABLE IF EXISTS `mysql`.`repair_rows_0123456789abcdef` /* 00ff */", true},
+        {"DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_0123456789abcdef`, t.other", false},
+        {"DROP TABLE IF EXISTS `mysql`.`repair_rows_0123456789abcdef` /* 00 */, t.other", false},
+        {"DROP TABLE IF EXISTS `lockstepctl`.`repair_rows_0123456789abcdef` /* 00 */", false},
+        {"DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_0123`", false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_int_equal(ls_barrier_is(cases[i].text, strlen(cases[i].text)), cases[i].is);
+        assert_false(ls_barrier_is(cases[i].text, strlen(cases[i].text) - 1));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_source), cmocka_unit_test(test_family),
+                                       cmocka_unit_test(test_barriers)};
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
