@@ -16,7 +16,7 @@ void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev)
 
     if (ev->u.submit.entry_type == LS_ENTRY_SST_REQUEST) {
         c->requested_sst = true;
-        /* Also a learner that continues its log, as one that has chosen the SST (rule 45). */
+        /* Also a learner that continues its log, as one that has rejoin.method=sst (rule 45). */
         c->awaits_data |=
             c->role == LS_ROLE_FOLLOWER && !core_quorum_is_voter(&c->latest, &c->me.id);
     } else if (ev->u.submit.entry_type == LS_ENTRY_STATE &&

@@ -7,6 +7,7 @@
 
 #define DRAINED 1
 #define NO_REPLICA 2
+#define SST_FASTER 4
 
 static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t)
 {
@@ -44,7 +45,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u16(&w, r->sql_port);
     ls_put_u16(&w, r->health_port);
     ls_put_u16(&w, r->format);
-    ls_put_u8(&w, (r->drained ? DRAINED : 0) | (r->no_replica ? NO_REPLICA : 0));
+    ls_put_u8(&w, (r->drained ? DRAINED : 0) | (r->no_replica ? NO_REPLICA : 0) |
+                      (r->transfer.sst_faster ? SST_FASTER : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
     if (r->transfer.phase != 0 || r->job_size > 0 || r->has_lag) {
@@ -81,6 +83,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
     struct ls_reader later = r;
     out->transfer = get_transfer(&later);
+    out->transfer.sst_faster = (flags & SST_FASTER) != 0;
     size_t job_size = ls_get_u16(&later);
     const uint8_t *job = ls_get_view(&later, job_size);
     if (!later.failed && job_size > 0 && job_size < LS_REPORT_JOB_SIZE) {

@@ -7,7 +7,8 @@
  *       12    2  its SQL port; 0: unknown
  *       14    2  its health port; 0: unknown
  *       16    2  the newest cluster format that it supports
- *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica
+ *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica, and
+ *                plus 4 if an SST would be much faster than its IST
  *       19       its version, a string
  *             8  from wire version 4: a seqno at which no schema change was open (rule 39); 0: none
  *
@@ -37,7 +38,7 @@
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
-    bool sends;
+    bool sends, sst_faster;
     uint64_t done, total, rate;
     uint32_t elapsed_s;
     char peer[LS_NAME_SIZE];

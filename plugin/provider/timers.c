@@ -164,6 +164,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
     out->transfer = ls_transfer_report(p);
+    out->transfer.sst_faster &= ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT; /* 0.2.0: drained */
 }
 
 void ls_timers_tick(void *ctx, bool minority)

@@ -1,4 +1,4 @@
-/* Keeps the database's files during an SST that the node has chosen although an IST was possible
+/* Keeps the database's files during an SST by rejoin.method, where an IST was possible
  * (rule 45). mariabackup's script deletes them before it knows whether the donor can send.
  *
  * The files get second names, hard links, in LS_KEPT_DIR of the data directory, which the script

@@ -124,5 +124,10 @@ const char *ls_meter_text(const struct ls_meter *m, char out[LS_METER_TEXT_SIZE]
                  m->peer[0] != '\0' ? direction : "", m->peer);
         format_amounts(m, out + strlen(out), LS_METER_TEXT_SIZE - strlen(out));
     }
+    if (m->phase == LS_METER_APPLYING && m->sst_faster) {
+        snprintf(out + strlen(out), LS_METER_TEXT_SIZE - strlen(out),
+                 ". A restart of this node with rejoin.method=sst would be much faster, and loses "
+                 "whatever only this node has");
+    }
     return out;
 }

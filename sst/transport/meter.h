@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LS_METER_TEXT_SIZE (LS_NAME_SIZE + 160)
+#define LS_METER_TEXT_SIZE (LS_NAME_SIZE + 288)
 #define LS_METER_BYTES_SIZE 24
 #define LS_METER_METHOD_SIZE 32
 
@@ -23,6 +23,7 @@ enum ls_meter_phase {
 struct ls_meter {
     enum ls_meter_phase phase;
     bool sends;              /* this node is the donor, or the leader in an IST */
+    bool sst_faster;         /* IST: an SST would take much less time (rule 45) */
     char peer[LS_NAME_SIZE]; /* "": none */
     char method[LS_METER_METHOD_SIZE];
     const char *transport; /* static; "" while it is not known */

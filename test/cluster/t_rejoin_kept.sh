@@ -1,19 +1,18 @@
 # shellcheck shell=bash
-# The files that a node keeps during an SST of its own choice are its whole database, or it takes the IST. They survive what
+# The files that a node keeps during an SST by rejoin.method are its whole database, or it keeps none. They survive what
 # an operator tries when that node is the last one. The cluster survives the donor.
 SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
-profile_without binlog "a node with a binary log never chooses an SST"
-profile_without schema "nor does one with an event"
+profile_without binlog "a node with a binary log cannot keep its files during an SST"
 test_begin
 must with_plugin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT); INSERT INTO t.n SELECT seq, 0 FROM t.seq_1_to_10"
 data=$(node_dir 3)/data
-NODE_OPTIONS="rejoin.apply_rate=1;rejoin.copy_rate=100M" node_configure 3
+NODE_OPTIONS="rejoin.method=sst" node_configure 3
 
 miss() {
     must node_stop 3
@@ -51,7 +50,7 @@ must ends_within 30 3
 must mkdir "$data/moved"
 must cp "$(node_dir 1)/data/ibdata1" "$data/"
 server_owns "$data"
-# Its server aborts on a provider with a sanitizer, and a core file would count as this node's own data.
+# Its server aborts on a provider with a sanitizer, and would leave a core file.
 galera_recovery_fails() { ! (cd "$data" && ulimit -c 0 && as_server galera_recovery --defaults-file="$(node_dir 3)/my.cnf" &>/dev/null); }
 expect "galera_recovery cannot open such files" galera_recovery_fails
 log_forget 3
@@ -72,22 +71,14 @@ say "a cpat of the operator's"
 miss
 printf '[sst]\ncpat=.*[.]pem$\n' >>"$(node_dir 3)/my.cnf"
 must node_start 3
-expect "it says why" log_adds 3 "Rejoining by IST: .*cpat is set"
+expect "it says why" log_adds 3 "If it fails, this node needs another one: .*cpat is set"
+must wait_until 60 node_is_synced 2
 must sed -i '/^cpat=/d' "$(node_dir 3)/my.cnf"
-
-say "a system tablespace with another name"
-miss
-must mv "$data/ibdata1" "$data/system1"
-must node_start 3 --innodb-data-file-path=system1:12M:autoextend
-expect "it says why" log_adds 3 "Rejoining by IST: .*names of their own"
-expect "it takes no SST" came_back_by_ist 3
-expect "it has the same rows" tables_equal "1 2 3" t.n
 
 say "the SST fails, and the other nodes are lost"
 must sql 2 "SET GLOBAL wsrep_sst_auth = 'nobody:wrong'"
 miss
-must mv "$data/system1" "$data/ibdata1"
-node_launch 3 --wsrep-sst-donor=node2 --innodb-data-file-path=ibdata1:12M:autoextend
+node_launch 3 --wsrep-sst-donor=node2
 must wait_until 60 log_adds 3 "Rejoining by SST"
 expect "the joiner ends" ends_within 120 3
 expect "its script has deleted the database" test ! -e "$data/t"
@@ -102,4 +93,4 @@ must wait_until 60 log_says 3 "waiting for a primary component"
 must node_stop 3
 expect "recover then marks the node" recover 0
 must node_start 3 --wsrep-new-cluster
-expect_same "it has every commit" 41000 "$(sql 3 "SELECT SUM(n) FROM t.n")"
+expect_same "it has every commit" 31000 "$(sql 3 "SELECT SUM(n) FROM t.n")"

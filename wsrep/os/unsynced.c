@@ -45,7 +45,6 @@ struct subdir {
 struct ls_unsynced {
     char *dir;
     bool (*skips)(const char *name);
-    void (*arrived)(const char *name); /* or NULL */
     int queue, top_watch;
 
     ls_mutex pending_lock;
@@ -100,9 +99,6 @@ static void note(struct ls_unsynced *u, const struct inotify_event *e)
     }
     if ((e->mask & (NAME_COMES | NAME_GOES)) != 0 && (!top || (e->mask & IN_ISDIR) != 0)) {
         add(all, e->wd, "", false);
-    }
-    if (!top && (e->mask & NAME_COMES) != 0 && u->arrived != NULL) {
-        u->arrived(e->name);
     }
     if (!top && u->skips(e->name)) {
         return;
@@ -351,11 +347,6 @@ struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char 
     }
     u->pending.incomplete = sync_file_systems(u, NULL) != LS_OK; /* then the next sync tries */
     return u;
-}
-
-void ls_unsynced_report_arrivals(struct ls_unsynced *u, void (*arrived)(const char *name))
-{
-    u->arrived = arrived;
 }
 
 void ls_unsynced_end(struct ls_unsynced *u)

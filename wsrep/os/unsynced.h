@@ -19,9 +19,6 @@ enum ls_unsynced_scope {
  * so this process keeps its locks on it. */
 struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char *name));
 void ls_unsynced_end(struct ls_unsynced *u);
-/* Has `arrived` called with the name of each new file in a subdirectory, by the thread that learns
- * of it. Call it before the watch is shared. */
-void ls_unsynced_report_arrivals(struct ls_unsynced *u, void (*arrived)(const char *name));
 
 /* Empties the kernel's queue, whose overflow would leave a gap. It never waits for a disk. */
 void ls_unsynced_collect(struct ls_unsynced *u);

@@ -254,8 +254,9 @@ static void judge(struct files *f)
     struct ls_uuid cluster = saved_cluster(f);
 
     if (f->kept) {
-        add_line(f->problems, "an SST that it chose has not finished. A normal start of the server "
-                              "puts its former data back");
+        add_line(f->problems,
+                 "its SST by rejoin.method has not finished. A normal start of the server "
+                 "puts its former data back");
     } else if (plan_of(f, true).reason == LS_WHY_INTERRUPTED_SST) {
         add_line(f->problems, "an SST into it has not finished, so its data is incomplete");
     } else if (f->saved.missing || f->saved.damaged) {

@@ -4,10 +4,8 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
 
 #include "wsrep/base/logger.h"
@@ -140,9 +138,6 @@ wsrep_status_t ls_pause_desync(wsrep_t *self)
 
     if (!ls_state_accepts_writes(p)) {
         return WSREP_CONN_FAIL;
-    }
-    if (ls_session_uses_rsu()) { /* each RSU statement begins here */
-        ls_replicated_end();
     }
     ls_mutex_lock(&p->lock);
     bool first = p->state.desyncs++ == 0;

@@ -16,7 +16,6 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
-#include "plugin/provider/node/replicated.h"
 #include "plugin/records/barrier.h"
 #include "plugin/records/vote.h"
 
@@ -291,7 +290,6 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
-    ls_replicated_set_statement(true);
     if (r->uses_table) {
         ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len, false);
     }
@@ -302,7 +300,6 @@ void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
 {
-    ls_replicated_set_statement(false);
     ls_table_cache_end_statement();
     if (!r->marked && r->before.first_exists && read_definitions(p, r).first != r->before.first) {
         r->marked = true; /* the table was dropped meanwhile, without replication */

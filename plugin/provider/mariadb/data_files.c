@@ -4,12 +4,10 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 
-#include <fnmatch.h>
 #include <stdatomic.h>
 #include <string.h>
 
 static _Atomic(struct ls_unsynced *) files;
-static atomic_bool has_new_tablespace;
 static const volatile char *sync_frm; /* NULL: unknown */
 
 /* InnoDB has its redo log, and fcntl() locks that closing any descriptor would release. A
@@ -30,32 +28,21 @@ static bool server_syncs(const char *name)
     return strcmp(extension, ".ibd") == 0 || strcmp(extension, ".sst") == 0;
 }
 
-/* The server creates its wsrep tables at the first start, and names of its own while it works. */
-static void note_arrival(const char *name)
-{
-    if (fnmatch("!(wsrep_*|#sql*|FTS_*).ibd", name, FNM_EXTMATCH) == 0) {
-        atomic_store(&has_new_tablespace, true);
-    }
-}
-
 void ls_data_files_watch(const char *data_dir)
 {
     if (ls_server_has_tables() && atomic_load(&files) == NULL) {
         sync_frm = ls_session_sync_frm();
-        struct ls_unsynced *u = ls_unsynced_watch(data_dir, server_syncs);
-        ls_unsynced_report_arrivals(u, note_arrival);
-        atomic_store(&files, u);
+        atomic_store(&files, ls_unsynced_watch(data_dir, server_syncs));
     }
 }
 
-bool ls_data_files_collect(void)
+void ls_data_files_collect(void)
 {
     struct ls_unsynced *u = atomic_load(&files);
 
     if (u != NULL) {
         ls_unsynced_collect(u);
     }
-    return atomic_exchange(&has_new_tablespace, false);
 }
 
 enum ls_rc ls_data_files_sync(enum ls_unsynced_scope scope, struct ls_error *err)
@@ -69,7 +56,6 @@ void ls_data_files_before_server_sync(void)
 {
     enum ls_command command = ls_session_command();
 
-    ls_session_note_sync();
     if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
         (void)ls_data_files_sync(LS_UNSYNCED_CLOSED, NULL); /* the next sync returns the error */

@@ -10,8 +10,8 @@
  * unsynced. The watch lasts as long as the process; before it, and
  * in a process that is no server, the other calls do nothing. */
 void ls_data_files_watch(const char *data_dir);
-/* At least a few times a second. True: an InnoDB table has got a new file since the last call. */
-bool ls_data_files_collect(void);
+/* At least a few times a second. */
+void ls_data_files_collect(void);
 /* At each sync of the server. Its DDL log orders the steps of a statement, and recovery takes a
  * file that an earlier step has closed for whole. */
 void ls_data_files_before_server_sync(void);

@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VARIABLE_WORDS_MAX 32               /* of a sys_var */
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
 /* A storage engine that creates no table, so the statement fails here and is reported as a
  * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
@@ -21,7 +20,7 @@
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *osu_method;
+static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode;
 
 /* What statements depend on, and the server does not replicate. */
@@ -75,11 +74,6 @@ static const struct {
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 static uintptr_t numbers[COMMAND_COUNT]; /* this server's, for each of them */
 
-/* The server does not replicate these, or not for a loadable function. */
-static const char *const local_commands[] = {"alter_procedure", "alter_function", "drop_function"};
-
-#define LOCAL_COMMAND_COUNT (sizeof(local_commands) / sizeof(local_commands[0]))
-
 static const void *find_variable(const char *name)
 {
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
@@ -100,7 +94,6 @@ void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
-    osu_method = find_variable("wsrep_osu_method");
     wsrep_on = find_variable("wsrep_on");
     sync_frm = find_variable("sync_frm");
     timestamp = find_variable("timestamp");
@@ -203,80 +196,6 @@ char *ls_session_replicates(void)
 const volatile char *ls_session_sync_frm(void)
 {
     return value_of(sync_frm, SCOPE_GLOBAL);
-}
-
-static void (*on_local_change)(void);
-
-/* The server's own sessions have no id, and never replicate. MariaDB 11.8 sets the variable in one
- * of them at each start, to remove its temporary SST accounts. */
-static bool is_internal(const void *connection)
-{
-    return ls_symbols.thread_id != NULL && ls_symbols.thread_id(connection) == 0;
-}
-
-static bool wsrep_on_changed(void *variable, void *connection, int scope)
-{
-    bool failed = ls_symbols.wsrep_on_changed(variable, connection, scope);
-
-    if (!ls_symbols.replicates(connection) && !is_internal(connection)) {
-        on_local_change();
-    }
-    return failed;
-}
-
-static bool has_local_command(const void *connection)
-{
-    uintptr_t offset = (uintptr_t)ls_symbols.command_kind(connection) * COUNTER_SIZE;
-    bool has = false;
-
-    for (size_t i = 0; i < LOCAL_COMMAND_COUNT; i++) {
-        has = has || counter_offset(local_commands[i]) - counter_offset("select") == offset;
-    }
-    return has;
-}
-
-/* InnoDB syncs its files by itself, so DML that gets here writes a table of another engine, or the
- * binary log. */
-void ls_session_note_sync(void)
-{
-    void *connection = on_local_change != NULL ? ls_server_connection() : NULL;
-
-    if (connection == NULL || is_internal(connection) || ls_symbols.is_toi(connection) ||
-        ls_symbols.is_applying(connection)) {
-        return;
-    }
-    enum ls_command command = ls_session_command();
-    if (command == LS_COMMAND_ROWS ||
-        (command == LS_COMMAND_OTHER && has_local_command(connection))) {
-        on_local_change();
-    }
-}
-
-/* The variable's layout is not assumed: its callback is found by its address. */
-bool ls_session_watch_local_changes(void (*notify)(void))
-{
-    bool (**words)(void *, void *, int) = (void *)wsrep_on;
-
-    if (words == NULL || osu_method == NULL || ls_symbols.variable_value == NULL ||
-        ls_symbols.wsrep_on_changed == NULL || ls_symbols.replicates == NULL ||
-        ls_symbols.is_toi == NULL || ls_symbols.is_applying == NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < VARIABLE_WORDS_MAX; i++) {
-        if (words[i] == ls_symbols.wsrep_on_changed) {
-            on_local_change = notify;
-            words[i] = wsrep_on_changed;
-            return true;
-        }
-    }
-    return false;
-}
-
-bool ls_session_uses_rsu(void)
-{
-    const char *value = value_of(osu_method, SCOPE_SESSION);
-
-    return value != NULL && strcmp(value, "RSU") == 0;
 }
 
 bool ls_session_limits_alter(void)

@@ -55,13 +55,4 @@ bool ls_session_creates_in_vain(void);
 /* old_mode lacks UTF8_IS_UTF8MB3. */
 bool ls_session_takes_utf8_for_mb4(void);
 
-/* Has `notify` called whenever a statement turns wsrep_on off, or changes the server's own tables
- * without being replicated, before that statement returns. Call it before there are sessions.
- * False: this server does not allow that, or does not show RSU. */
-bool ls_session_watch_local_changes(void (*notify)(void));
-/* At each sync of the server, by which such a change is noticed. */
-void ls_session_note_sync(void);
-/* wsrep_OSU_method is RSU. */
-bool ls_session_uses_rsu(void);
-
 #endif

@@ -290,9 +290,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *thd)                                                                            \
     /* a stream of another node is not taken for a local transaction */                            \
     VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
-    /* a node that may have unreplicated changes chooses no SST */                                 \
-    FN(0, wsrep_on_changed, "_Z15wsrep_on_updateP7sys_varP3THD13enum_var_type", bool,              \
-       void *variable, void *thd, int scope)                                                       \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

@@ -23,8 +23,12 @@ void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
                         (long long)last);
     }
     ls_mutex_lock(&p->lock);
-    p->state.ist = (struct ls_ist){.running = true, .base = position};
+    p->state.ist.running = true;
+    p->state.ist.base = position;
+    p->state.ist.meter = (struct ls_meter){0};
     ls_meter_start(&p->state.ist.meter, LS_METER_APPLYING, ls_clock_us());
+    p->state.ist.meter.sst_faster = p->state.ist.sst_faster;
+    p->state.ist.sst_faster = false;
     ls_mutex_unlock(&p->lock);
 }
 

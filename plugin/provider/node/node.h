@@ -80,7 +80,8 @@ struct ls_transfer {
 /* The progress of an IST (ist.c). Guarded by `lock`. */
 struct ls_ist {
     bool running;
-    int64_t base; /* the seqno that the database had */
+    bool sst_faster; /* than the IST that is about to begin (rule 45) */
+    int64_t base;    /* the seqno that the database had */
     struct ls_meter meter;
 };
 
@@ -164,7 +165,7 @@ struct ls_data {
     bool sst_interrupted; /* found so at start */
     bool intact;          /* if an SST aborts the process now, the data are still unchanged */
     bool kept;            /* the next start puts them back if it does (rule 45) */
-    bool choice_failed;   /* the last start chose an SST, and did not complete it */
+    bool rejoin_failed;   /* the last start did not complete its SST by rejoin.method */
     /* The server crashed in the TOI statement ddl_seqno. The database may go on from there only as
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;

@@ -1,11 +1,11 @@
 /* Samples the apply order, and writes the log lines and lockstep_apply_wait. */
 #include "plugin/provider/node/stall.h"
 
+#include "plugin/provider/mariadb/data_files.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
-#include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/stall_rule.h"
 
 #include "wsrep/base/logger.h"
@@ -154,7 +154,7 @@ static void *run(void *arg)
         if (!ls_cond_wait_until(&p->stall.stop, &p->lock, ls_clock_us() + LS_STALL_SAMPLE_US)) {
             ls_mutex_unlock(&p->lock);
             sample(p, &w);
-            ls_replicated_look();
+            ls_data_files_collect();
             ls_mutex_lock(&p->lock);
         }
     }

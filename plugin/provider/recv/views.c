@@ -19,7 +19,6 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
-#include "plugin/provider/node/replicated.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
@@ -273,15 +272,6 @@ static bool stream_suffices(struct ls_provider *p, const struct ls_join *join)
             (have <= join->joined.seqno || p->transfer->copied_at > join->joined.index));
 }
 
-/* The donor might differ then, so no SST is taken merely for speed. */
-static bool has_mismatches(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    bool any = ls_outcome_mismatches(p)->count > 0;
-    ls_mutex_unlock(&p->lock);
-    return any;
-}
-
 /* Takes c, which may be NULL. */
 static void keep_view(struct ls_provider *p, struct ls_config *c)
 {
@@ -344,7 +334,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         return;
     }
     check_epoch(p, join);
-    bool known = stream_suffices(p, join) && (has_mismatches(p) || !ls_rejoin_prefers_sst(p, join));
+    bool known = stream_suffices(p, join) && !ls_rejoin_takes_sst(p, join);
     /* A server that bootstraps erases its storage engine's position for a moment: until that is
      * back, the file has it. Otherwise a starting server's file stays as it is, see show_view(). */
     if ((join->bootstrap && (known || p->data.ended_clean)) || atomic_load(&p->state.storage_up)) {
@@ -362,9 +352,6 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
         ls_change_bootstrapped(p);
-        if (join->joined.seqno <= 1) { /* a new cluster: every other node copies this database */
-            ls_replicated_begin();
-        }
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
         if (!ls_joiner_greet(p, join, &position)) {

@@ -30,6 +30,9 @@ static json_t *table_of(struct ls_meter m)
         json_object_set_new(o, "method", json_string(m.method));
         json_object_set_new(o, "transport", json_string(m.transport));
     }
+    if (m.sst_faster) {
+        json_object_set_new(o, "sst_faster", json_true());
+    }
     if (m.wire_bytes > 0) {
         json_object_set_new(o, "wire_bytes", json_integer((json_int_t)m.wire_bytes));
     }
@@ -52,6 +55,7 @@ struct ls_report_transfer ls_transfer_report(struct ls_provider *p)
     struct ls_report_transfer t = {
         .phase = (uint8_t)m.phase,
         .sends = m.sends,
+        .sst_faster = m.sst_faster,
         .done = m.done,
         .total = m.total,
         .rate = m.rate > 0 ? (uint64_t)m.rate : 0,
@@ -71,6 +75,7 @@ json_t *ls_transfer_reported(const struct ls_report_transfer *t)
     struct ls_meter m = {
         .phase = t->phase,
         .sends = t->sends,
+        .sst_faster = t->sst_faster,
         .done = t->done,
         .total = t->total,
         .rate = (double)t->rate,

@@ -31,7 +31,7 @@ static void test_round_trip_with_later_fields(void **state)
         assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, f.body_size + more, &got));
         assert_true(got.applied == 77 && got.calm_at == 78 && got.sync_us == 1400 &&
                     got.sql_port == 3306 && got.health_port == 9200 && got.format == 3 &&
-                    got.drained && got.no_replica);
+                    got.drained && got.no_replica && !got.transfer.sst_faster);
         assert_string_equal(got.version, "1.2.3");
     }
 }
