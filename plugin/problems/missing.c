@@ -309,7 +309,7 @@ static const struct cause {
     {"evicted", LS_LEVEL_WARNING, "it was evicted", "Start it"},
     {"outage", LS_LEVEL_WARNING, "it has not returned since the cluster was restarted", "Start it"},
     {"inconsistent", LS_LEVEL_ERROR, "it left as inconsistent, and its error log says why",
-     "Restart it for an SST"},
+     "Run 'lockstepctl restart' on it for an SST"},
     {"failed", LS_LEVEL_ERROR, "it crashed or became unreachable", "Start it"},
 };
 

@@ -51,13 +51,21 @@ static void add_no_quorum(struct ls_problems *p, const struct ls_facts *f)
     }
 }
 
+/* Its server is shown a primary view only at the end of the IST. */
+static bool receives_ist(const struct ls_facts *f)
+{
+    return strncmp(ls_facts_text(f, "lockstep_transfer"), "IST:", strlen("IST:")) == 0 &&
+           !ls_facts_has(f, "lockstep_waiting_for") && !ls_facts_has(f, "lockstep_stuck") &&
+           ls_facts_number(f, "wsrep_local_state", -1) != LS_STATE_SYNCED;
+}
+
 /* The first of these that holds explains the later ones. False: none holds. */
 static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
 {
     if (ls_facts_is(f, "wsrep_local_state_comment", "Inconsistent")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_INCONSISTENT, f->node,
                         "is inconsistent and has left the cluster");
-        ls_problems_detail(p, "restart it, and it gets an SST");
+        ls_problems_detail(p, "run 'lockstepctl restart' on it, and it gets an SST");
     } else if (ls_facts_is_on(f, LS_STATUS_STARTING)) {
         ls_problems_add(p, ls_facts_has_quorum(f) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
                         LS_PROBLEM_STARTING, f->node, "is starting and takes no SQL yet");
@@ -76,7 +84,7 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
                                     "wsrep_cluster_status is Disconnected. See its error log"));
     } else if (ls_facts_is_fenced(f)) {
         add_fence(p, f);
-    } else if (!ls_facts_has_quorum(f)) {
+    } else if (!ls_facts_has_quorum(f) && !receives_ist(f)) {
         add_no_quorum(p, f);
     } else {
         return false;

@@ -87,6 +87,8 @@ must sql 3 "SET wsrep_on=OFF; INSERT INTO t.k VALUES ('twice')"
 must sql 1 "INSERT INTO t.k VALUES ('twice')"
 is_out() { [ "$(status 3 wsrep_local_state_comment)" = Inconsistent ]; }
 must wait_until 60 is_out
+advises_restart() { ctl "$1" status --json 2>&1 | grep -qi "run 'lockstepctl restart' on it"; }
+for i in 1 3; do expect "status on node$i names the command" eventually advises_restart $i; done
 expect "can be spared, and returns by SST" restart_exits 0 3
 
 say "  the preferred writer"
