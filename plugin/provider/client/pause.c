@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/mariadb/flush_timer.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -74,6 +75,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_node_binlog_sync(p);
+    ls_flush_timer_shorten(&p->innodb);
     mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);
     /* The server treats exactly -1 as a failure, so a node without a position returns 0. */
@@ -84,6 +86,7 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
+    ls_flush_timer_restore(&p->innodb);
     mark_paused(p, 0);
     ls_mutex_lock(&p->lock);
     bool was = p->gate.pause != LS_PAUSE_OFF;
