@@ -127,7 +127,9 @@ void ls_timers_once_a_second(void *ctx)
     ls_ist_sender_once_a_second(ctx);
     ls_watch_once_a_second(ctx);
     ls_node_storage_watch(ctx);
-    ls_gtid_domain_save(ctx);
+    if (atomic_load(&((struct ls_provider *)ctx)->state.storage_up)) {
+        ls_gtid_domain_save(ctx);
+    }
     watch_index(ctx);
     recommend_lease(ctx);
 }

@@ -24,6 +24,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/transfer/rejoin.h"
 
@@ -142,6 +143,9 @@ static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
     if (!primary) {
         p->recv->shown_out = true;
         return;
+    }
+    if (starting) {
+        ls_gtid_domain_save(p);
     }
     if (starting || p->recv->bootstraps) {
         save_seqno(p, LS_SEQNO_UNDEFINED);

@@ -26,7 +26,7 @@ void ls_gtid_domain_save(struct ls_provider *p)
 {
     uint32_t domain, stored;
 
-    if (!atomic_load(&p->state.storage_up) || !ls_server_gtid_domain(&domain)) {
+    if (!ls_server_gtid_domain(&domain)) {
         return;
     }
     ls_mutex_lock(&p->lock);

@@ -9,7 +9,8 @@
 
 struct ls_provider;
 
-/* Stores the running server's domain if it has changed. Once a second, on the engine's thread. */
+/* Stores the server's domain if it has changed: when its storage engines come up, before
+ * grastate.dat gets a position, and then once a second. */
 void ls_gtid_domain_save(struct ls_provider *p);
 /* Gives a starting server, which has no donor, the domain that it had in this cluster. */
 void ls_gtid_domain_restore(struct ls_provider *p, const struct ls_uuid *cluster);

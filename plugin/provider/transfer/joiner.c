@@ -678,6 +678,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     if (!received) {
         return false; /* leaving: unless the SST was saved, the file shows no position */
     }
+    ls_gtid_domain_save(p);
     save_sst(p, join, &ask);
     ls_rejoin_end(p);
     p->transfer->copied_at = got.granted_at;
@@ -719,6 +720,7 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
         end_wait(p);
     } else if (ok) {
         *seqno = got.position.seqno;
+        ls_gtid_domain_save(p);
         ls_node_storage_up(p);
     }
     return ok;
