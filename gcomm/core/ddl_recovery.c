@@ -27,7 +27,8 @@ void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
     c->ddl.since_us = c->now_us;
     if (interrupted_ddl && c->params.may_differ) {
         core_log(c, LS_LOGGER_INFO,
-                 "This node may differ from the other nodes after a DDL mismatch, so it leaves the "
+                 "This node may differ from the other nodes (a DDL mismatch, or a finding of the "
+                 "scrub), so it leaves the "
                  "recovery to them. "
                  "If all nodes log this, stop them and run 'lockstepctl recover --force' on the "
                  "one whose tables are right");

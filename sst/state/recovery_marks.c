@@ -13,19 +13,14 @@
 
 static const char *path_of(const char *dir, enum ls_recovery_mark mark, char path[PATH_MAX])
 {
-    static const char *const names[] = {[LS_MARK_REPLICATED] = "replicated",
-                                        [LS_MARK_NO_QUORUM] = "no-quorum",
-                                        [LS_MARK_REPORTED] = "reported",
-                                        [LS_MARK_GTID_DOMAIN] = "gtid-domain",
-                                        [LS_MARK_CHANGED] = "changed",
-                                        [LS_MARK_RESTORED] = "restored",
-                                        [LS_MARK_UNCHECKED] = "unchecked",
-                                        [LS_MARK_NO_ARBITRATOR] = "no-arbitrator",
-                                        [LS_MARK_DIFFERS] = "differs",
-                                        [LS_MARK_BINLOG] = "binlog",
-                                        [LS_MARK_OUTNUMBERED] = "outnumbered",
-                                        [LS_MARK_TAKE_OVER] = "take-over",
-                                        [LS_MARK_ALONE] = "alone"};
+    static const char *const names[] = {
+        [LS_MARK_REPLICATED] = "replicated",   [LS_MARK_NO_QUORUM] = "no-quorum",
+        [LS_MARK_REPORTED] = "reported",       [LS_MARK_GTID_DOMAIN] = "gtid-domain",
+        [LS_MARK_CHANGED] = "changed",         [LS_MARK_RESTORED] = "restored",
+        [LS_MARK_UNCHECKED] = "unchecked",     [LS_MARK_NO_ARBITRATOR] = "no-arbitrator",
+        [LS_MARK_DIFFERS] = "differs",         [LS_MARK_BINLOG] = "binlog",
+        [LS_MARK_OUTNUMBERED] = "outnumbered", [LS_MARK_SCRUB] = "scrub",
+        [LS_MARK_TAKE_OVER] = "take-over",     [LS_MARK_ALONE] = "alone"};
 
     snprintf(path, PATH_MAX, "%s/lockstep-%s.dat", dir, names[mark]);
     return path;

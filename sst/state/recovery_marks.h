@@ -22,7 +22,8 @@
  * bootstrap to become a stand-alone server (rule 52).
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
- * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47).
+ * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47),
+ * and lockstep-scrub.dat that the scrub has found a difference.
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
  * have transactions which InnoDB has not synced (rule 46).
@@ -46,6 +47,7 @@ enum ls_recovery_mark {
     LS_MARK_NO_ARBITRATOR,
     LS_MARK_DIFFERS,
     LS_MARK_OUTNUMBERED,
+    LS_MARK_SCRUB,
     LS_MARK_RESTORED,
     LS_MARK_BINLOG,
     LS_MARK_UNCHECKED,

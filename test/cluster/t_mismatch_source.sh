@@ -7,7 +7,7 @@ mismatch_begin
 hold_in_ddl 1 2 3
 crash 1 2 3
 expect "recover refuses the node that differs" eval "! ctl_recover $odd --dry-run >$LS_WORK/ctl.out 2>$LS_WORK/ctl.err"
-expect "  and says why" ctl_said "after a DDL mismatch, and an SST would copy"
+expect "  and says why" ctl_said "after a DDL mismatch .*and an SST would copy"
 for i in 1 2 3; do node_launch $i; done
 for i in 1 2 3; do must node_wait $i 180; done
 for i in 1 2 3; do

@@ -200,7 +200,8 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
         f->ev.data.stored_asked = f->ev.data.view_asked = true; /* and not answered */
         f->kept = ls_kept_is_pending(&(struct ls_kept_dirs){datadir, state});
         f->may_differ = ls_recovery_mark_is_set(state, LS_MARK_DIFFERS) ||
-                        ls_recovery_mark_is_set(state, LS_MARK_OUTNUMBERED);
+                        ls_recovery_mark_is_set(state, LS_MARK_OUTNUMBERED) ||
+                        ls_recovery_mark_is_set(state, LS_MARK_SCRUB);
         f->set_aside = ls_aside_exists(dir);
         rc = read_log(f, dir, datadir, identity, err);
     }
@@ -274,7 +275,9 @@ static void judge(struct files *f)
                            "tell its seqno");
     }
     if (f->may_differ) {
-        add_line(f->notes, "it may differ from the other nodes after a DDL mismatch");
+        add_line(
+            f->notes,
+            "it may differ from the other nodes after a DDL mismatch, or a finding of the scrub");
     }
     if (!ls_uuid_is_zero(&f->saved.state.ddl.uuid) && !f->running) {
         add_line(f->notes, "it crashed during DDL, which a bootstrap runs again");

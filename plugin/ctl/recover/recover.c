@@ -331,7 +331,8 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
     if (!force && ls_ctl_member_is(r->source, "may_differ")) {
         return ls_ctl_fail(
             LS_CTL_REFUSED,
-            "%s may differ from the other nodes after a DDL mismatch, and an SST would copy its "
+            "%s may differ from the other nodes after a DDL mismatch or a finding of the scrub, "
+            "and an SST would copy its "
             "tables over theirs. "
             "Recover another node. If there is none, or its tables are right, add --force",
             name);

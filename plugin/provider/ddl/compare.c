@@ -411,7 +411,8 @@ bool ls_compare_is_in_doubt(const struct ls_provider *p)
     ls_mutex_lock(&s->lock);
     bool outnumbered = s->outnumbered;
     ls_mutex_unlock(&s->lock);
-    return outnumbered || p->apply->outcomes.mismatches.doubt_upto > 0;
+    return outnumbered || atomic_load(&p->data.scrub_differs) ||
+           p->apply->outcomes.mismatches.doubt_upto > 0;
 }
 
 bool ls_compare_names(const struct ls_provider *p, const struct ls_member *m)

@@ -161,11 +161,12 @@ struct ls_data {
     /* A failed position recovery fails connect, after the refusal of an unsafe bootstrap. */
     enum ls_rc recovery_rc;
     struct ls_error recovery_error;
-    bool provisioned;     /* an operator put the data there; until the node has joined */
-    bool sst_interrupted; /* found so at start */
-    bool intact;          /* if an SST aborts the process now, the data are still unchanged */
-    bool kept;            /* the next start puts them back if it does (rule 45) */
-    bool rejoin_failed;   /* the last start did not complete its SST by rejoin.method */
+    bool provisioned;           /* an operator put the data there; until the node has joined */
+    bool sst_interrupted;       /* found so at start */
+    bool intact;                /* if an SST aborts the process now, the data are still unchanged */
+    bool kept;                  /* the next start puts them back if it does (rule 45) */
+    _Atomic bool scrub_differs; /* LS_MARK_SCRUB is set */
+    bool rejoin_failed;         /* the last start did not complete its SST by rejoin.method */
     /* The server crashed in the TOI statement ddl_seqno. The database may go on from there only as
      * the recovery source of all nodes (rule 22). grastate.dat shows no position meanwhile. */
     atomic_bool ddl_interrupted;

@@ -5,6 +5,7 @@
 
 #include "plugin/provider/node/node.h"
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -34,7 +35,7 @@ struct job {
 };
 
 struct ls_jobs {
-    char path[PATH_MAX];
+    char dir[PATH_MAX - NAME_SIZE], path[PATH_MAX];
     ls_thread saver;
     bool started;
 
@@ -193,7 +194,9 @@ void ls_jobs_start(struct ls_provider *p, const char *dir)
     ls_mutex_init(&all->lock);
     ls_cond_init(&all->changed);
     snprintf(all->path, sizeof(all->path), "%s/lockstep-jobs.dat", dir);
+    ls_text_copy(all->dir, sizeof(all->dir), dir);
     load(all);
+    atomic_store(&p->data.scrub_differs, ls_recovery_mark_is_set(dir, LS_MARK_SCRUB));
     p->jobs = all;
     all->started = ls_thread_start(&all->saver, "ls-jobs", keep_saving, p);
     if (!all->started) {
@@ -312,10 +315,24 @@ static bool is_in_minority(const json_t *objects, const char *node)
     return found;
 }
 
+/* After a failure the next report tries again. */
+static void store_doubt(struct ls_provider *p, bool differs)
+{
+    const struct ls_gtid mark = {cluster_of(p), 0};
+
+    if (differs != atomic_load(&p->data.scrub_differs) && atomic_load(&p->state.storage_up) &&
+        (differs ? ls_recovery_mark_set(p->jobs->dir, LS_MARK_SCRUB, &mark, NULL)
+                 : ls_recovery_mark_clear(p->jobs->dir, LS_MARK_SCRUB, NULL)) == LS_OK) {
+        atomic_store(&p->data.scrub_differs, differs);
+    }
+}
+
+/* If every node differs in something, none is ruled out as the recovery source (rule 22). */
 static void note_differences(struct ls_provider *p, const char *text)
 {
     json_t *root = json_loads(text, 0, NULL);
     const json_t *objects = json_object_get(json_object_get(root, "data"), "objects");
+    bool has_better = false;
 
     ls_mutex_lock(&p->lock);
     p->cluster.different_count = 0;
@@ -324,9 +341,12 @@ static void note_differences(struct ls_provider *p, const char *text)
 
         if (is_in_minority(objects, m->name)) {
             p->cluster.different[p->cluster.different_count++] = m->id;
+        } else {
+            has_better = has_better || (!m->no_data && !m->replica);
         }
     }
     ls_mutex_unlock(&p->lock);
+    store_doubt(p, has_better && is_in_minority(objects, p->server.node_name));
     json_decref(root);
 }
 

@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# The scrub has found that one node lacks a row. After a crash of all nodes during DDL, that node is no recovery source.
+# shellcheck source=test/cluster/mismatch.sh
+. "$(dirname "$0")/mismatch.sh"
+test_begin
+mismatch_cluster
+must sql "$good" "INSERT INTO d.t VALUES (1), (2)"
+must tables_equal "1 2 3" d.t
+must sql "$odd" "SET wsrep_on = OFF; DELETE FROM d.t WHERE id = 2"
+ctl "$good" scrub --once --connect-timeout=60s --max-pause=30s &>/dev/null
+mark=$(node_dir "$odd")/data/lockstep-scrub.dat
+expect "the node knows that it differs" wait_until 30 test -e "$mark"
+hold_in_ddl 1 2 3
+crash 1 2 3
+expect "recover refuses it" exits_with 4 ctl_recover "$odd" --dry-run
+for i in 1 2 3; do node_launch $i; done
+for i in 1 2 3; do must node_wait $i 180; done
+for i in 1 2 3; do expect_same "node$i has both rows" 2 "$(sql $i "SELECT COUNT(*) FROM d.t")"; done
+must ctl_exits 0 "$good" scrub --once --connect-timeout=60s --max-pause=30s
+expect "the next scrub ends the doubt" wait_until 60 test ! -e "$mark"
