@@ -18,6 +18,9 @@ set_on() { ctl_exits 0 "$1" set "$2"; }
 
 follow durability "" "set innodb_flush_log_at_trx_commit=1" sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=0"
+must sql 2 "SET GLOBAL innodb_flush_log_at_trx_commit=1, wsrep_provider_options='log.sync=none'"
+follow durability "sync_binlog is 0" "Set sync_binlog=1" sql 2 "SET GLOBAL sync_binlog=1"
+must sql 2 "SET GLOBAL sync_binlog=0, innodb_flush_log_at_trx_commit=0, wsrep_provider_options='log.sync=majority'"
 must client 2 -e "SET wsrep_sync_wait=1; $(yes 'SELECT 1;' | head -n 2000)" >/dev/null
 
 # ---- with a restart ----

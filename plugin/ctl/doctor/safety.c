@@ -12,11 +12,29 @@
 #define SHORT_LOCK_WAIT_S 3600
 #define IGNORE_ALL_DDL_ERRORS 4 /* a bit of wsrep_ignore_apply_errors */
 
+/* With a binary log, InnoDB syncs a transaction's prepare and not its commit. The server's recovery
+ * rolls it back unless the binary log has it. */
+static void check_binlog_durability(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    bool galera = n->provider == LS_CTL_GALERA;
+
+    if ((galera || ls_doctor_option_is(n, "log.sync", "none")) &&
+        ls_doctor_variable_is(n, "log_bin", "ON") &&
+        ls_doctor_variable_is_not(n, "sync_binlog", "1")) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, "Set sync_binlog=1.",
+                         "%s, log_bin is ON and sync_binlog is %s. The last acknowledged commits "
+                         "are lost when all nodes lose power.",
+                         galera ? "Galera syncs nothing itself" : "log.sync is none",
+                         ls_ctl_variable(n, "sync_binlog"));
+    }
+}
+
 static void check_durability(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     const char *flush = ls_ctl_variable(n, "innodb_flush_log_at_trx_commit");
 
     if (strcmp(flush, "0") != 0 && strcmp(flush, "2") != 0) {
+        check_binlog_durability(d, n);
         return;
     }
     if (n->provider == LS_CTL_GALERA) {
