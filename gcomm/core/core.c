@@ -321,6 +321,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         on_tick(c);
         break;
     case LS_EV_BOOTSTRAP:
+        core_epoch_recall(c, event->u.bootstrap.former);
         if (core_site_may_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.take_over)) {
             core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
                                  event->u.bootstrap.from_empty != 0, event->u.bootstrap.format);
@@ -451,6 +452,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
         core->now_us -
         (core_quorum_votes(core, &core->me.id) ? core->lease.backed_us : core->quorum_seen_us);
     out->forcing = core->epoch.force_until_us != 0;
+    out->may_force = core_epoch_may_force(core);
     out->force_failed = core->epoch.force_failed;
     out->cut = core->cut;
     out->pending = 0;

@@ -190,6 +190,8 @@ struct ls_event {
             uint8_t from_empty;   /* the UUID is new, and this node is empty */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
             uint8_t take_over;    /* in place of a lost site (rule 50) */
+            /* Or NULL. The last configuration of a joiner that has lost its log (rule 55). */
+            const struct ls_config *former;
         } bootstrap;
         struct {
             uint8_t need_state;      /* ask for an SST whatever the log says */
@@ -387,6 +389,7 @@ struct ls_core_status {
     bool primary;                   /* as last reported to the server */
     bool replica;                   /* by its log, or else by its option */
     bool forcing;                   /* an attempt to force a primary component is running */
+    bool may_force;                 /* it could force one */
     bool force_failed;              /* the last one was refused or has timed out, as logged */
     bool majority;                  /* a quorum was heard within quiet_us, or the leader was */
     int64_t unbacked_us;            /* time since a quorum was known to follow our leader */

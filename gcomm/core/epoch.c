@@ -257,6 +257,15 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
 
 /* ---- bootstrap: a new epoch of this node alone ---- */
 
+void core_epoch_recall(struct ls_core *c, const struct ls_config *former)
+{
+    if (former != NULL && c->role == LS_ROLE_JOINER && c->latest.count == 0 && core_needs_sst(c)) {
+        core_states_join(&c->states, JOIN_ON_CHOSEN);
+        c->role = LS_ROLE_IDLE;
+        core_store_adopt_config(c, former, c->config_index);
+    }
+}
+
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           bool from_empty, uint16_t format)
 {

@@ -6,6 +6,9 @@
 
 #define FORCE_WAIT_US 1000000 /* for the votes of all reachable nodes */
 
+/* Before a bootstrap: a joiner without a log stops asking for admission, and takes `former` as its
+ * last configuration, so that the new epoch follows that one. Does nothing with NULL. */
+void core_epoch_recall(struct ls_core *c, const struct ls_config *former);
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           bool from_empty, uint16_t format);
 /* Starts to force a primary component of the reachable nodes, or logs why it cannot. */

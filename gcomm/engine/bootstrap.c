@@ -58,7 +58,7 @@ bool engine_bootstrap_on_refusal(struct ls_engine *e, const char *addr, const ch
     return true;
 }
 
-void engine_bootstrap_now(struct ls_engine *e)
+void engine_bootstrap_now(struct ls_engine *e, const struct ls_config *former)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
@@ -73,6 +73,7 @@ void engine_bootstrap_now(struct ls_engine *e)
     ev.u.bootstrap.from_empty = e->bootstrap.bare;
     ev.u.bootstrap.format = e->opt.format;
     ev.u.bootstrap.take_over = engine_bootstrap_takes_over(e);
+    ev.u.bootstrap.former = former;
     engine_step(e, &ev);
 }
 
@@ -83,7 +84,7 @@ void engine_bootstrap_start(struct ls_engine *e)
     ls_core_get_status(e->core, &st);
     if (st.replica && ls_uuid_equal(&st.config->group, &e->position.uuid) &&
         !engine_bootstrap_takes_over(e)) {
-        engine_bootstrap_now(e); /* the core refuses it, whatever the peers would say */
+        engine_bootstrap_now(e, NULL); /* the core refuses it, whatever the peers would say */
         return;
     }
     e->bootstrap.probe_until_us = e->now_us + PROBE_LIMIT_US;
@@ -155,12 +156,12 @@ static void conclude(struct ls_engine *e)
     const struct ls_member *m = silent_arbitrator(e, st.config);
     m = m != NULL ? m : silent_arbitrator(e, st.old);
     if (m == NULL) {
-        engine_bootstrap_now(e);
+        engine_bootstrap_now(e, NULL);
     } else if (may_ignore_arbitrator(e) && waited_us >= BOOTSTRAP_LISTEN_US) {
         ls_warn("Bootstrapping without the arbitrator %s. Any commits after seqno %lld that only "
                 "it has are lost",
                 m->name, seqno);
-        engine_bootstrap_now(e);
+        engine_bootstrap_now(e, NULL);
     } else if (waited_us >= ARBITRATOR_LIMIT_US) {
         e->bootstrap.probe_until_us = 0;
         ls_error_log("Not bootstrapping the cluster: the arbitrator %s has not answered, and may "

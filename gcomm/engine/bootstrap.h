@@ -11,8 +11,8 @@
 
 /* Starts the probe. LS_EV_BOOTSTRAP follows at a tick, unless an answer forbids it. */
 void engine_bootstrap_start(struct ls_engine *e);
-/* Bootstraps without a probe. */
-void engine_bootstrap_now(struct ls_engine *e);
+/* Bootstraps without a probe. former: NULL, or as for LS_EV_BOOTSTRAP. */
+void engine_bootstrap_now(struct ls_engine *e, const struct ls_config *former);
 void engine_bootstrap_tick(struct ls_engine *e);
 void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
                                  const struct ls_msg *msg);

@@ -28,6 +28,7 @@
 #include "gcomm/engine/read_index.h"
 #include "gcomm/engine/recovery.h"
 #include "gcomm/engine/reports.h"
+#include "gcomm/engine/restart.h"
 #include "gcomm/engine/retention.h"
 #include "gcomm/engine/stats.h"
 #include "gcomm/engine/stream.h"
@@ -142,6 +143,7 @@ void engine_config_changed(struct ls_engine *e)
         return;
     }
     engine_joining_set_members(e, c);
+    engine_restart_config_changed(e);
     engine_trust_config_changed(e);
     engine_reports_changed(e);
     uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
@@ -178,7 +180,8 @@ static void apply_params(struct ls_engine *e, struct ls_event *ev)
         e->mark_from = sync_on ? e->last_appended : UINT64_MAX;
         e->identity.durable_index = 0;
         ls_mutex_unlock(&e->identity_mutex);
-        e->sync_asked = 0; /* sync the existing entries too */
+        e->config_dirty = true; /* for the last members (rule 55) */
+        e->sync_asked = 0;      /* sync the existing entries too */
         engine_recovery_write_identity(e);
     }
     engine_step(e, ev);
@@ -367,6 +370,7 @@ static void tick(void *ctx)
     e->turn_dirty = true;
     engine_bootstrap_tick(e);
     engine_forming_tick(e);
+    engine_restart_tick(e);
     engine_joining_tick(e);
     if (!e->left && e->leave_due_us != 0 && e->now_us >= e->leave_due_us) {
         engine_finish(e, "left without confirmation from the cluster");
@@ -643,6 +647,7 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
     }
     engine_forming_start(e, peers, count);
     engine_joining_start(e);
+    engine_restart_start(e);
     engine_trust_tick(e);
     engine_config_changed(e); /* the members that the log knows are dialled, too */
     if (!engine_sync_start(e) || !engine_watchdog_start(e) ||
@@ -772,6 +777,7 @@ void ls_engine_destroy(struct ls_engine *e)
     engine_submit_destroy(e);
     engine_stream_destroy(e);
     engine_forming_destroy(e);
+    engine_restart_destroy(e);
     ls_cond_destroy(&e->submit.capacity);
     ls_cond_destroy(&e->submit.big_capacity);
     ls_cond_destroy(&e->submit.idle);

@@ -156,7 +156,7 @@ static void bootstrap(struct ls_engine *e)
     e->forming.rule.kind = LS_FORMING_USED;
     e->bootstrap.requested = e->bootstrap.announce = true;
     engine_recovery_prepare_bootstrap(e);
-    engine_bootstrap_now(e);
+    engine_bootstrap_now(e, NULL);
 }
 
 /* A server without system tables would abort once it is primary, and leave a cluster behind. */

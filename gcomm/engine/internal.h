@@ -10,6 +10,7 @@
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
+#include "gcomm/core/restart.h"
 #include "gcomm/core/start_peers.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/engine/lag.h"
@@ -140,6 +141,9 @@ struct engine_peer {
     int64_t announced_us;
     /* forming.c */
     uint64_t statement, statement_sent;
+    /* restart.c */
+    struct ls_restart_statement restart;
+    bool has_own_statement; /* the last report to it had this node's */
     /* peer_applied.c */
     bool wants_applied;       /* it has subscribed to this node's position */
     int64_t applied_sent;     /* the position last sent to it */
@@ -355,6 +359,17 @@ struct reports {
     struct ls_member_reports published; /* under mutex; the loop thread writes it */
 };
 
+/* restart.c */
+struct restart {
+    struct last_members *former;     /* NULL unless this node has lost its log, and waits */
+    uint64_t stored;                 /* fingerprint of the file; 0: unknown */
+    uint64_t pending_until;          /* the stored configuration is committed with this index */
+    struct ls_restart_statement own; /* its id is zero while this node makes none */
+    struct ls_uuid choice;
+    struct ls_restart_decision last;
+    int64_t check_us, log_us, act_us; /* when each is due */
+};
+
 struct ls_engine {
     struct ls_engine_options opt;
     char *strings[8];
@@ -379,6 +394,7 @@ struct ls_engine {
     bool aside;   /* the former log is set aside (gcomm/log/aside.h) */
     struct joining joining;
     struct forming forming;
+    struct restart restart;
 
     /* loop thread */
     struct ls_core *core;

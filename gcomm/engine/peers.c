@@ -12,6 +12,7 @@
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/reports.h"
+#include "gcomm/engine/restart.h"
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/trust.h"
 
@@ -483,7 +484,8 @@ void engine_peers_log_waiting(struct ls_engine *e)
     ls_mutex_lock(&e->mutex);
     memcpy(e->stats.waiting_for, text, sizeof(e->stats.waiting_for));
     ls_mutex_unlock(&e->mutex);
-    if (members > 0 && obstacle[0] == '\0' && !e->isolated && !st.superseded) {
+    if (members > 0 && obstacle[0] == '\0' && !e->isolated && !st.superseded &&
+        !engine_restart_is_active(e)) {
         log_advice(e, &missing, &renewed);
     }
 }

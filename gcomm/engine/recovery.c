@@ -7,6 +7,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/prefetch.h"
+#include "gcomm/engine/restart.h"
 #include "gcomm/engine/retention.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/log/aside.h"
@@ -23,6 +24,7 @@
 struct opening {
     const struct ls_engine_state *state;
     struct ls_evidence_source source;
+    struct ls_identity found; /* before the plan is carried out */
     char boot_id[LS_BOOT_ID_SIZE];
 };
 
@@ -293,6 +295,7 @@ static enum ls_rc read_identity(struct ls_engine *e, struct opening *o, struct l
     if (rc == LS_OK) {
         rc = settle_aside(e, state, err);
     }
+    o->found = e->identity;
     o->source.rebooted = strcmp(e->identity.boot_id, o->boot_id) != 0;
     o->source.beside_database = database == NULL || ls_file_is_same(database, e->opt.data_dir);
     e->evidence.home.file = rc == LS_OK ? ls_identity_file_id(e->identity_file) : 0;
@@ -396,10 +399,11 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
     if (rc != LS_OK) {
         return rc;
     }
-    e->evidence.home.file = ls_identity_file_id(e->identity_file); /* it may have been set aside */
     e->identity.paused_seqno = 0;
     e->incarnation_before = e->identity.incarnation;
     e->identity.incarnation = next_incarnation(e->identity.incarnation);
+    engine_restart_open(e, &o.found);
+    e->evidence.home.file = ls_identity_file_id(e->identity_file); /* it may have been set aside */
     snprintf(e->identity.boot_id, sizeof(e->identity.boot_id), "%s", o.boot_id);
     e->mark_from = e->opt.params.sync_majority ? 0 : UINT64_MAX;
     if (!e->opt.params.sync_majority) {

@@ -14,6 +14,11 @@ void engine_reports_changed(struct ls_engine *e)
     e->reports.check_us = 0;
 }
 
+void engine_reports_send_soon(struct ls_engine *e)
+{
+    e->reports.check_us = e->reports.send_us = 0;
+}
+
 void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const struct ls_report *r)
 {
     struct ls_core_status st;
@@ -25,6 +30,7 @@ void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const s
     if (r->job_size > 0 && e->opt.job_received != NULL) {
         e->opt.job_received(e->opt.chore_ctx, r->job, r->job_size);
     }
+    p->restart = r->restart;
     p->known.report = *r;
     p->known.report.job = NULL;
     p->known.report.job_size = 0;
@@ -72,6 +78,19 @@ static bool is_shown(const struct ls_core_status *st, const struct ls_uuid *id)
     return ls_config_find(st->config, id) != NULL || ls_config_find(st->old, id) != NULL;
 }
 
+/* A node that has lost its log is no member, and knows none (rule 55). */
+static void send_statement(struct ls_engine *e, struct engine_peer *p, const struct ls_report *own)
+{
+    struct ls_report sent = *own;
+    bool has = !ls_uuid_is_zero(&e->restart.own.id);
+
+    sent.restart = e->restart.own;
+    if (p->up && (has || p->has_own_statement)) {
+        ls_net_send_report(e->net, &p->id, &sent);
+    }
+    p->has_own_statement = has;
+}
+
 void engine_reports_tick(struct ls_engine *e)
 {
     struct reports *r = &e->reports;
@@ -94,10 +113,14 @@ void engine_reports_tick(struct ls_engine *e)
         sent.job_size = strlen(job);
         due = true;
     }
+    sent.restart = e->restart.own;
     ls_core_get_status(e->core, &st);
     for (size_t i = 0; st.config != NULL && i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
 
+        if (due && !is_shown(&st, &p->id)) {
+            send_statement(e, p, &now.own);
+        }
         if (!is_shown(&st, &p->id) || now.count == LS_MAX_MEMBERS) {
             continue;
         }

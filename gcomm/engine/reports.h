@@ -4,6 +4,7 @@
 
 #include "gcomm/engine/internal.h"
 
+void engine_reports_send_soon(struct ls_engine *e);
 void engine_reports_tick(struct ls_engine *e);
 /* Members or connections have changed: the next tick publishes that. */
 void engine_reports_changed(struct ls_engine *e);

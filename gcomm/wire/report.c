@@ -35,6 +35,44 @@ static struct ls_report_transfer get_transfer(struct ls_reader *r)
     return valid ? t : (struct ls_report_transfer){0};
 }
 
+static void put_statement(struct ls_writer *w, const struct ls_restart_statement *s)
+{
+    ls_put_bytes(w, s->id.b, sizeof(s->id.b));
+    ls_put_u64(w, s->epoch);
+    ls_put_bytes(w, s->epoch_id.b, sizeof(s->epoch_id.b));
+    ls_put_u8(w, s->has_log);
+    ls_put_u8(w, s->fit);
+    ls_put_i64(w, s->holds);
+    ls_put_i64(w, s->last_seqno);
+    ls_put_u64(w, s->term);
+    ls_put_u8(w, (uint8_t)s->count);
+    for (uint32_t i = 0; i < s->count; i++) {
+        ls_put_u32(w, s->members[i]);
+    }
+    ls_put_bytes(w, s->choice.b, sizeof(s->choice.b));
+}
+
+static struct ls_restart_statement get_statement(struct ls_reader *r)
+{
+    struct ls_restart_statement s = {0};
+
+    ls_get_bytes(r, s.id.b, sizeof(s.id.b));
+    s.epoch = ls_get_u64(r);
+    ls_get_bytes(r, s.epoch_id.b, sizeof(s.epoch_id.b));
+    s.has_log = ls_get_u8(r) != 0;
+    s.fit = ls_get_u8(r) != 0;
+    s.holds = ls_get_i64(r);
+    s.last_seqno = ls_get_i64(r);
+    s.term = ls_get_u64(r);
+    s.count = ls_get_u8(r);
+    for (uint32_t i = 0; i < s.count && i < LS_RESTART_MEMBERS_MAX; i++) {
+        s.members[i] = ls_get_u32(r);
+    }
+    ls_get_bytes(r, s.choice.b, sizeof(s.choice.b));
+    bool valid = !r->failed && s.count <= LS_RESTART_MEMBERS_MAX && !ls_uuid_is_zero(&s.id);
+    return valid ? s : (struct ls_restart_statement){0};
+}
+
 size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX])
 {
     struct ls_writer w =
@@ -49,15 +87,19 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->transfer.sst_faster ? SST_FASTER : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    if (r->transfer.phase != 0 || r->job_size > 0 || r->has_lag) {
+    bool with_statement = !ls_uuid_is_zero(&r->restart.id), with_lag = r->has_lag || with_statement;
+    if (r->transfer.phase != 0 || r->job_size > 0 || with_lag) {
         put_transfer(&w, &r->transfer);
     }
-    if (r->job_size > 0 || r->has_lag) {
+    if (r->job_size > 0 || with_lag) {
         ls_put_u16(&w, (uint16_t)r->job_size);
         ls_put_bytes(&w, r->job, r->job_size);
     }
-    if (r->has_lag) {
-        ls_put_i64(&w, r->lag_us);
+    if (with_lag) {
+        ls_put_i64(&w, r->has_lag ? r->lag_us : -1);
+    }
+    if (with_statement) {
+        put_statement(&w, &r->restart);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -93,6 +135,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     int64_t lag_us = ls_get_i64(&later);
     out->has_lag = !later.failed && lag_us >= 0 && lag_us <= LS_COUNT_MAX;
     out->lag_us = out->has_lag ? lag_us : 0;
+    out->restart = get_statement(&later);
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

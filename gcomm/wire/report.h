@@ -1,5 +1,5 @@
 /* The REPORT frame (wire version 3): what a node sends its peers about itself once a second. Except
- * for the seqno after the version, it is only shown to operators and their tools.
+ * for the seqno after the version and the statement, it is only shown to operators and their tools.
  *
  *   offset size
  *        0    8  seqno that the node has applied; -1: none
@@ -22,11 +22,14 @@
  * A replica's lag may follow, in microseconds (8). The status of a job is then empty if there is
  * none.
  *
+ * A statement of rule 55 may follow; it is unknown to 0.3.0. The lag is then -1 if there is none.
+ * It has the fields of struct ls_restart_statement in their order, with one byte for the count.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
 
-#include "gcomm/core/config.h"
+#include "gcomm/core/restart.h"
 #include "gcomm/wire/frame.h"
 
 #define LS_REPORT_WIRE_VERSION 3
@@ -34,7 +37,7 @@
 #define LS_REPORT_JOB_SIZE 2000
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
-     LS_REPORT_JOB_SIZE + 8)
+     LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement))
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
@@ -50,6 +53,7 @@ struct ls_report {
     uint16_t sql_port, health_port;
     uint16_t format;
     bool drained, no_replica;
+    struct ls_restart_statement restart;
     char version[LS_REPORT_VERSION_SIZE];
     struct ls_report_transfer transfer;
     /* Not terminated, and below LS_REPORT_JOB_SIZE. When decoded, it points into the body. */

@@ -231,7 +231,7 @@ static bool is_provider_file(const char *name)
         "lockstep-changed.dat",     "lockstep-recovery.sock",     "lockstep-recovery.pid",
         "lockstep-view.err",        "lockstep-view.sql",          "lockstep-view.txt",
         "lockstep-change.dat",      "lockstep-binlog.dat",        "lockstep-jobs.dat",
-        "lockstep-take-over.dat"};
+        "lockstep-take-over.dat",   "lockstep-members.log",       "lockstep-scrub.dat"};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(name, others[i]) == 0) {

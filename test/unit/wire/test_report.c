@@ -36,6 +36,24 @@ static void test_round_trip_with_later_fields(void **state)
     }
 }
 
+static void test_statement(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX] = {0};
+    struct ls_report with = sent, got;
+
+    with.restart = (struct ls_restart_statement){
+        .id = {.b = {1}}, .fit = true, .holds = 9, .count = LS_RESTART_MEMBERS_MAX};
+    with.restart.members[LS_RESTART_MEMBERS_MAX - 1] = 5;
+    with.restart.choice = with.restart.id;
+    size_t size = ls_report_encode(&with, frame) - LS_FRAME_HEADER_SIZE;
+    assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
+    assert_true(got.restart.fit && !got.restart.has_log && got.restart.holds == 9 &&
+                got.restart.members[LS_RESTART_MEMBERS_MAX - 1] == 5 &&
+                ls_uuid_equal(&got.restart.choice, &with.restart.id) && !got.has_lag);
+    assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size - 1, &got));
+    assert_true(ls_uuid_is_zero(&got.restart.id));
+}
+
 static void test_invalid(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX];
@@ -125,9 +143,13 @@ static void test_lag(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_transfer), cmocka_unit_test(test_round_trip_with_later_fields),
-        cmocka_unit_test(test_job),      cmocka_unit_test(test_lag),
-        cmocka_unit_test(test_invalid),  cmocka_unit_test(test_longest_version),
+        cmocka_unit_test(test_transfer),
+        cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_job),
+        cmocka_unit_test(test_lag),
+        cmocka_unit_test(test_statement),
+        cmocka_unit_test(test_invalid),
+        cmocka_unit_test(test_longest_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,322 @@
+/* Keeps the last members, makes this node's statement, and restarts the cluster; see restart.h. */
+#include "gcomm/engine/restart.h"
+
+#include "gcomm/engine/bootstrap.h"
+#include "gcomm/engine/last_members.h"
+#include "gcomm/engine/loop.h"
+#include "gcomm/engine/reports.h"
+#include "gcomm/engine/trust.h"
+#include "gcomm/engine/watchdog.h"
+
+#include <stdlib.h>
+
+#define CHECK_US 200000
+#define LOG_AFTER_US 2000000 /* a reason that passes sooner is not logged */
+#define LOG_AGAIN_US 60000000
+#define FORCE_AGAIN_US 15000000
+#define STORED_NOTHING 1 /* in place of a fingerprint: there is no file */
+
+/* ---- the last members ---- */
+
+/* An operator has not discarded the log, and the files are no copy (rule 16). */
+static bool has_lost_log(const struct ls_engine *e, const struct last_members *m,
+                         const struct ls_identity *before)
+{
+    const struct ls_start_home *now = &e->evidence.home;
+    enum ls_start_reason why = (enum ls_start_reason)e->plan.reason;
+    int changes = (m->home.name != now->name) + (m->home.address != now->address) +
+                  (m->home.file != now->file);
+    bool waited = before->incarnation == m->waiting_incarnation;
+    bool fault = why == LS_WHY_LOG_SHORT || why == LS_WHY_LOG_CORRUPT ||
+                 why == LS_WHY_LOG_MISSING || why == LS_WHY_DATA_AHEAD;
+
+    return (waited ? why == LS_WHY_NOTHING
+                   : before->incarnation == m->member_incarnation && fault) &&
+           changes < 2 && before->superseded_by == 0 && !e->evidence.bootstrap &&
+           ls_log_last(e->log).index == 0;
+}
+
+void engine_restart_open(struct ls_engine *e, const struct ls_identity *before)
+{
+    struct last_members *m = malloc(sizeof(*m));
+    struct ls_error err = {0};
+
+    LS_ASSERT(m != NULL);
+    enum ls_rc rc = last_members_read(e->opt.data_dir, m, &err);
+    if (rc == LS_OK && has_lost_log(e, m, before)) {
+        m->term = before->term > m->term ? before->term : m->term;
+        m->waiting_incarnation = e->identity.incarnation;
+        rc = last_members_write(e->opt.data_dir, m, &err);
+        e->restart.former = m;
+    } else {
+        free(m);
+    }
+    if (rc != LS_OK && rc != LS_E_NOTFOUND) {
+        ls_warn("Cannot keep the members of the last primary component: %s. After a power cut the "
+                "cluster may need a bootstrap",
+                err.text);
+    }
+}
+
+void engine_restart_start(struct ls_engine *e)
+{
+    const struct last_members *m = e->restart.former;
+
+    if (m != NULL && m->home.name == e->evidence.home.name &&
+        m->home.address == e->evidence.home.address) {
+        ls_net_set_members(e->net, &m->latest);
+    }
+}
+
+void engine_restart_destroy(struct ls_engine *e)
+{
+    free(e->restart.former);
+    e->restart.former = NULL;
+}
+
+static bool is_full(const struct ls_config *config, const struct ls_uuid *id)
+{
+    const struct ls_member *me = ls_config_find(config, id);
+
+    return me != NULL && !me->no_data && ls_node_is_full(me->state);
+}
+
+/* An outdated file could make a former minority restart the cluster, so it never stays. */
+static void remove_members(struct ls_engine *e)
+{
+    struct ls_error err = {0};
+
+    if (e->restart.stored != STORED_NOTHING &&
+        last_members_remove(e->opt.data_dir, &err) != LS_OK) {
+        engine_fail(e, "the file of the last members cannot be removed", &err);
+    }
+    e->restart.stored = STORED_NOTHING;
+}
+
+static void store_members(struct ls_engine *e, const struct ls_core_status *st)
+{
+    struct last_members *m = calloc(1, sizeof(*m));
+    struct ls_error err = {0};
+
+    LS_ASSERT(m != NULL);
+    m->member_incarnation = e->identity.incarnation;
+    m->id = e->identity.id;
+    m->home = e->evidence.home;
+    m->full = is_full(st->config, &m->id);
+    m->latest = *st->config;
+    m->old = *st->old;
+    uint64_t fingerprint = last_members_fingerprint(m);
+    if (fingerprint != e->restart.stored) {
+        engine_watchdog_disk_begin(e);
+        e->restart.stored = fingerprint;
+        if (last_members_write(e->opt.data_dir, m, &err) != LS_OK) {
+            remove_members(e);
+        }
+        engine_watchdog_disk_end(e);
+    }
+    e->restart.pending_until = st->old->view != st->config->view ? st->last.index : 0;
+    free(m);
+}
+
+void engine_restart_config_changed(struct ls_engine *e)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    engine_restart_destroy(e); /* this node has a configuration again */
+    if (e->sync_on) {
+        remove_members(e);
+    } else {
+        store_members(e, &st);
+    }
+}
+
+/* ---- the statement ---- */
+
+static struct ls_restart_statement without_log(const struct ls_engine *e)
+{
+    const struct last_members *m = e->restart.former;
+    bool known = e->position.seqno >= 0 && ls_uuid_equal(&e->position.uuid, &m->latest.group);
+    struct ls_restart_statement s = {
+        .id = m->id,
+        .fit = known && m->full && !e->evidence.data.interrupted_ddl && !e->opt.params.may_differ,
+        .holds = known     ? e->position.seqno
+                 : m->full ? LS_RESTART_UNKNOWN
+                           : 0,
+        .term = m->term,
+    };
+
+    ls_restart_add_members(&s, &m->latest);
+    ls_restart_add_members(&s, &m->old);
+    return s;
+}
+
+/* The log of a node without complete data holds nothing that a client has seen committed, unless a
+ * database has it too or does not sync. */
+static struct ls_restart_statement with_log(struct ls_engine *e, const struct ls_core_status *st)
+{
+    struct ls_restart_statement s = {
+        .id = e->identity.id,
+        .has_log = true,
+        .fit = st->may_force,
+        .holds = st->database_seqno > 0 && !e->opt.no_data ? st->database_seqno : 0,
+        .last_seqno = st->last.seqno,
+        .term = st->last.term,
+    };
+    struct ls_entry committed;
+
+    if (is_full(st->config, &s.id) && ls_log_peek(e->log, st->commit, &committed) &&
+        committed.seqno > s.holds) {
+        s.holds = committed.seqno;
+    }
+    ls_restart_add_members(&s, st->config);
+    ls_restart_add_members(&s, st->old);
+    return s;
+}
+
+static bool is_listed(const struct ls_restart_statement *s)
+{
+    bool listed = false;
+
+    for (uint32_t i = 0; i < s->count; i++) {
+        listed = listed || s->members[i] == ls_restart_tag(&s->id);
+    }
+    return listed;
+}
+
+/* Collects the peers' statements from all[1] on. False: no node has lost its log, or a primary
+ * component runs. */
+static bool collect(const struct ls_engine *e, const struct ls_restart_statement **all,
+                    size_t *count)
+{
+    bool lost = e->restart.former != NULL;
+
+    for (size_t i = 0; i < e->peer_count; i++) {
+        const struct engine_peer *p = &e->peers[i];
+
+        if (p->up && p->primary) {
+            return false;
+        }
+        if (p->up && !ls_uuid_is_zero(&p->restart.id)) {
+            all[(*count)++] = &p->restart;
+            lost = lost || !p->restart.has_log;
+        }
+    }
+    return lost;
+}
+
+bool engine_restart_is_active(const struct ls_engine *e)
+{
+    return !ls_uuid_is_zero(&e->restart.own.id) && e->restart.last.outcome != LS_RESTART_ELECTION;
+}
+
+/* ---- the decision ---- */
+
+static const char *name_of(uint32_t tag, const struct ls_config *latest,
+                           const struct ls_config *old)
+{
+    for (uint32_t i = 0; i < latest->count + old->count; i++) {
+        const struct ls_member *m =
+            i < latest->count ? &latest->members[i] : &old->members[i - latest->count];
+
+        if (ls_restart_tag(&m->id) == tag) {
+            return m->name;
+        }
+    }
+    return "a node that has joined later";
+}
+
+static void log_wait(struct ls_engine *e, const struct ls_restart_decision *d, const char *name)
+{
+    static const char *const reasons[] = {
+        [LS_RESTART_MISSING] = "is not back, or does not know that it was a member",
+        [LS_RESTART_DOUBLE] = "runs twice, or was bootstrapped separately",
+        [LS_RESTART_UNFIT] = "may be the most advanced, but its data are incomplete or in doubt",
+        [LS_RESTART_CHOSEN] = "is the most advanced, but not all members have confirmed that",
+    };
+    struct restart *r = &e->restart;
+
+    if (d->outcome != r->last.outcome || d->tag != r->last.tag) {
+        r->last = *d;
+        r->log_us = e->now_us + LOG_AFTER_US;
+    }
+    if (e->now_us >= r->log_us && d->outcome != LS_RESTART_ELECTION) {
+        r->log_us = e->now_us + LOG_AGAIN_US;
+        ls_info("Too many nodes have lost their unsynced write-set log. The cluster restarts from "
+                "the most advanced member when all are back, but %s %s. If that does not change, "
+                "stop the node with the highest seqno and run 'lockstepctl recover' there; "
+                "transactions that only another node has will be lost",
+                name, reasons[d->outcome]);
+    }
+}
+
+static void restart_cluster(struct ls_engine *e)
+{
+    struct ls_event force = {.type = LS_EV_FORCE_PRIMARY};
+
+    e->restart.act_us = e->now_us + FORCE_AGAIN_US;
+    ls_info("All members of the last primary component are back, and this node is the most "
+            "advanced, at seqno %lld. Restarting the cluster from it",
+            (long long)e->restart.own.holds);
+    if (e->restart.former == NULL) {
+        engine_trust_leave_if_refused(e);
+        engine_step(e, &force);
+        return;
+    }
+    e->bootstrap.requested = e->bootstrap.announce = true;
+    engine_bootstrap_now(e, &e->restart.former->latest);
+}
+
+/* Two sources could each act on the other's earlier choice, so a process makes only one. */
+static void decide(struct ls_engine *e, const struct ls_core_status *st,
+                   const struct ls_restart_statement **all, size_t count)
+{
+    struct restart *r = &e->restart;
+    const struct ls_config *latest = r->former != NULL ? &r->former->latest : st->config;
+    const struct ls_config *old = r->former != NULL ? &r->former->old : st->old;
+    const struct ls_restart_decision d = ls_restart_decide(all, count, latest, old);
+
+    if (d.source != NULL && ls_uuid_is_zero(&r->choice)) {
+        r->choice = d.source->id;
+        engine_reports_send_soon(e);
+    }
+    bool stands = d.source != NULL && ls_uuid_equal(&r->choice, &d.source->id);
+    r->own.choice = stands ? r->choice : ls_uuid_zero;
+    if (stands && d.agreed && d.source == &r->own && e->now_us >= r->act_us) {
+        restart_cluster(e);
+    } else if (!(stands && d.agreed)) {
+        log_wait(e, &d, name_of(d.tag, latest, old));
+    }
+}
+
+void engine_restart_tick(struct ls_engine *e)
+{
+    struct restart *r = &e->restart;
+    const struct ls_restart_statement *all[PEERS_MAX + 1] = {&r->own};
+    struct ls_core_status st;
+    size_t count = 1;
+
+    if (e->left || e->now_us < r->check_us) {
+        return;
+    }
+    r->check_us = e->now_us + CHECK_US;
+    ls_core_get_status(e->core, &st);
+    if (r->pending_until != 0 && st.commit >= r->pending_until) {
+        r->pending_until = 0;
+        e->config_dirty = true; /* the members that it has removed are not needed any more */
+    }
+    if (st.primary) {
+        r->choice = ls_uuid_zero;
+    }
+    r->own.id = ls_uuid_zero;
+    if (st.primary || st.superseded || st.role == LS_ROLE_IDLE || e->leave_due_us != 0 ||
+        !collect(e, all, &count)) {
+        return;
+    }
+    r->own = r->former != NULL ? without_log(e) : with_log(e, &st);
+    if (is_listed(&r->own)) {
+        decide(e, &st, all, count);
+    } else {
+        r->own.id = ls_uuid_zero;
+    }
+}
