@@ -13,6 +13,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/apply_failure.h"
+#include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
@@ -129,6 +130,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->statement = isolated;
     r->toi.run.seqno = item->seqno;
     r->fragment = item->stream;
+    if (item->stream) {
+        ls_binlog_forget_gtid();
+    }
     r->after_crash =
         (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno);
     if (r->after_crash) {

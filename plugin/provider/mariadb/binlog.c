@@ -35,9 +35,7 @@ static void *session_slot(const void *variable, void *connection)
     return (void *)ls_symbols.session_slot(variable, connection, NULL);
 }
 
-/* The session's option bits are the storage of sql_log_off. The server clears gtid_seq_no when it
- * logs the commit. If that stays set, it writes a corrupt event for the next fragment of a stream.
- */
+/* The session's option bits are the storage of sql_log_off. */
 static bool set_logging(void *connection, bool on)
 {
     long long *options = session_slot(options_variable, connection);
@@ -45,9 +43,6 @@ static bool set_logging(void *connection, bool on)
 
     if ((*logging != 0) == on) {
         return false;
-    }
-    if (on) {
-        *(uint64_t *)session_slot(gtid_variable, connection) = 0;
     }
     *logging = (char)on;
     *options = on ? *options | OPTION_BIN_LOG : *options & ~OPTION_BIN_LOG;
@@ -180,6 +175,15 @@ void ls_binlog_resume(void)
     commit.omitted = false;
     if (connection != NULL) {
         set_logging(connection, true);
+    }
+}
+
+void ls_binlog_forget_gtid(void)
+{
+    void *connection = gtid_variable != NULL ? ls_server_connection() : NULL;
+
+    if (connection != NULL) {
+        *(uint64_t *)session_slot(gtid_variable, connection) = 0;
     }
 }
 

@@ -40,6 +40,10 @@ void ls_binlog_omit(void);
 void ls_binlog_omit_by_gtid(int64_t seqno);
 /* Does nothing unless one of these has taken effect. */
 void ls_binlog_resume(void);
+/* Before an applier gets a fragment. The server clears gtid_seq_no when it logs a commit, so that
+ * stays set after one that it has not logged. It would then store the fragment with an event in the
+ * binary log that has no valid checksum. Does nothing without ls_binlog_hook(). */
+void ls_binlog_forget_gtid(void);
 /* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
  * While this thread hides that domain, it finds none and continues those of InnoDB's position, as
  * every other starting server does. The second call does nothing without the first. */
