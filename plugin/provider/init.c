@@ -173,6 +173,9 @@ void ls_init_free(wsrep_t *self)
     if (p->initialized) {
         ls_connect_drop(p);
         ls_jobs_stop(p);
+        if (ls_monitor_has_waiters(&p->commit_order) || ls_monitor_has_waiters(&p->apply_order)) {
+            return; /* a server that exits on an error does not end its threads first */
+        }
         destroy_parts(p);
     }
     if (p->data.saved != NULL) {

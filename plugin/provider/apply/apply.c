@@ -15,6 +15,7 @@
 #include "plugin/provider/mariadb/apply_failure.h"
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
@@ -131,6 +132,8 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     r->toi.run.seqno = item->seqno;
     r->fragment = item->stream;
     if (item->stream) {
+        r->commits_stream = (flags & (LS_WS_TRX_END | LS_WS_ROLLBACK)) == LS_WS_TRX_END;
+        r->applier = ls_server_connection();
         ls_binlog_forget_gtid();
     }
     r->after_crash =

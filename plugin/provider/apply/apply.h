@@ -22,7 +22,9 @@ struct ls_remote {
     uint64_t incarnation; /* of its process */
     bool statement;       /* a TOI statement, not rows */
     bool fragment;
-    bool after_crash; /* rows that ls_reapply_covers() */
+    bool commits_stream; /* a certified commit fragment */
+    void *applier;       /* the server's connection, set for fragments */
+    bool after_crash;    /* rows that ls_reapply_covers() */
     struct ls_remote_toi toi;
     bool no_vote; /* an error is the caller's to deal with */
     bool voted;   /* the server has passed an error */

@@ -38,6 +38,7 @@ static void abort_one(struct ls_trx *trx, void *arg)
     call->executing = trx->state == LS_TRX_EXECUTING;
     call->action = ls_trx_abort(trx, call->bf_seqno);
     trx->given_up = call->action != LS_ABORT_REFUSED;
+    trx->lost_fragments |= trx->given_up && trx->streaming && ls_running_is_statement();
     call->victim_seqno = trx->seqno;
     call->sent = call->action == LS_ABORT_DONE && trx->state == LS_TRX_SENT;
     if (call->sent) {

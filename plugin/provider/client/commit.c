@@ -33,6 +33,10 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
+/* The error of a certified commit fragment whose stream DDL has rolled back on this node. */
+static const char stream_is_gone_text[] = " The stream was rolled back, Error_code: 1213;";
+static const wsrep_buf_t stream_is_gone = {stream_is_gone_text, sizeof(stream_is_gone_text)};
+
 static wsrep_status_t status_of_append(enum ls_rc rc)
 {
     switch (rc) {
@@ -198,8 +202,12 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(p)) {
         return WSREP_CONN_FAIL;
     }
+    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
+    }
+    if (fragment && (flags & LS_WS_TRX_END) != 0 && trx->append_rc == LS_OK) {
+        trx->append_rc = ls_fragment_add_locked(trx);
     }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
@@ -218,7 +226,6 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (rc != WSREP_OK) {
         return rc;
     }
-    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
     if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table())) {
         return WSREP_TRX_FAIL;
     }
@@ -457,6 +464,11 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (r->left) {
         return rc; /* see leave_local() */
     }
+    /* The server commits a stream on that stream's connection. On the applier's own it only notes
+     * the seqno, and reports no error. */
+    if (r->commits_stream && r->applier != NULL && r->applier == ls_server_connection()) {
+        error = &stream_is_gone;
+    }
     if (error != NULL && error->len > 0 && !r->no_vote) {
         struct ls_failure f = {.seqno = r->seqno,
                                .error = error,
@@ -623,11 +635,34 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
     return rc;
 }
 
-wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx)
+/* The server cannot replay a stream without its fragments. If the DDL has rolled it back on the
+ * other nodes too, it is as if it had failed certification. */
+static wsrep_status_t vote_on_lost_stream(struct ls_provider *p, struct ls_trx *trx)
 {
-    struct ls_provider *p = ls_node_of(self);
-    struct ls_trx *trx = handle->opaque;
+    ls_mutex_lock(&trx->lock);
+    ls_trx_move(trx, LS_TRX_COMMITTING);
+    ls_mutex_unlock(&trx->lock);
+    return is_voted_down(p, trx, &stream_is_gone) ? WSREP_OK : WSREP_NODE_FAIL;
+}
 
+/* The server exits after a failed replay, and never releases the transaction. Its seqno passes, so
+ * that the threads which wait for it can end first. */
+static void abandon_replay(struct ls_provider *p, struct ls_trx *trx)
+{
+    ls_fatal_diverge(p, "replaying a local transaction failed, and the other nodes may have "
+                        "committed it. The server's own lines name the cause");
+    if (trx->retired) {
+        return;
+    }
+    trx->retired = true;
+    if (trx->state != LS_TRX_COMMITTED) {
+        ls_monitor_pass(&p->commit_order, trx->seqno);
+    }
+    ls_monitor_pass(&p->apply_order, trx->seqno);
+}
+
+static wsrep_status_t replay(struct ls_provider *p, struct ls_trx *trx, void *trx_ctx)
+{
     if (trx == NULL || trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
     }
@@ -644,7 +679,8 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
     ls_client_replace_replays(p);
     /* The server replays on a connection of its own, which ends before the release. */
     ls_trx_run_on(trx, ls_victim_connection(trx->id));
-    wsrep_status_t rc = replay_entry(p, trx, trx_ctx);
+    wsrep_status_t rc =
+        trx->lost_fragments ? vote_on_lost_stream(p, trx) : replay_entry(p, trx, trx_ctx);
     ls_trx_give_up(trx);
     if (rc == WSREP_OK && trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
@@ -657,7 +693,17 @@ wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, 
         leave_local(p, trx, &no_error);
     }
     if (rc != WSREP_OK) {
-        ls_fatal_diverge(p, "replaying a local transaction failed, and the other nodes commit it");
+        abandon_replay(p, trx);
     }
+    return rc;
+}
+
+wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx)
+{
+    struct ls_provider *p = ls_node_of(self);
+
+    ls_replays_begin(&p->client->replays);
+    wsrep_status_t rc = replay(p, handle->opaque, trx_ctx);
+    ls_replays_end(&p->client->replays);
     return rc;
 }

@@ -19,6 +19,7 @@ struct ls_client_context *ls_client_context_create(void)
     ls_conflicts_init(&c->conflicts);
     ls_victims_init(&c->victims);
     ls_backoff_init(&c->backoff);
+    ls_replays_init(&c->replays);
     return c;
 }
 
@@ -29,5 +30,6 @@ void ls_client_context_destroy(struct ls_client_context *c)
     ls_conflicts_destroy(&c->conflicts);
     ls_victims_destroy(&c->victims);
     ls_backoff_destroy(&c->backoff);
+    ls_replays_destroy(&c->replays);
     free(c);
 }

@@ -3,11 +3,14 @@
 
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+
+#include <string.h>
 
 #define FRAGMENT_LOG_US 60000000
 
@@ -35,6 +38,38 @@ wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags)
                  "wsrep_load_data_splitting=OFF.");
     }
     return WSREP_SIZE_EXCEEDED;
+}
+
+struct locked_keys {
+    struct ls_trx *trx;
+    enum ls_rc rc;
+};
+
+/* Every commit fragment has locked the table of fragments. A key for it would conflict with all
+ * statements on accounts, whose key is the schema mysql. */
+static void add_locked(void *ctx, const char *db, const char *table)
+{
+    struct locked_keys *keys = ctx;
+    const struct ls_piece parts[] = {{db, strlen(db)}, {table, strlen(table)}};
+    size_t position = ls_ws_key_count(keys->trx->builder);
+
+    if (keys->rc != LS_OK ||
+        (strcmp(db, "mysql") == 0 && strcmp(table, "wsrep_streaming_log") == 0)) {
+        return;
+    }
+    keys->rc = ls_ws_add_key(keys->trx->builder, parts, 2, LS_KEY_SHARED);
+    if (ls_ws_key_count(keys->trx->builder) > position) {
+        ls_key_names_add(&keys->trx->key_names, position,
+                         &(struct ls_key_name){.schema = parts[0], .table = parts[1]});
+    }
+}
+
+enum ls_rc ls_fragment_add_locked(struct ls_trx *trx)
+{
+    struct locked_keys keys = {trx, LS_OK};
+
+    ls_table_locks_each_own(add_locked, &keys);
+    return keys.rc;
 }
 
 void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx)

@@ -97,19 +97,24 @@ static void rejected(struct ls_submission *s, enum ls_rc rc)
     }
 }
 
+static bool yields_unsent(struct ls_provider *p)
+{
+    int64_t waiter;
+
+    if (!ls_locked_is_deadlock(p, LS_LOCKED_UNORDERED, &waiter)) {
+        return false;
+    }
+    ls_locked_yield(waiter, "was not replicated, and is rolled back");
+    return true;
+}
+
 /* On the client's thread, while it may wait for the flow control that its own locks have caused. */
 static bool yields_its_locks(struct ls_submission *s)
 {
     const struct ls_trx *trx = s->user;
     struct ls_provider *p = trx->provider;
-    int64_t waiter;
 
-    if (!atomic_load(&p->stall.locked_out) ||
-        !ls_locked_is_deadlock(p, LS_LOCKED_UNORDERED, &waiter)) {
-        return false;
-    }
-    ls_locked_yield(waiter, "was not replicated, and is rolled back");
-    return true;
+    return atomic_load(&p->stall.locked_out) && yields_unsent(p);
 }
 
 static bool cancelled(struct ls_submission *s)
@@ -216,11 +221,32 @@ static bool await_window(struct ls_provider *p, struct ls_trx *trx, bool cancell
     return true;
 }
 
+/* False: the transaction was cancelled meanwhile. */
+static bool await_replays(struct ls_provider *p, struct ls_trx *trx)
+{
+    int64_t check_us = 0;
+
+    while (!ls_replays_await(&p->client->replays)) {
+        int64_t now_us = ls_clock_us();
+        if (cancelled(&trx->sub)) {
+            return false;
+        }
+        if (now_us >= check_us) {
+            if (check_us != 0 && yields_unsent(p)) {
+                return false;
+            }
+            check_us = now_us + LS_LOCKED_CHECK_US;
+        }
+    }
+    return true;
+}
+
 static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, enum ls_submit_wait wait)
 {
     const bool cancellable = wait == LS_SUBMIT_UNTIL_ABORTED, at_once = wait == LS_SUBMIT_AT_ONCE;
 
-    if (!ls_streams_await_rollbacks(&p->streams, trx) ||
+    if (((trx->flags & LS_WS_ISOLATION) == 0 && !await_replays(p, trx)) ||
+        !ls_streams_await_rollbacks(&p->streams, trx) ||
         (!at_once && !await_window(p, trx, cancellable))) {
         return LS_E_INTERRUPTED;
     }

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/replayers.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 
@@ -69,6 +70,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
 {
     if (!ls_lock_waits_known()) {
         add(l, "layout of MDL_wait_for_graph_visitor", LS_FOR_DEADLOCK);
+    }
+    if (!ls_replayers_are_known()) {
+        add(l, "layout of LOCK_wsrep_replaying", LS_FOR_DEADLOCK);
     }
     if (!ls_server_shows_replicas()) {
         add(l, "layout of LOCK_active_mi", LS_FOR_EARLY_REFUSAL);

@@ -49,6 +49,7 @@ void ls_symbols_load(void)
         size_t size = size_of("read_only");
         ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
         ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");
+        ls_symbols.replayers_lock_size = size_of("LOCK_wsrep_replaying");
         ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
         loaded = true;
     }

@@ -187,6 +187,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void, void *context, void *thd)                                                             \
     FN(LS_FOR_DEADLOCK, close_connection, "_Z16close_connectionP3THDj", void, void *thd,           \
        unsigned error)                                                                             \
+    VAR(LS_FOR_DEADLOCK, replayers, "wsrep_replaying", int)                                        \
+    VAR(LS_FOR_DEADLOCK, replayers_lock, "LOCK_wsrep_replaying", void)                             \
     /* DDL waits for a donor's backup */                                                           \
     VAR(LS_FOR_BACKUP, sst_method, "wsrep_sst_method", const char *const volatile)                 \
     FN(LS_FOR_BACKUP | LS_FOR_ALTER, init_request,                                                 \
@@ -317,7 +319,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
-    size_t replicas_lock_size;
+    size_t replicas_lock_size, replayers_lock_size;
     size_t binlog_table_size;
 };
 

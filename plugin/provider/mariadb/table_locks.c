@@ -10,6 +10,8 @@
 
 /* Values of the server's enums. */
 #define NAMESPACE_TABLE 2
+#define NAMESPACE_FUNCTION 3
+#define NAMESPACE_PACKAGE_BODY 5 /* procedures are in between */
 #define DURATION_EXPLICIT 2
 
 #define TICKET_WORDS 10
@@ -104,17 +106,21 @@ static bool read_layout(void *const *ticket)
     return true;
 }
 
+/* Reads the layout from the sample lock, and releases that. */
+static bool learn_layout(void)
+{
+    void *ticket = find(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+    bool known = ticket != NULL && type_of(ticket) == LS_TABLE_LOCK_WRITE && read_layout(ticket);
+
+    ls_table_locks_release(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+    return known;
+}
+
 bool ls_table_locks_attach(struct ls_own_connection *c)
 {
     c->connection = ls_symbols.create_connection();
     c->saved = ls_symbols.attach_connection(c->connection);
-    if (!ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, 0)) {
-        return false;
-    }
-    void *ticket = find(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
-    bool known = ticket != NULL && type_of(ticket) == LS_TABLE_LOCK_WRITE && read_layout(ticket);
-    ls_table_locks_release(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
-    return known;
+    return ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, 0) && learn_layout();
 }
 
 void ls_table_locks_detach(struct ls_own_connection *c)
@@ -183,6 +189,45 @@ static int visit(void *ticket, void *arg, bool granted)
 void ls_table_locks_each(void (*fn)(void *ctx, const struct ls_table_lock *lock), void *ctx)
 {
     (void)ls_symbols.each_lock(visit, &(struct walk){fn, ctx});
+}
+
+struct own_walk {
+    void (*fn)(void *ctx, const char *db, const char *table);
+    void *ctx, *context;
+};
+
+static int visit_own(void *ticket, void *arg, bool granted)
+{
+    const struct own_walk *w = arg;
+    const char *name = (const char *)ls_symbols.lock_key(ticket) + layout.name_offset;
+
+    if (!granted || ((void **)ticket)[layout.context_word] != w->context) {
+        return 0;
+    }
+    if (name[0] == NAMESPACE_TABLE) {
+        w->fn(w->ctx, name + 1, name + 1 + strlen(name + 1) + 1);
+    } else if (name[0] >= NAMESPACE_FUNCTION && name[0] <= NAMESPACE_PACKAGE_BODY) {
+        w->fn(w->ctx, "mysql", "proc");
+    }
+    return 0;
+}
+
+/* Unlike ls_table_locks_try(), this leaves wsrep_on alone: a thread that BF-aborts the connection
+ * reads it. No lock conflicts with the sample. */
+static bool learn_layout_as_client(void)
+{
+    struct request r;
+
+    ls_symbols.try_lock(own_context(), describe(&r, SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE));
+    return learn_layout();
+}
+
+void ls_table_locks_each_own(void (*fn)(void *ctx, const char *db, const char *table), void *ctx)
+{
+    if (ls_server_connection() != NULL &&
+        (layout.context_offset != 0 || (ls_table_locks_known() && learn_layout_as_client()))) {
+        (void)ls_symbols.each_lock(visit_own, &(struct own_walk){fn, ctx, own_context()});
+    }
 }
 
 /* The server takes the same mutexes in the same order when an applier meets a holder. It reads only

@@ -82,6 +82,18 @@ void ls_monitor_destroy(struct ls_monitor *o)
     o->passed = NULL;
 }
 
+bool ls_monitor_has_waiters(struct ls_monitor *o)
+{
+    bool found = false;
+
+    ls_mutex_lock(&o->lock);
+    for (int i = 0; i < LS_MONITOR_SLOTS && !found; i++) {
+        found = o->slots[i].waiters > 0;
+    }
+    ls_mutex_unlock(&o->lock);
+    return found;
+}
+
 static void wake_slot(struct ls_monitor_slot *s)
 {
     if (s->waiters > 0) {

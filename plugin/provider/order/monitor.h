@@ -44,7 +44,9 @@ struct ls_monitor {
 typedef bool (*ls_monitor_cancel)(void *arg);
 
 void ls_monitor_init(struct ls_monitor *o, int64_t position);
+/* No thread may wait on it. */
 void ls_monitor_destroy(struct ls_monitor *o);
+bool ls_monitor_has_waiters(struct ls_monitor *o);
 
 /* A new start: everything at or below position counts as passed. No seqno may be in flight. */
 void ls_monitor_reset(struct ls_monitor *o, int64_t position);

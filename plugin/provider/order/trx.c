@@ -230,6 +230,7 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->fenced = false;
     trx->has_hashed = false;
     trx->hashed_rows = 0;
+    trx->lost_fragments = false;
     trx->append_rc = LS_OK;
     forget_writeset(trx);
 }

@@ -86,6 +86,7 @@ struct ls_trx {
     bool stranded;  /* counted by ls_streams_strand() */
     bool fenced;    /* owned by ddl/origin/table_fence.c, like the next */
     int64_t fence_seen;
+    bool lost_fragments;  /* a TOI statement has aborted it, so the server has removed them */
     enum ls_rc append_rc; /* first failure of append_key or append_data: certify must fail */
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;
