@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/change.h"
@@ -83,6 +84,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_taken_back_stop();
     ls_compare_stop(p);
     ls_stored_stop(p);
     ls_stall_stop(p);
@@ -151,6 +153,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
         return WSREP_NODE_FAIL;
     }
     init_parts(p, position.seqno);
+    ls_taken_back_watch(p);
     ls_jobs_start(p, settings.base_dir);
     p->initialized = true;
     ls_export_open(p);

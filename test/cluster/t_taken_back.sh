@@ -41,3 +41,8 @@ after "a statement of many rows that fails" 1,11 BEGIN "$add (11)" "INSERT INTO 
 after "the first one that fails" 1,11 BEGIN "INSERT INTO d.t (k, b) VALUES (12, $large), (13, $large), (1, '')" "$add (11)" COMMIT
 after "a change of many rows that fails" 1,2,3,5 BEGIN "$add (2), (3), (5)" "UPDATE d.t SET b = $large, k = k - 1 WHERE k > 1 ORDER BY k DESC" COMMIT
 after "behind a savepoint" 1,11 BEGIN "$add (11)" "SAVEPOINT a" "INSERT INTO d.t (k, b) VALUES (12, $large), (13, $large), (1, '')" "INSERT INTO d.t (k, b) VALUES (14, $large), (15, $large)" "$back" COMMIT
+must client 1 --delimiter=/ -e "CREATE FUNCTION d.h(i INT) RETURNS INT BEGIN SAVEPOINT a; RETURN i; END"
+after "a savepoint within a statement, and a later one fails" 1,12,13 BEGIN "$add (12), (d.h(13))" "$add (14), (1)" COMMIT
+# InnoDB takes such a statement back only to its savepoint, so the whole transaction is rolled back.
+after "a savepoint within the statement that fails" 1 BEGIN "$add (11)" "$add (12), (d.h(13)), (d.h(1))" COMMIT
+after "  which is the first" 1,11 BEGIN "$add (12), (d.h(13)), (d.h(1))" "$add (11)" COMMIT

@@ -13,6 +13,7 @@
 #include "plugin/provider/client/loser.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
@@ -69,6 +70,7 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
         if (trx != NULL) {
             ls_ws_set_max_size(trx->builder, atomic_load(&p->client->max_ws_size));
             ls_trx_run_on(trx, ls_victim_connection(handle->trx_id));
+            trx->session = ls_server_connection();
         }
         if (ls_session_creates_table()) {
             creating.set = true;
@@ -110,6 +112,9 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
      * transaction begun now would have the server commit a second time. */
     if (count == 0 || keys[0].key_parts_num != 2 || !ls_trx_is_streaming(trx)) {
         ls_server_follow_rollback();
+    }
+    if (trx->sent_size > 0) {
+        ls_taken_back_note_key(trx);
     }
     size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
@@ -203,6 +208,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
         return WSREP_CONN_FAIL;
     }
     bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
+    if (fragment && trx->append_rc == LS_OK && !ls_taken_back_may_send(trx)) {
+        return WSREP_TRX_FAIL;
+    }
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
     }

@@ -106,6 +106,14 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        bool all, void *engine, unsigned long long id)                                              \
     FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
        void *thd, bool all, void *engine, unsigned long long id)                                   \
+    FN(LS_FOR_ROLLBACK, row_cache, "_Z15wsrep_get_cacheP3THDb", void *, void *thd, bool of_trx)    \
+    FN(LS_FOR_ROLLBACK, cache_size, "my_b_safe_tell", unsigned long long, void *cache)             \
+    FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
+       void *thd, int type)                                                                        \
+    VAR(LS_FOR_ROLLBACK, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)          \
+    VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
+    FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
+    FN(LS_FOR_ROLLBACK, abort_self, "wsrep_thd_self_abort", void, void *thd)                       \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, status, "thd_current_status", int, void *thd)          \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, command_kind, "thd_sql_command", int, const void *thd) \
@@ -149,9 +157,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE, is_applying, "wsrep_thd_is_applying", bool, const void *thd)                \
     FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
     FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
-    FN(LS_FOR_REPLACE, is_local, "wsrep_thd_is_local", bool, const void *thd)                      \
-    FN(LS_FOR_REPLACE | LS_FOR_STREAMS, transaction_id, "wsrep_thd_transaction_id",                \
-       unsigned long long, const void *thd)                                                        \
+    FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK, is_local, "wsrep_thd_is_local", bool, const void *thd)    \
+    FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK, transaction_id,                          \
+       "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \
     FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \

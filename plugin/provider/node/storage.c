@@ -3,6 +3,7 @@
 #include "plugin/provider/node/storage.h"
 
 #include "plugin/provider/mariadb/data_files.h"
+#include "plugin/provider/mariadb/failed_statement.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/innodb_purge.h"
 #include "plugin/provider/mariadb/replace.h"
@@ -37,6 +38,7 @@ void ls_node_storage_up(struct ls_provider *p)
     keep_order(p);
     ls_innodb_purge_guard();
     ls_replace_guard();
+    ls_failed_statement_guard();
     if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);

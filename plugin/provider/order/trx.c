@@ -230,7 +230,10 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->fenced = false;
     trx->has_hashed = false;
     trx->hashed_rows = 0;
+    trx->session = NULL;
     trx->lost_fragments = false;
+    trx->sent_size = 0;
+    trx->taken_back = false;
     trx->append_rc = LS_OK;
     forget_writeset(trx);
 }

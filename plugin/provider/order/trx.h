@@ -75,6 +75,7 @@ struct ls_trx {
     uint64_t id;  /* the server's, or the connection of a TOI */
     uint64_t conn;
     void *connection; /* the server's, to find a BF abort's victim; NULL: unknown */
+    void *session;    /* the one on which it began, known on more servers */
     bool given_up;    /* the server aborts it no more, and its connection may have ended */
     enum ls_trx_state state;
     bool aborted;   /* by an ordered write-set, see abort in the drawing */
@@ -93,6 +94,8 @@ struct ls_trx {
     struct ls_key_names key_names;
     bool has_hashed; /* owned by client/row_keys.c, like the next */
     uint64_t hashed_rows;
+    uint64_t sent_size; /* owned by client/taken_back.c, like the next */
+    bool taken_back;
     bool rejected;                  /* by certification */
     int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */
     struct ls_hash128 conflict_key; /* that both have */

@@ -1,0 +1,74 @@
+/* Compares the size of the server's cache of row events with what was sent. */
+#include "plugin/provider/client/taken_back.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/mariadb/failed_statement.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/logger.h"
+
+static bool keeps_sent_rows(struct ls_trx *trx, uint64_t *size)
+{
+    *size = trx->sent_size;
+    if (!trx->taken_back && ls_failed_statement_cache_size(trx->session, size) &&
+        *size < trx->sent_size) {
+        trx->taken_back = true;
+        ls_info("Streaming transaction %llu rolled back with a deadlock error: a failed statement "
+                "or ROLLBACK TO SAVEPOINT has taken back rows that were already sent",
+                (unsigned long long)trx->id);
+    }
+    return !trx->taken_back;
+}
+
+/* The id can also be that of a stream of another node, or of a connection that stores a fragment.
+ */
+static void check(struct ls_trx *trx, void *lost)
+{
+    uint64_t size;
+
+    ls_mutex_lock(&trx->lock);
+    bool goes_on = trx->streaming && trx->state == LS_TRX_EXECUTING;
+    ls_mutex_unlock(&trx->lock);
+    *(bool *)lost =
+        goes_on && trx->session == ls_server_connection() && !keeps_sent_rows(trx, &size);
+}
+
+static bool has_lost_rows(void *provider, uint64_t trx_id)
+{
+    struct ls_provider *p = provider;
+    bool lost = false;
+
+    if (atomic_load(&p->streams.open) > 0) {
+        ls_trx_with(&p->client->trxs, trx_id, check, &lost);
+    }
+    return lost;
+}
+
+void ls_taken_back_watch(struct ls_provider *p)
+{
+    ls_failed_statement_ask(has_lost_rows, p);
+}
+
+void ls_taken_back_stop(void)
+{
+    ls_failed_statement_ask(NULL, NULL);
+}
+
+void ls_taken_back_note_key(struct ls_trx *trx)
+{
+    uint64_t size;
+
+    (void)keeps_sent_rows(trx, &size);
+}
+
+bool ls_taken_back_may_send(struct ls_trx *trx)
+{
+    uint64_t size;
+
+    if (!keeps_sent_rows(trx, &size)) {
+        return false;
+    }
+    trx->sent_size = size;
+    return true;
+}
