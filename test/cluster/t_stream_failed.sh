@@ -100,7 +100,7 @@ for setting in "1 rows 1" "2 bytes 1" "1 statements 1" "2 rows 3"; do
         "INSERT INTO a (id) VALUES (11)"
     try "a savepoint in a function" "DO undone(101)" "INSERT INTO a (id, b) VALUES (11, REPEAT('x', 60000)), (12, '')"
     FIRST="SELECT * FROM a" try "a savepoint before the first row" "SAVEPOINT s" "INSERT INTO a (id) VALUES (101), (102)" \
-        "ROLLBACK TO s" "INSERT INTO a (id, b) VALUES (10, REPEAT('x', 60000))"
+        "ROLLBACK TO s" "INSERT INTO a (id, b) VALUES (11, REPEAT('x', 60000))"
     MUST_COMMIT=yes try "a failure before anything is sent" "INSERT INTO plain (id) VALUES (1)" "INSERT INTO a (id) VALUES (11)"
 done
 unit=rows size=0

@@ -18,6 +18,7 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/apply_failure.h"
+#include "plugin/provider/mariadb/failed_statement.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
@@ -274,6 +275,9 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
         return WSREP_TRX_MISSING;
     }
     wsrep_status_t rc = certify(p, trx, conn, flags, meta);
+    if (rc != WSREP_OK && (flags & (LS_WS_TRX_END | LS_WS_TRX_PREPARE)) == 0) {
+        ls_failed_statement_end_transaction(trx->session);
+    }
     if (rc != WSREP_OK && rc != WSREP_BF_ABORT && ls_trx_is_streaming(trx)) {
         ls_streams_strand(&p->streams, trx);
     } else if (rc == WSREP_TRX_FAIL && meta->gtid.seqno != WSREP_SEQNO_UNDEFINED &&
@@ -361,6 +365,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     ls_mutex_unlock(&trx->lock);
     if (rc != WSREP_OK && trx->fragment) {
         ls_fragment_pass(p, trx);
+        ls_failed_statement_end_transaction(trx->session);
     }
     return rc;
 }

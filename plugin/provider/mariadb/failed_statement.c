@@ -12,6 +12,7 @@
 
 #define DB_TYPE_INNODB 12
 #define FIRST_FUNCTION 2 /* close_connection, after three numbers */
+#define KILL_QUERY_HARD 5
 #define WORDS_MAX 12
 /* After savepoint_set come savepoint_rollback, its can_release_mdl, savepoint_release, commit. */
 #define TO_RELEASE 3
@@ -46,14 +47,12 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
     return innodb_commit(a, b, c);
 }
 
-static void check_sent_rows(void *connection)
+static bool has_lost_sent_rows(void *connection)
 {
     ls_has_lost_rows *asks = atomic_load(&has_lost);
 
-    if (connection != NULL && asks != NULL &&
-        asks(has_lost_ctx, ls_symbols.transaction_id(connection))) {
-        ls_symbols.abort_self(connection);
-    }
+    return connection != NULL && asks != NULL &&
+           asks(has_lost_ctx, ls_symbols.transaction_id(connection));
 }
 
 /* The server has truncated its row events by now. The abort comes before InnoDB frees the rows, so
@@ -62,21 +61,28 @@ static void check_sent_rows(void *connection)
 static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     void *connection = ls_server_connection();
+    bool is_split = connection != NULL && split == connection;
 
-    if (connection != NULL && split == connection) {
+    if (is_split) {
         split = NULL;
+    }
+    if (is_split || has_lost_sent_rows(connection)) {
         ls_symbols.abort_self(connection);
     }
-    check_sent_rows(connection);
     return innodb_rollback(a, b, c);
 }
 
-/* The server calls this for a savepoint that is older than the first row event. */
+/* The server calls this for a savepoint that is older than the first row event, also inside a
+ * function. */
 static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     int result = binlog_rollback(a, b, c);
+    void *connection = ls_server_connection();
 
-    check_sent_rows(ls_server_connection());
+    if (has_lost_sent_rows(connection)) {
+        ls_symbols.abort_self(connection);
+        ls_failed_statement_end_transaction(connection);
+    }
     return result;
 }
 
@@ -148,6 +154,24 @@ void ls_failed_statement_guard(void)
     if (!missing && !atomic_exchange(&tried, true)) {
         wrap_engines();
     }
+}
+
+/* The kill keeps the server from forgetting the transaction. The request covers a fragment that is
+ * sent at the end of a routine's statement, when the server has already looked for a kill. */
+void ls_failed_statement_end_transaction(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (connection == NULL || s->request_rollback == NULL || s->interrupt == NULL ||
+        s->lock_kill == NULL || s->unlock_kill == NULL || s->lock == NULL || s->unlock == NULL) {
+        return;
+    }
+    s->request_rollback(connection, true);
+    s->lock_kill(connection);
+    s->lock(connection);
+    s->interrupt(connection, KILL_QUERY_HARD);
+    s->unlock(connection);
+    s->unlock_kill(connection);
 }
 
 bool ls_failed_statement_cache_size(void *connection, uint64_t *size)

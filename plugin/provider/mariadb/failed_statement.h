@@ -21,6 +21,11 @@ void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx);
  * server's layout is unknown. */
 void ls_failed_statement_guard(void);
 
+/* For a transaction that fails while a trigger or function may be running. The server cannot roll
+ * it back there, and would forget that it must: its rows would stay on this node only. Call it on
+ * the thread that runs the connection, without the connection's locks. */
+void ls_failed_statement_end_transaction(void *connection);
+
 /* How many bytes of row events the server has for this connection's transaction. Call it on the
  * thread that runs the connection. False: this server does not show that. */
 bool ls_failed_statement_cache_size(void *connection, uint64_t *size);

@@ -114,6 +114,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
     FN(LS_FOR_ROLLBACK, abort_self, "wsrep_thd_self_abort", void, void *thd)                       \
+    FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
+       int how)                                                                                    \
+    FN(LS_FOR_ROLLBACK, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb", void,         \
+       void *thd, bool all)                                                                        \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, status, "thd_current_status", int, void *thd)          \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, command_kind, "thd_sql_command", int, const void *thd) \
