@@ -3,7 +3,11 @@
 . "$(dirname "$0")/streams.sh"
 THREADS=1
 test_begin
-must cluster_start 2
+must cluster_prepare 2
+NODE_CNF="$NODE_CNF
+log-bin
+log-slave-updates" node_configure 2
+must cluster_launch
 must streams_table
 must client 1 --delimiter=/ -e "USE t/
     CREATE TABLE gate (id INT PRIMARY KEY AUTO_INCREMENT)/ CREATE TABLE r (id INT PRIMARY KEY)/ CREATE TABLE a (id INT PRIMARY KEY)/
@@ -14,8 +18,9 @@ has_received() { [ "$(status 1 wsrep_local_recv_queue)" -gt 0 ]; }
 
 # loses NAME ID STATEMENT: node 2 has written that row, and node 1 has yet to apply it.
 loses() {
-    must stream_open "$1" 1
-    [ -z "${SETTING:-}" ] || must answers "$1" "SET $SETTING"
+    must session_open "$1" 1
+    must answers "$1" "SET wsrep_trx_fragment_unit = '${UNIT:-rows}', wsrep_trx_fragment_size = 1; BEGIN;
+        INSERT INTO t.s (trx, n) VALUES ('$1', 1)"
     must session_open lock 1
     must answers lock "LOCK TABLES t.gate WRITE"
     must sql 2 "INSERT INTO t.gate VALUES (); INSERT INTO t.r VALUES ($2)"
@@ -31,6 +36,17 @@ loses() {
 
 loses function 1 "DO t.f(1)"
 loses trigger 2 "INSERT INTO t.a VALUES (2)"
-SETTING="wsrep_trx_fragment_unit = 'statements'" loses statements 3 "INSERT INTO t.a VALUES (3)"
+UNIT=statements loses statements 3 "INSERT INTO t.a VALUES (3)"
 expect "the nodes are equal" tables_equal "1 2" t.r t.a
 streams_are_over "1 2"
+
+# With a binary log, ROLLBACK TO a savepoint from before the first row ends the stream, and the transaction goes on.
+must sql 2 "CREATE SEQUENCE t.ids NOCACHE INCREMENT BY 0 ENGINE=InnoDB"
+for value in 1 "NEXTVAL(t.ids)"; do
+    expect_silent "ROLLBACK TO after a row with $value" sql 2 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1;
+        BEGIN; SAVEPOINT s; INSERT INTO t.s (trx, n) VALUES ('undone', $value); ROLLBACK TO s;
+        INSERT INTO t.s (trx, n) VALUES ('$value', 1); COMMIT"
+    expect "  leaves no row" has_rows undone 0 "1 2"
+    expect "  and no fragment" wait_until 20 has_fragments 0 "1 2"
+    expect "  and the rest commits" has_rows "$value" 1 "1 2"
+done

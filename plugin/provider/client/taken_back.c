@@ -14,8 +14,8 @@ static bool keeps_sent_rows(struct ls_trx *trx, uint64_t *size)
     if (!trx->taken_back && ls_failed_statement_cache_size(trx->session, size) &&
         *size < trx->sent_size) {
         trx->taken_back = true;
-        ls_info("Streaming transaction %llu rolled back with a deadlock error: a failed statement "
-                "or ROLLBACK TO SAVEPOINT has taken back rows that were already sent",
+        ls_info("The stream of transaction %llu is rolled back: a failed statement or ROLLBACK TO "
+                "SAVEPOINT has taken back rows that were already sent",
                 (unsigned long long)trx->id);
     }
     return !trx->taken_back;

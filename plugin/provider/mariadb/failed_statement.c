@@ -13,12 +13,13 @@
 #define DB_TYPE_INNODB 12
 #define FIRST_FUNCTION 2 /* close_connection, after three numbers */
 #define KILL_QUERY_HARD 5
+#define OPTION_BINLOG_THIS_TRX (1LL << 23)
 #define WORDS_MAX 12
 /* After savepoint_set come savepoint_rollback, its can_release_mdl, savepoint_release, commit. */
 #define TO_RELEASE 3
 #define TO_COMMIT 4
 
-/* They have three arguments in MariaDB 10.11, and two in 11.8. A wrapper only passes them on. */
+/* They have three arguments in MariaDB 10.11, and lack the first in 11.8. */
 typedef int engine_call(uintptr_t a, uintptr_t b, uintptr_t c);
 
 static engine_call *innodb_savepoint, *innodb_commit, *innodb_rollback, *binlog_rollback;
@@ -72,17 +73,31 @@ static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
     return innodb_rollback(a, b, c);
 }
 
-/* The server calls this for a savepoint that is older than the first row event, also inside a
- * function. */
+/* Whether a rollback of all row events writes to the binary log: a sequence's changes, or a
+ * temporary table's. The server takes that for a commit, and forgets the stream. */
+static bool logs_rollback(void *connection)
+{
+    void *cache = ls_symbols.row_cache(connection, false);
+
+    return *ls_symbols.emulates_binlog == 0 &&
+           ((cache != NULL && ls_symbols.cache_size(cache) > 0) ||
+            ls_symbols.test_options(connection, OPTION_BINLOG_THIS_TRX) != 0);
+}
+
+/* The server calls this for a savepoint that is older than the first row event. It may go on to
+ * end the stream by itself, and then the transaction can continue. So the loss is only noted, and
+ * the next write-set of that stream fails. */
 static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
 {
-    int result = binlog_rollback(a, b, c);
     void *connection = ls_server_connection();
+    bool all = (uint8_t)(ls_symbols.binlog != NULL ? c : b) != 0;
 
-    if (has_lost_sent_rows(connection)) {
+    if (all && connection != NULL && ls_symbols.streams != NULL && ls_symbols.streams(connection) &&
+        ls_symbols.is_local(connection) && logs_rollback(connection)) {
         ls_symbols.abort_self(connection);
-        ls_failed_statement_end_transaction(connection);
     }
+    int result = binlog_rollback(a, b, c);
+    (void)has_lost_sent_rows(connection);
     return result;
 }
 
