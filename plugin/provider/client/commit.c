@@ -18,7 +18,6 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/apply_failure.h"
-#include "plugin/provider/mariadb/failed_statement.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
@@ -276,7 +275,7 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
     }
     wsrep_status_t rc = certify(p, trx, conn, flags, meta);
     if (rc != WSREP_OK && (flags & (LS_WS_TRX_END | LS_WS_TRX_PREPARE)) == 0) {
-        ls_failed_statement_end_transaction(trx->session);
+        ls_taken_back_fragment_failed(trx);
     }
     if (rc != WSREP_OK && rc != WSREP_BF_ABORT && ls_trx_is_streaming(trx)) {
         ls_streams_strand(&p->streams, trx);
@@ -365,7 +364,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     ls_mutex_unlock(&trx->lock);
     if (rc != WSREP_OK && trx->fragment) {
         ls_fragment_pass(p, trx);
-        ls_failed_statement_end_transaction(trx->session);
+        ls_taken_back_fragment_failed(trx);
     }
     return rc;
 }

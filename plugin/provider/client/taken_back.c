@@ -2,11 +2,40 @@
 #include "plugin/provider/client/taken_back.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/fragment.h"
 #include "plugin/provider/mariadb/failed_statement.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
+
+/* This thread's last transaction with a failed fragment. */
+static _Thread_local struct {
+    void *session;
+    uint64_t id;
+} failed;
+
+void ls_taken_back_fragment_failed(const struct ls_trx *trx)
+{
+    failed.session = trx->session;
+    failed.id = trx->id;
+    ls_failed_statement_end_transaction(trx->session);
+}
+
+/* The server never releases one whose fragment has failed at the end of a routine's statement. Its
+ * connection has another id by the time of the rollback. */
+static void release_forgotten(struct ls_provider *p, uint64_t trx_id)
+{
+    if (failed.session != ls_server_connection() || failed.id == trx_id) {
+        return;
+    }
+    struct ls_trx *trx = ls_trx_find(&p->client->trxs, failed.id);
+    failed.session = NULL;
+    if (trx != NULL) {
+        ls_fragment_end(p, trx, false);
+        ls_trx_remove(&p->client->trxs, trx);
+    }
+}
 
 static bool keeps_sent_rows(struct ls_trx *trx, uint64_t *size)
 {
@@ -39,6 +68,7 @@ static bool has_lost_rows(void *provider, uint64_t trx_id)
     struct ls_provider *p = provider;
     bool lost = false;
 
+    release_forgotten(p, trx_id);
     if (atomic_load(&p->streams.open) > 0) {
         ls_trx_with(&p->client->trxs, trx_id, check, &lost);
     }

@@ -14,6 +14,9 @@ struct ls_provider;
 void ls_taken_back_watch(struct ls_provider *p);
 void ls_taken_back_stop(void);
 
+/* A fragment has failed, and its seqno has passed if it had one. Makes sure of the rollback. */
+void ls_taken_back_fragment_failed(const struct ls_trx *trx);
+
 /* For each key after the first fragment. The cache may grow again with that key's row. */
 void ls_taken_back_note_key(struct ls_trx *trx);
 /* Before each write-set of a stream. False: the transaction must be rolled back, which is logged.
